@@ -3,7 +3,7 @@
 #include "heartbeat/cli/conversation.hpp"
 #include "heartbeat/cli/daemon_process.hpp"
 #include "heartbeat/cli/member_checks.hpp"
-#include "heartbeat/cli/run.hpp"
+#include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/cli/waiting.hpp"
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/reader.hpp"

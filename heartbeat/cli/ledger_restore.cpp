@@ -17,7 +17,7 @@
 #include "heartbeat/cli/daemon_process.hpp"
 #include "heartbeat/cli/life.hpp"
 #include "heartbeat/cli/recovery_plan.hpp"
-#include "heartbeat/cli/run.hpp"
+#include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster_rules.hpp"

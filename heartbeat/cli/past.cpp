@@ -4,7 +4,7 @@
 #include "heartbeat/cli/event_reading.hpp"
 #include "heartbeat/cli/event_text.hpp"
 #include "heartbeat/cli/past_text.hpp"
-#include "heartbeat/cli/run.hpp"
+#include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/incidents/timeline.hpp"
 

@@ -1,8 +1,8 @@
 #include "heartbeat/cli/rdma_selftest.hpp"
 
 #include "heartbeat/cli/conversation.hpp"
-#include "heartbeat/cli/run.hpp"
 #include "heartbeat/cli/table.hpp"
+#include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/phrase.hpp"
 #include "heartbeat/wire/digest.hpp"

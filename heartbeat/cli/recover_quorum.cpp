@@ -14,7 +14,7 @@
 #include "heartbeat/cli/daemon_process.hpp"
 #include "heartbeat/cli/life.hpp"
 #include "heartbeat/cli/recovery_plan.hpp"
-#include "heartbeat/cli/run.hpp"
+#include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/cli/waiting.hpp"
 
 #include <system_error>

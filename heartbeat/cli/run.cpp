@@ -18,6 +18,7 @@
 #include "heartbeat/cli/rdma_selftest.hpp"
 #include "heartbeat/cli/reply.hpp"
 #include "heartbeat/cli/status_text.hpp"
+#include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/cli/vm_text.hpp"
 #include "heartbeat/cli/watchdog_checks.hpp"
 #include "heartbeat/cli/watching.hpp"
@@ -25,18 +26,13 @@
 #include "heartbeat/cli/why_rebooted_text.hpp"
 
 #include <chrono>
-#include <clocale>
 #include <cstdio>
 #include <cstdlib>
-#include <langinfo.h>
 #include <string_view>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 namespace inquest::cli {
 namespace {
-
-constexpr std::size_t pipe_width = 120;
 
 // ---- status ------------------------------------------------------------------------------------
 
@@ -163,26 +159,6 @@ wire::Exit run_doctor(const Command& command) {
 }
 
 }  // namespace
-
-Screen screen_here() {
-    Screen screen;
-    screen.width = pipe_width;
-    if (isatty(STDOUT_FILENO) != 1) return screen;
-    winsize size{};
-    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
-        screen.width = size.ws_col;
-        screen.height = size.ws_row;
-    }
-    const char* no_colour = std::getenv("NO_COLOR");
-    const char* terminal = std::getenv("TERM");
-    const bool plain = (no_colour != nullptr && *no_colour != '\0') || terminal == nullptr ||
-                       std::string_view(terminal) == "dumb";
-    if (plain) return screen;
-    screen.colours = true;
-    std::setlocale(LC_CTYPE, "");
-    if (std::string_view(nl_langinfo(CODESET)) == "UTF-8") screen.signs = Screen::Signs::symbols;
-    return screen;
-}
 
 wire::Exit run(const Command& command) {
     switch (command.verb) {

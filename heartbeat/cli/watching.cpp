@@ -2,8 +2,8 @@
 
 #include "heartbeat/cli/asking.hpp"
 #include "heartbeat/cli/matrix_text.hpp"
-#include "heartbeat/cli/run.hpp"
 #include "heartbeat/cli/status_text.hpp"
+#include "heartbeat/cli/terminal.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -3,7 +3,6 @@
 #include "heartbeat/core/fence_planning.hpp"
 #include "heartbeat/core/fence_text.hpp"
 #include "heartbeat/core/phrase.hpp"
-#include "heartbeat/core/wording.hpp"
 
 #include <fmt/format.h>
 

@@ -19,4 +19,15 @@ std::string phrase(Duration length) {
     return fmt::format("{}h{:02}m", whole / 3600, whole / 60 % 60);
 }
 
+std::string join(const std::vector<std::string>& words, std::string_view between) {
+    return fmt::format("{}", fmt::join(words, between));
+}
+
+std::string listing(const std::vector<std::string>& words) {
+    if (words.empty()) return "nobody";
+    if (words.size() == 1) return words.front();
+    const std::vector<std::string> head(words.begin(), words.end() - 1);
+    return join(head, ", ") + " and " + words.back();
+}
+
 }  // namespace inquest

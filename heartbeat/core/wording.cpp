@@ -9,22 +9,12 @@
 #include <utility>
 
 namespace inquest {
-std::string join(const std::vector<std::string>& words, std::string_view between) {
-    return fmt::format("{}", fmt::join(words, between));
-}
 
 std::vector<std::string> names(const FixedVector<std::uint8_t, members_max>& places,
                                const Roster& roster) {
     std::vector<std::string> result;
     for (std::uint8_t place : places) result.push_back(roster.name(place));
     return result;
-}
-
-std::string listing(const std::vector<std::string>& words) {
-    if (words.empty()) return "nobody";
-    if (words.size() == 1) return words.front();
-    const std::vector<std::string> head(words.begin(), words.end() - 1);
-    return join(head, ", ") + " and " + words.back();
 }
 
 Explanation explain_cell(const Cell& cell, const std::string& path, const std::string& detail) {

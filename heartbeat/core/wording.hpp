@@ -16,9 +16,6 @@
 
 namespace inquest {
 
-std::string join(const std::vector<std::string>& words, std::string_view between);
-/// `nobody`, `n1`, `n1 and n2`, `n1, n2 and n3`.
-std::string listing(const std::vector<std::string>& words);
 std::vector<std::string> names(const FixedVector<std::uint8_t, members_max>& places,
                                const Roster& roster);
 

@@ -1,7 +1,6 @@
 #include "heartbeat/daemon/diary_thread.hpp"
 
 #include "heartbeat/daemon/clocks.hpp"
-#include "heartbeat/daemon/replies.hpp"
 #include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>

@@ -504,21 +504,4 @@ std::string explain_reply(const Knowledge& k, const std::string& node) {
     return dump(json);
 }
 
-std::string event_message(const Happening& happening) {
-    const Transition& transition = happening.transition;
-    ordered_json message{{"time", endings::wall_text(happening.wall)},
-                         {"observer", transition.observer},
-                         {"peer", transition.peer},
-                         {"event", word(transition.kind)},
-                         {"from", transition.from},
-                         {"to", transition.to},
-                         {"reason", transition.reason},
-                         {"path", transition.path},
-                         {"facts", transition.facts}};
-    for (const char* part : {"bond", "leg"}) {
-        if (transition.kind == Transition::Kind::leg) message[part] = fact(transition.facts, part);
-    }
-    return dump(message);
-}
-
 }  // namespace inquest::daemon

@@ -50,6 +50,5 @@ std::string paths_reply(const Knowledge& knowledge);
 /// An error reply where there is no such node.
 std::string explain_reply(const Knowledge& knowledge, const std::string& node);
 std::string doctor_reply(const Knowledge& knowledge);
-std::string event_message(const Happening& happening);
 
 }  // namespace inquest::daemon
