@@ -1,5 +1,5 @@
 inquest_module(inquest_fence
-               USES inquest_wire inquest_config inquest_core inquest_service
+               USES inquest_config inquest_service inquest_wire
                LIBS asio PkgConfig::SYSTEMD pugixml CLI11::CLI11 fmt::fmt
                     Threads::Threads
                PROGRAM inquest-fenced)

@@ -1,8 +1,8 @@
 #include "fence/agent_metadata.hpp"
 #include "fence/device_check.hpp"
 #include "fence/processes.hpp"
-#include "fence/program_file.hpp"
 #include "fence/run.hpp"
+#include "fence/runnable.hpp"
 #include "fence/secrets_file.hpp"
 #include "heartbeat/wire/fence_check.hpp"
 

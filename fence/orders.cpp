@@ -1,7 +1,7 @@
 #include "fence/orders.hpp"
 
 #include "fence/agent_metadata.hpp"
-#include "fence/program_file.hpp"
+#include "fence/runnable.hpp"
 #include "fence/secrets_file.hpp"
 #include "heartbeat/config/fence_agents.hpp"
 

@@ -1,5 +1,6 @@
 #include "rdma/card_thread.hpp"
 
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/threads/apart.hpp"
 #include "rdma/acquaintance.hpp"
 #include "rdma/callers.hpp"
@@ -22,7 +23,6 @@ namespace inquest::rdma {
 namespace {
 
 using namespace std::chrono_literals;
-using threads::boot_now;
 
 /// A card that does not do is looked at again after this.
 constexpr Duration pause_after_trouble = 1s;

@@ -1,5 +1,6 @@
 #include "rdma/selftest.hpp"
 
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/threads/apart.hpp"
 #include "rdma/card_path.hpp"
 
@@ -19,7 +20,6 @@ namespace inquest::rdma {
 namespace {
 
 using namespace std::chrono_literals;
-using threads::boot_now;
 
 constexpr Duration meeting_max = 60s;
 constexpr Duration answer_max = 200ms;

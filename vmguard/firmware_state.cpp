@@ -1,7 +1,7 @@
 #include "vmguard/firmware_state.hpp"
 
 #include "heartbeat/core/digest.hpp"
-#include "vmguard/private_file.hpp"
+#include "heartbeat/files/own_file.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/needs.hpp"
 #include "vmguard/storage/pool_volume.hpp"
@@ -52,17 +52,18 @@ std::string FirmwareState::save() const {
             return fmt::format(
                 "it has no disk on a shared file system: mount one at {} on each node",
                 shared_.string());
-        const FileText copy = read_private(part.copy), own = read_private(part.own);
+        const files::FileText copy = files::read_private(part.copy),
+                              own = files::read_private(part.own);
         if (!copy || !own) return (copy ? own : copy).error();
         if (own->empty() || own == copy) continue;
         // QEMU writes the NVRAM in place: the next second saves what is being written now.
-        if (own != read_private(part.own)) continue;
+        if (own != files::read_private(part.own)) continue;
         std::string trouble;
         // This node has not started from that copy, which may have the only keys of the guest.
-        if (!copy->empty() && read_private(part.synced) != digest_text(*copy))
-            trouble = write_private(part.copy.string() + ".replaced", *copy);
-        if (trouble.empty()) trouble = write_private(part.copy, *own);
-        if (trouble.empty()) trouble = write_private(part.synced, digest_text(*own));
+        if (!copy->empty() && files::read_private(part.synced) != digest_text(*copy))
+            trouble = files::write_private(part.copy.string() + ".replaced", *copy);
+        if (trouble.empty()) trouble = files::write_private(part.copy, *own);
+        if (trouble.empty()) trouble = files::write_private(part.synced, digest_text(*own));
         if (!trouble.empty()) return trouble;
     }
     return "";
@@ -74,16 +75,17 @@ std::string FirmwareState::restore() const {
         return shared_.string() + " has its NVRAM and TPM state, and is not mounted: mount it";
     if (folder_.empty()) return "";
     for (const Part& part : parts_) {
-        const FileText copy = read_private(part.copy), own = read_private(part.own);
+        const files::FileText copy = files::read_private(part.copy),
+                              own = files::read_private(part.own);
         if (!copy || !own) return (copy ? own : copy).error();
-        const std::string synced = read_private(part.synced).value_or("");
+        const std::string synced = files::read_private(part.synced).value_or("");
         // No other node has saved since this one did, so its own file is at least as new.
         if (copy->empty() || (!own->empty() && synced == digest_text(*copy))) continue;
         std::string trouble;
         if (!own->empty() && own != copy && synced != digest_text(*own))
-            trouble = write_private(part.synced.string() + ".replaced", *own);
-        if (trouble.empty()) trouble = write_private(part.own, *copy);
-        if (trouble.empty()) trouble = write_private(part.synced, digest_text(*copy));
+            trouble = files::write_private(part.synced.string() + ".replaced", *own);
+        if (trouble.empty()) trouble = files::write_private(part.own, *copy);
+        if (trouble.empty()) trouble = files::write_private(part.synced, digest_text(*copy));
         if (!trouble.empty()) return trouble;
     }
     return "";

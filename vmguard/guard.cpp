@@ -1,6 +1,6 @@
 #include "vmguard/guard.hpp"
 
-#include "vmguard/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/life_probe.hpp"
 

@@ -1,6 +1,6 @@
 // The guard's work that may wait for storage: identities of disks, its records, firmware state, and
 // the answers to `inquest vm guard`.
-#include "vmguard/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/firmware_state.hpp"
 #include "vmguard/guard.hpp"

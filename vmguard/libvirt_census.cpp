@@ -1,6 +1,6 @@
 #include "vmguard/libvirt_census.hpp"
 
-#include "vmguard/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/rules/domain_xml.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "vmguard/libvirt_hypervisor.hpp"
 
-#include "vmguard/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/libvirt_examination.hpp"
 #include "vmguard/libvirt_move.hpp"
 #include "vmguard/libvirt_start.hpp"

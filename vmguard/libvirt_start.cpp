@@ -1,7 +1,7 @@
 #include "vmguard/libvirt_start.hpp"
 
+#include "heartbeat/files/own_file.hpp"
 #include "vmguard/firmware_state.hpp"
-#include "vmguard/private_file.hpp"
 #include "vmguard/rules/definition_xml.hpp"
 #include "vmguard/rules/domain_xml.hpp"
 #include "vmguard/rules/start_failure.hpp"
@@ -24,7 +24,7 @@ std::string keep_aside(virDomainPtr domain, const Order& order,
                        const std::filesystem::path& state) {
     if (!order.keeps_replaced || is_same_definition(order.replaces, order.xml)) return "";
     const std::string name = fmt::format("{}.{}.xml", virDomainGetName(domain), std::time(nullptr));
-    return write_private(state / "replaced" / name, order.replaces);
+    return files::write_private(state / "replaced" / name, order.replaces);
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 #include "vmguard/notebook.hpp"
 
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/failure.hpp"
-#include "vmguard/private_file.hpp"
 
 #include <fstream>
 #include <iterator>
@@ -23,11 +23,11 @@ Notebook::Notebook(const std::filesystem::path& folder)
 }
 
 std::string Notebook::write(const Notes& notes) const {
-    return write_private(folder_ / "guard.notes", to_text(notes));
+    return files::write_private(folder_ / "guard.notes", to_text(notes));
 }
 
 std::string Notebook::write(const domain::Claims& claims) const {
-    return write_private(folder_ / "guard.disks", to_text(claims));
+    return files::write_private(folder_ / "guard.disks", to_text(claims));
 }
 
 }  // namespace inquest::vmguard

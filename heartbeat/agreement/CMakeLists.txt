@@ -1,4 +1,4 @@
 # Pure like the core and the ledger that it joins; the codecs of wire are functions of bytes.
 inquest_module(inquest_agreement
-               USES inquest_ledger inquest_wire inquest_core inquest_base
+               USES inquest_wire
                LIBS fmt::fmt)

@@ -51,4 +51,13 @@ constexpr Instant after(Instant instant, Duration length) {
     return instant > never - length ? never : instant + length;
 }
 
+/// All clocks, read together.
+struct Clocks {
+    Instant now;
+    Duration realtime;  ///< CLOCK_REALTIME since 1970
+    Duration raw{};     ///< CLOCK_MONOTONIC_RAW since boot, without suspend
+
+    constexpr Reading reading() const { return {now, raw}; }
+};
+
 }  // namespace inquest

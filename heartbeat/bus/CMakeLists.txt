@@ -1,3 +1,3 @@
 inquest_module(inquest_bus
-               USES inquest_wire inquest_core inquest_base
+               USES inquest_wire
                LIBS PkgConfig::KNET PkgConfig::SODIUM fmt::fmt)

@@ -158,7 +158,7 @@ std::optional<wire::Complaint> not_a_node(const Traces& traces) {
 }
 
 tl::expected<void, wire::Complaint> write_file(const NewFile& file) {
-    const Result<void> written = config::write_whole(file.path, file.text, file.readers);
+    const Result<void> written = files::write_whole(file.path, file.text, file.readers);
     if (!written) return not_written(file.path, written.error().value());
     return {};
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/placed_address.hpp"
-#include "heartbeat/config/whole_file.hpp"
+#include "heartbeat/files/whole_file.hpp"
 #include "heartbeat/wire/local.hpp"
 
 #include <tl/expected.hpp>
@@ -47,7 +47,7 @@ std::optional<wire::Complaint> occupied(const Traces& traces, Traces::Begun same
 /// Nothing where it could.
 std::optional<wire::Complaint> not_a_node(const Traces& traces);
 
-using config::Readers;
+using files::Readers;
 
 /// A file that is written as a whole or not at all. Error: one line for a person.
 struct NewFile {

@@ -5,7 +5,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/phrase.hpp"
 #include "heartbeat/endings/boot_id.hpp"
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
 
@@ -34,7 +34,7 @@ std::string timeout_at(const std::string& occasion, const std::string& shown) {
 }
 
 Json recorded_check(const fs::path& file, const std::string& settings, const std::string& boot_id) {
-    const auto record = endings::read_small_file(file);
+    const auto record = files::read_start(file);
     if (record) return measurement_check(*record, settings, boot_id);
     if (record.error() == std::errc::no_such_file_or_directory)
         return doctor_check(test_name, "ok",

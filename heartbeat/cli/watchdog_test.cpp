@@ -6,7 +6,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/phrase.hpp"
 #include "heartbeat/endings/boot_id.hpp"
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
@@ -62,7 +62,7 @@ Obstacle obstacle(const Folders& where, const std::string& node) {
 /// inquestd has left armed is off limits: opening it would feed it without a lease.
 Obstacle release_watchdog(const Folders& where, const std::string& boot_id) {
     const auto is_held = [&] {
-        const auto mark = endings::read_small_file(where.state / "watchdog.boot");
+        const auto mark = files::read_start(where.state / "watchdog.boot");
         return daemon_pid(where) != 0 || (mark && mark->starts_with(boot_id + "\n"));
     };
     if (const pid_t daemon = daemon_pid(where); daemon > 0) {
@@ -110,7 +110,7 @@ Obstacle await_reset(int device, watchdog::Measurement& test, const fs::path& fi
 
 wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
                    const std::string& boot_id) {
-    const auto earlier = endings::read_small_file(file);
+    const auto earlier = files::read_start(file);
     ::sync();
     const sigset_t cancelling = block_signals();
     auto device = watchdog::open_watchdog(order);
@@ -131,7 +131,7 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
     // The next boot would read the unfinished record as a reset.
     std::error_code error;
     if (!earlier || !write_file({file, *earlier})) fs::remove(file, error);
-    config::sync_folder_of(file);
+    files::sync_folder_of(file);
     return refused({*cancelled, wire::Exit::failed});
 }
 

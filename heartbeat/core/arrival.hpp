@@ -14,15 +14,6 @@
 
 namespace inquest {
 
-/// All clocks, read together just before a drain.
-struct Clocks {
-    Instant now;
-    Duration realtime;  ///< CLOCK_REALTIME since 1970
-    Duration raw{};     ///< CLOCK_MONOTONIC_RAW since boot, without suspend
-
-    constexpr Reading reading() const { return {now, raw}; }
-};
-
 /// Arrival of a datagram with the kernel's `stamp` (CLOCK_REALTIME since 1970). `emptied` is the
 /// last instant at which the socket was certainly empty: its last full drain, or its opening.
 /// Without a stamp the arrival is `clocks.now`: to take a beat for younger than it is delays a

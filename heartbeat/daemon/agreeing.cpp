@@ -2,7 +2,7 @@
 
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/core/fence_story.hpp"
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/join_token.hpp"
 

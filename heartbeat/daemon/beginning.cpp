@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/beginning.hpp"
 
 #include "heartbeat/daemon/recovering.hpp"
-#include "heartbeat/daemon/small_file.hpp"
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
@@ -66,7 +66,7 @@ std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
 // ---- The files ----------------------------------------------------------------------------------
 
 tl::expected<std::optional<Begin>, std::string> read_begin(const fs::path& state) {
-    const auto text = read_small_file(begin_file(state), small_file_max);
+    const auto text = files::read_own_file(begin_file(state), small_file_max);
     if (!text) return tl::unexpected(text.error());
     if (!*text) return std::nullopt;
     const auto begin = parse_begin(**text);
@@ -168,7 +168,7 @@ tl::expected<Membership, std::string> begin_membership(const fs::path& state,
                                                        const config::HostConfig& here,
                                                        std::string_view keys,
                                                        std::int64_t wall_seconds) {
-    const auto removed = read_small_file(removed_file(state), small_file_max);
+    const auto removed = files::read_own_file(removed_file(state), small_file_max);
     if (!removed) return tl::unexpected(removed.error());
     if (*removed) return Membership{.mode = Membership::Mode::removed, .word = **removed};
 
@@ -192,7 +192,8 @@ tl::expected<Membership, std::string> begin_membership(const fs::path& state,
     }
     if (!is_member) {
         const std::string text = fmt::format("member {}\n", here.self.value);
-        if (const auto problem = write_small_file(member_file(state), text, Readers::everybody))
+        if (const auto problem =
+                files::write_own_file(member_file(state), text, files::Readers::everybody))
             return tl::unexpected(*problem);
     }
     auto membership = open(state, here);
@@ -210,11 +211,11 @@ tl::expected<Membership, std::string> begin_membership(const fs::path& state,
     return membership;
 }
 
-void end_beginning(const fs::path& state) { remove_small_file(begin_file(state)); }
+void end_beginning(const fs::path& state) { files::remove_own_file(begin_file(state)); }
 
 void mark_removed(const fs::path& state, std::string_view word) {
     // Where the disk is full the others will tell this node again.
-    static_cast<void>(write_small_file(removed_file(state), word, Readers::everybody));
+    static_cast<void>(files::write_own_file(removed_file(state), word, files::Readers::everybody));
 }
 
 }  // namespace inquest::daemon

@@ -4,11 +4,11 @@
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/daemon/asked_changes.hpp"
-#include "heartbeat/daemon/clocks.hpp"
 #include "heartbeat/daemon/lost_majority.hpp"
 #include "heartbeat/daemon/recovering.hpp"
-#include "heartbeat/daemon/small_file.hpp"
 #include "heartbeat/endings/wall.hpp"
+#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
@@ -325,8 +325,8 @@ std::string Belonging::recover(const wire::RecoveryOrder& order, const LedgerKno
                                       .boot_tag = identity_.boot_tag,
                                       .wall_seconds = wall_seconds(),
                                       .person = order.person};
-    if (const auto problem =
-            write_small_file(recover_file(state_), recovery_text(confirmed), Readers::owner))
+    if (const auto problem = files::write_own_file(recover_file(state_), recovery_text(confirmed),
+                                                   files::Readers::owner))
         return refused(*problem, "give the command again then");
     journal_.say(Level::error,
                  fmt::format("{} has given up the majority of generation {}: generation {} begins "

@@ -6,6 +6,8 @@
 #include "heartbeat/daemon/health_reply.hpp"
 #include "heartbeat/daemon/leg_happening.hpp"
 #include "heartbeat/daemon/run_file.hpp"
+#include "heartbeat/daemon/wall_time.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 
 #include <boost/asio/post.hpp>

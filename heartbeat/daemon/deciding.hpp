@@ -9,7 +9,6 @@
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node.hpp"
 #include "heartbeat/daemon/belonging.hpp"
-#include "heartbeat/daemon/clocks.hpp"
 #include "heartbeat/daemon/control.hpp"
 #include "heartbeat/daemon/diary_thread.hpp"
 #include "heartbeat/daemon/enforcing.hpp"

@@ -4,6 +4,7 @@
 #include "heartbeat/core/terms_rules.hpp"
 #include "heartbeat/daemon/deciding.hpp"
 #include "heartbeat/daemon/guest_replies.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 

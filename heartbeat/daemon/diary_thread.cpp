@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/diary_thread.hpp"
 
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>

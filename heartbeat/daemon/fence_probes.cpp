@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/fence_probes.hpp"
 
 #include "heartbeat/core/storage_cover.hpp"
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 

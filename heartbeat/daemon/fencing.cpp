@@ -3,7 +3,7 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/fence_planning.hpp"
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>

@@ -5,7 +5,7 @@
 #include "heartbeat/core/digest.hpp"
 #include "heartbeat/daemon/beginning.hpp"
 #include "heartbeat/daemon/recovering.hpp"
-#include "heartbeat/daemon/small_file.hpp"
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
@@ -40,10 +40,11 @@ void FollowedFiles::list_guarded(const ClusterState& state) {
     boost::asio::post(thread_, [this, vms = state.vms] {
         std::string list;
         for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
-        auto problem = write_small_file(state_ / "guarded", list, Readers::owner);
+        auto problem = files::write_own_file(state_ / "guarded", list, files::Readers::owner);
         if (!problem)
-            problem = write_small_file(state_ / "guarded-disks",
-                                       to_text(guests::agreed_claims(vms)), Readers::owner);
+            problem =
+                files::write_own_file(state_ / "guarded-disks", to_text(guests::agreed_claims(vms)),
+                                      files::Readers::owner);
         if (problem) complain_(*problem);
     });
 }
@@ -58,10 +59,11 @@ void FollowedFiles::end_recovery() {
 
 /// The keys first: with the new file and the old keys a start would hear nobody.
 void FollowedFiles::put(const std::string& cluster_toml, std::string keys) {
-    auto problem = write_small_file(config::keys_path(etc_), keys, Readers::owner);
+    auto problem = files::write_own_file(config::keys_path(etc_), keys, files::Readers::owner);
     wire::wipe(keys);
     if (!problem)
-        problem = write_small_file(etc_ / "cluster.toml", cluster_toml, Readers::everybody);
+        problem =
+            files::write_own_file(etc_ / "cluster.toml", cluster_toml, files::Readers::everybody);
     behind_ = problem.has_value();
     if (problem) complain_(*problem);
 }

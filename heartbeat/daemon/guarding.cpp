@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/guarding.hpp"
 
 #include "heartbeat/core/duration_text.hpp"
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 

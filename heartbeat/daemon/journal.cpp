@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/journal.hpp"
 
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/daemon/wall_time.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>

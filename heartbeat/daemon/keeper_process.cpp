@@ -1,9 +1,10 @@
 #include "heartbeat/daemon/keeper_process.hpp"
 
 #include "heartbeat/daemon/boot_mark.hpp"
-#include "heartbeat/daemon/clocks.hpp"
 #include "heartbeat/daemon/privileges.hpp"
+#include "heartbeat/daemon/wall_time.hpp"
 #include "heartbeat/paths/socket_path.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/wire/beat_codec.hpp"

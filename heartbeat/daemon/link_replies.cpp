@@ -2,6 +2,7 @@
 
 #include "heartbeat/daemon/fence_networks.hpp"
 #include "heartbeat/daemon/history_replies.hpp"
+#include "heartbeat/daemon/wall_time.hpp"
 #include "netmon/bonds.hpp"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "heartbeat/core/duration_text.hpp"
 #include "heartbeat/core/path_state.hpp"
 #include "heartbeat/core/phrase.hpp"
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/daemon/wall_time.hpp"
 
 #include <fmt/format.h>
 

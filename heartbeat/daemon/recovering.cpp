@@ -2,7 +2,7 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/cluster_rules.hpp"
-#include "heartbeat/daemon/small_file.hpp"
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 #include "heartbeat/wire/ledger_backup.hpp"
@@ -64,7 +64,7 @@ tl::expected<Recovering, std::string> replaced(const config::HostConfig& here,
 }
 
 Recovering given_up(const fs::path& state, store::Database::Opened opened, std::string_view why) {
-    remove_small_file(recover_file(state));
+    files::remove_own_file(recover_file(state));
     return {std::move(opened),
             fmt::format("recover-quorum was given up: {}: see `inquest status`, and give it again "
                         "if it is needed",
@@ -150,7 +150,7 @@ tl::expected<Recovering, std::string> recover(const fs::path& state, const Ident
                                               const config::HostConfig& here,
                                               store::Database::Opened opened) {
     const fs::path file = recover_file(state);
-    const auto text = read_small_file(file, recover_file_max);
+    const auto text = files::read_own_file(file, recover_file_max);
     if (!text) return Said(text.error());
     if (!*text) return Recovering{std::move(opened), "", false};
     const auto confirmed = confirmed_in(file, **text);
@@ -171,8 +171,8 @@ tl::expected<Recovering, std::string> recover(const fs::path& state, const Ident
 }
 
 void end_recovery(const fs::path& state) {
-    remove_small_file(recover_file(state));
-    remove_small_file(restore_file(state));
+    files::remove_own_file(recover_file(state));
+    files::remove_own_file(restore_file(state));
 }
 
 tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& state,
@@ -182,7 +182,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
                                                             const std::string& person) {
     constexpr const char* remedy = "give `inquest ledger restore` again";
     const fs::path file = restore_file(state);
-    const auto text = read_small_file(file, wire::backup_text_max);
+    const auto text = files::read_own_file(file, wire::backup_text_max);
     if (!text) return Said(text.error());
     if (!*text) return Said(fmt::format("{}: it is not here: {}", file.string(), remedy));
     auto backup = wire::decode_backup(**text);

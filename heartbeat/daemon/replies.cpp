@@ -8,6 +8,7 @@
 #include "heartbeat/daemon/history_replies.hpp"
 #include "heartbeat/daemon/json_text.hpp"
 #include "heartbeat/daemon/link_replies.hpp"
+#include "heartbeat/daemon/wall_time.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/wire/local.hpp"
 

@@ -4,7 +4,6 @@
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node.hpp"
 #include "heartbeat/daemon/belonging.hpp"
-#include "heartbeat/daemon/clocks.hpp"
 #include "heartbeat/daemon/diary.hpp"
 #include "heartbeat/daemon/enforcing.hpp"
 #include "heartbeat/daemon/happening.hpp"

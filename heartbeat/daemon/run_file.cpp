@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/run_file.hpp"
 
 #include "heartbeat/endings/evidence.hpp"
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
 #include "heartbeat/wire/testament.hpp"
 
 #include <array>
@@ -55,7 +55,7 @@ void catch_fatal(int signal) {
 void set_aside(const path& state, const endings::RunRecord& record) {
     const path newest = state / endings::run_file;
     const path earlier = state / endings::earlier_run_file;
-    const auto text = endings::read_small_file(newest, endings::record_bytes + 1);
+    const auto text = files::read_start(newest, endings::record_bytes + 1);
     if (!text) return;
     const auto last = endings::parse_record(*text);
     if (!last) return;  // damaged: it says nothing to anybody

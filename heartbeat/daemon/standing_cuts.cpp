@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/standing_cuts.hpp"
 
 #include "heartbeat/core/digest.hpp"
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/unfencing.hpp"
 
-#include "heartbeat/daemon/clocks.hpp"
-#include "heartbeat/daemon/small_file.hpp"
+#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
 
@@ -17,7 +17,7 @@ constexpr std::size_t file_bytes_max = 64 * 1024;
 
 /// Where it cannot be read, the devices are asked again.
 std::string kept_in(const std::filesystem::path& file, Journal& journal) {
-    auto text = read_small_file(file, file_bytes_max);
+    auto text = files::read_own_file(file, file_bytes_max);
     if (text) return text->value_or("");
     journal.say(Level::warning, "storage: its devices are asked again: " + text.error());
     return "";
@@ -68,7 +68,7 @@ void Unfencing::keep_answers() {
     std::string text = cuts_.lifted();
     if (text == kept_) return;
     kept_ = std::move(text);
-    if (const auto problem = write_small_file(parts_.file, kept_, Readers::owner))
+    if (const auto problem = files::write_own_file(parts_.file, kept_, files::Readers::owner))
         journal_.say(Level::warning, *problem);
 }
 

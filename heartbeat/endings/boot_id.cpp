@@ -1,6 +1,6 @@
 #include "heartbeat/endings/boot_id.hpp"
 
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
 
 #include <algorithm>
 
@@ -16,7 +16,7 @@ bool printable(const std::string& line) {
 }
 
 std::string first_line(const std::filesystem::path& file) {
-    const auto text = read_small_file(file);
+    const auto text = files::read_start(file);
     return text ? text->substr(0, text->find('\n')) : "";
 }
 

@@ -1,7 +1,7 @@
 #include "heartbeat/endings/evidence.hpp"
 
 #include "heartbeat/endings/power_records.hpp"
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
 
 #include <fmt/format.h>
 
@@ -30,7 +30,7 @@ void note(Facts& facts, const path& place, const std::string& why) {
 }
 
 std::optional<RunRecord> record_in(const path& file, Facts& facts) {
-    const auto text = read_small_file(file, record_bytes + 1);
+    const auto text = files::read_start(file, record_bytes + 1);
     if (!text) {
         if (!is_absent(text.error())) note(facts, file, text.error().message());
         return std::nullopt;
@@ -64,7 +64,7 @@ std::vector<std::string> names_in(const path& folder, Facts& facts) {
 }
 
 void gather_shutdown(const path& wtmp, Facts& facts) {
-    const auto records = read_last_records(wtmp, power_record_bytes, power_records_max);
+    const auto records = files::read_last_records(wtmp, power_record_bytes, power_records_max);
     if (records) {
         facts.shutdown = last_shutdown(*records);
     } else if (is_absent(records.error())) {
@@ -89,7 +89,7 @@ std::optional<std::uint32_t> bits_of(std::string_view text) {
 
 void gather_watchdogs(const path& folder, Facts& facts) {
     for (const std::string& device : names_in(folder, facts)) {
-        const auto text = read_small_file(folder / device / "bootstatus");
+        const auto text = files::read_start(folder / device / "bootstatus");
         const auto bits = text ? bits_of(*text) : std::nullopt;
         if (bits) facts.watchdogs.push_back({device, *bits});
     }

@@ -1,3 +1,3 @@
 inquest_module(inquest_machine
-               USES inquest_core inquest_endings inquest_config
+               USES inquest_core inquest_files
                LIBS fmt::fmt)

@@ -1,7 +1,7 @@
 #include "heartbeat/machine/folder.hpp"
 
-#include "heartbeat/config/whole_file.hpp"
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/files/whole_file.hpp"
 
 #include <fmt/format.h>
 
@@ -24,7 +24,7 @@ MachineId draw() {
 fs::path tie_file(const fs::path& state) { return state / "machine"; }
 
 tl::expected<std::optional<Tie>, std::string> read_tie(const fs::path& state) {
-    const auto text = endings::read_small_file(tie_file(state));
+    const auto text = files::read_start(tie_file(state));
     if (!text && text.error() == std::errc::no_such_file_or_directory) return std::nullopt;
     if (!text)
         return tl::unexpected(
@@ -40,8 +40,7 @@ tl::expected<std::optional<Tie>, std::string> read_tie(const fs::path& state) {
 
 tl::expected<MachineId, std::string> tie(const fs::path& state, const Marks& marks) {
     const Tie fresh{.id = draw(), .marks = marks};
-    const auto written =
-        config::write_whole(tie_file(state), text_of(fresh), config::Readers::owner);
+    const auto written = files::write_whole(tie_file(state), text_of(fresh), files::Readers::owner);
     if (!written)
         return tl::unexpected(
             fmt::format("{}: {}", tie_file(state).string(), written.error().message()));
@@ -66,7 +65,7 @@ tl::expected<MachineId, std::string> belongs_here(const fs::path& state, const M
     // Where the disk is full the old marks stay: they are this machine's too.
     if ((*noted)->marks != found) {
         const Tie renewed{.id = (*noted)->id, .marks = found};
-        (void)config::write_whole(tie_file(state), text_of(renewed), config::Readers::owner);
+        (void)files::write_whole(tie_file(state), text_of(renewed), files::Readers::owner);
     }
     return (*noted)->id;
 }

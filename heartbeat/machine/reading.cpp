@@ -1,7 +1,7 @@
 #include "heartbeat/machine/reading.hpp"
 
 #include "heartbeat/core/digest.hpp"
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
 
 #include <fmt/format.h>
 
@@ -26,7 +26,7 @@ constexpr std::size_t ethernet_bytes = 6;
 constexpr std::size_t address_bytes_longest = 32;  ///< MAX_ADDR_LEN of the kernel
 
 std::string first_line(const fs::path& file) {
-    const auto text = endings::read_small_file(file);
+    const auto text = files::read_start(file);
     std::string line = text ? text->substr(0, text->find('\n')) : "";
     std::transform(line.begin(), line.end(), line.begin(),
                    [](unsigned char letter) { return static_cast<char>(std::tolower(letter)); });

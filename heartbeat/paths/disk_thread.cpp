@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/paths/slot_watch.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/threads/apart.hpp"
 
 #include <algorithm>
@@ -48,7 +49,7 @@ class DiskThread {
 
     void run() {
         while (!line_->ending) {
-            if (threads::boot_now() >= not_before_) round();
+            if (boot_now() >= not_before_) round();
             while (!line_->ending && !is_time()) continue;
         }
     }
@@ -57,7 +58,7 @@ class DiskThread {
     /// Says what it is about to do, so that the other side sees how long it takes.
     class Doing {
      public:
-        Doing(DiskLine& line, DiskTask task) : line_(line), began_(threads::boot_now()) {
+        Doing(DiskLine& line, DiskTask task) : line_(line), began_(boot_now()) {
             line_.task_since = began_.time_since_epoch().count();
             line_.task = task;
         }
@@ -72,7 +73,7 @@ class DiskThread {
     };
 
     void round() {
-        begun_ = threads::boot_now();
+        begun_ = boot_now();
         if (!device_.is_open() && !open()) return;
         if (is_ours_ && !(write() && tell_another())) return;
         if (!read() || !hear_own()) return;
@@ -86,7 +87,7 @@ class DiskThread {
     bool is_time() {
         const Duration interval(line_->interval.load());
         const Instant next = begun_ + (is_rung_ ? 3 * interval / 4 : 3 * interval / 2);
-        const Duration left = std::max(next, not_before_) - threads::boot_now();
+        const Duration left = std::max(next, not_before_) - boot_now();
         if (left <= Duration::zero()) {
             is_rung_ = false;
             return true;
@@ -108,7 +109,7 @@ class DiskThread {
         tell(trouble, error);
         device_.close();
         is_ours_ = false;
-        not_before_ = threads::boot_now() + pause_after_trouble;
+        not_before_ = boot_now() + pause_after_trouble;
         return false;
     }
 
@@ -161,7 +162,7 @@ class DiskThread {
         const std::size_t wanted = blocks * wire::disk_block_bytes;
         const ssize_t got = ::pread(device_.get(), area_.get(), wanted, 0);
         const int error = got < 0 ? errno : EIO;
-        read = {doing.began(), threads::boot_now()};
+        read = {doing.began(), boot_now()};
         return got == static_cast<ssize_t>(wanted) ? 0 : error;
     }
 
@@ -269,7 +270,7 @@ class DiskThread {
             return give_up(DiskTrouble::cannot_write, put < 0 ? errno : EIO);
         written_ = wire::mark_of(bytes);
         ++line_->writes;
-        line_->write_took = (threads::boot_now() - doing.began()).count();
+        line_->write_took = (boot_now() - doing.began()).count();
         return true;
     }
 

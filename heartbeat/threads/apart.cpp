@@ -48,10 +48,4 @@ Result<void> start_apart(const char* name, std::function<void()> work) {
     return {};
 }
 
-Instant boot_now() {
-    timespec now{};
-    ::clock_gettime(CLOCK_BOOTTIME, &now);
-    return at(std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec));
-}
-
 }  // namespace inquest::threads

@@ -14,7 +14,4 @@ namespace inquest::threads {
 /// uses. `name` has at most 15 letters. Errors: of the thread.
 [[nodiscard]] Result<void> start_apart(const char* name, std::function<void()> work);
 
-/// Now, as such a thread reads it: CLOCK_BOOTTIME.
-Instant boot_now();
-
 }  // namespace inquest::threads

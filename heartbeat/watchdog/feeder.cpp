@@ -1,5 +1,6 @@
 #include "heartbeat/watchdog/feeder.hpp"
 
+#include "heartbeat/service/clocks.hpp"
 #include "heartbeat/threads/apart.hpp"
 #include "heartbeat/threads/bell.hpp"
 #include "heartbeat/watchdog/device.hpp"
@@ -59,8 +60,8 @@ int Feeder::feed() {
 }
 
 bool Feeder::settle(Duration limit) const {
-    const Instant end = threads::boot_now() + limit;
-    while (shared_->busy && threads::boot_now() < end)
+    const Instant end = boot_now() + limit;
+    while (shared_->busy && boot_now() < end)
         std::this_thread::sleep_for(std::chrono::milliseconds(1));
     return !shared_->busy;
 }

@@ -4,6 +4,7 @@
 // bound is far beyond any machine's slowness.
 #define DOCTEST_CONFIG_IMPLEMENT_WITH_MAIN
 #include "heartbeat/paths/disk.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <doctest/doctest.h>
 
@@ -23,12 +24,6 @@ namespace {
 
 using namespace std::chrono_literals;
 using Block = std::array<std::byte, wire::disk_block_bytes>;
-
-Instant boot_now() {
-    timespec now{};
-    ::clock_gettime(CLOCK_BOOTTIME, &now);
-    return at(std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec));
-}
 
 /// Waits until it holds, for as long as a slow machine may need. Result: does it?
 bool eventually(const std::function<bool()>& holds) {

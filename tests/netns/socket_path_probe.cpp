@@ -6,6 +6,7 @@
 // so and exits with 77 (CTest: skipped).
 #define DOCTEST_CONFIG_IMPLEMENT
 #include "heartbeat/paths/socket_path.hpp"
+#include "heartbeat/service/clocks.hpp"
 #include "netmon/rtnetlink.hpp"
 #include "tests/netns/network_namespace.hpp"
 

@@ -7,8 +7,7 @@ add_subdirectory(whatif)
 add_subdirectory(picture)
 
 inquest_module(inquest_sim
-               USES inquest_sim_world inquest_sim_story inquest_sim_judges inquest_sim_swarm
-                    inquest_sim_whatif inquest_sim_picture inquest_config
+               USES inquest_sim_picture inquest_sim_swarm inquest_sim_whatif
                LIBS nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest-sim)
 # Who reports a broken invariant names the commit, looked up anew whenever HEAD has moved.

@@ -3,7 +3,7 @@
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/daemon/asked_changes.hpp"
 #include "heartbeat/daemon/beginning.hpp"
-#include "heartbeat/daemon/small_file.hpp"
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "tests/unit/store_files.hpp"
 
@@ -109,7 +109,7 @@ TEST_CASE("a node without a word of a ledger has none, and makes none") {
 TEST_CASE("a founding is begun once, and goes on where it was killed") {
     const store::StoreFolder folder;
     const auto begin = folder.path() / "begin";
-    REQUIRE_FALSE(write_small_file(begin, "found " + uuid_hex, Readers::owner));
+    REQUIRE_FALSE(files::write_own_file(begin, "found " + uuid_hex, files::Readers::owner));
     for (int run = 0; run < 2; ++run) {
         CAPTURE(run);
         const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
@@ -122,7 +122,8 @@ TEST_CASE("a founding is begun once, and goes on where it was killed") {
 
 TEST_CASE("a joining node keeps its secret until it is a member") {
     const store::StoreFolder folder;
-    REQUIRE_FALSE(write_small_file(folder.path() / "begin", "join 1 " + uuid_hex, Readers::owner));
+    REQUIRE_FALSE(files::write_own_file(folder.path() / "begin", "join 1 " + uuid_hex,
+                                        files::Readers::owner));
     for (int run = 0; run < 2; ++run) {
         CAPTURE(run);
         const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
@@ -137,7 +138,8 @@ TEST_CASE("a joining node keeps its secret until it is a member") {
 
 TEST_CASE("a member that lost its ledger begins no new one") {
     const store::StoreFolder folder;
-    REQUIRE_FALSE(write_small_file(folder.path() / "begin", "found " + uuid_hex, Readers::owner));
+    REQUIRE_FALSE(
+        files::write_own_file(folder.path() / "begin", "found " + uuid_hex, files::Readers::owner));
     REQUIRE(begin_membership(folder.path(), here(), keys_file, some_time).has_value());
     for (const char* part : {"ledger.db", "ledger.db-wal"})
         std::filesystem::remove(folder.path() / part);
@@ -223,15 +225,15 @@ TEST_CASE("a node that is invited already is invited anew, under its number") {
 TEST_CASE("a small file is written whole, read within its bound, and said to be missing") {
     const store::StoreFolder folder;
     const auto file = folder.path() / "some";
-    const auto missing = read_small_file(file, 10);
+    const auto missing = files::read_own_file(file, 10);
     REQUIRE(missing.has_value());
     CHECK_FALSE(missing->has_value());
-    REQUIRE_FALSE(write_small_file(file, "0123456789", Readers::owner));
-    const auto whole = read_small_file(file, 10);
+    REQUIRE_FALSE(files::write_own_file(file, "0123456789", files::Readers::owner));
+    const auto whole = files::read_own_file(file, 10);
     REQUIRE((whole.has_value() && whole->has_value()));
     CHECK(**whole == "0123456789");
-    CHECK_FALSE(read_small_file(file, 9).has_value());
+    CHECK_FALSE(files::read_own_file(file, 9).has_value());
     const auto mode = std::filesystem::status(file).permissions();
     CHECK(mode == (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
-    CHECK(write_small_file(folder.path() / "no/such", "x", Readers::owner).has_value());
+    CHECK(files::write_own_file(folder.path() / "no/such", "x", files::Readers::owner).has_value());
 }

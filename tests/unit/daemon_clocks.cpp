@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/clocks.hpp"
+#include "heartbeat/daemon/wall_time.hpp"
 
 #include <doctest/doctest.h>
 

@@ -5,7 +5,7 @@
 #include "heartbeat/core/cluster_rules.hpp"
 #include "heartbeat/daemon/beginning.hpp"
 #include "heartbeat/daemon/recovering.hpp"
-#include "heartbeat/daemon/small_file.hpp"
+#include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 #include "heartbeat/wire/ledger_backup.hpp"
 #include "tests/unit/agreed_cluster.hpp"
@@ -66,8 +66,8 @@ struct LostCluster {
         REQUIRE(created.has_value());
     }
     void confirm(const ConfirmedRecovery& what) const {
-        REQUIRE_FALSE(write_small_file(recover_file(folder.path()), recovery_text(what),
-                                       config::Readers::owner));
+        REQUIRE_FALSE(files::write_own_file(recover_file(folder.path()), recovery_text(what),
+                                            files::Readers::owner));
     }
     bool is_confirmed() const { return std::filesystem::exists(recover_file(folder.path())); }
     /// What a start makes of it; the ledger is closed behind it.
@@ -218,8 +218,8 @@ TEST_SUITE("daemon: recovering") {
 
     TEST_CASE("a damaged word is refused, and names its file") {
         const LostCluster lost;
-        REQUIRE_FALSE(
-            write_small_file(recover_file(lost.folder.path()), "recover", config::Readers::owner));
+        REQUIRE_FALSE(files::write_own_file(recover_file(lost.folder.path()), "recover",
+                                            files::Readers::owner));
         const auto refused = lost.start();
         REQUIRE_FALSE(refused.has_value());
         CHECK(refused.error().find("/recover") != std::string::npos);
@@ -252,7 +252,7 @@ struct RestoringNode {
         put("member", "member 1\n");
     }
     void put(const char* file, const std::string& text) const {
-        REQUIRE_FALSE(write_small_file(folder.path() / file, text, config::Readers::owner));
+        REQUIRE_FALSE(files::write_own_file(folder.path() / file, text, files::Readers::owner));
     }
     tl::expected<Membership, std::string> start() const {
         return begin_membership(folder.path(), here(), keys_file, 1);
@@ -307,7 +307,7 @@ TEST_SUITE("daemon: restoring") {
         };
         const Row rows[] = {
             {"no backup",
-             [](const RestoringNode& n) { remove_small_file(n.folder.path() / "restore"); },
+             [](const RestoringNode& n) { files::remove_own_file(n.folder.path() / "restore"); },
              "not here"},
             {"a damaged one", [](const RestoringNode& n) { n.put("restore", "hello"); },
              "no-backup"},

@@ -1,3 +1,3 @@
 inquest_module(inquest_sim_picture
-               USES inquest_sim_story inquest_sim_world inquest_core
+               USES inquest_sim_story
                LIBS fmt::fmt)

@@ -1,3 +1,3 @@
 inquest_module(inquest_sim_story
-               USES inquest_sim_world inquest_config inquest_core
+               USES inquest_sim_world
                LIBS fmt::fmt)

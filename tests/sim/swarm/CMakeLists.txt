@@ -1,3 +1,3 @@
 inquest_module(inquest_sim_swarm
-               USES inquest_sim_judges inquest_sim_story inquest_sim_world inquest_core
+               USES inquest_sim_judges
                LIBS fmt::fmt Threads::Threads)

@@ -1,6 +1,5 @@
 # The simulated world: the core and the codec as the daemon has them, and no socket, clock, file or
 # thread of the machine that it runs on.
 inquest_module(inquest_sim_world
-               USES inquest_agreement inquest_core inquest_ledger inquest_wire inquest_guests
-                    inquest_vmguard_rules inquest_domain inquest_machine
+               USES inquest_guests inquest_machine inquest_vmguard_rules
                LIBS fmt::fmt)

@@ -1,4 +1,4 @@
-#include "heartbeat/endings/small_file.hpp"
+#include "heartbeat/files/reading.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 
@@ -7,7 +7,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-namespace inquest::endings {
+namespace inquest::files {
 namespace {
 
 struct Opened {
@@ -15,9 +15,10 @@ struct Opened {
     std::size_t bytes = 0;  ///< as the system says; 0 for files of /proc
 };
 
-Result<Opened> open_ordinary(const std::filesystem::path& file) {
+Result<Opened> open_ordinary(const std::filesystem::path& file, int flags = 0) {
     Opened opened;
-    opened.fd = Descriptor(::open(file.c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC));
+    opened.fd =
+        Descriptor(::open(file.c_str(), O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC | flags));
     struct stat status {};
     if (!opened.fd.is_open() || ::fstat(opened.fd.get(), &status) != 0) return failed(errno);
     if (!S_ISREG(status.st_mode)) return failed(EINVAL);
@@ -42,7 +43,7 @@ Result<std::string> read_from(int fd, std::size_t place, std::size_t bytes_max) 
 
 }  // namespace
 
-Result<std::string> read_small_file(const std::filesystem::path& file, std::size_t bytes_max) {
+Result<std::string> read_start(const std::filesystem::path& file, std::size_t bytes_max) {
     const Result<Opened> opened = open_ordinary(file);
     if (!opened) return tl::unexpected(opened.error());
     return read_from(opened->fd.get(), 0, bytes_max);
@@ -57,4 +58,13 @@ Result<std::string> read_last_records(const std::filesystem::path& file, std::si
     return read_from(opened->fd.get(), (records - wanted) * record_bytes, wanted * record_bytes);
 }
 
-}  // namespace inquest::endings
+Result<std::string> read_whole(const std::filesystem::path& file, std::size_t bytes_max) {
+    const Result<Opened> opened = open_ordinary(file, O_NOFOLLOW);
+    if (!opened) return tl::unexpected(opened.error());
+    if (opened->bytes > bytes_max) return failed(EFBIG);
+    Result<std::string> text = read_from(opened->fd.get(), 0, opened->bytes);
+    if (text && text->size() != opened->bytes) return failed(EIO);
+    return text;
+}
+
+}  // namespace inquest::files

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <string_view>
 
-namespace inquest::config {
+namespace inquest::files {
 
 enum class Readers : std::uint8_t { owner, everybody };
 
@@ -19,4 +19,4 @@ enum class Readers : std::uint8_t { owner, everybody };
 /// What happened in the folder of `file` is durable on return, as far as that can be had.
 void sync_folder_of(const std::filesystem::path& file);
 
-}  // namespace inquest::config
+}  // namespace inquest::files

@@ -1,4 +1,4 @@
-#include "fence/program_file.hpp"
+#include "fence/runnable.hpp"
 
 #include "fence/agent_call.hpp"
 #include "heartbeat/config/program_file.hpp"

@@ -1,4 +1,4 @@
-#include "heartbeat/config/whole_file.hpp"
+#include "heartbeat/files/whole_file.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 
@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-namespace inquest::config {
+namespace inquest::files {
 namespace {
 
 int write_text(const std::filesystem::path& file, std::string_view text, mode_t mode) {
@@ -43,4 +43,4 @@ void sync_folder_of(const std::filesystem::path& file) {
     if (opened.is_open()) ::fsync(opened.get());
 }
 
-}  // namespace inquest::config
+}  // namespace inquest::files

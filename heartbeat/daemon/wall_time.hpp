@@ -1,0 +1,16 @@
+// Converts instants to the time of day.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/endings/wall.hpp"
+
+#include <string>
+
+namespace inquest::daemon {
+
+/// When `instant` was, by the clock on the wall.
+endings::Wall wall_of(Instant instant, const Clocks& clocks);
+/// The same as text: 2026-11-22T14:02:07.412318Z.
+std::string wall_time(Instant instant, const Clocks& clocks);
+
+}  // namespace inquest::daemon

@@ -1,0 +1,1 @@
+inquest_module(inquest_files USES inquest_base)

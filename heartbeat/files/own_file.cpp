@@ -1,0 +1,60 @@
+#include "heartbeat/files/own_file.hpp"
+
+#include "heartbeat/files/reading.hpp"
+
+#include <cerrno>
+#include <unistd.h>
+
+namespace inquest::files {
+namespace {
+
+/// The NVRAM of an ARM guest, the largest, has 64 MiB.
+constexpr std::size_t private_bytes_max = std::size_t{128} << 20;
+
+std::string trouble(const std::filesystem::path& file, const std::error_code& error) {
+    return file.string() + ": " + error.message();
+}
+
+}  // namespace
+
+std::optional<std::string> write_own_file(const std::filesystem::path& file, std::string_view text,
+                                          Readers readers) {
+    const Result<void> written = write_whole(file, text, readers);
+    if (written) return std::nullopt;
+    return trouble(file, written.error()) + ": make room, or the folder writable for inquestd";
+}
+
+tl::expected<std::optional<std::string>, std::string> read_own_file(
+    const std::filesystem::path& file, std::size_t most) {
+    Result<std::string> text = read_whole(file, most);
+    if (text) return std::move(*text);
+    switch (text.error().value()) {
+        case ENOENT: return std::nullopt;
+        case EINVAL: return tl::unexpected(file.string() + ": not an ordinary file");
+        case EFBIG:
+            return tl::unexpected(file.string() + ": longer than " + std::to_string(most) +
+                                  " bytes");
+        default: return tl::unexpected(trouble(file, text.error()));
+    }
+}
+
+void remove_own_file(const std::filesystem::path& file) {
+    ::unlink(file.c_str());
+    sync_folder_of(file);
+}
+
+FileText read_private(const std::filesystem::path& file) {
+    auto text = read_own_file(file, private_bytes_max);
+    if (!text) return tl::unexpected(text.error());
+    return std::move(*text).value_or("");
+}
+
+std::string write_private(const std::filesystem::path& file, std::string_view text) {
+    std::error_code error;
+    std::filesystem::create_directories(file.parent_path(), error);
+    if (error) return trouble(file.parent_path(), error);
+    const Result<void> written = write_whole(file, text, Readers::owner);
+    return written ? "" : trouble(file, written.error());
+}
+
+}  // namespace inquest::files
