@@ -114,16 +114,16 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
                                      Hearers hearers)
     : settings_(settings),
       ear_(std::make_shared<Ear>(io, std::move(hearers))),
-      census_(std::make_shared<Census>(settings.libvirt)),
-      seeing_(settings.libvirt, 1,
+      census_(std::make_shared<Census>(settings.uri)),
+      seeing_(settings.uri, 1,
               [ear = ear_, census = census_](const Connection& connection) {
                   follow_events(connection, ear, census);
               }),
-      ending_(settings.libvirt, ended_at_once),
-      tending_(settings.libvirt, ended_at_once),
-      starting_(settings.libvirt, started_at_once),
-      moving_(settings.libvirt, moved_at_once),
-      examining_(settings.libvirt, 1) {
+      ending_(settings.uri, ended_at_once),
+      tending_(settings.uri, ended_at_once),
+      starting_(settings.uri, started_at_once),
+      moving_(settings.uri, moved_at_once),
+      examining_(settings.uri, 1) {
     ear_->look = [this] { look(); };
 }
 

@@ -10,10 +10,10 @@
 #include "vmguard/libvirt_census.hpp"
 #include "vmguard/libvirt_line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
-#include "vmguard/run.hpp"
 
 #include <boost/asio/io_context.hpp>
 
+#include <filesystem>
 #include <memory>
 #include <string>
 
@@ -21,6 +21,12 @@ namespace inquest::vmguard {
 
 class LibvirtHypervisor : public Hypervisor {
  public:
+    struct Settings {
+        std::string uri;
+        std::string move;  ///< the URI of another node; {} stands for its address
+        std::filesystem::path state;
+    };
+
     /// The hearers are called on the thread of `io`.
     LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Hearers hearers);
     ~LibvirtHypervisor() override;

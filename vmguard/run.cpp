@@ -32,7 +32,9 @@ int run(const Settings& settings) {
     const Guard guard(
         io, settings,
         [&](const Hypervisor::Hearers& hearers) {
-            return std::make_unique<LibvirtHypervisor>(io, settings, hearers);
+            const LibvirtHypervisor::Settings libvirt{settings.libvirt, settings.move,
+                                                      settings.state};
+            return std::make_unique<LibvirtHypervisor>(io, libvirt, hearers);
         },
         say);
     say("guardd=ready");
