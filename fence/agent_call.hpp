@@ -7,7 +7,7 @@
 // same way, has ended with 0.
 #pragma once
 
-#include "heartbeat/core/fence_topology.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 #include "heartbeat/wire/fence_line.hpp"
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 // password counts at once. It is refused where others could read or plant it.
 #pragma once
 
-#include "heartbeat/core/fence_topology.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <tl/expected.hpp>
 

@@ -2,7 +2,7 @@
 // path's socket anew. Pure.
 #pragma once
 
-#include "heartbeat/core/event.hpp"
+#include "heartbeat/core/node/event.hpp"
 #include "netmon/local_half.hpp"
 
 #include <span>

@@ -1,6 +1,6 @@
 #include "vmguard/firmware_state.hpp"
 
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/needs.hpp"

@@ -1,7 +1,7 @@
 #include "heartbeat/agreement/agreement.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 #include "heartbeat/wire/ledger_codec.hpp"
 

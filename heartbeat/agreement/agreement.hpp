@@ -16,12 +16,12 @@
 #include "heartbeat/agreement/fencing.hpp"
 #include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/agreement/request.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/fence_planning.hpp"
-#include "heartbeat/core/guest_planning.hpp"
-#include "heartbeat/core/ledger_told.hpp"
-#include "heartbeat/core/motion.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/guest_planning.hpp"
+#include "heartbeat/core/node/ledger_told.hpp"
+#include "heartbeat/core/node/motion.hpp"
 #include "heartbeat/ledger/ledger.hpp"
 
 #include <tl/expected.hpp>

@@ -1,8 +1,8 @@
 // Condemnations: what the coordinator makes of its core's motions, and what a member's core is told
 // of those that stand.
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
-#include "heartbeat/core/fence_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <algorithm>

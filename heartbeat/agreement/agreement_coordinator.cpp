@@ -1,9 +1,9 @@
 // What the coordinator does without being asked: votes for those who should have them, and the new
 // key's turn.
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
-#include "heartbeat/core/expected_votes.hpp"
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -4,9 +4,9 @@
 // Who asks a device follows from the state alone, so it makes no difference who coordinates by
 // then: an order is given when its attempt is applied, and taken back when that stands no more.
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
-#include "heartbeat/core/fence_planning.hpp"
-#include "heartbeat/core/fence_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,7 +1,7 @@
 // Who runs guarded VMs: what members tell of their room, and to whom the coordinator gives one
 // next.
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/guest_planning.hpp"
+#include "heartbeat/core/cluster/guest_planning.hpp"
 
 namespace inquest::agreement {
 namespace {

@@ -1,5 +1,5 @@
-// Levels (core/level.hpp): when the cluster's is raised, and what a member does whose program is
-// older than it.
+// Levels (core/settings/level.hpp): when the cluster's is raised, and what a member does whose
+// program is older than it.
 //
 // Nothing above this program's level ever gets into its log: an acknowledgement would say that this
 // voter has heeded the entry, and it cannot even read it. Only a program that was replaced by an

@@ -1,6 +1,6 @@
 // Requests on their way to the coordinator and into the log.
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <algorithm>

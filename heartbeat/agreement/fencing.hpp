@@ -2,8 +2,8 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/core/fence_attempt.hpp"
-#include "heartbeat/core/fence_topology.hpp"
+#include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <compare>
 #include <cstdint>

@@ -3,8 +3,8 @@
 // asks for it like for anything else, until the state shows it.
 #pragma once
 
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/guests.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/node/guests.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "heartbeat/agreement/request.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/guest_room.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/guest_room.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <cstdint>

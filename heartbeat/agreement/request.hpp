@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
 
 #include <cstdint>
 #include <string_view>

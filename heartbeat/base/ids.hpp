@@ -30,7 +30,7 @@ using Incarnation = Strong<std::uint32_t, struct IncarnationTag>;
 /// One run of the daemon within an incarnation, from 1.
 using Session = Strong<std::uint32_t, struct SessionTag>;
 
-/// A beat's number within its session: the number of its slot (see core/schedule.hpp).
+/// A beat's number within its session: the number of its slot (see core/detector/schedule.hpp).
 using Sequence = Strong<std::uint64_t, struct SequenceTag>;
 
 inline constexpr std::size_t members_max = 32;

@@ -10,7 +10,7 @@
 
 #include "heartbeat/bus/carrier.hpp"
 #include "heartbeat/bus/peers.hpp"
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <tl/expected.hpp>

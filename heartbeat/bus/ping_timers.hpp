@@ -6,7 +6,7 @@
 // the last link), a late one nothing; so the timeout is generous.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <algorithm>
 

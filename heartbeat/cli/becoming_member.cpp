@@ -7,7 +7,7 @@
 #include "heartbeat/cli/waiting.hpp"
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <algorithm>
 

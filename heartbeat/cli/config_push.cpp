@@ -9,7 +9,7 @@
 #include "heartbeat/cli/life.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/wire/ledger_backup.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/confirming.hpp"
 
 #include "heartbeat/cli/conversation.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/explain_text.hpp"
 
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <cstddef>
 

@@ -12,7 +12,7 @@
 #include "heartbeat/cli/confirming.hpp"
 #include "heartbeat/cli/last_events.hpp"
 #include "heartbeat/cli/life.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <fmt/format.h>
 

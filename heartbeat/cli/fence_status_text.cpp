@@ -1,7 +1,7 @@
 #include "heartbeat/cli/fence_status_text.hpp"
 
 #include "heartbeat/cli/table.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <algorithm>
 

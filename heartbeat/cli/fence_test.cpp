@@ -12,8 +12,8 @@
 #include "heartbeat/cli/fence_off.hpp"
 #include "heartbeat/cli/life.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/fence_text.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <fmt/format.h>
 

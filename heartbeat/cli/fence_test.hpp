@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/reply.hpp"
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/wire/fence_line.hpp"
 #include "heartbeat/wire/local.hpp"
 

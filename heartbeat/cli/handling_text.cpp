@@ -1,6 +1,6 @@
 #include "heartbeat/cli/handling_text.hpp"
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "heartbeat/cli/history_text.hpp"
 
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 namespace inquest::cli {
 

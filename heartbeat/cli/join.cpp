@@ -14,7 +14,7 @@
 #include "heartbeat/cli/life.hpp"
 #include "heartbeat/cli/waiting.hpp"
 #include "heartbeat/config/agreed.hpp"
-#include "heartbeat/core/duration_text.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/join_token.hpp"

@@ -3,8 +3,8 @@
 #include "heartbeat/cli/client.hpp"
 #include "heartbeat/cli/event_reading.hpp"
 #include "heartbeat/cli/reply.hpp"
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/node/transition.hpp"
 
 #include <algorithm>
 #include <deque>

@@ -20,7 +20,7 @@
 #include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 

@@ -5,7 +5,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/program_file.hpp"
-#include "heartbeat/core/duration_text.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <cstddef>

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/matrix_picture.hpp"
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <algorithm>
 #include <optional>

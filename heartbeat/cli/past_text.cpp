@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/reply.hpp"
 #include "heartbeat/cli/table.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <chrono>
 #include <cstdint>

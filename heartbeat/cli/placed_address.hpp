@@ -1,7 +1,7 @@
 // "lan-a=192.0.2.1@sw-a": where a node is on a path, as it is typed.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <tl/expected.hpp>
 

@@ -4,7 +4,7 @@
 #include "heartbeat/cli/table.hpp"
 #include "heartbeat/cli/terminal.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/wire/digest.hpp"
 #include "rdma/selftest.hpp"
 

@@ -3,8 +3,8 @@
 #include "heartbeat/cli/history_text.hpp"
 #include "heartbeat/cli/moment.hpp"
 #include "heartbeat/cli/table.hpp"
-#include "heartbeat/core/phrase.hpp"
-#include "heartbeat/core/receipt.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/receipt.hpp"
 
 #include <algorithm>
 #include <array>

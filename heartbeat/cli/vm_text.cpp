@@ -1,7 +1,7 @@
 #include "heartbeat/cli/vm_text.hpp"
 
 #include "heartbeat/cli/table.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/conversation.hpp"
 #include "heartbeat/config/duration.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <algorithm>
 #include <thread>

@@ -3,7 +3,7 @@
 #include "heartbeat/cli/doctor_text.hpp"
 #include "heartbeat/cli/program_output.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/endings/boot_id.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/watchdog/device.hpp"

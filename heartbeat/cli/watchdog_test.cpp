@@ -4,7 +4,7 @@
 #include "heartbeat/cli/daemon_process.hpp"
 #include "heartbeat/cli/life.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/endings/boot_id.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/watchdog/device.hpp"

@@ -2,7 +2,7 @@
 // the path, and slots of a disk.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <tl/expected.hpp>
 

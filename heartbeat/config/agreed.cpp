@@ -2,7 +2,7 @@
 
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/fence_changes.hpp"
-#include "heartbeat/core/expected_votes.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
 
 #include <fmt/format.h>
 

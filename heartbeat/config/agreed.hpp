@@ -5,8 +5,8 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <string>
 #include <variant>

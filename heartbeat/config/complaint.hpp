@@ -1,7 +1,7 @@
 // What is wrong with a configuration file, in the words that a person needs to repair it.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <string>
 #include <vector>

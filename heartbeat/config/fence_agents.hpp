@@ -3,7 +3,7 @@
 // An agent's metadata does not tell that: fence_dummy offers the same actions as a power switch.
 #pragma once
 
-#include "heartbeat/core/fence_topology.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <cstdint>
 #include <optional>

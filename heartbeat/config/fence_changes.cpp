@@ -1,7 +1,7 @@
 #include "heartbeat/config/fence_changes.hpp"
 
 #include "heartbeat/config/duration.hpp"
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 
 #include <fmt/format.h>
 

@@ -5,8 +5,8 @@
 #pragma once
 
 #include "heartbeat/config/fence_agents.hpp"
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <optional>
 

@@ -2,7 +2,7 @@
 
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/suggestion.hpp"
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 
 #include <algorithm>
 #include <string>

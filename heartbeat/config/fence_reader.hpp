@@ -3,7 +3,7 @@
 
 #include "heartbeat/config/complaint.hpp"
 #include "heartbeat/config/document.hpp"
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 namespace inquest::config {
 

@@ -1,6 +1,6 @@
 #include "heartbeat/config/following.hpp"
 
-#include "heartbeat/core/duration_text.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 
 #include <algorithm>
 #include <utility>

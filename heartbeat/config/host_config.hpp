@@ -6,9 +6,9 @@
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/config/complaint.hpp"
 #include "heartbeat/config/http_endpoint.hpp"
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/terms.hpp"
-#include "heartbeat/core/watchdog_timing.hpp"
+#include "heartbeat/core/settings/config.hpp"
+#include "heartbeat/core/settings/terms.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
 
 #include <cstdint>
 #include <optional>

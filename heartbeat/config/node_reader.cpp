@@ -3,7 +3,7 @@
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/suggestion.hpp"
-#include "heartbeat/core/duration_text.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -1,7 +1,7 @@
 // From the texts of node.toml and cluster.toml to a configuration, or to all complaints at once.
 //
 // Pure: texts in, configuration out. What the configuration must fulfil as a whole is decided by
-// the core (heartbeat/core/config.hpp); this module gives its findings a file and a line.
+// the core (heartbeat/core/settings/config.hpp); this module gives its findings a file and a line.
 #pragma once
 
 #include "heartbeat/config/complaint.hpp"

@@ -1,8 +1,8 @@
 // The agreed configuration as cluster.toml.
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/duration.hpp"
-#include "heartbeat/core/expected_votes.hpp"
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 
 #include <fmt/format.h>
 

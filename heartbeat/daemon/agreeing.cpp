@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/agreeing.hpp"
 
 #include "heartbeat/agreement/introduction.hpp"
-#include "heartbeat/core/fence_story.hpp"
+#include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/join_token.hpp"

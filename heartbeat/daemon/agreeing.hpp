@@ -14,7 +14,7 @@
 #include "heartbeat/base/time_histogram.hpp"
 #include "heartbeat/bus/knet.hpp"
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/beginning.hpp"
 #include "heartbeat/daemon/boot_timer.hpp"
 #include "heartbeat/daemon/fence_probes.hpp"

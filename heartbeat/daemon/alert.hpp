@@ -2,8 +2,8 @@
 // that node.toml names under [alerts] is run with them by inquest-fenced, off this thread.
 #pragma once
 
-#include "heartbeat/core/fence_topology.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <string>
 #include <vector>

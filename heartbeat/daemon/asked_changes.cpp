@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/asked_changes.hpp"
 
 #include "heartbeat/config/address.hpp"
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // be drawn by chance is drawn.
 #pragma once
 
-#include "heartbeat/core/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/guests/asked_guests.hpp"
 #include "heartbeat/wire/change.hpp"
 #include "heartbeat/wire/join_token.hpp"

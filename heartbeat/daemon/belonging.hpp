@@ -7,7 +7,7 @@
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/agreeing.hpp"
 #include "heartbeat/daemon/beginning.hpp"
 #include "heartbeat/daemon/followed_files.hpp"

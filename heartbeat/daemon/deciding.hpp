@@ -1,13 +1,13 @@
 // The deciding thread: one event loop around the core.
 //
-// The whole of it is the protocol of core/node.hpp: wait until the core's deadline, drain every
-// socket, wake the core, carry out its actions. Beats do not wake the thread one by one; they are
-// read at the next deadline, with the kernel's stamps saying when they came. One wake-up a beat
+// The whole of it is the protocol of core/node/node.hpp: wait until the core's deadline, drain
+// every socket, wake the core, carry out its actions. Beats do not wake the thread one by one; they
+// are read at the next deadline, with the kernel's stamps saying when they came. One wake-up a beat
 // interval and path instead of one a beat is most of what this daemon saves.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/belonging.hpp"
 #include "heartbeat/daemon/control.hpp"
 #include "heartbeat/daemon/diary_thread.hpp"

@@ -1,7 +1,7 @@
 // What the deciding thread does for the guests of this node: the keeper that feeds the watchdog,
 // the guard that runs them, and the lease that both are told of.
-#include "heartbeat/core/guest_rules.hpp"
-#include "heartbeat/core/terms_rules.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/cluster/terms_rules.hpp"
 #include "heartbeat/daemon/deciding.hpp"
 #include "heartbeat/daemon/guest_replies.hpp"
 #include "heartbeat/service/clocks.hpp"

@@ -1,5 +1,5 @@
-#include "heartbeat/core/lease.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/node/lease.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/bus_findings.hpp"
 #include "heartbeat/daemon/health_reply.hpp"
 #include "heartbeat/daemon/json_text.hpp"

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/enforcing.hpp"
 
-#include "heartbeat/core/duration_text.hpp"
-#include "heartbeat/core/watchdog_timing.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/machine.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"

@@ -9,9 +9,9 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/guests.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/node/guests.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/boot_mark.hpp"
 #include "heartbeat/daemon/journal.hpp"
 #include "heartbeat/daemon/keeper_line.hpp"

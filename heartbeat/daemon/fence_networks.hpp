@@ -4,7 +4,7 @@
 // that calls for the device takes it away.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "netmon/findings.hpp"
 
 #include <span>

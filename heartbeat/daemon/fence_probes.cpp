@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/fence_probes.hpp"
 
-#include "heartbeat/core/storage_cover.hpp"
+#include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/daemon/boot_timer.hpp"
 #include "heartbeat/daemon/fencing.hpp"
 #include "heartbeat/daemon/journal.hpp"

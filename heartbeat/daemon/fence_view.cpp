@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/fence_view.hpp"
 
-#include "heartbeat/core/fence_attempt.hpp"
+#include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/wire/fence_line.hpp"
 
 #include <fmt/format.h>

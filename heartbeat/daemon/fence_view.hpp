@@ -2,8 +2,8 @@
 // others tell of theirs, as one table; and of each node whether its plan would switch it off.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/fence_readiness.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/fence_readiness.hpp"
 #include "heartbeat/daemon/fence_probes.hpp"
 #include "heartbeat/wire/fence_sight.hpp"
 

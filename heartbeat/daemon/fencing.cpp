@@ -2,7 +2,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/fence_objections.hpp"
-#include "heartbeat/core/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <boost/asio/post.hpp>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/daemon/boot_timer.hpp"
 #include "heartbeat/daemon/journal.hpp"
 #include "heartbeat/wire/fence_line.hpp"

@@ -2,7 +2,7 @@
 
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/daemon/beginning.hpp"
 #include "heartbeat/daemon/recovering.hpp"
 #include "heartbeat/files/own_file.hpp"

@@ -5,7 +5,7 @@
 // changes.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <boost/asio/thread_pool.hpp>
 

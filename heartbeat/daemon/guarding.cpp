@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/guarding.hpp"
 
-#include "heartbeat/core/duration_text.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>

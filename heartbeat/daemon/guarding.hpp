@@ -6,7 +6,7 @@
 //   guard ──> Presence ──> the watchdog, and the others (guest_reports.hpp)
 #pragma once
 
-#include "heartbeat/core/guests.hpp"
+#include "heartbeat/core/node/guests.hpp"
 #include "heartbeat/daemon/boot_timer.hpp"
 #include "heartbeat/daemon/guard_socket.hpp"
 #include "heartbeat/daemon/journal.hpp"

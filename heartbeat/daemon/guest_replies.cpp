@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/guest_replies.hpp"
 
-#include "heartbeat/core/guest_rules.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/daemon/json_text.hpp"
 #include "heartbeat/guests/guest_story.hpp"
 #include "heartbeat/guests/vm_findings.hpp"

@@ -1,7 +1,7 @@
 // A transition with the instant that it had by the clock on the wall.
 #pragma once
 
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/endings/wall.hpp"
 
 #include <string>

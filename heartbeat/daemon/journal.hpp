@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/transition.hpp"
 
 #include <boost/lockfree/spsc_queue.hpp>
 

@@ -4,7 +4,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/wire/keys.hpp"
 #include "heartbeat/wire/testament.hpp"
 #include "heartbeat/wire/watchdog_line.hpp"

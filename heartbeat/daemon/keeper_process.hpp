@@ -1,9 +1,9 @@
 // The process that starts inquestd and outlives it.
 //
 // inquestd runs as its child. When the child dies by a signal, this one beats in its place
-// (core/keeper.hpp), by the testament that the child has left, and starts it again. A child that
-// ends by itself ends its keeper too, with the same exit code: told to stop, or unable to go on, it
-// knows better. Signals go on to the child. When this process dies the child dies with it.
+// (core/node/keeper.hpp), by the testament that the child has left, and starts it again. A child
+// that ends by itself ends its keeper too, with the same exit code: told to stop, or unable to go
+// on, it knows better. Signals go on to the child. When this process dies the child dies with it.
 //
 // It has one thread, waits for nothing but its child and the clock, and reads no file.
 #pragma once

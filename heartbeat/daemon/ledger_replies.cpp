@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/ledger_replies.hpp"
 
 #include "heartbeat/config/agreed.hpp"
-#include "heartbeat/core/phrase.hpp"
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/daemon/json_text.hpp"
 #include "heartbeat/daemon/lost_majority.hpp"
 #include "heartbeat/endings/wall.hpp"

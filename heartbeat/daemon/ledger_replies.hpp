@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/bus/carrier.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/agreeing.hpp"
 #include "heartbeat/daemon/beginning.hpp"
 #include "heartbeat/wire/change.hpp"

@@ -2,8 +2,8 @@
 // to this node: for log, events and alerts. The path itself stays good meanwhile.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "netmon/legs.hpp"
 
 #include <string>

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/lost_majority.hpp"
 
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/path_history.hpp"
 
-#include "heartbeat/core/duration_text.hpp"
-#include "heartbeat/core/path_state.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/wall_time.hpp"
 
 #include <fmt/format.h>

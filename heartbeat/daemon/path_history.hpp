@@ -2,9 +2,9 @@
 // lost together. It hears every transition that is told, and has some of its own to tell.
 #pragma once
 
-#include "heartbeat/core/arrival.hpp"
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/detector/arrival.hpp"
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/daemon/flapping.hpp"
 #include "heartbeat/daemon/joint_losses.hpp"
 

@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/recovering.hpp"
 
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"

@@ -16,8 +16,8 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/ledger/snapshot.hpp"
 #include "heartbeat/store/database.hpp"
 

@@ -1,9 +1,9 @@
 #include "heartbeat/daemon/replies.hpp"
 
-#include "heartbeat/core/fence_story.hpp"
-#include "heartbeat/core/lease.hpp"
-#include "heartbeat/core/phrase.hpp"
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/cluster/fence_story.hpp"
+#include "heartbeat/core/node/lease.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/daemon/guest_replies.hpp"
 #include "heartbeat/daemon/history_replies.hpp"
 #include "heartbeat/daemon/json_text.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/belonging.hpp"
 #include "heartbeat/daemon/diary.hpp"
 #include "heartbeat/daemon/enforcing.hpp"

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/standing_cuts.hpp"
 
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <algorithm>

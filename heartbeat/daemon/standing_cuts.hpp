@@ -5,7 +5,7 @@
 // more, and looks first. One that was lifted is made again at once, and somebody is told.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/daemon/boot_timer.hpp"
 #include "heartbeat/daemon/fencing.hpp"
 

@@ -13,8 +13,8 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/guests.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/node/guests.hpp"
 
 #include <cstdint>
 #include <map>

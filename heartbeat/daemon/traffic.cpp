@@ -1,7 +1,7 @@
 #include "heartbeat/daemon/traffic.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/core/disk_patience.hpp"
+#include "heartbeat/core/detector/disk_patience.hpp"
 #include "heartbeat/service/failure.hpp"
 
 #include <fmt/format.h>

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "heartbeat/paths/disk.hpp"
 #include "heartbeat/paths/socket_path.hpp"
 #include "heartbeat/wire/beat_codec.hpp"

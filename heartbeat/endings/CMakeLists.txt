@@ -1,3 +1,3 @@
 inquest_module(inquest_endings
-               USES inquest_core inquest_files
+               USES inquest_core_settings inquest_files
                LIBS fmt::fmt)

@@ -1,6 +1,6 @@
 #include "heartbeat/endings/conclusion.hpp"
 
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <fmt/format.h>
 

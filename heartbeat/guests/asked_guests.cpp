@@ -1,7 +1,7 @@
 #include "heartbeat/guests/asked_guests.hpp"
 
 #include "heartbeat/config/address.hpp"
-#include "heartbeat/core/guest_rules.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 

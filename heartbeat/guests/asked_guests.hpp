@@ -1,8 +1,8 @@
 // What an administrator asks for about a guarded VM, as a sentence of the ledger.
 #pragma once
 
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/wire/change.hpp"
 #include "heartbeat/wire/guard_line.hpp"

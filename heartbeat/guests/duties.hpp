@@ -8,10 +8,10 @@
 // asked for until the agreed state shows it.
 #pragma once
 
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/guest_room.hpp"
-#include "heartbeat/core/guest_rules.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/guest_room.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // each cause, however many VMs it concerns. Pure.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <string>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "heartbeat/agreement/request.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/guests/proposals.hpp"
 #include "heartbeat/wire/guard_line.hpp"

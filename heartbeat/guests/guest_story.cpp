@@ -1,7 +1,7 @@
 #include "heartbeat/guests/guest_story.hpp"
 
-#include "heartbeat/core/guest_rules.hpp"
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
 
 #include <fmt/format.h>

@@ -2,10 +2,10 @@
 // say of their guests; and why, as a tree. Pure, and the same on every node.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/explanation.hpp"
-#include "heartbeat/core/guest_planning.hpp"
-#include "heartbeat/core/guest_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/guest_planning.hpp"
+#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/settings/explanation.hpp"
 #include "heartbeat/guests/guest_view.hpp"
 
 #include <string>

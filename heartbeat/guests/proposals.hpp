@@ -5,7 +5,7 @@
 #pragma once
 
 #include "heartbeat/agreement/request.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/guests/duties.hpp"
 
 #include <functional>

@@ -2,7 +2,7 @@
 // `vm list`, `explain`, `doctor`, its events and its alerts.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/guests/guest_view.hpp"
 
 #include <set>

@@ -1,8 +1,8 @@
 #include "heartbeat/incidents/incident.hpp"
 
-#include "heartbeat/core/phrase.hpp"
-#include "heartbeat/core/transition.hpp"
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "heartbeat/incidents/past.hpp"
 
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/transition.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,7 +1,7 @@
 #include "heartbeat/incidents/silence.hpp"
 
-#include "heartbeat/core/path_state.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/node/transition.hpp"
 
 #include <algorithm>
 #include <charconv>

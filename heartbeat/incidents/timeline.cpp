@@ -1,8 +1,8 @@
 #include "heartbeat/incidents/timeline.hpp"
 
-#include "heartbeat/core/path_state.hpp"
-#include "heartbeat/core/transition.hpp"
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
+#include "heartbeat/core/node/transition.hpp"
 #include "heartbeat/incidents/silence.hpp"
 
 #include <fmt/format.h>

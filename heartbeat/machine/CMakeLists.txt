@@ -1,3 +1,3 @@
 inquest_module(inquest_machine
-               USES inquest_core inquest_files
+               USES inquest_core_cluster inquest_files
                LIBS fmt::fmt)

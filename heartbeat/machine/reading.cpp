@@ -1,6 +1,6 @@
 #include "heartbeat/machine/reading.hpp"
 
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/files/reading.hpp"
 
 #include <fmt/format.h>

@@ -12,7 +12,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/result.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/arrival.hpp"
+#include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/paths/endpoint.hpp"
 #include "heartbeat/paths/error_counts.hpp"
 #include "heartbeat/paths/frames.hpp"

@@ -1,6 +1,6 @@
 #include "heartbeat/watchdog/device.hpp"
 
-#include "heartbeat/core/watchdog_timing.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 
 #include <fmt/format.h>

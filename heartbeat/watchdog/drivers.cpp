@@ -1,6 +1,6 @@
 #include "heartbeat/watchdog/drivers.hpp"
 
-#include "heartbeat/core/watchdog_timing.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
 
 #include <linux/watchdog.h>
 

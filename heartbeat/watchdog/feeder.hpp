@@ -1,6 +1,7 @@
 // Feeds a watchdog whose driver blocks, so that the deciding thread never waits for it.
 //
-// At most one feed is under way: core/watchdog_timing.hpp allows for one late feed, and no more.
+// At most one feed is under way: core/settings/watchdog_timing.hpp allows for one late feed, and no
+// more.
 #pragma once
 
 #include "heartbeat/base/result.hpp"

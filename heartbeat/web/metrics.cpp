@@ -1,7 +1,7 @@
 #include "heartbeat/web/metrics.hpp"
 
-#include "heartbeat/core/path_state.hpp"
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/endings/wall.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 #include "heartbeat/web/tallies.hpp"
 
-#include "heartbeat/core/fence_attempt.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/core/node/transition.hpp"
 
 #include <chrono>
 #include <string_view>

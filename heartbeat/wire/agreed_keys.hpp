@@ -1,7 +1,7 @@
 // The cluster's keys between their two homes: the ledger's state, and the text of cluster.keys.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <tl/expected.hpp>

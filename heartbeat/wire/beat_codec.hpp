@@ -42,7 +42,7 @@
 // 1,027 of 1,200; the largest there is, 32 nodes on 16 paths, fits an Ethernet frame.
 #pragma once
 
-#include "heartbeat/core/beat.hpp"
+#include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/wire/keys.hpp"
 #include "heartbeat/wire/refusal.hpp"
 

@@ -27,8 +27,8 @@
 //   {"kind":"vm-want","vm":"web","running":true,"node":""}
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/guest_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/guest_state.hpp"
 
 #include <tl/expected.hpp>
 

@@ -1,8 +1,8 @@
 // The fields of one JSON object, taken one after the other by a strict reader.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -6,8 +6,8 @@
 // as safe as cluster.keys.
 #pragma once
 
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <cstdint>
@@ -16,7 +16,7 @@
 
 namespace inquest::wire {
 
-/// Of level 0; each level (core/level.hpp) has the next one.
+/// Of level 0; each level (core/settings/level.hpp) has the next one.
 inline constexpr std::uint8_t entry_version = 8;
 inline constexpr std::uint8_t state_version = 9;
 

@@ -4,8 +4,8 @@
 // A guard repeats each item every second for as long as it holds.
 #pragma once
 
-#include "heartbeat/core/digest.hpp"
-#include "heartbeat/core/guest_state.hpp"
+#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <cstddef>

@@ -7,7 +7,7 @@
 //    "why":"..","remedy":".."}]}
 #pragma once
 
-#include "heartbeat/core/fence_topology.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 #include "heartbeat/wire/fence_line.hpp"
 
 #include <tl/expected.hpp>

@@ -20,7 +20,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/core/fence_topology.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <tl/expected.hpp>
 

@@ -1,6 +1,6 @@
 #include "heartbeat/wire/fence_sight.hpp"
 
-#include "heartbeat/core/fence_attempt.hpp"
+#include "heartbeat/core/cluster/fence_attempt.hpp"
 
 namespace inquest::wire {
 namespace {

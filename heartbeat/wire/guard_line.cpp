@@ -1,7 +1,7 @@
 #include "heartbeat/wire/guard_line.hpp"
 
-#include "heartbeat/core/cluster_state.hpp"
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/fence_line.hpp"
 
 #include <algorithm>

@@ -21,8 +21,8 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/guest_state.hpp"
-#include "heartbeat/core/guests.hpp"
+#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/node/guests.hpp"
 #include "heartbeat/wire/disk_news.hpp"
 #include "heartbeat/wire/packing.hpp"
 

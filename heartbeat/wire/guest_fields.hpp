@@ -2,8 +2,8 @@
 // cluster_codec.cpp alone, which writes and reads the whole.
 #pragma once
 
-#include "heartbeat/core/cluster_entry.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/disk_news.hpp"
 #include "heartbeat/wire/packing.hpp"
 

@@ -6,7 +6,7 @@
 // is refused before anything is written. It holds the cluster's keys: it is as secret as they are.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <tl/expected.hpp>
 

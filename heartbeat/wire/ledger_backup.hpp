@@ -11,7 +11,7 @@
 // restored ledger begins a new generation with a key of its own, so it needs none of them.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <tl/expected.hpp>
 

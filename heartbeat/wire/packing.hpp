@@ -31,7 +31,8 @@ class Writer {
     template <typename T>
     using Of = const T;
 
-    /// `level`: of the forms (core/level.hpp); what a form got later is left out of an older one.
+    /// `level`: of the forms (core/settings/level.hpp); what a form got later is left out of an
+    /// older one.
     explicit Writer(Bytes& to, std::uint8_t level = 0) : to_(to), level_(level) {}
     std::uint8_t level() const { return level_; }
 

@@ -22,7 +22,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/pulse_watch.hpp"
+#include "heartbeat/core/detector/pulse_watch.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <cstddef>

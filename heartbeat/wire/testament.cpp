@@ -1,6 +1,6 @@
 #include "heartbeat/wire/testament.hpp"
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <sodium.h>
 

@@ -4,7 +4,7 @@
 // bytes wipes them.
 #pragma once
 
-#include "heartbeat/core/keeper.hpp"
+#include "heartbeat/core/node/keeper.hpp"
 #include "heartbeat/wire/keys.hpp"
 #include "heartbeat/wire/packing.hpp"
 

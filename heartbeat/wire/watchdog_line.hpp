@@ -5,7 +5,7 @@
 // hands it the open descriptor along with its answer; and again to each daemon that follows.
 #pragma once
 
-#include "heartbeat/core/terms.hpp"
+#include "heartbeat/core/settings/terms.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <cstddef>

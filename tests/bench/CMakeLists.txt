@@ -10,7 +10,7 @@ foreach(source ${sources})
     set_target_properties(bench_${stem} PROPERTIES OUTPUT_NAME inquest-bench-${stem})
     inquest_view(bench_${stem} tests/bench PRIVATE)
     target_link_libraries(bench_${stem} PRIVATE
-        inquest_core inquest_wire inquest_config inquest_paths
+        inquest_wire inquest_config inquest_paths
         PkgConfig::SODIUM fmt::fmt benchmark::benchmark)
 endforeach()
 

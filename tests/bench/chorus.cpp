@@ -7,7 +7,7 @@
 //     inquest-bench-chorus --etc DIR --to NODE     until it is ended
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/beat.hpp"
+#include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/paths/endpoint.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
 #include "heartbeat/wire/keys.hpp"
@@ -160,8 +160,8 @@ Beat voice(const config::HostConfig& config, MemberId member, Session session) {
     return beat;
 }
 
-/// Each slot belongs to one path, as in core/schedule.hpp; slots that were slept through are left
-/// out, so that a busy machine never gets a burst of stale beats.
+/// Each slot belongs to one path, as in core/detector/schedule.hpp; slots that were slept through
+/// are left out, so that a busy machine never gets a burst of stale beats.
 [[noreturn]] void sing(const config::HostConfig& config, const wire::Keyring& keyring,
                        MemberId listener) {
     std::deque<Plane> planes;

@@ -2,8 +2,8 @@
 // refused, or of exactly one form; and whatever entry can be read, the rules answer it.
 #include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
-#include "heartbeat/core/guest_planning.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/guest_planning.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <algorithm>

@@ -2,8 +2,8 @@
 // them; of one sort alone, and of exactly one form. A keeper that has taken a testament says only
 // what has a form on the wire.
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/keeper.hpp"
+#include "heartbeat/core/node/keeper.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
 #include "heartbeat/wire/testament.hpp"
 #include "heartbeat/wire/watchdog_line.hpp"

@@ -1,8 +1,8 @@
 // `inquest-sim replay`: an incident again, and what other timings had made of it.
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/suggestion.hpp"
-#include "heartbeat/core/phrase.hpp"
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "tests/sim/judges/run.hpp"
 #include "tests/sim/orders.hpp"
 #include "tests/sim/story/load.hpp"

@@ -27,7 +27,8 @@ tidy_test(hook_is_installed installation.py ${CMAKE_BINARY_DIR})
 tidy_test(units_start_in_one_order units.py ${CMAKE_SOURCE_DIR})
 tidy_test(purity_is_checked purity.py --compiler ${CMAKE_CXX_COMPILER} --self-test)
 
-foreach(module inquest_base inquest_core inquest_ledger inquest_agreement)
+foreach(module inquest_base inquest_core_settings inquest_core_detector inquest_core_node
+               inquest_core_cluster inquest_ledger inquest_agreement)
     get_target_property(type ${module} TYPE)
     if(type STREQUAL "STATIC_LIBRARY")
         list(APPEND pure $<TARGET_FILE:${module}>)

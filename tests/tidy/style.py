@@ -115,8 +115,8 @@ PLANTED = {
     "netmon/link_utils.cpp": ("int f();\n", "`utils`"),
     "netmon/wide.cpp": (f"// {'x' * 98}\n", "101 columns"),
     "netmon/bare.hpp": ("int f();\n", "no `#pragma once`"),
-    "netmon/up.cpp": ('#include "../heartbeat/core/node.hpp"\n', "`../`"),
-    "netmon/angle.cpp": ("#include <heartbeat/core/node.hpp>\n", "in <>"),
+    "netmon/up.cpp": ('#include "../heartbeat/core/node/node.hpp"\n', "`../`"),
+    "netmon/angle.cpp": ("#include <heartbeat/core/node/node.hpp>\n", "in <>"),
     "netmon/short.cpp": ('#include "link.hpp"\n', "quotes are for"),
     "netmon/later.cpp": ("// TO" "DO: the rest\n", "unfinished"),
     "netmon/open.cpp": ("int f();", "does not end"),
@@ -124,7 +124,7 @@ PLANTED = {
 }
 SOUND = {
     "netmon/README.md": "what it is\n",
-    "netmon/link.hpp": '// why\n#pragma once\n\n#include "heartbeat/core/node.hpp"\n',
+    "netmon/link.hpp": '// why\n#pragma once\n\n#include "heartbeat/core/node/node.hpp"\n',
     "netmon/edge.cpp": f"// {'é' * 97}\n",
 }
 

@@ -4,7 +4,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 add_executable(inquest_unit ${sources})
 inquest_view(inquest_unit tests/unit PRIVATE)
 target_link_libraries(inquest_unit PRIVATE
-    inquest_core inquest_ledger inquest_wire inquest_agreement inquest_config inquest_paths
+    inquest_ledger inquest_wire inquest_agreement inquest_config inquest_paths
     inquest_bus inquest_store inquest_netmon inquest_rdma inquest_endings inquest_cli inquest_daemon
     inquest_guests inquest_domain inquest_machine inquest_threads inquest_incidents inquest_web
     inquest_fence inquest_vmguard inquest_vmguard_rules inquest_storage inquest_sim inquest_watchdog

@@ -1,7 +1,7 @@
 // A cluster as its members have agreed on it, for tests of what is made of that.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 namespace inquest {
 

@@ -1,6 +1,6 @@
 // Guarded VMs between the members: how one comes to be guarded, to whom the coordinator gives it,
 // and what a loss makes of that.
-#include "heartbeat/core/guest_rules.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "tests/unit/agreement_armed.hpp"
 
 #include <doctest/doctest.h>

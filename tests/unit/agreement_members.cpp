@@ -1,6 +1,6 @@
 // Members come, vote, change their keys, and go: what the coordinator owes to all, without being
 // asked.
-#include "heartbeat/core/expected_votes.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
 #include "tests/unit/agreement_world.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 #include "tests/unit/agreement_world.hpp"
 
-#include "heartbeat/core/expected_votes.hpp"
-#include "heartbeat/core/lease.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
+#include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <fmt/format.h>

@@ -6,7 +6,7 @@
 #include "heartbeat/cli/node_files.hpp"
 #include "heartbeat/cli/placed_address.hpp"
 #include "heartbeat/cli/waiting.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <doctest/doctest.h>
 

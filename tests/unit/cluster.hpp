@@ -5,8 +5,8 @@
 // on two nodes agreeing about the time. One seed, one run.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/node.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -1,6 +1,6 @@
 // The devices whose "off" is no proof: by their agent, their plugs or their address.
 #include "heartbeat/config/fence_objections.hpp"
-#include "heartbeat/core/fence_attempt.hpp"
+#include "heartbeat/core/cluster/fence_attempt.hpp"
 
 #include <doctest/doctest.h>
 

@@ -2,7 +2,7 @@
 // written back, and what a push would change.
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 #include "tests/unit/agreed_cluster.hpp"
 
 #include <doctest/doctest.h>

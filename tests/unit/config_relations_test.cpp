@@ -1,6 +1,6 @@
-// The relations of heartbeat/core/config.hpp, on both sides of each boundary.
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/duration_text.hpp"
+// The relations of heartbeat/core/settings/config.hpp, on both sides of each boundary.
+#include "heartbeat/core/settings/config.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 
 #include <doctest/doctest.h>
 

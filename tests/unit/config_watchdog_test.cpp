@@ -2,7 +2,7 @@
 // the cluster allows.
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/core/duration_text.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,4 +1,4 @@
-#include "heartbeat/core/arrival.hpp"
+#include "heartbeat/core/detector/arrival.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // Attacks on the decision core: sequences of events that would lead it to a false word, or hide a
 // true one, if one of its rules were dropped.
-#include "heartbeat/core/detector.hpp"
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/detector.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
 #include "tests/unit/cluster.hpp"
 #include "tests/unit/core_views.hpp"
 

@@ -1,6 +1,6 @@
 // When an entry of the ledger is accepted, and what it makes of the state: one table for each.
-#include "heartbeat/core/cluster_rules.hpp"
-#include "heartbeat/core/expected_votes.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
 #include "tests/unit/core_cluster_states.hpp"
 
 #include <doctest/doctest.h>

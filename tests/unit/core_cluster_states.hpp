@@ -1,7 +1,7 @@
 // States of a cluster to test its rules with, and entries to change them.
 #pragma once
 
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // When a path is late and when it is silent, on both sides of each boundary.
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/detector.hpp"
+#include "heartbeat/core/detector/detector.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // How much silence a path over a disk is granted, and that it judges no network.
-#include "heartbeat/core/disk_patience.hpp"
-#include "heartbeat/core/peer_evidence.hpp"
+#include "heartbeat/core/detector/disk_patience.hpp"
+#include "heartbeat/core/detector/peer_evidence.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Whose side is a fault on? Directional matrices of one path, and the sentence that names the hand.
-#include "heartbeat/core/fault_side.hpp"
+#include "heartbeat/core/detector/fault_side.hpp"
 #include "tests/unit/core_views.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // What the coordinator does next about a condemned member: levels in order, takeovers, pauses.
-#include "heartbeat/core/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
 #include "tests/unit/core_fence_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Would a node's levels switch it off, by what members have seen of its devices?
-#include "heartbeat/core/fence_readiness.hpp"
+#include "heartbeat/core/cluster/fence_readiness.hpp"
 #include "tests/unit/core_fence_states.hpp"
 
 #include <doctest/doctest.h>

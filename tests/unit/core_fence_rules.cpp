@@ -1,6 +1,6 @@
 // Fence devices, plans and attempts as the rules of the state have them: what is accepted, what
 // makes a receipt, and what a device that may be at work already keeps from happening.
-#include "heartbeat/core/fence_rules.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
 #include "tests/unit/core_fence_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // Armed clusters with fence devices, for tests of what is decided about them.
 #pragma once
 
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 #include "tests/unit/core_cluster_states.hpp"
 
 #include <initializer_list>

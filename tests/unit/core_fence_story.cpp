@@ -1,5 +1,5 @@
 // What people are told of a fence under way.
-#include "heartbeat/core/fence_story.hpp"
+#include "heartbeat/core/cluster/fence_story.hpp"
 #include "tests/unit/core_fence_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Which VM is given to whom next, and why others wait.
-#include "heartbeat/core/guest_planning.hpp"
+#include "heartbeat/core/cluster/guest_planning.hpp"
 #include "tests/unit/core_guest_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Who owns a guarded VM: which sentences are accepted, and above all what ends an ownership.
-#include "heartbeat/core/guest_rules.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "tests/unit/core_guest_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // Clusters with guarded VMs, for tests of what is decided about them.
 #pragma once
 
-#include "heartbeat/core/guest_rules.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "tests/unit/core_fence_states.hpp"
 
 #include <string>

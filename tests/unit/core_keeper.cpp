@@ -1,6 +1,6 @@
 // Who speaks while a daemon is down: the keeper, for how long and how often, and what others make
 // of it.
-#include "heartbeat/core/keeper.hpp"
+#include "heartbeat/core/node/keeper.hpp"
 #include "tests/unit/cluster.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // A node's lease: whose grants are needed, when they were worth something, and until when.
-#include "heartbeat/core/lease.hpp"
+#include "heartbeat/core/node/lease.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // The level of the rules: entries of before keep the old rule, and what came with a level is
 // refused below it.
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "tests/unit/core_guest_states.hpp"
 
 #include <doctest/doctest.h>

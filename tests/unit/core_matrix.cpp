@@ -1,6 +1,6 @@
 // What a view says, how long it counts, and whose votes are together; the arithmetic of quorum.
-#include "heartbeat/core/matrix.hpp"
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/detector/matrix.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 #include "tests/unit/core_views.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // A peer whose memory is read: its software moves, stands still, or cannot be seen.
-#include "heartbeat/core/pulse_watch.hpp"
+#include "heartbeat/core/detector/pulse_watch.hpp"
 
 #include <doctest/doctest.h>
 

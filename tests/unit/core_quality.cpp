@@ -1,6 +1,6 @@
 // Loss by counting, round-trip time by echo.
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/quality.hpp"
+#include "heartbeat/core/detector/quality.hpp"
 
 #include <doctest/doctest.h>
 

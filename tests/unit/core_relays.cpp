@@ -1,5 +1,5 @@
 // Who passes whose beats on to whom.
-#include "heartbeat/core/relays.hpp"
+#include "heartbeat/core/node/relays.hpp"
 #include "tests/unit/core_views.hpp"
 
 #include <doctest/doctest.h>

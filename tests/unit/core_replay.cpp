@@ -1,5 +1,5 @@
 // What is newer than all before it, and what is not.
-#include "heartbeat/core/replay.hpp"
+#include "heartbeat/core/detector/replay.hpp"
 
 #include <doctest/doctest.h>
 

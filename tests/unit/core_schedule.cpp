@@ -1,5 +1,5 @@
 // When each path beats, and under which number.
-#include "heartbeat/core/schedule.hpp"
+#include "heartbeat/core/detector/schedule.hpp"
 
 #include <doctest/doctest.h>
 

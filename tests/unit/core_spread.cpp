@@ -1,6 +1,6 @@
 // The middle and the worst hundredth of many values, in constant memory.
-#include "heartbeat/core/quality.hpp"
-#include "heartbeat/core/spread.hpp"
+#include "heartbeat/core/detector/quality.hpp"
+#include "heartbeat/core/detector/spread.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // When a node doubts itself, for how long, and when it should tell somebody.
-#include "heartbeat/core/stall_gate.hpp"
+#include "heartbeat/core/detector/stall_gate.hpp"
 
 #include <doctest/doctest.h>
 

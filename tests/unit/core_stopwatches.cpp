@@ -1,5 +1,5 @@
 // How long this node has known of a condemnation: from when, by which clock, and what begins anew.
-#include "heartbeat/core/stopwatches.hpp"
+#include "heartbeat/core/node/stopwatches.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // Terms: what a boot has committed about itself, the wait that follows from it, and the receipts
 // that rest on it.
-#include "heartbeat/core/terms.hpp"
+#include "heartbeat/core/settings/terms.hpp"
 #include "tests/unit/core_cluster_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // The table of verdicts, row by row, over matrices made by hand.
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
 #include "tests/unit/core_views.hpp"
 
 #include <doctest/doctest.h>

@@ -1,8 +1,8 @@
 // Matrices made by hand for tests: who says what of whom, as strings of path states.
 #pragma once
 
-#include "heartbeat/core/matrix.hpp"
-#include "heartbeat/core/roster.hpp"
+#include "heartbeat/core/detector/matrix.hpp"
+#include "heartbeat/core/detector/roster.hpp"
 #include "tests/unit/cluster.hpp"
 
 #include <string_view>

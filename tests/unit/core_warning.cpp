@@ -1,5 +1,5 @@
 // "You are condemned", read from a disk: when a node believes it.
-#include "heartbeat/core/warning.hpp"
+#include "heartbeat/core/node/warning.hpp"
 #include "tests/unit/core_machine.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // When this node's watchdog is fed and when no more, and how long its leases are.
-#include "heartbeat/core/watchdog_timing.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "tests/unit/core_machine.hpp"
 
 #include <doctest/doctest.h>

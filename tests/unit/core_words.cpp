@@ -1,9 +1,9 @@
 // Lengths of time and changes in words, and members by name: what people and scripts read.
-#include "heartbeat/core/path_state.hpp"
-#include "heartbeat/core/peer_evidence.hpp"
-#include "heartbeat/core/phrase.hpp"
-#include "heartbeat/core/roster.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/detector/peer_evidence.hpp"
+#include "heartbeat/core/detector/roster.hpp"
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "tests/unit/cluster.hpp"
 
 #include <doctest/doctest.h>

@@ -2,7 +2,7 @@
 // steps leaves.
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/daemon/beginning.hpp"
 #include "heartbeat/daemon/recovering.hpp"
 #include "heartbeat/files/own_file.hpp"

@@ -1,5 +1,5 @@
 // What the guard reads: notes, a domain's XML, the hook's questions, and packets from the network.
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "vmguard/hook_socket.hpp"
 #include "vmguard/life_packets.hpp"
 #include "vmguard/rules/domain_xml.hpp"

@@ -1,6 +1,6 @@
 // What members tell each other of fence devices, as bytes: only what encode() writes is taken.
-#include "heartbeat/core/fence_attempt.hpp"
-#include "heartbeat/core/fence_topology.hpp"
+#include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
 #include "heartbeat/wire/fence_sight.hpp"
 
 #include <doctest/doctest.h>

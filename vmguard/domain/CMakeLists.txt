@@ -1,2 +1,2 @@
 # Pure, and without a shared library: guard, daemon, simulator and libvirt's hook read XML by it.
-inquest_module(inquest_domain USES inquest_core LIBS pugixml)
+inquest_module(inquest_domain USES inquest_core_cluster LIBS pugixml)

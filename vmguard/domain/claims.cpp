@@ -1,6 +1,6 @@
 #include "vmguard/domain/claims.hpp"
 
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
 #include <array>

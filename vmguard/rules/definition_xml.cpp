@@ -1,6 +1,6 @@
 #include "vmguard/rules/definition_xml.hpp"
 
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/rules/domain_xml.hpp"
 #include "vmguard/rules/xml_document.hpp"

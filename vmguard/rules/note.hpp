@@ -9,7 +9,7 @@
 // The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`.
 #pragma once
 
-#include "heartbeat/core/guest_state.hpp"
+#include "heartbeat/core/cluster/guest_state.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 
 #include <cstdint>

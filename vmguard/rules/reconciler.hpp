@@ -3,7 +3,7 @@
 // rule for one VM.
 #pragma once
 
-#include "heartbeat/core/arrival.hpp"
+#include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/rules/follower.hpp"
 #include "vmguard/rules/guest.hpp"

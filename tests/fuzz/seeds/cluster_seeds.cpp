@@ -1,7 +1,7 @@
 // Writes the first inputs of fuzz_cluster: `cluster_seeds FOLDER`. Run it again when a format
 // changes.
 #include "heartbeat/agreement/messages.hpp"
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <chrono>

@@ -1,6 +1,6 @@
 #include "tests/sim/judges/lease_oracle.hpp"
 
-#include "heartbeat/core/lease.hpp"
+#include "heartbeat/core/node/lease.hpp"
 #include "tests/sim/judges/oracle_facts.hpp"
 #include "tests/sim/world/world.hpp"
 

@@ -3,7 +3,7 @@
 // when as much time has passed since the decision as a lease can last.
 #pragma once
 
-#include "heartbeat/core/grant.hpp"
+#include "heartbeat/core/settings/grant.hpp"
 #include "tests/sim/judges/outcome.hpp"
 #include "tests/sim/world/watcher.hpp"
 

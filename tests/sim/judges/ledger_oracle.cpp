@@ -1,8 +1,8 @@
 #include "tests/sim/judges/ledger_oracle.hpp"
 
-#include "heartbeat/core/expected_votes.hpp"
-#include "heartbeat/core/fence_planning.hpp"
-#include "heartbeat/core/guest_rules.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/wire/ledger_codec.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/world/world.hpp"

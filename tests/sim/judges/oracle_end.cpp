@@ -1,9 +1,9 @@
 // What is owed at the end, where all faults have been over for long enough: the running are well to
 // each other, and of the gone all say the same.
-#include "heartbeat/core/fence_planning.hpp"
-#include "heartbeat/core/guest_rules.hpp"
-#include "heartbeat/core/lease.hpp"
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/node/lease.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/judges/oracle_memory.hpp"
 #include "tests/sim/world/guard.hpp"

@@ -1,6 +1,6 @@
 #include "tests/sim/judges/oracle_facts.hpp"
 
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/world/world.hpp"
 

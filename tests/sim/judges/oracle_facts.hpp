@@ -2,8 +2,8 @@
 // who slept, whose links were down. Nothing here is asked of a node, but when it wants to wake.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/event.hpp"
+#include "heartbeat/core/node/event.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/timeline.hpp"
 

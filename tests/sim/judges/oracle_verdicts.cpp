@@ -1,5 +1,5 @@
 // What a node says against another, against what it and the members that it hears were handed.
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/judges/oracle_memory.hpp"
 #include "tests/sim/world/world.hpp"

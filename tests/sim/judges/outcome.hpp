@@ -1,7 +1,7 @@
 // What came of one run.
 #pragma once
 
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/transition.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/post.hpp"
 #include "tests/sim/world/world.hpp"

@@ -1,6 +1,6 @@
 #include "tests/sim/judges/owner_oracle.hpp"
 
-#include "heartbeat/core/cluster_rules.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 

@@ -5,7 +5,7 @@
 // proofs are counted apart from the rules that the members go by.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "tests/sim/judges/outcome.hpp"
 #include "tests/sim/world/watcher.hpp"
 

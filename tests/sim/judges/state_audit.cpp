@@ -1,6 +1,6 @@
 #include "tests/sim/judges/state_audit.hpp"
 
-#include "heartbeat/core/digest.hpp"
+#include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <fmt/format.h>

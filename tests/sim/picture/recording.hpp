@@ -2,8 +2,8 @@
 // as lists of changes. The ledger's leases and the guests get a list each when they exist.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/picture/trouble.hpp"
 #include "tests/sim/world/timeline.hpp"
 

@@ -1,7 +1,7 @@
 // The faults of a run for the picture: each with its words, and with the time when it was over.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/timeline.hpp"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "tests/sim/story/fence_levels.hpp"
 
-#include "heartbeat/core/fence_text.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 #include "tests/sim/world/images.hpp"
 
 #include <algorithm>

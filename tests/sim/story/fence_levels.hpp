@@ -2,7 +2,7 @@
 // that all others may ask, and levels in that order.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <string>
 #include <vector>

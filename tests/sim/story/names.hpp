@@ -1,7 +1,7 @@
 // The names of a cluster, as a timeline may use them.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <optional>
 #include <string_view>

@@ -1,7 +1,7 @@
 #include "tests/sim/story/question_reader.hpp"
 
 #include "heartbeat/config/suggestion.hpp"
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
 
 #include <algorithm>
 #include <array>

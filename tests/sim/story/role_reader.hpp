@@ -1,7 +1,7 @@
 // Which nodes of a bare timeline are witnesses, vote, and are on which path.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/story/header_lines.hpp"
 
 namespace inquest::sim {

@@ -2,7 +2,7 @@
 // drawn.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/timeline.hpp"
 
 #include <cstdint>

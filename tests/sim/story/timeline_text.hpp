@@ -1,7 +1,7 @@
 // A timeline as text again: what a reader of it reads back as the same events.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/story/scenario.hpp"
 #include "tests/sim/world/timeline.hpp"
 

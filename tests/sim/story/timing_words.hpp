@@ -1,7 +1,7 @@
 // The keys of a cluster's timings, as configuration files spell them.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <array>
 #include <string_view>

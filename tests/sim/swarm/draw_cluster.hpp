@@ -1,7 +1,7 @@
 // A sound cluster by chance.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/swarm/dice.hpp"
 #include "tests/sim/swarm/draw.hpp"
 

@@ -1,7 +1,7 @@
 // A spell of faults by chance, and the calm after it.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/swarm/dice.hpp"
 #include "tests/sim/world/timeline.hpp"
 

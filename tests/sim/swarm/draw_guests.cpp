@@ -1,6 +1,6 @@
 #include "tests/sim/swarm/draw_guests.hpp"
 
-#include "heartbeat/core/watchdog_timing.hpp"
+#include "heartbeat/core/settings/watchdog_timing.hpp"
 
 #include <algorithm>
 

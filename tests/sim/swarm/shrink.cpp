@@ -3,7 +3,7 @@
 // smaller cluster.
 #include "tests/sim/swarm/shrink.hpp"
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/judges/run.hpp"
 
 #include <algorithm>

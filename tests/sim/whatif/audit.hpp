@@ -1,7 +1,7 @@
 // What is wrong with a cluster's topology, before anything breaks and when one thing does.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/whatif/whatif.hpp"
 
 #include <string>

@@ -1,6 +1,6 @@
 #include "tests/sim/whatif/costs.hpp"
 
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

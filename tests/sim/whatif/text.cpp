@@ -1,6 +1,6 @@
 #include "tests/sim/whatif/text.hpp"
 
-#include "heartbeat/core/phrase.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "tests/sim/whatif/fault_groups.hpp"
 #include "tests/sim/whatif/rows.hpp"
 

@@ -1,6 +1,6 @@
 #include "tests/sim/whatif/whatif.hpp"
 
-#include "heartbeat/core/quorum.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
 #include "tests/sim/whatif/costs.hpp"
 #include "tests/sim/world/world.hpp"
 

@@ -1,8 +1,8 @@
 // "What if switch A dies?": one's own configuration under each fault, in the simulated world.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/verdict.hpp"
+#include "heartbeat/core/detector/verdict.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -8,7 +8,7 @@
 #pragma once
 
 #include "heartbeat/agreement/messages.hpp"
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/keys.hpp"
 
 #include <cstddef>

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/core/ledger_told.hpp"
+#include "heartbeat/core/node/ledger_told.hpp"
 
 #include <cstddef>
 #include <cstdint>

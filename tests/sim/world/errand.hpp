@@ -2,7 +2,7 @@
 // where that member dies, and is over when the cluster has agreed or refused, or time is up.
 #pragma once
 
-#include "heartbeat/core/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/timeline.hpp"
 

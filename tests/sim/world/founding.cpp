@@ -1,7 +1,7 @@
 #include "tests/sim/world/founding.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/core/expected_votes.hpp"
+#include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 #include "tests/sim/world/images.hpp"
 

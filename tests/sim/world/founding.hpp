@@ -1,7 +1,7 @@
 // A cluster as the world begins with it: its members have been agreed on, have joined and vote.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/ledger/snapshot.hpp"
 #include "tests/sim/world/timeline.hpp"
 

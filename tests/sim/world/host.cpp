@@ -1,6 +1,6 @@
 #include "tests/sim/world/host.hpp"
 
-#include "heartbeat/core/arrival.hpp"
+#include "heartbeat/core/detector/arrival.hpp"
 #include "tests/sim/world/guard_line.hpp"
 
 #include <fmt/format.h>

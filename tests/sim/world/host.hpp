@@ -1,17 +1,17 @@
 // One machine: power, clocks, links, what it has stored, and the daemon around the core.
 //
-// The daemon is the loop of core/node.hpp as heartbeat/daemon runs it: sockets that fill, a drain
-// before every judgement, arrival stamps by the clock of day, overruns, the goodbye. Beside it
-// stands the agreement (scribe.hpp) with its disk, and what was agreed becomes the configuration
-// that the core follows. When the daemon dies its keeper speaks (core/keeper.hpp). The guests and
-// the watchdog behind them are the machine's (host_guests.cpp).
+// The daemon is the loop of core/node/node.hpp as heartbeat/daemon runs it: sockets that fill, a
+// drain before every judgement, arrival stamps by the clock of day, overruns, the goodbye. Beside
+// it stands the agreement (scribe.hpp) with its disk, and what was agreed becomes the configuration
+// that the core follows. When the daemon dies its keeper speaks (core/node/keeper.hpp). The guests
+// and the watchdog behind them are the machine's (host_guests.cpp).
 #pragma once
 
 #include "heartbeat/agreement/company.hpp"
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/keeper.hpp"
-#include "heartbeat/core/node.hpp"
+#include "heartbeat/core/node/keeper.hpp"
+#include "heartbeat/core/node/node.hpp"
 #include "tests/sim/world/former_machine.hpp"
 #include "tests/sim/world/host_clock.hpp"
 #include "tests/sim/world/moment.hpp"

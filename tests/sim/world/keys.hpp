@@ -4,7 +4,7 @@
 #pragma once
 
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 // its daemon writes whenever it follows something new. A crash takes none of it away.
 #pragma once
 
-#include "heartbeat/core/cluster_state.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <cstdint>
 #include <optional>

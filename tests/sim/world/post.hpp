@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/beat.hpp"
+#include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
 #include "tests/sim/world/keys.hpp"
 

@@ -2,8 +2,8 @@
 // and so on in turn. Every host has room for all of them.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
-#include "heartbeat/core/guest_state.hpp"
+#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/timeline.hpp"
 
 #include <cstddef>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/event.hpp"
-#include "heartbeat/core/transition.hpp"
+#include "heartbeat/core/node/event.hpp"
+#include "heartbeat/core/node/transition.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/timeline.hpp"
 

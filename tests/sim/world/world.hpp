@@ -4,7 +4,7 @@
 // it runs on: the same setup and events make the same run, to the byte.
 #pragma once
 
-#include "heartbeat/core/config.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/bus.hpp"
 #include "tests/sim/world/clients.hpp"
 #include "tests/sim/world/disk_words.hpp"

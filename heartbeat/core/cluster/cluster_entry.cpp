@@ -1,0 +1,39 @@
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+
+namespace inquest {
+
+ClusterEntry::Body::Body() = default;
+ClusterEntry::Body::Body(const Body&) = default;
+ClusterEntry::Body::Body(Body&&) noexcept = default;
+ClusterEntry::Body& ClusterEntry::Body::operator=(const Body&) = default;
+ClusterEntry::Body& ClusterEntry::Body::operator=(Body&&) noexcept = default;
+ClusterEntry::Body::~Body() = default;
+
+namespace {
+
+template <typename Said>
+bool says_more(const Said&) {
+    return false;
+}
+bool says_more(const Invited& said) { return said.member.machine != MachineId{}; }
+bool says_more(const IncarnationBegun& said) { return said.machine != MachineId{}; }
+bool says_more(const FenceDeviceSet& said) { return !said.device.covers.empty(); }
+bool says_more(const VmGuarded& said) { return !said.terms.disks.empty(); }
+bool says_more(const VmWanted& said) { return said.from_agreed; }
+bool says_more(const VmFailed& said) { return !said.why.empty(); }
+bool says_more(const LevelSet&) { return true; }
+bool says_more(const VmFollowed&) { return true; }
+bool says_more(const VmDrifted&) { return true; }
+
+}  // namespace
+
+Level level_of(const ClusterEntry& entry) {
+    const bool is_of_one = std::visit([](const auto& said) { return says_more(said); }, entry.body);
+    return is_of_one ? 1 : 0;
+}
+
+bool ClusterEntry::Body::equals(const Body& other) const {
+    return static_cast<const Sentence&>(*this) == static_cast<const Sentence&>(other);
+}
+
+}  // namespace inquest

@@ -1,0 +1,166 @@
+#include "heartbeat/core/cluster/condemnation_rules.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
+
+#include <algorithm>
+#include <functional>
+
+namespace inquest {
+namespace {
+
+using Refusal = EntryRefusal;
+
+/// Voters, each once, and a majority of them.
+bool are_a_majority(const ClusterState& state, const Electorate& witnesses) {
+    const bool ascend = std::adjacent_find(witnesses.begin(), witnesses.end(),
+                                           std::greater_equal<>()) == witnesses.end();
+    const bool all_vote = std::all_of(witnesses.begin(), witnesses.end(), [&](MemberId witness) {
+        const AgreedMember* member = state.member(witness);
+        return member != nullptr && member->votes == Vote::yes;
+    });
+    return ascend && all_vote &&
+           has_quorum(static_cast<int>(witnesses.size()), static_cast<int>(state.votes()));
+}
+
+/// Whoever lies silent is condemned by what the cluster sees, and only where it may act by itself.
+EntryRefusal check_silence(const ClusterState& state, const Condemned& condemned) {
+    if (state.armed == Armed::no) return Refusal::not_armed;
+    if (condemned.silence <= Duration::zero()) return Refusal::malformed;
+    return are_a_majority(state, condemned.witnesses) ? Refusal::none : Refusal::unsound;
+}
+
+/// A person needs neither; but there must be something that can do what they want.
+EntryRefusal check_wish(const AgreedMember& member, const Condemned& condemned) {
+    const bool says_more = condemned.silence != Duration::zero() || !condemned.witnesses.empty() ||
+                           condemned.hold != Hold::none;
+    if (says_more || condemned.person.size() > name_bytes_max) return Refusal::malformed;
+    const auto& levels = member.fence.levels;
+    return std::any_of(levels.begin(), levels.end(), has_device) ? Refusal::none
+                                                                 : Refusal::no_switch;
+}
+
+/// The member's condemnation at that index; nothing where another one stands, or none.
+Condemnation* standing(AgreedMember* member, std::uint64_t index) {
+    const bool stands =
+        member != nullptr && member->condemnation && member->condemnation->index == index;
+    return stands ? &*member->condemnation : nullptr;
+}
+
+/// Has the node ended its guests itself, by its lease and watchdog or by its own report? Then no
+/// start elsewhere rests on a device's answer.
+bool has_fenced_itself(const Condemnation& condemnation) {
+    const auto& tasks = condemnation.attempt->tasks;
+    return condemnation.receipt == Receipt::released ||
+           condemnation.receipt == Receipt::self_fence_elapsed ||
+           std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
+               return task.part.kind == FencePart::Kind::itself && task.result == FenceResult::done;
+           });
+}
+
+/// A device may still be at work, or its answer is all that keeps the node's guests from running
+/// twice.
+bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation) {
+    if (!condemnation.attempt || has_come_to_nothing(*condemnation.attempt)) return false;
+    if (state.level < 1 || awaits_device(*condemnation.attempt)) return true;
+    return !has_fenced_itself(condemnation);
+}
+
+}  // namespace
+
+EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
+    AgreedMember* member = state.member(condemned.member);
+    if (member == nullptr) return Refusal::no_member;
+    if (member->maintenance == Maintenance::on) return Refusal::in_maintenance;
+    if (member->boot_tag == 0 || member->incarnation != condemned.incarnation)
+        return Refusal::old_incarnation;
+    if (member->condemnation)
+        return condemned.person.empty() ? Refusal::already : Refusal::condemned;
+    const Refusal refusal =
+        condemned.person.empty() ? check_silence(state, condemned) : check_wish(*member, condemned);
+    if (refusal != Refusal::none) return refusal;
+    member->condemnation = Condemnation{.index = state.index,
+                                        .incarnation = condemned.incarnation,
+                                        .hold = condemned.hold,
+                                        .silence = condemned.silence,
+                                        .witnesses = condemned.witnesses,
+                                        .wall_seconds = condemned.wall_seconds,
+                                        .wished_by = condemned.person};
+    // Who wanted a VM to run there wants it to run, above all: it goes on where it is.
+    for (GuardedVm& vm : state.vms.list) {
+        if (vm.at == member->id) vm.at = nobody;
+    }
+    return Refusal::none;
+}
+
+EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
+    AgreedMember* member = state.member(acquitted.member);
+    const Condemnation* stands = standing(member, acquitted.condemnation);
+    if (stands == nullptr) return Refusal::no_condemnation;
+    if (is_being_fenced(state, *stands)) return Refusal::being_fenced;
+    // It is kept from their disks still, so they go on elsewhere.
+    if (!stands->cut.empty()) keep_proof(state, acquitted.member);
+    member->condemnation.reset();
+    return Refusal::none;
+}
+
+EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed) {
+    Condemnation* stands = standing(state.member(confirmed.member), confirmed.condemnation);
+    if (stands == nullptr) return Refusal::no_condemnation;
+    if (stands->receipt != Receipt::none) return Refusal::already;
+    stands->receipt = Receipt::operators_word;
+    stands->person = confirmed.person;
+    const std::size_t length = confirmed.person.size();
+    return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
+}
+
+EntryRefusal withdraw_word(ClusterState& state, const WordWithdrawn& withdrawn) {
+    Condemnation* stands = standing(state.member(withdrawn.member), withdrawn.condemnation);
+    if (stands == nullptr) return Refusal::no_condemnation;
+    if (stands->receipt != Receipt::operators_word) return Refusal::no_word;
+    stands->receipt = Receipt::none;
+    stands->person.clear();
+    stands->withdrawn = true;
+    const std::size_t length = withdrawn.person.size();
+    return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
+}
+
+EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
+    Condemnation* stands = standing(state.member(lifted.member), lifted.condemnation);
+    if (stands == nullptr) return Refusal::no_condemnation;
+    const bool by_person = lifted.because == HoldLifted::Because::person;
+    const bool rages = storm_rages(state, stands->index, lifted.wall_seconds);
+    // Also one that is held by nothing but a storm that broke loose since it was condemned.
+    const bool waits = stands->hold != Hold::none || (by_person && rages && !stands->released);
+    if (!waits) return Refusal::already;
+    const bool is_over = stands->hold == Hold::storm && !rages;
+    if (!by_person && !is_over) return Refusal::storm;
+    stands->hold = Hold::none;
+    stands->released = by_person;
+    return Refusal::none;
+}
+
+EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& elapsed) {
+    AgreedMember* member = state.member(elapsed.member);
+    Condemnation* stands = standing(member, elapsed.condemnation);
+    if (stands == nullptr) return Refusal::no_condemnation;
+    if (stands->receipt != Receipt::none) return Refusal::already;
+    if (!proves_itself(*member)) return Refusal::no_terms;
+    if (elapsed.waited < self_fence_wait(*member->terms, state.timing.margin))
+        return Refusal::too_soon;
+    return note_elapsed(state, *member, *stands) ? Refusal::none : Refusal::already;
+}
+
+EntryRefusal release(ClusterState& state, const Released& released) {
+    Condemnation* stands = standing(state.member(released.member), released.condemnation);
+    if (stands == nullptr) return Refusal::no_condemnation;
+    if (stands->receipt != Receipt::none) return Refusal::already;
+    // Who is to be switched off is not off because it runs nothing.
+    if (!stands->wished_by.empty()) return Refusal::being_fenced;
+    stands->receipt = Receipt::released;
+    return Refusal::none;
+}
+
+}  // namespace inquest

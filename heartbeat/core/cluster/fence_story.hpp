@@ -1,0 +1,28 @@
+// What is being done to switch a condemned member off, in sentences.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/settings/explanation.hpp"
+
+#include <optional>
+#include <string>
+
+namespace inquest {
+
+/// "bmc-n3 is asked by n1", "bmc-n3 failed: no route; pdu is asked by n2"; where nothing is asked,
+/// why not. Empty: nothing stands, or it is proven by now.
+std::string fence_headline(const ClusterState& state, const AgreedMember& member);
+
+/// The attempt as a claim with a part for each device, also once they have done it; nothing where
+/// nothing is being done.
+std::optional<Explanation> explain_fence(const ClusterState& state, const AgreedMember& member);
+
+/// "bmc-n3, asked by n1": the devices that have switched it off; empty: none has.
+std::string switched_by(const ClusterState& state, const AgreedMember& member);
+
+/// For machines: "fenced=n3 device=bmc-n3 result=done", "fenced=n3 result=begun"; empty where the
+/// entry is about no device at work. `state` has the attempt.
+std::string fence_facts(const ClusterState& state, const ClusterEntry& entry);
+
+}  // namespace inquest

@@ -1,0 +1,3 @@
+inquest_module(inquest_core_node
+               USES inquest_core_detector
+               LIBS fmt::fmt)

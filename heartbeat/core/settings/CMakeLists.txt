@@ -1,0 +1,3 @@
+inquest_module(inquest_core_settings
+               USES inquest_base
+               LIBS fmt::fmt)
