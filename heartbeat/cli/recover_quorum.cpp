@@ -5,7 +5,8 @@
 //   1. the plan is shown; without --for-real that is all
 //   2. the cluster's name is typed, or given with --confirm
 //   3. inquestd looks once more whether anybody lives, writes STATE/recover and ends
-//   4. it is started again, and begins the new generation (daemon/recovering.hpp has its steps)
+//   4. it is started again, and begins the new generation (daemon/membership/recovering.hpp has its
+//   steps)
 //   5. the checks are shown, as after `init`
 #include "heartbeat/cli/agreeing.hpp"
 #include "heartbeat/cli/becoming_member.hpp"

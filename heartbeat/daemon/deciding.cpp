@@ -1,12 +1,12 @@
 #include "heartbeat/daemon/deciding.hpp"
 
 #include "heartbeat/config/following.hpp"
-#include "heartbeat/daemon/alert.hpp"
-#include "heartbeat/daemon/guest_replies.hpp"
-#include "heartbeat/daemon/health_reply.hpp"
-#include "heartbeat/daemon/leg_happening.hpp"
-#include "heartbeat/daemon/run_file.hpp"
-#include "heartbeat/daemon/wall_time.hpp"
+#include "heartbeat/daemon/control/guest_replies.hpp"
+#include "heartbeat/daemon/control/health_reply.hpp"
+#include "heartbeat/daemon/events/alert.hpp"
+#include "heartbeat/daemon/events/run_file.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
+#include "heartbeat/daemon/network/leg_happening.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 

@@ -2,8 +2,8 @@
 // the guard that runs them, and the lease that both are told of.
 #include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/core/cluster/terms_rules.hpp"
+#include "heartbeat/daemon/control/guest_replies.hpp"
 #include "heartbeat/daemon/deciding.hpp"
-#include "heartbeat/daemon/guest_replies.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 // inquestd: the daemon that beats, listens and judges on each node.
-#include "heartbeat/daemon/keeper_process.hpp"
 #include "heartbeat/daemon/run.hpp"
+#include "heartbeat/daemon/supervisor/keeper_process.hpp"
 
 #include <CLI/CLI.hpp>
 

@@ -3,7 +3,7 @@
 // than a beat may wait where all memory is locked.
 #pragma once
 
-#include "heartbeat/daemon/host_files.hpp"
+#include "heartbeat/daemon/host/host_files.hpp"
 
 #include <boost/asio/io_context.hpp>
 

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 
 /// The clock may have been set between two marks of the same instant.
 constexpr Duration clocks_differ = 2min;
-/// Signs of life are written this often; see daemon/run_file.hpp.
+/// Signs of life are written this often; see daemon/events/run_file.hpp.
 constexpr Duration alive_interval = 10s;
 
 // ---- The boot ----------------------------------------------------------------------------------

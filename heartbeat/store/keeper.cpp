@@ -15,7 +15,7 @@ namespace inquest::store {
 namespace {
 
 /// The daemon's signals are the deciding thread's affair. Its priority is not inherited: see
-/// daemon/privileges.cpp.
+/// daemon/host/privileges.cpp.
 std::thread begin_without_signals(const std::function<void()>& work) {
     sigset_t all;
     sigset_t before;

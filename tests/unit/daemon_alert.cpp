@@ -1,5 +1,5 @@
 // Which transitions somebody is told of who does not look, and in what words.
-#include "heartbeat/daemon/alert.hpp"
+#include "heartbeat/daemon/events/alert.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // How a node's part in the ledger begins, and that it never begins by itself.
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/config/reader.hpp"
-#include "heartbeat/daemon/asked_changes.hpp"
-#include "heartbeat/daemon/beginning.hpp"
+#include "heartbeat/daemon/membership/asked_changes.hpp"
+#include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "tests/unit/store_files.hpp"

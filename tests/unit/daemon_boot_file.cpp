@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/boot_file.hpp"
+#include "heartbeat/daemon/host/boot_file.hpp"
 
 #include <doctest/doctest.h>
 

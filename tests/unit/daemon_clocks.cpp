@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/wall_time.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // The diary: what is written, what is not, and what a reader sees of both.
-#include "heartbeat/daemon/diary.hpp"
-#include "heartbeat/daemon/run_file.hpp"
+#include "heartbeat/daemon/events/diary.hpp"
+#include "heartbeat/daemon/events/run_file.hpp"
 #include "heartbeat/endings/evidence.hpp"
 #include "tests/unit/endings_files.hpp"
 

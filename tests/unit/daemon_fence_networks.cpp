@@ -1,5 +1,5 @@
 // Devices that can be asked only over a network that fails together with the node.
-#include "heartbeat/daemon/fence_networks.hpp"
+#include "heartbeat/daemon/network/fence_networks.hpp"
 #include "netmon/network.hpp"
 #include "tests/unit/core_fence_states.hpp"
 

@@ -1,5 +1,5 @@
 // The devices as all members see them, and what of it is news for a person.
-#include "heartbeat/daemon/fence_view.hpp"
+#include "heartbeat/daemon/actors/fence_view.hpp"
 #include "tests/unit/core_fence_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Who flaps, and since when it is calm: changes in a window, counted.
-#include "heartbeat/daemon/flapping.hpp"
+#include "heartbeat/daemon/network/flapping.hpp"
 
 #include <doctest/doctest.h>
 

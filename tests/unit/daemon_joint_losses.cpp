@@ -1,5 +1,5 @@
 // Which losses say that two paths share something, and which only say that a peer was gone.
-#include "heartbeat/daemon/joint_losses.hpp"
+#include "heartbeat/daemon/network/joint_losses.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

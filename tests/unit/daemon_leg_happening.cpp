@@ -1,6 +1,6 @@
 // What happens to the legs of bonds, as events: whose, which one, on which paths.
-#include "heartbeat/daemon/happening.hpp"
-#include "heartbeat/daemon/leg_happening.hpp"
+#include "heartbeat/daemon/events/happening.hpp"
+#include "heartbeat/daemon/network/leg_happening.hpp"
 #include "tests/unit/cluster.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // A library that logs for each packet does not fill the journal.
-#include "heartbeat/daemon/log_limit.hpp"
+#include "heartbeat/daemon/host/log_limit.hpp"
 
 #include <doctest/doctest.h>
 

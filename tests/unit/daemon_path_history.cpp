@@ -1,6 +1,6 @@
 // What transitions add up to: one alert for what flaps, and which others wait for it.
-#include "heartbeat/daemon/alert.hpp"
-#include "heartbeat/daemon/path_history.hpp"
+#include "heartbeat/daemon/events/alert.hpp"
+#include "heartbeat/daemon/network/path_history.hpp"
 #include "tests/unit/cluster.hpp"
 
 #include <doctest/doctest.h>

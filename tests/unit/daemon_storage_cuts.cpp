@@ -1,6 +1,6 @@
 // When the devices that have cut a node off from its storage are to let it in again, and what waits
 // for them meanwhile.
-#include "heartbeat/daemon/storage_cuts.hpp"
+#include "heartbeat/daemon/actors/storage_cuts.hpp"
 #include "tests/unit/core_guest_states.hpp"
 
 #include <doctest/doctest.h>

@@ -120,7 +120,8 @@ struct InvitedAnew {
 
 /// The majority is lost for good: `survivor` goes on alone, all others are removed, and a new
 /// generation begins. It is the one sentence that no majority agrees on, so it never goes through a
-/// log: a node that starts puts it behind all that its ledger has (daemon/recovering.hpp).
+/// log: a node that starts puts it behind all that its ledger has
+/// (daemon/membership/recovering.hpp).
 struct Recovered {
     std::uint32_t generation = 0;  ///< the new one
     MemberId survivor;

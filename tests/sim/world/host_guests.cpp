@@ -83,7 +83,7 @@ void Host::cut_storage(const std::vector<std::string>& storages, std::uint64_t a
     cut_by_ = std::max(cut_by_, attempt);
 }
 
-/// As heartbeat/daemon/storage_cuts.cpp: a node lets itself in only while it has no VM.
+/// As heartbeat/daemon/actors/storage_cuts.cpp: a node lets itself in only while it has no VM.
 void Host::lift_storage_cut(const ClusterState& state, const AgreedMember& self) {
     if (guard_->hypervisor().cut().empty() || state.index < cut_by_ || self.condemnation) return;
     if (node_->guests() == Guests::none && !owns_any(state, self.id)) guard_->hypervisor().let_in();

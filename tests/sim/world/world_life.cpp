@@ -209,8 +209,8 @@ void World::meet(MemberId member, const std::string& name) {
     members_.emplace_back(member, static_cast<std::size_t>(machine - machines.begin()));
 }
 
-/// As heartbeat/daemon/traffic.cpp does: whoever was removed and beats all the same is told so, on
-/// the path on which the beat came and under its key.
+/// As heartbeat/daemon/network/traffic.cpp does: whoever was removed and beats all the same is told
+/// so, on the path on which the beat came and under its key.
 void World::answer_stranger(std::size_t place, const Beat& beat, PathId path) {
     if (beat.via != nobody || hosts_[place].knows(beat.sender)) return;
     if (now_ - strangers_answered_[place] < strangers_every) return;

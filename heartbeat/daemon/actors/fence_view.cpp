@@ -1,0 +1,121 @@
+#include "heartbeat/daemon/actors/fence_view.hpp"
+
+#include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/wire/fence_line.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace inquest::daemon {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// A device that nobody has seen for so long may be anything: some probes in a row were missed.
+constexpr Duration counts_for = 5min;
+
+bool is_planned(const ClusterState& state, MemberId by, MemberId target, const std::string& name) {
+    const AgreedMember* member = state.member(target);
+    const FenceDevice* device = state.device(name);
+    if (member == nullptr || device == nullptr || by == target || !state.member(by)) return false;
+    const auto& run_by = device->run_by;
+    const bool may_ask =
+        run_by.empty() || std::find(run_by.begin(), run_by.end(), by) != run_by.end();
+    const auto names_it = [&](const FencePart& part) { return part.device == name; };
+    return may_ask && std::any_of(member->fence.levels.begin(), member->fence.levels.end(),
+                                  [&](const FenceLevel& level) {
+                                      return std::any_of(level.begin(), level.end(), names_it);
+                                  });
+}
+
+std::string name_of(const ClusterState& state, MemberId member) {
+    const AgreedMember* known = state.member(member);
+    return known != nullptr ? known->name : fmt::format("member-{}", member.value);
+}
+
+/// Each failure once, as "bmc-n3 from n1: timed out".
+class Failures {
+ public:
+    void add(const std::string& device, const std::string& from, const std::string& why) {
+        if (!text_.empty()) text_ += "; ";
+        text_ += fmt::format("{} from {}: {}", device, from, why);
+    }
+    std::string text() const { return wire::presentable(text_, fence_why_bytes_max); }
+
+ private:
+    std::string text_;
+};
+
+}  // namespace
+
+void FenceView::take(MemberId by, const wire::FenceSight& sight, const ClusterState& state,
+                     Instant now) {
+    if (!is_planned(state, by, sight.target, sight.device)) return;
+    // Nothing is older than this clock, or than anybody cares for.
+    const auto ago = [&](Duration length) {
+        return now - std::min(length, std::min(now.time_since_epoch(), Duration(24h * 366)));
+    };
+    Told fresh{.by = by,
+               .target = sight.target,
+               .device = sight.device,
+               .ready = sight.ready,
+               .why = wire::presentable(sight.why, fence_why_bytes_max),
+               .seen = ago(sight.age),
+               .since = ago(sight.held)};
+    for (Told& known : told_) {
+        if (known.by != by || known.target != sight.target || known.device != sight.device)
+            continue;
+        known = std::move(fresh);
+        return;
+    }
+    told_.push_back(std::move(fresh));
+}
+
+void FenceView::follow(const ClusterState& state) {
+    std::erase_if(told_, [&](const Told& told) {
+        return !is_planned(state, told.by, told.target, told.device);
+    });
+    const auto is_gone = [&](const auto& known) { return state.member(known.first) == nullptr; };
+    std::erase_if(readiness_, is_gone);
+    std::erase_if(news_, is_gone);
+}
+
+FenceReadiness FenceView::readiness(MemberId member) const {
+    const auto known = readiness_.find(member);
+    return known == readiness_.end() ? FenceReadiness::unplanned : known->second;
+}
+
+std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
+                                                const std::vector<Fenceability>& own, Instant now) {
+    std::vector<Change> changes;
+    for (const AgreedMember& member : state.members) {
+        std::vector<DeviceSight> sights;
+        Failures failures;
+        const auto note = [&](const std::string& device, bool ready, Instant seen,
+                              const std::string& from, const std::string& why) {
+            if (now - seen > counts_for) return;
+            sights.push_back({device, ready});
+            if (!ready) failures.add(device, from, why);
+        };
+        for (const Fenceability& one : own) {
+            if (one.target == member.id && one.ready)
+                note(one.device.name, *one.ready, one.seen, "here", one.why);
+        }
+        for (const Told& one : told_) {
+            if (one.target == member.id)
+                note(one.device, one.ready, one.seen, name_of(state, one.by), one.why);
+        }
+        const FenceReadiness found = readiness_of(member, sights);
+        readiness_[member.id] = found;
+        if (found == FenceReadiness::unknown) continue;
+        auto [before, is_first] = news_.try_emplace(member.id, FenceReadiness::unknown);
+        const bool is_news = before->second != found && found != FenceReadiness::unplanned;
+        if (is_news) changes.push_back({member.name, before->second, found, failures.text()});
+        before->second = found;
+    }
+    return changes;
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,135 @@
+#include "heartbeat/daemon/actors/guarding.hpp"
+
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/service/clocks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace inquest::daemon {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// The guard says it each 10 s.
+constexpr Duration fitness_counts_for = 30s;
+
+/// A guard hears of a renewed lease well before the one that it knows of ends.
+Duration telling_interval(const ClusterState& state) {
+    return std::clamp<Duration>(state.timing.lease / 8, 100ms, 1s);
+}
+
+}  // namespace
+
+Guarding::Guarding(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
+                   guests::ThisBoot here, Duration lease_length, Hooks hooks)
+    : journal_(journal),
+      here_(here),
+      hooks_(std::move(hooks)),
+      silent_until_(read_clocks().now + lease_length),
+      timer_(io),
+      socket_(io, std::move(socket),
+              {.came = [this] { came(); },
+               .said = [this](const wire::GuardReport& report) { heard(report); },
+               .left = [this](const std::string& why) { left(why); },
+               .refused =
+                   [this](const std::string& why) {
+                       journal_.say(Level::warning, "guard: one was turned away: " + why);
+                   }}) {
+    timer_.on_ring([this] { tell_duty(); });
+}
+
+void Guarding::came() {
+    journal_.say(Level::notice, "guard: inquest-guardd is there");
+    heard_at_ = read_clocks().now;
+    timer_.set(read_clocks().now + 1s);
+}
+
+void Guarding::left(const std::string& why) {
+    journal_.say(Level::error, fmt::format("guard: {}: what runs on this node is not known", why));
+    presence_.reset();
+    fitness_.reset();
+    timer_.set(never);
+    hooks_.said(presence_);
+}
+
+void Guarding::heard(const wire::GuardReport& report) {
+    heard_at_ = read_clocks().now;
+    std::visit([this](const auto& said) { take(said); }, report);
+}
+
+void Guarding::take(const wire::Presence& presence) {
+    const std::string before = presence_ ? presence_->trouble : "";
+    if (presence.trouble != before)
+        journal_.say(presence.trouble.empty() ? Level::notice : Level::error,
+                     "guard: " + (presence.trouble.empty() ? "the hypervisor is reached again"
+                                                           : presence.trouble));
+    const bool is_first = !presence_;
+    const std::string doubt = hooks_.said(presence);
+    if (doubt != doubt_ && !doubt.empty())
+        journal_.say(Level::error, "guard: it is not relied on, and starts nothing: " + doubt);
+    doubt_ = doubt;
+    presence_ = doubt.empty() ? std::optional(presence) : std::nullopt;
+    if (is_first && presence_) tell_duty();
+}
+
+void Guarding::take(const wire::PieceWanted& wanted) {
+    const ClusterState* state = hooks_.agreed();
+    const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(wanted.uuid);
+    if (vm != nullptr) socket_.say(wire::piece_of(*vm, wanted.offset));
+}
+
+void Guarding::take(const wire::DomainFound& found) {
+    inquiry_.take(found, read_clocks().now);
+    if (const auto wanted = inquiry_.due(read_clocks().now)) socket_.say(*wanted);
+}
+
+void Guarding::take(const wire::Fitness& fitness) {
+    fitness_ = fitness;
+    fitness_heard_ = read_clocks().now;
+}
+
+const wire::Fitness* Guarding::fitness() const {
+    const bool counts = fitness_ && read_clocks().now - fitness_heard_ <= fitness_counts_for;
+    return counts ? &*fitness_ : nullptr;
+}
+
+const wire::DomainFound* Guarding::find(const std::string& name) {
+    const Instant now = read_clocks().now;
+    const wire::DomainFound* found = inquiry_.about(name, now);
+    if (const auto wanted = inquiry_.due(now)) socket_.say(*wanted);
+    return found;
+}
+
+/// A lease that a run of inquestd before this one has told the guard of holds still, and this run
+/// has none before its beats were granted: until then it says nothing, rather than that there is
+/// none.
+bool Guarding::may_tell(const wire::LeaseTold& lease) {
+    if (lease.left > Duration::zero()) silent_until_ = {};
+    return lease.read.now >= silent_until_;
+}
+
+/// Nothing before the guard has spoken: from then on it is known that guests may run here.
+void Guarding::tell_duty() {
+    if (!socket_.has_guard()) return;
+    const ClusterState* state = hooks_.agreed();
+    const Instant now = read_clocks().now;
+    timer_.set(now + (state == nullptr ? 1s : telling_interval(*state)));
+    if (const auto wanted = inquiry_.due(now)) socket_.say(*wanted);
+    const wire::LeaseTold lease = hooks_.lease();
+    if (state == nullptr || !presence_ || !may_tell(lease)) return;
+    wire::Duty duty = guests::duty_of(*state, here_, digests_);
+    duty.lease = lease;
+    duty.heard = hooks_.heard();
+    duty.failures_heard = hooks_.failures_heard();
+    for (wire::GuestDuty& vm : duty.vms) {
+        const auto word = overridden_.find(vm.uuid);
+        if (word != overridden_.end() && word->second == vm.epoch)
+            vm.vetoes = wire::Vetoes::overridden;
+    }
+    socket_.say(duty);
+}
+
+}  // namespace inquest::daemon

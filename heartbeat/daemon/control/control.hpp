@@ -1,0 +1,82 @@
+// The control socket: `inquest` asks, the daemon answers. SOCK_SEQPACKET, one JSON object a
+// message.
+//
+// It runs on the deciding thread, so it is bounded in everything: clients, length of a request,
+// answers between two beats, messages that wait for a slow reader. A client that does not read
+// loses its connection, never our time.
+#pragma once
+
+#include "heartbeat/daemon/events/diary_thread.hpp"
+#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/wire/local.hpp"
+
+#include <boost/asio/io_context.hpp>
+
+#include <deque>
+#include <filesystem>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace inquest::daemon {
+
+class Control {
+ public:
+    using Callers = service::Callers;
+    static constexpr std::ptrdiff_t clients_max = 16;  ///< of each kind of callers
+    static constexpr std::size_t outbox_max = 16384;   ///< messages for one client
+
+    struct Answers {
+        /// The one reply to a request that is not `events`.
+        std::function<std::string(const wire::Request&)> reply;
+        /// Asks for events; they come through page(). False: not now.
+        std::function<bool(const Question&)> ask_diary;
+        /// Where the clock on the wall stood that long ago.
+        std::function<endings::Wall(Duration)> wall_before;
+        /// Is there time for an answer before the next beat is due?
+        std::function<bool()> has_time;
+    };
+
+    Control(boost::asio::io_context& io, Answers answers);
+    ~Control();
+    Control(const Control&) = delete;
+    Control& operator=(const Control&) = delete;
+
+    /// Listens there too. Who is not root may only look. Throws Failure where the socket cannot be
+    /// made. The caller holds the instance lock, so one that is already there belongs to nobody.
+    void open(std::filesystem::path socket, Callers callers);
+
+    /// To everybody who follows the events.
+    void tell(const std::string& event);
+    /// The diary's answer. The next page is asked for when the client has taken this one.
+    void page(Reader reader, Page page);
+    bool has_followers() const;
+    /// Answers one request that waited for time: once after each beat.
+    void serve_waiting();
+
+ private:
+    struct Door;
+    struct Client;
+    using Handle = std::shared_ptr<Client>;
+
+    void accept(Door& door);
+    void welcome(int fd, Callers callers);
+    void listen_to(const Handle& client);
+    void serve(const Handle& client);
+    void answer(const Handle& client, const std::string& text);
+    void begin_reading(const Handle& client, const wire::Request& request);
+    void ask_diary(const Handle& client, const Question& question);
+    void end_reading(const Handle& client);
+    void post(const Handle& client, std::string message);
+    void flush(const Handle& client);
+    void part(const Handle& client);
+
+    boost::asio::io_context& io_;
+    Answers answers_;
+    std::vector<std::unique_ptr<Door>> doors_;
+    std::vector<Handle> clients_;
+    Reader last_reader_ = 0;
+};
+
+}  // namespace inquest::daemon

@@ -1,0 +1,421 @@
+#include "heartbeat/core/node/lease.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/daemon/control/bus_findings.hpp"
+#include "heartbeat/daemon/control/health_reply.hpp"
+#include "heartbeat/daemon/control/link_replies.hpp"
+#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/host/json_text.hpp"
+#include "heartbeat/guests/guest_findings.hpp"
+#include "heartbeat/guests/vm_findings.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+namespace inquest::daemon {
+namespace {
+
+using nlohmann::ordered_json;
+
+ordered_json check(const std::string& name, const char* state, const std::string& what,
+                   const std::string& remedy) {
+    return {{"name", name}, {"state", state}, {"what", what}, {"remedy", remedy}};
+}
+
+ordered_json check_disk(const std::string& name, const Port& port) {
+    if (!port.good())
+        return check("path " + name, "warning", port.reason(),
+                     "mend the disk or its name; the path comes back by itself");
+    const paths::DiskCounters counters = port.disk->counters();
+    return check("path " + name, "ok",
+                 fmt::format("slot {} of {}; the last write took {}, the last read {}",
+                             port.disk->options().slot, port.disk->options().device,
+                             phrase(counters.write_took), phrase(counters.read_took)),
+                 "");
+}
+
+ordered_json check_card(const std::string& name, const Port& port) {
+    if (!port.good())
+        return check("path " + name, "warning", port.reason(),
+                     "mend the card, its driver or the address; the path comes back by itself");
+    const rdma::CardCounters counters = port.card->counters();
+    return check("path " + name, "ok",
+                 fmt::format("{} on {}, {} bytes a datagram; pulses of others were read {} times",
+                             port.card->options().address, port.interface(), port.card->mtu_bytes(),
+                             counters.pulses),
+                 "");
+}
+
+std::string place_of(const paths::SocketPath& socket) {
+    const std::string& address = socket.options().address;
+    return fmt::format("{} on {}", address.empty() ? "frames" : address, socket.interface());
+}
+
+void check_paths(const Knowledge& k, ordered_json& checks) {
+    for (std::size_t i = 0; i < k.traffic.size(); ++i) {
+        const Port& port = k.traffic.port(i);
+        const std::string& name = k.config.cluster.paths[i].name;
+        if (!port.here) continue;
+        if (port.is_disk()) {
+            checks.push_back(check_disk(name, port));
+            continue;
+        }
+        if (port.is_card()) {
+            checks.push_back(check_card(name, port));
+            continue;
+        }
+        const bool good = port.good();
+        checks.push_back(check(
+            "path " + name, good ? "ok" : "warning", good ? place_of(port.socket) : port.reason(),
+            good ? "" : "mend the link or the address; the path comes back by itself"));
+        const std::size_t buffer = port.socket.receive_buffer_bytes();
+        if (good && buffer < paths::receive_buffer_wanted_bytes) {
+            checks.push_back(check("receive buffer of " + name, "warning",
+                                   fmt::format("{} bytes", buffer),
+                                   "run inquestd with CAP_NET_ADMIN, or raise net.core.rmem_max"));
+        }
+    }
+}
+
+std::string listed(const std::vector<std::string>& names) {
+    return fmt::format("{}", fmt::join(names, ", "));
+}
+
+/// One line for each path that the bus goes over: to whom it does not get through, and where its
+/// longest ordinary messages need more than one datagram.
+void check_bus(const Knowledge& k, ordered_json& checks) {
+    if (k.belonging.agreeing() == nullptr || k.belonging.removed()) return;
+    const auto links = k.belonging.agreeing()->links();
+    for (std::size_t i = 0; i < k.config.cluster.paths.size(); ++i) {
+        std::vector<std::string> up, down, narrow;
+        for (const bus::LinkState& link : links) {
+            const auto place = k.node.roster().place(link.peer);
+            if (link.path.value != i || !place) continue;
+            const std::string& peer = k.config.cluster.members[*place].name;
+            const bool is_up = link.carrying == bus::Carrying::up;
+            (is_up ? up : down).push_back(peer);
+            if (is_up && link.mtu_bytes > 0 && link.mtu_bytes < bus::message_bytes_max)
+                narrow.push_back(fmt::format("{} ({} bytes)", peer, link.mtu_bytes));
+        }
+        const std::string name = "bus on " + k.config.cluster.paths[i].name;
+        if (!down.empty())
+            checks.push_back(
+                check(name, "warning", "it does not get through to " + listed(down),
+                      "see `inquest paths`; if beats pass, let UDP port 7741 pass as well"));
+        if (!narrow.empty())
+            checks.push_back(check(name, "warning",
+                                   "only short messages fit one datagram to " + listed(narrow),
+                                   "make the MTU of all cards and switches of this path the same"));
+        if (down.empty() && narrow.empty() && !up.empty())
+            checks.push_back(check(name, "ok", "gets through to " + listed(up), ""));
+    }
+}
+
+void check_peers(const NodeReport& report, ordered_json& checks) {
+    for (const PeerReport& peer : report.peers) {
+        if (peer.has_twin)
+            checks.push_back(check("machine of " + peer.name, "failed",
+                                   "two machines run under this name, and one of them is a copy",
+                                   "switch the copy off, or run `inquest reset-node` on it"));
+        if (!peer.config_differs) continue;
+        checks.push_back(check(
+            "configuration of " + peer.name, "warning", "its cluster.toml differs from this node's",
+            "make cluster.toml the same on all nodes, then restart inquestd one node at a time"));
+    }
+}
+
+/// Refused beats that somebody should look after, with what to do.
+void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agrees,
+                   ordered_json& checks) {
+    struct Cure {
+        const char* reason;
+        const char* what;
+        const char* remedy;
+    };
+    constexpr Cure cures[] = {
+        {"mac", "beats signed with another key", "make keys/cluster.keys the same on all nodes"},
+        {"key", "beats signed with a key that is not here",
+         "make keys/cluster.keys the same on all nodes"},
+        {"version", "beats of another version of Inquest", "install one version on all nodes"},
+        {"ancient", "beats of a node that counts its boots from an older number",
+         "see `inquest explain` of the node that is missing: its boot file was lost or restored"},
+        {"other-boot", "beats of another boot under a number that was used before",
+         "see `inquest explain` of the node that is missing: its boot file was lost or restored"},
+        {"unknown-member", "beats of a node that cluster.toml here does not know",
+         "make cluster.toml the same on all nodes"},
+    };
+    for (const Cure& cure : cures) {
+        const auto found = refused.find(cure.reason);
+        if (found == refused.end()) continue;
+        const std::string_view remedy = cure.remedy;
+        const bool of_files = remedy.starts_with("make ");
+        checks.push_back(check(
+            std::string("refused: ") + cure.reason, "warning",
+            fmt::format("{} since the start: {}", found->second, cure.what),
+            // Where members agree nobody keeps files alike by hand.
+            agrees && of_files ? "some node was removed, or has not joined: `inquest status` there "
+                                 "says so, and `inquest reset-node` there ends it"
+                               : cure.remedy));
+    }
+}
+
+/// Nothing without a ledger: nobody could condemn this node, and nobody grants it a lease.
+void check_lease(const LeaseReport& report, const std::string& self, ordered_json& checks) {
+    if (!report.remaining) return;
+    if (*report.remaining > Duration::zero()) {
+        checks.push_back(check(
+            "lease", "ok",
+            fmt::format("survives a loss of all networks for {}", phrase(report.length)), ""));
+        return;
+    }
+    checks.push_back(check(
+        "lease", "warning",
+        fmt::format("none: no {} of the {} voters have granted a beat of this node for {}",
+                    blocking(report.grants.size()), report.grants.size(), phrase(report.length)),
+        fmt::format("see `inquest explain {}`: it names who grants and who does not", self)));
+}
+
+ordered_json check_keeper(const Knowledge& k) {
+    if (!k.kept)
+        return check("keeper", "warning",
+                     "none: should inquestd die, this node looks lost to the others",
+                     "start inquestd without --no-keeper");
+    return check("keeper", "ok",
+                 fmt::format("beats for {} in place of inquestd should that die",
+                             phrase(k.config.cluster.timing.restart_grace)),
+                 "");
+}
+
+/// Nothing where the cluster only observes, or node.toml names none: then no guarded VM may run
+/// here.
+void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_json& checks) {
+    const Enforcing& enforcing = k.enforcing;
+    if (!enforcing.trouble().empty()) {
+        checks.push_back(check("watchdog", "warning", enforcing.trouble(),
+                               "no guarded VM runs on this node until it is open"));
+        return;
+    }
+    if (!report.open) {
+        checks.push_back(check("watchdog", "ok",
+                               k.config.watchdog
+                                   ? "not open: that comes with `inquest arm`, and the first lease"
+                                   : "none in node.toml: no guarded VM runs on this node",
+                               ""));
+        return;
+    }
+    if (!report.fed) {
+        checks.push_back(
+            check("watchdog", "failed",
+                  fmt::format("not fed for {}: this machine is reset within {}",
+                              phrase(*report.starved_for), phrase(report.reset_within)),
+                  "see `inquest explain self`"));
+        return;
+    }
+    checks.push_back(check(
+        "watchdog", enforcing.doubt().empty() ? "ok" : "warning",
+        fmt::format("{}: resets this machine within {} of its last lease{}", enforcing.device(),
+                    phrase(report.reset_within),
+                    enforcing.doubt().empty() ? "" : "; " + enforcing.doubt()),
+        enforcing.doubt().empty()
+            ? ""
+            : "name a hardware watchdog, or say in `trusted_because` of node.toml why its reset "
+              "can be relied on"));
+}
+
+/// New rules wait for members that do not know them; only the coordinator is told who that is.
+void check_releases(const Knowledge& k, ordered_json& checks) {
+    const Agreeing* agreeing = k.belonging.agreeing();
+    if (agreeing == nullptr || k.belonging.removed()) return;
+    std::vector<std::string> older;
+    for (const MemberId member : agreeing->agreement().hold_level())
+        older.push_back(agreeing->agreement().state().member(member)->name);
+    if (older.empty()) return;
+    checks.push_back(
+        check("releases", "warning",
+              fmt::format("{} run{} an older release, or {} away: what {} adds is not in force yet",
+                          listed(older), older.size() == 1 ? "s" : "",
+                          older.size() == 1 ? "is" : "are", release_of(level_read)),
+              "upgrade them one by one, or remove a node that is gone for good"));
+}
+
+/// How long it takes until a node that nobody hears has certainly reset itself.
+void check_takeover(const Knowledge& k, ordered_json& checks) {
+    if (!k.belonging.follows_ledger() || k.belonging.removed()) return;
+    const ClusterState& state = k.belonging.agreeing()->agreement().state();
+    std::vector<std::string> waits;
+    for (const AgreedMember& member : state.members) {
+        if (!member.terms) continue;
+        if (!proves_itself(member)) {
+            waits.push_back(member.name + " never");
+            continue;
+        }
+        const Duration wait =
+            state.timing.condemn_after + self_fence_wait(*member.terms, state.timing.margin);
+        waits.push_back(fmt::format("{} {}", member.name, phrase(wait)));
+    }
+    if (waits.empty()) return;
+    checks.push_back(
+        check("self-fence", "ok",
+              "after its last beat a node has reset itself for certain: " + listed(waits), ""));
+}
+
+ordered_json check_events(const Diary::Health& diary) {
+    const std::string lost =
+        diary.lost == 0 ? "" : fmt::format("; {} are lost since the start", diary.lost);
+    if (diary.trouble.empty()) {
+        return check("events", diary.lost == 0 ? "ok" : "warning", "written to events.db" + lost,
+                     diary.lost == 0 ? "" : "look whether the disk is full or slow");
+    }
+    return check("events", "warning", diary.trouble,
+                 fmt::format("{} are kept in memory meanwhile{}", diary.unsaved, lost));
+}
+
+void check_fences(const Knowledge& k, ordered_json& checks) {
+    const Agreeing* agreeing = k.belonging.agreeing();
+    if (agreeing == nullptr || agreeing->fenceability().empty()) return;
+    std::size_t ready = 0;
+    for (const Fenceability& one : agreeing->fenceability()) {
+        ready += one.ready.value_or(false) ? 1 : 0;
+        if (!one.ready || *one.ready) continue;
+        checks.push_back(check("fencing", "warning",
+                               fmt::format("{} could not switch {} off, asked from here: {}",
+                                           one.device.name, one.node, one.why),
+                               "see docs/fencing.md; `inquest fence status` asks for all"));
+    }
+    if (ready == agreeing->fenceability().size())
+        checks.push_back(
+            check("fencing", "ok",
+                  fmt::format("all {} fence devices that this node may ask are ready", ready), ""));
+}
+
+/// Where a guest's fault is one of this node, or would keep it from being started.
+void check_guest(const GuardedVm& vm, const wire::GuestSeen& seen, ordered_json& checks) {
+    const std::string name = "vm " + vm.name;
+    if (!seen.storage.empty())
+        checks.push_back(check(name, "failed", "its storage does not answer: " + seen.storage,
+                               "mend the way to its storage, or move it: `inquest vm move`"));
+    else if (seen.state == wire::GuestState::vetoed || seen.state == wire::GuestState::failed)
+        checks.push_back(check(name, "warning",
+                               fmt::format("{}: {}", wire::word(seen.state), seen.why),
+                               "see `inquest explain " + vm.name + "`"));
+    else if (seen.epoch == 0 && wire::may_run(seen.state))
+        checks.push_back(check(name, "warning", "it runs here, and belongs to no node",
+                               "`inquest vm guard " + vm.name + "` here makes it this node's"));
+}
+
+/// Could this node take them all over?
+void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
+                   ordered_json& checks) {
+    constexpr const char* name = "guarded VMs";
+    if (k.fitness == nullptr) {
+        checks.push_back(check(name, "warning", "it is not known yet whether they could run here",
+                               "ask again in a few seconds; if it stays so, see whether libvirt "
+                               "and the storage of their disks answer on this node"));
+        return;
+    }
+    const std::vector<guests::GuestFinding> findings =
+        guests::guest_findings(*k.fitness, state, self);
+    for (const guests::GuestFinding& finding : findings)
+        checks.push_back(check(name, "warning", finding.what, finding.remedy));
+    if (findings.empty())
+        checks.push_back(check(name, "ok", "this node has what they need to run here", ""));
+}
+
+/// Nothing where no VM is guarded, and where nobody could run one.
+void check_guard(const Knowledge& k, ordered_json& checks) {
+    const Agreeing* agreeing = k.belonging.agreeing();
+    if (agreeing == nullptr) return;
+    const ClusterState& state = agreeing->agreement().state();
+    const MemberId self = k.node.roster().id(k.node.roster().self());
+    const AgreedMember* member = state.member(self);
+    for (const GuardedVm& vm : state.vms.list) {
+        for (const guests::VmFinding& finding :
+             guests::findings_of(state, agreeing->guest_view(), vm, k.clocks.now))
+            checks.push_back(check("vm " + vm.name, "warning", finding.what, finding.remedy));
+    }
+    if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
+    const guests::GuestView::Room* room = agreeing->guest_view().room(self, k.clocks.now);
+    if (room == nullptr || !room->ready) {
+        checks.push_back(check("guard", "warning",
+                               room == nullptr ? "inquest-guardd does not run" : room->trouble,
+                               "no guarded VM starts here: see `systemctl status inquest-guardd "
+                               "libvirtd`"));
+        return;
+    }
+    checks.push_back(check("guard", "ok",
+                           fmt::format("in touch with the hypervisor; {} of {} MiB are free",
+                                       room->memory_free_mib, room->memory_mib),
+                           ""));
+    check_fitness(k, state, self, checks);
+    for (const GuardedVm& vm : state.vms.list) {
+        const wire::GuestSeen* seen = agreeing->guest_view().guest(self, vm.uuid, k.clocks.now);
+        if (seen != nullptr) check_guest(vm, *seen, checks);
+    }
+}
+
+}  // namespace
+
+std::string doctor_reply(const Knowledge& k) {
+    const NodeReport report = k.node.report(k.clocks.now);
+    ordered_json checks = ordered_json::array();
+    for (const Privilege& privilege : k.privileges) {
+        checks.push_back(check(privilege.name, privilege.granted ? "ok" : "warning", privilege.what,
+                               privilege.remedy));
+    }
+    if (k.belonging.removed()) {
+        checks.push_back(check("member", "failed", k.belonging.word(),
+                               "`inquest reset-node` makes it a bare node, which can be invited "
+                               "anew"));
+        return dump({{"checks", std::move(checks)}, {"refused", ordered_json::object()}});
+    }
+    checks.push_back(check_keeper(k));
+    check_paths(k, checks);
+    for (const netmon::Finding& finding : link_findings(k))
+        checks.push_back(check(finding.name, finding.remedy.empty() ? "ok" : "warning",
+                               finding.what, finding.remedy));
+    check_bus(k, checks);
+    check_peers(report, checks);
+    checks.push_back(check(
+        "waking in time", report.stalls.cannot_testify ? "warning" : "ok",
+        fmt::format(
+            "late {} since the start, {} in all, at worst {}",
+            report.stalls.count == 1 ? "once" : fmt::format("{} times", report.stalls.count),
+            phrase(report.stalls.total), phrase(report.stalls.longest)),
+        report.stalls.cannot_testify
+            ? "this node is too busy to testify: give inquestd real-time priority and a processor"
+            : ""));
+    check_fences(k, checks);
+    checks.push_back(check_events(k.diary));
+    if (k.log_dropped > 0) {
+        checks.push_back(check("log", "warning",
+                               fmt::format("{} lines were dropped", k.log_dropped),
+                               "journald or the terminal is too slow"));
+    }
+    const std::map<std::string, std::uint64_t> refused = refused_beats(k);
+    check_refused(refused, k.belonging.follows_ledger(), checks);
+    check_lease(report.lease, report.name, checks);
+    check_watchdog(k, report.watchdog, checks);
+    check_takeover(k, checks);
+    check_releases(k, checks);
+    check_guard(k, checks);
+    if (report.isolated) {
+        checks.push_back(check("hearing", "warning", "this node hears nobody on any path",
+                               "look at its links and switches: `inquest explain self`"));
+    } else if (!report.quorate) {
+        checks.push_back(check("quorum", "warning", "this node has no quorum",
+                               "see who does not hear whom: `inquest status --matrix`"));
+    }
+    ordered_json bus = nullptr;
+    if (const Agreeing* agreeing = k.belonging.agreeing()) {
+        const bus::Counters counters = agreeing->counters();
+        for (const BusFinding& finding : bus_findings(counters))
+            checks.push_back(check(finding.name, "warning", finding.what, finding.remedy));
+        bus = bus_counters(counters);
+    }
+    return dump({{"checks", std::move(checks)},
+                 {"refused", refused},
+                 {"beats", k.node.beats_heard()},
+                 {"bus", std::move(bus)}});
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,20 @@
+// What the history of the paths is worth telling: in `status`, in `paths`, and in `inquest doctor`.
+#pragma once
+
+#include "heartbeat/daemon/control/replies.hpp"
+#include "netmon/findings.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <vector>
+
+namespace inquest::daemon {
+
+/// Paths and legs whose alerts are held back, with the time that this lasts at least.
+nlohmann::ordered_json flapping(const Knowledge& knowledge);
+
+/// Pairs of paths that are lost together, unless cluster.toml gives both one fate.
+nlohmann::ordered_json lost_together(const Knowledge& knowledge);
+std::vector<netmon::Finding> joint_loss_findings(const Knowledge& knowledge);
+
+}  // namespace inquest::daemon

@@ -1,0 +1,165 @@
+#include "heartbeat/daemon/control/link_replies.hpp"
+
+#include "heartbeat/daemon/control/history_replies.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
+#include "heartbeat/daemon/network/fence_networks.hpp"
+#include "netmon/bonds.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <cstdint>
+
+namespace inquest::daemon {
+namespace {
+
+using netmon::Finding;
+using nlohmann::ordered_json;
+
+std::int64_t milliseconds(Duration length) {
+    return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
+}
+
+/// Null: the path goes over no RDMA card, or its port was not seen yet.
+const netmon::HcaPort* hca_port(const Knowledge& k, PathId path) {
+    const Port& port = k.traffic.port(path.value);
+    if (!port.is_card()) return nullptr;
+    const std::vector<netmon::HcaPort>& all = k.links.hca_ports();
+    const auto found = std::find_if(all.begin(), all.end(), [&](const netmon::HcaPort& each) {
+        return port.interface() == fmt::format("{} port {}", each.device, each.port);
+    });
+    return found == all.end() ? nullptr : &*found;
+}
+
+/// What bears the path; null: none, or it is a disk.
+const netmon::Link* bearer_of(const Knowledge& k, PathId path) {
+    const netmon::HcaPort* const hca = hca_port(k, path);
+    return hca == nullptr ? k.links.link_of(path) : k.links.table().link(hca->interface);
+}
+
+std::vector<netmon::PathOnLink> paths_on_links(const Knowledge& k) {
+    std::vector<netmon::PathOnLink> found;
+    for (std::size_t i = 0; i < k.traffic.size(); ++i) {
+        const netmon::Link* link = bearer_of(k, PathId(static_cast<std::uint8_t>(i)));
+        if (link != nullptr) found.push_back({k.config.cluster.paths[i].name, link});
+    }
+    return found;
+}
+
+/// Two paths over one switch, as far as cluster.toml says so.
+void check_fates(const Knowledge& k, std::vector<Finding>& found) {
+    const std::vector<PathConfig>& paths = k.config.cluster.paths;
+    for (std::size_t i = 0; i < paths.size(); ++i) {
+        for (std::size_t j = i + 1; j < paths.size(); ++j) {
+            const bool both_here = k.traffic.port(i).here && k.traffic.port(j).here;
+            if (!both_here || paths[i].fate.empty() || paths[i].fate != paths[j].fate) continue;
+            found.push_back({fmt::format("{} and {}", paths[i].name, paths[j].name),
+                             fmt::format("both go over {}: they fail together", paths[i].fate),
+                             "two paths are worth two only over different switches"});
+        }
+    }
+}
+
+/// What this host's links have in common already says more.
+void check_history(const Knowledge& k, std::vector<Finding>& found) {
+    for (Finding& finding : joint_loss_findings(k)) {
+        const bool is_explained =
+            std::any_of(found.begin(), found.end(),
+                        [&](const Finding& known) { return known.name == finding.name; });
+        if (!is_explained) found.push_back(std::move(finding));
+    }
+}
+
+}  // namespace
+
+ordered_json links_of_path(const Knowledge& k, PathId path) {
+    ordered_json links = ordered_json::array();
+    const netmon::Link* top = bearer_of(k, path);
+    if (top == nullptr) return links;
+    for (const netmon::Link* link : netmon::foundation(k.links.table(), *top)) {
+        links.push_back({{"name", link->name},
+                         {"kind", link->kind.empty() ? "card" : link->kind},
+                         {"carrier", link->carrier != netmon::Carrier::lost},
+                         {"state", link->state},
+                         {"mtu", link->mtu_bytes},
+                         {"received_wrong", link->counters.received_wrong},
+                         {"received_dropped", link->counters.received_dropped},
+                         {"sent_wrong", link->counters.sent_wrong},
+                         {"sent_dropped", link->counters.sent_dropped}});
+    }
+    return links;
+}
+
+ordered_json bond_of_path(const Knowledge& k, PathId path) {
+    const netmon::Link* top = k.links.link_of(path);
+    const netmon::Link* bond = top == nullptr ? nullptr : netmon::bond_under(k.links.table(), *top);
+    if (bond == nullptr) return nullptr;
+    ordered_json legs = ordered_json::array();
+    for (const netmon::KnownLeg& leg : k.links.legs().known()) {
+        if (leg.bond != bond->index) continue;
+        legs.push_back({{"name", leg.name},
+                        {"in_use", leg.in_use},
+                        {"good", leg.trouble.empty()},
+                        {"reason", leg.trouble},
+                        {"since", wall_time(leg.since, k.clocks)},
+                        {"age_ms", milliseconds(k.clocks.now - leg.since)}});
+    }
+    return {{"name", bond->name},
+            {"mode", netmon::word(bond->bond->mode)},
+            {"miimon_ms", milliseconds(bond->bond->miimon)},
+            {"legs", std::move(legs)}};
+}
+
+ordered_json hca_of_path(const Knowledge& k, PathId path) {
+    const netmon::HcaPort* const port = hca_port(k, path);
+    if (port == nullptr) return nullptr;
+    ordered_json faults = ordered_json::object();
+    for (const netmon::HcaPort::Count& count : port->faults) faults[count.what] = count.times;
+    return {{"device", port->device},       {"port", port->port},
+            {"up", port->is_up()},          {"state", port->state},
+            {"physical", port->physical},   {"layer", port->layer},
+            {"rate", port->rate},           {"lid", port->lid},
+            {"gid_types", port->gid_types}, {"partitions", port->partitions},
+            {"interface", port->interface}, {"faults", std::move(faults)}};
+}
+
+ordered_json way_to(const Knowledge& k, PathId path, const std::string& peer) {
+    const std::vector<netmon::Way>& ways = k.links.ways();
+    const auto way = std::find_if(ways.begin(), ways.end(), [&](const netmon::Way& each) {
+        return each.destination.path == path && each.destination.peer == peer;
+    });
+    if (way == ways.end()) return nullptr;
+    const netmon::Link* const by = k.links.table().link(way->by);
+    return {{"by", by == nullptr ? "" : by->name},
+            {"router", way->router},
+            {"answered", netmon::word(way->answer)}};
+}
+
+std::vector<Finding> link_findings(const Knowledge& k) {
+    const std::vector<netmon::PathOnLink> paths = paths_on_links(k);
+    std::vector<Finding> found = netmon::findings(k.links.table(), paths);
+    for (const netmon::PathOnLink& path : paths) {
+        const netmon::Link* bond = netmon::bond_under(k.links.table(), *path.link);
+        if (bond == nullptr) continue;
+        const bool is_named = std::any_of(found.begin(), found.end(), [&](const Finding& finding) {
+            return finding.name == bond->name;
+        });
+        if (is_named) continue;
+        found.push_back({bond->name,
+                         fmt::format("{}: {}", netmon::word(bond->bond->mode),
+                                     netmon::runs_on(k.links.table(), *bond)),
+                         ""});
+    }
+    for (Finding& finding : netmon::findings_of_ways(k.links.table(), paths, k.links.ways()))
+        found.push_back(std::move(finding));
+    check_fates(k, found);
+    check_history(k, found);
+    if (const Agreeing* agreeing = k.belonging.agreeing())
+        for (Finding& finding :
+             fence_network_findings(agreeing->agreement().state(), k.links.table(), paths))
+            found.push_back(std::move(finding));
+    return found;
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,30 @@
+// What is said of the links under the paths: in `inquest paths`, and in `inquest doctor`.
+#pragma once
+
+#include "heartbeat/daemon/control/replies.hpp"
+#include "netmon/findings.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+#include <vector>
+
+namespace inquest::daemon {
+
+/// The link that bears the path and all below it, from the top down, with their counters.
+nlohmann::ordered_json links_of_path(const Knowledge& knowledge, PathId path);
+
+/// The bond that the path goes over, and each of its legs; null: it goes over none.
+nlohmann::ordered_json bond_of_path(const Knowledge& knowledge, PathId path);
+
+/// The port of the RDMA card that the path goes over, with its faults; null: it goes over none.
+nlohmann::ordered_json hca_of_path(const Knowledge& knowledge, PathId path);
+
+/// How datagrams get to a peer on the path: `by` which link, over which `router`, and whether
+/// anybody has `answered` for its address; null: it has none, or it was not looked at yet.
+nlohmann::ordered_json way_to(const Knowledge& knowledge, PathId path, const std::string& peer);
+
+/// What somebody should look after, before it costs a path; without a remedy: a bond that is well.
+std::vector<netmon::Finding> link_findings(const Knowledge& knowledge);
+
+}  // namespace inquest::daemon

@@ -1,0 +1,53 @@
+// What the control socket answers: reports of the core as the JSON that `inquest --json` promises.
+#pragma once
+
+#include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/node/node.hpp"
+#include "heartbeat/daemon/events/diary.hpp"
+#include "heartbeat/daemon/events/happening.hpp"
+#include "heartbeat/daemon/host/privileges.hpp"
+#include "heartbeat/daemon/membership/belonging.hpp"
+#include "heartbeat/daemon/network/links.hpp"
+#include "heartbeat/daemon/network/path_history.hpp"
+#include "heartbeat/daemon/network/traffic.hpp"
+#include "heartbeat/daemon/supervisor/enforcing.hpp"
+#include "heartbeat/wire/guard_line.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace inquest::daemon {
+
+/// What a hung peer had told last, as its memory was read.
+struct LastWords {
+    Instant read{};
+    std::vector<std::string> lines;  ///< oldest first
+};
+
+/// All that answers are made of.
+struct Knowledge {
+    const config::HostConfig& config;
+    const Node& node;
+    const Traffic& traffic;
+    const std::vector<Privilege>& privileges;
+    std::uint64_t log_dropped = 0;
+    const Diary::Health& diary;
+    Clocks clocks;
+    const Belonging& belonging;
+    const Enforcing& enforcing;
+    const Links& links;
+    const PathHistory& history;
+    const std::map<std::string, LastWords>& last_words;  ///< by name of the peer
+    bool kept = false;                       ///< somebody speaks for this daemon should it die
+    const wire::Fitness* fitness = nullptr;  ///< of this node for guarded VMs; null: not known
+};
+
+std::string status_reply(const Knowledge& knowledge);
+std::string paths_reply(const Knowledge& knowledge);
+/// An error reply where there is no such node.
+std::string explain_reply(const Knowledge& knowledge, const std::string& node);
+std::string doctor_reply(const Knowledge& knowledge);
+
+}  // namespace inquest::daemon

@@ -1,0 +1,71 @@
+#include "heartbeat/daemon/membership/followed_files.hpp"
+
+#include "heartbeat/config/agreed.hpp"
+#include "heartbeat/config/files.hpp"
+#include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/daemon/membership/recovering.hpp"
+#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/guests/agreed_claims.hpp"
+#include "heartbeat/wire/agreed_keys.hpp"
+#include "heartbeat/wire/binary_text.hpp"
+
+#include <boost/asio/post.hpp>
+
+#include <utility>
+
+namespace inquest::daemon {
+
+FollowedFiles::FollowedFiles(std::filesystem::path etc, std::filesystem::path state,
+                             std::function<void(std::string)> complain)
+    : etc_(std::move(etc)), state_(std::move(state)), complain_(std::move(complain)) {}
+
+FollowedFiles::~FollowedFiles() { thread_.join(); }
+
+void FollowedFiles::write(const ClusterState& state, const std::vector<AgreedKey>& agreed) {
+    boost::asio::post(
+        thread_, [this, toml = config::render(state), keys = wire::keys_text(agreed)]() mutable {
+            put(toml, std::move(keys));
+        });
+}
+
+void FollowedFiles::list_guarded(const ClusterState& state) {
+    Digest digest;
+    for (const GuardedVm& vm : state.vms.list) {
+        digest.add(vm.uuid);
+        digest.add(vm.terms.xml.digest());
+        for (const AgreedDisk& disk : vm.terms.disks) digest.add(disk.disk);
+    }
+    if (std::exchange(guarded_, digest.value()) == digest.value()) return;
+    boost::asio::post(thread_, [this, vms = state.vms] {
+        std::string list;
+        for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
+        auto problem = files::write_own_file(state_ / "guarded", list, files::Readers::owner);
+        if (!problem)
+            problem =
+                files::write_own_file(state_ / "guarded-disks", to_text(guests::agreed_claims(vms)),
+                                      files::Readers::owner);
+        if (problem) complain_(*problem);
+    });
+}
+
+void FollowedFiles::end_beginning() {
+    boost::asio::post(thread_, [this] { daemon::end_beginning(state_); });
+}
+
+void FollowedFiles::end_recovery() {
+    boost::asio::post(thread_, [this] { daemon::end_recovery(state_); });
+}
+
+/// The keys first: with the new file and the old keys a start would hear nobody.
+void FollowedFiles::put(const std::string& cluster_toml, std::string keys) {
+    auto problem = files::write_own_file(config::keys_path(etc_), keys, files::Readers::owner);
+    wire::wipe(keys);
+    if (!problem)
+        problem =
+            files::write_own_file(etc_ / "cluster.toml", cluster_toml, files::Readers::everybody);
+    behind_ = problem.has_value();
+    if (problem) complain_(*problem);
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,110 @@
+#include "heartbeat/daemon/network/links.hpp"
+
+#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/failure.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <unistd.h>
+#include <utility>
+
+namespace inquest::daemon {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// What the kernel does not tell by itself (frame counters, the words of a switch in LACP) is no
+/// older than this.
+constexpr Duration survey_interval = 10s;
+constexpr Duration retry_time = 1s;
+
+netmon::Watch open_watch(std::vector<netmon::Wanted> wanted) {
+    auto watch = netmon::Watch::open(std::move(wanted));
+    if (watch) return std::move(*watch);
+    throw service::Failure(fmt::format("rtnetlink: {}: inquestd must see the links of its paths",
+                                       watch.error().message()));
+}
+
+}  // namespace
+
+Links::Links(boost::asio::io_context& io, Journal& journal, Interest interest, Hooks hooks)
+    : journal_(journal),
+      interest_(std::move(interest)),
+      hooks_(std::move(hooks)),
+      watch_(open_watch(interest_.halves)),
+      readable_(io, ::dup(watch_.fd())),
+      survey_(io, [this](Result<Surroundings> found) { surveyed(std::move(found)); }) {}
+
+void Links::begin() { wait(); }
+
+void Links::wait() {
+    readable_.async_wait(boost::asio::posix::descriptor_base::wait_read,
+                         [this](boost::system::error_code error) {
+                             if (error) return;
+                             hooks_.ready();
+                             wait();
+                         });
+}
+
+void Links::follow(Interest interest) {
+    interest_ = std::move(interest);
+    watch_.follow(interest_.halves);
+}
+
+std::vector<netmon::Change> Links::read(Instant now) {
+    auto news = watch_.read();
+    retry_at_ = news ? never : now + retry_time;
+    if (!news) {
+        journal_.say(Level::warning,
+                     fmt::format("rtnetlink: {}: asked again in a second", news.error().message()));
+        return {};
+    }
+    std::vector<netmon::LegChange> of_legs;
+    legs_.judge(watch_.table(), interest_.halves, now, of_legs);
+    for (const netmon::LegChange& change : of_legs) hooks_.leg_changed(change);
+    return std::move(news->changes);
+}
+
+void Links::tend(Instant now) {
+    if (now >= retry_at_) hooks_.ready();
+    if (surveying_ || (now < survey_due_ && !watch_.needs_survey())) return;
+    surveying_ = true;
+    watch_.expect_survey();
+    survey_.ask(interest_.destinations);
+}
+
+void Links::surveyed(Result<Surroundings> found) {
+    surveying_ = false;
+    survey_due_ = read_clocks().now + (found ? survey_interval : retry_time);
+    if (found) {
+        watch_.learn(std::move(found->links));
+        ways_ = std::move(found->ways);
+        hca_ports_ = std::move(found->hca_ports);
+        return hooks_.ready();
+    }
+    journal_.say(Level::warning,
+                 fmt::format("rtnetlink: {}: the links are surveyed again in a second",
+                             found.error().message()));
+}
+
+const netmon::Link* Links::link_of(PathId path) const {
+    const std::vector<netmon::Wanted>& halves = interest_.halves;
+    const auto wanted = std::find_if(halves.begin(), halves.end(),
+                                     [&](const auto& each) { return each.path == path; });
+    return wanted == halves.end() ? nullptr : netmon::link_of(watch_.table(), *wanted);
+}
+
+std::vector<netmon::Destination> destinations_of(const config::HostConfig& config) {
+    std::vector<netmon::Destination> all;
+    for (const config::Endpoint& there : config.endpoints) {
+        const config::Endpoint* const here = config.endpoint(config.self, there.path);
+        if (here == nullptr || there.member == config.self || !config::is_ip(there.address))
+            continue;
+        all.push_back({there.path, config.cluster.paths[there.path.value].name,
+                       config.member(there.member).name, here->address.text, there.address.text});
+    }
+    return all;
+}
+
+}  // namespace inquest::daemon

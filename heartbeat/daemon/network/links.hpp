@@ -1,0 +1,73 @@
+// This host's links on the deciding thread: what netmon sees of them, kept fresh, and told to
+// people where it is no affair of the core, as the lost leg of a bond.
+#pragma once
+
+#include "heartbeat/config/host_config.hpp"
+#include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/daemon/network/link_survey.hpp"
+#include "netmon/legs.hpp"
+#include "netmon/rtnetlink.hpp"
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
+
+#include <functional>
+#include <vector>
+
+namespace inquest::daemon {
+
+class Links {
+ public:
+    struct Hooks {
+        std::function<void()> ready;  ///< there is something to read()
+        /// By read(): something is new about a leg of a bond under the paths.
+        std::function<void(const netmon::LegChange&)> leg_changed;
+    };
+
+    /// Paths that are over sockets, and where they lead.
+    struct Interest {
+        std::vector<netmon::Wanted> halves;
+        std::vector<netmon::Destination> destinations;
+    };
+
+    /// Throws service::Failure where the kernel is mute.
+    Links(boost::asio::io_context& io, Journal& journal, Interest interest, Hooks hooks);
+
+    /// From now on the hooks are called.
+    void begin();
+    void follow(Interest interest);
+    /// What has changed in the local halves of paths. Does not wait.
+    std::vector<netmon::Change> read(Instant now);
+    /// At each wake: has a survey made when one is due.
+    void tend(Instant now);
+
+    const netmon::Table& table() const { return watch_.table(); }
+    const netmon::Legs& legs() const { return legs_; }
+    /// The link that bears the path; null: none, or it goes over no socket.
+    const netmon::Link* link_of(PathId path) const;
+    /// As of the last survey.
+    const std::vector<netmon::Way>& ways() const { return ways_; }
+    const std::vector<netmon::HcaPort>& hca_ports() const { return hca_ports_; }
+
+ private:
+    void wait();
+    void surveyed(Result<Surroundings> found);
+
+    Journal& journal_;
+    Interest interest_;
+    std::vector<netmon::Way> ways_;
+    std::vector<netmon::HcaPort> hca_ports_;
+    Hooks hooks_;
+    netmon::Watch watch_;
+    netmon::Legs legs_;
+    boost::asio::posix::stream_descriptor readable_;
+    bool surveying_ = false;
+    Instant survey_due_{};
+    Instant retry_at_ = never;  ///< the kernel did not answer; read again then
+    LinkSurvey survey_;         ///< last: it posts to the others
+};
+
+/// All peers that are reached over IP, on each path.
+std::vector<netmon::Destination> destinations_of(const config::HostConfig& config);
+
+}  // namespace inquest::daemon

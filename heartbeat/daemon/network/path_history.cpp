@@ -1,0 +1,150 @@
+#include "heartbeat/daemon/network/path_history.hpp"
+
+#include "heartbeat/core/detector/path_state.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace inquest::daemon {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration tend_interval = 1s;
+/// While one of its paths flaps, a peer is called partitioned in an alert this often at most.
+constexpr Duration cut_interval = 5min;
+
+std::string leg_name(const Transition& transition) {
+    return fmt::format("{} of {}", fact(transition.facts, "leg"), fact(transition.facts, "bond"));
+}
+
+/// No beats come; whether the peer's card still answers makes no difference here.
+bool is_lost(const std::string& state) {
+    return state == word(PathState::silent) || state == word(PathState::frozen);
+}
+
+/// Late is neither yet, and blind says nothing of the path.
+std::optional<Way> way_of_path(const std::string& state) {
+    if (state == word(PathState::fresh)) return Way::up;
+    if (is_lost(state)) return Way::down;
+    return std::nullopt;
+}
+
+/// 14:07:31Z: the time of day out of a wall time.
+std::string time_of_day(Instant instant, const Clocks& clocks) {
+    return endings::wall_phrase(wall_of(instant, clocks)).substr(11);
+}
+
+template <typename Entry>
+const Entry* named(const std::vector<Entry>& all, const std::string& name) {
+    const auto found =
+        std::find_if(all.begin(), all.end(), [&](const Entry& each) { return each.name == name; });
+    return found == all.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+PathHistory::PathHistory(const ClusterConfig& cluster, std::string self)
+    : cluster_(cluster), self_(std::move(self)) {}
+
+std::optional<Transition> PathHistory::heed(const Transition& transition, const Clocks& clocks) {
+    using Kind = Transition::Kind;
+    if (transition.kind == Kind::member && transition.to != "refused") {
+        if (const MemberConfig* peer = named(cluster_.members, transition.peer))
+            losses_.began_anew(peer->id, transition.when);
+    }
+    if (transition.kind == Kind::path) {
+        heed_path(transition);
+        const auto way = way_of_path(transition.to);
+        if (!way) return std::nullopt;
+        return went({.name = fmt::format("{} to {}", transition.path, transition.peer),
+                     .peer = transition.peer,
+                     .path = transition.path},
+                    *way, clocks);
+    }
+    if (transition.kind == Kind::leg && transition.to != "in-use")
+        return went(
+            {.name = leg_name(transition), .peer = transition.peer, .path = transition.path},
+            transition.to == "good" ? Way::up : Way::down, clocks);
+    return std::nullopt;
+}
+
+void PathHistory::heed_path(const Transition& transition) {
+    const MemberConfig* peer = named(cluster_.members, transition.peer);
+    const PathConfig* path = named(cluster_.paths, transition.path);
+    if (peer == nullptr || path == nullptr) return;
+    const PathId id(static_cast<std::uint8_t>(path - cluster_.paths.data()));
+    if (transition.to == word(PathState::fresh)) losses_.heard(peer->id, id, transition.when);
+    if (is_lost(transition.to)) losses_.lost(peer->id, id, transition.when);
+    if (transition.to == word(PathState::blind)) losses_.unseen(peer->id, id, transition.when);
+}
+
+std::optional<Transition> PathHistory::own_half(PathId path, Way way, const Clocks& clocks) {
+    if (way == Way::down) losses_.broke(path, clocks.now);
+    const std::string& name = cluster_.paths[path.value].name;
+    return went({.name = fmt::format("{} on {}", name, self_), .peer = self_, .path = name}, way,
+                clocks);
+}
+
+std::optional<Transition> PathHistory::went(const Subject& subject, Way way, const Clocks& clocks) {
+    const auto flap = flapping_.went(subject, way, clocks.now);
+    if (!flap) return std::nullopt;
+    Transition told = transition(subject, clocks.now);
+    told.from = "calm";
+    told.to = "flaps";
+    told.facts = fmt::format("changes={}", flap->changes);
+    told.reason = fmt::format(
+        "{} flaps: {} changes in {}; further ones are held back until it is calm for {} ({})",
+        subject.name, flap->changes, phrase(flap->within), text(flap->calm_at - clocks.now),
+        time_of_day(flap->calm_at, clocks));
+    return told;
+}
+
+std::vector<Transition> PathHistory::tend(const Clocks& clocks) {
+    std::vector<Transition> news;
+    if (clocks.now < tend_at_) return news;
+    tend_at_ = clocks.now + tend_interval;
+    losses_.tend(clocks.now);
+    std::erase_if(cut_told_,
+                  [&](const auto& told) { return clocks.now - told.second >= cut_interval; });
+    for (const Flapping::Flap& flap : flapping_.take_calm(clocks.now)) {
+        Transition told = transition(flap.subject, clocks.now);
+        told.from = "flaps";
+        told.to = "calm";
+        told.facts = fmt::format("held={}", flap.held);
+        told.reason =
+            fmt::format("{} is calm again, and {}; changes held back: {}", flap.subject.name,
+                        flap.way == Way::up ? "up" : "DOWN", flap.held);
+        news.push_back(std::move(told));
+    }
+    return news;
+}
+
+bool PathHistory::holds_back(const Transition& alert) {
+    if (alert.kind == Transition::Kind::leg) return flapping_.flaps(leg_name(alert));
+    if (alert.kind != Transition::Kind::verdict || alert.to != "partitioned") return false;
+    const bool is_first = cut_told_.try_emplace(alert.peer, alert.when).second;
+    const auto flaps = flapping_.flapping();
+    return !is_first && std::any_of(flaps.begin(), flaps.end(), [&](const Flapping::Flap& flap) {
+        return flap.subject.peer == alert.peer;
+    });
+}
+
+Transition PathHistory::transition(const Subject& subject, Instant now) const {
+    return {.kind = Transition::Kind::flapping,
+            .when = now,
+            .observer = self_,
+            .peer = subject.peer,
+            .path = subject.path,
+            .from = "",
+            .to = "",
+            .facts = "",
+            .reason = ""};
+}
+
+}  // namespace inquest::daemon
