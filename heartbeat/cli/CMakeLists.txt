@@ -1,4 +1,8 @@
+add_subdirectory(text)
+add_subdirectory(client)
+add_subdirectory(commands)
+
 inquest_module(inquest_cli
-               USES inquest_incidents inquest_machine inquest_rdma inquest_watchdog
+               USES inquest_cli_commands
                LIBS PkgConfig::SODIUM nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest)

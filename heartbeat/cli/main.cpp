@@ -1,5 +1,5 @@
 // inquest: asks this node's inquestd, and shows the answer.
-#include "heartbeat/cli/command_line.hpp"
+#include "heartbeat/cli/client/command_line.hpp"
 #include "heartbeat/cli/run.hpp"
 
 #include <cstdio>

@@ -1,7 +1,7 @@
 // Runs one command: asks the daemon or looks for itself, prints, and says what to exit with.
 #pragma once
 
-#include "heartbeat/cli/command_line.hpp"
+#include "heartbeat/cli/client/command_line.hpp"
 #include "heartbeat/wire/local.hpp"
 
 namespace inquest::cli {

@@ -1,6 +1,6 @@
 // What was typed, and moments in time.
-#include "heartbeat/cli/command_line.hpp"
-#include "heartbeat/cli/moment.hpp"
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/text/moment.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // What a rehearsal has shown, as people and programs read it.
-#include "heartbeat/cli/command_line.hpp"
-#include "heartbeat/cli/fence_test.hpp"
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/commands/fence_test.hpp"
 #include "tests/unit/core_fence_states.hpp"
 
 #include <doctest/doctest.h>

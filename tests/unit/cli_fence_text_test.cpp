@@ -1,6 +1,6 @@
 // Which fence devices are ready, as people read it.
-#include "heartbeat/cli/command_line.hpp"
-#include "heartbeat/cli/fence_status_text.hpp"
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/text/fence_status_text.hpp"
 
 #include <doctest/doctest.h>
 

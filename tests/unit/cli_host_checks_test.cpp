@@ -1,5 +1,5 @@
 // What is said of a host's clock and processors.
-#include "heartbeat/cli/host_checks.hpp"
+#include "heartbeat/cli/commands/host_checks.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

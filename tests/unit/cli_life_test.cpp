@@ -1,11 +1,11 @@
 // The verbs that change a cluster: what is typed, what the daemon's answers mean, and what is
 // drawn.
-#include "heartbeat/cli/command_line.hpp"
-#include "heartbeat/cli/handling_text.hpp"
-#include "heartbeat/cli/member_checks.hpp"
-#include "heartbeat/cli/node_files.hpp"
-#include "heartbeat/cli/placed_address.hpp"
-#include "heartbeat/cli/waiting.hpp"
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/client/node_files.hpp"
+#include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/text/handling_text.hpp"
+#include "heartbeat/cli/text/member_checks.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 // What a switch says of itself in LLDP, and what that makes of two paths. The first answer is
 // lldpcli's own (1.0.16, Debian 12); the others are what nobody should send.
-#include "heartbeat/cli/lldp.hpp"
+#include "heartbeat/cli/text/lldp.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -1,6 +1,6 @@
 // What giving up a lost majority would mean, as it is told before anything is done.
-#include "heartbeat/cli/recovery_plan.hpp"
-#include "heartbeat/cli/status_text.hpp"
+#include "heartbeat/cli/text/recovery_plan.hpp"
+#include "heartbeat/cli/text/status_text.hpp"
 #include "tests/unit/agreed_cluster.hpp"
 
 #include <doctest/doctest.h>

@@ -1,14 +1,14 @@
 // What the CLI draws from a reply: small pictures as they stand, and replies that nobody should
 // send.
-#include "heartbeat/cli/doctor_text.hpp"
-#include "heartbeat/cli/event_text.hpp"
-#include "heartbeat/cli/explain_text.hpp"
-#include "heartbeat/cli/matrix_text.hpp"
-#include "heartbeat/cli/paths_text.hpp"
-#include "heartbeat/cli/reply.hpp"
-#include "heartbeat/cli/screen.hpp"
-#include "heartbeat/cli/status_text.hpp"
-#include "heartbeat/cli/why_rebooted_text.hpp"
+#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/cli/text/event_text.hpp"
+#include "heartbeat/cli/text/explain_text.hpp"
+#include "heartbeat/cli/text/matrix_text.hpp"
+#include "heartbeat/cli/text/paths_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/cli/text/status_text.hpp"
+#include "heartbeat/cli/text/why_rebooted_text.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -1,9 +1,9 @@
 // Guarded VMs, as people type and read them.
-#include "heartbeat/cli/command_line.hpp"
-#include "heartbeat/cli/status_text.hpp"
-#include "heartbeat/cli/vm_command_line.hpp"
-#include "heartbeat/cli/vm_drain.hpp"
-#include "heartbeat/cli/vm_text.hpp"
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/client/vm_command_line.hpp"
+#include "heartbeat/cli/commands/vm_drain.hpp"
+#include "heartbeat/cli/text/status_text.hpp"
+#include "heartbeat/cli/text/vm_text.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // How `doctor` judges systemd's watchdog settings and the record of `inquest watchdog test`.
-#include "heartbeat/cli/watchdog_checks.hpp"
+#include "heartbeat/cli/commands/watchdog_checks.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // What `inquest status` says of the watchdog here, and of what a condemned node may still run.
-#include "heartbeat/cli/reply.hpp"
-#include "heartbeat/cli/screen.hpp"
-#include "heartbeat/cli/status_text.hpp"
+#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/cli/text/status_text.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>

@@ -1,0 +1,93 @@
+// What was typed: the verb and its options, or why it is no command.
+#pragma once
+
+#include "heartbeat/cli/client/life_options.hpp"
+#include "heartbeat/cli/client/vm_options.hpp"
+
+#include <tl/expected.hpp>
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::cli {
+
+enum class Verb : std::uint8_t {
+    status,
+    paths,
+    explain,
+    events,
+    why_rebooted,
+    incident_list,
+    incident_show,
+    incident_export,
+    history,
+    report,
+    config_check,
+    doctor,
+    init,
+    invite,
+    join,
+    leave,
+    remove,
+    reset_node,
+    confirm_machine,
+    recover_quorum,
+    ledger_backup,
+    ledger_restore,
+    rekey,
+    arm,
+    disarm,
+    maintenance,
+    confirm_off,
+    release,
+    fence_status,
+    fence_test,
+    fence_off,
+    watchdog_test,
+    config_show,
+    config_diff,
+    config_push,
+    disk_init,
+    disk_status,
+    vm_list,
+    vm_show,
+    vm_guard,
+    vm_unguard,
+    vm_start,
+    vm_stop,
+    vm_move,
+    capacity,
+    rdma_selftest,
+};
+
+struct Command {
+    Verb verb = Verb::status;
+    std::filesystem::path etc = "/etc/inquest";
+    std::filesystem::path state = "/var/lib/inquest";
+    std::filesystem::path run = "/run/inquest";
+    std::optional<std::filesystem::path> checked;  ///< config check: the folder, if not `etc`
+    std::string node = "self";                     ///< explain: also a guarded VM; history
+    std::string since;                             ///< of events; empty: all that is kept
+    bool answering = false;                        ///< rdma selftest: this end shows its memory
+    std::string incident;                          ///< its name in `incident list`
+    bool json = false;
+    bool matrix = false;
+    bool watch = false;
+    bool follow = false;
+    LifeOptions life;
+    VmOptions vm;
+};
+
+/// There is nothing to run: print `text` and exit.
+struct Aside {
+    std::string text;
+    enum class Kind : std::uint8_t { answer, wrong_usage } kind = Kind::answer;
+};
+
+/// `words` without the program's name.
+tl::expected<Command, Aside> parse_command(std::vector<std::string> words);
+
+}  // namespace inquest::cli

@@ -1,0 +1,69 @@
+#include "heartbeat/cli/client/program_output.hpp"
+
+#include "heartbeat/base/descriptor.hpp"
+
+#include <array>
+#include <chrono>
+#include <csignal>
+#include <fcntl.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace inquest::cli {
+namespace {
+
+using std::chrono::steady_clock;
+
+/// 256 neighbours of lldpd with all that they say of themselves are shorter.
+constexpr std::size_t answer_bytes_max = 1024 * 1024;
+
+/// 0: there is no such program here.
+pid_t begin(std::vector<const char*> words, int output) {
+    posix_spawn_file_actions_t actions;
+    ::posix_spawn_file_actions_init(&actions);
+    ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+    ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+    words.push_back(nullptr);
+    pid_t child = 0;
+    const int error = ::posix_spawnp(&child, words[0], &actions, nullptr,
+                                     const_cast<char**>(words.data()), environ);
+    ::posix_spawn_file_actions_destroy(&actions);
+    return error == 0 ? child : 0;
+}
+
+}  // namespace
+
+ProgramOutput output_of(std::vector<const char*> words, Duration patience) {
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {};
+    const Descriptor reads(ends[0]);
+    Descriptor writes(ends[1]);
+    const pid_t child = begin(std::move(words), writes.get());
+    writes.close();
+    if (child == 0) return {};
+    ProgramOutput answer;
+    const auto deadline = steady_clock::now() + patience;
+    std::array<char, 4096> buffer{};
+    while (answer.text.size() <= answer_bytes_max) {
+        const auto left =
+            std::chrono::ceil<std::chrono::milliseconds>(deadline - steady_clock::now());
+        pollfd ready{.fd = reads.get(), .events = POLLIN, .revents = 0};
+        answer.is_late =
+            left.count() <= 0 || ::poll(&ready, 1, static_cast<int>(left.count())) == 0;
+        if (answer.is_late) break;
+        const ssize_t got = ::read(reads.get(), buffer.data(), buffer.size());
+        if (got <= 0) break;
+        answer.text.append(buffer.data(), static_cast<std::size_t>(got));
+    }
+    // It has said all, or will not be listened to.
+    ::kill(child, SIGKILL);
+    ::waitpid(child, nullptr, 0);
+    const bool is_whole = !answer.is_late && answer.text.size() <= answer_bytes_max;
+    if (!is_whole) answer.text.clear();
+    return answer;
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,167 @@
+// inquest fence off NODE: the cluster switches a node off because a person wants it.
+//
+// Steps:
+//   1. the node's name is typed
+//   2. the cluster agrees that the node is condemned, by that person's wish; from here on it goes
+//      on by itself: killed now, this command has lost only its answer
+//   3. this looks on until the node is proven to be off, or every level has failed
+#include "heartbeat/cli/commands/fence_off.hpp"
+
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/confirming.hpp"
+#include "heartbeat/cli/client/last_events.hpp"
+#include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <chrono>
+
+namespace inquest::cli {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+tl::unexpected<wire::ErrorReply> refusal(const std::string& name, std::string why,
+                                         std::string remedy) {
+    return tl::unexpected(wire::ErrorReply{
+        {name + " is not switched off", std::move(why), std::move(remedy)}, wire::Exit::failed});
+}
+
+const Json* peer_of(const Json& status, const std::string& name) {
+    for (const Json& peer : list_of(status, "peers")) {
+        if (text_of(peer, "name") == name) return &peer;
+    }
+    return nullptr;
+}
+
+/// Is `name` a word of the sentence? "n3" is none of "n30", and none of "bmc-n3".
+bool speaks_of(const std::string& sentence, const std::string& name) {
+    const auto is_part = [](char c) {
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '_' || c == '.';
+    };
+    for (std::size_t at = sentence.find(name); at != std::string::npos;
+         at = sentence.find(name, at + 1)) {
+        const std::size_t end = at + name.size();
+        const bool begins = at == 0 || !is_part(sentence[at - 1]);
+        if (begins && (end == sentence.size() || !is_part(sentence[end]))) return true;
+    }
+    return false;
+}
+
+/// What was agreed on about the node since its condemnation, with the time since then.
+Json steps_of(const Command& command, const std::string& name, Duration back) {
+    Json steps = Json::array();
+    std::string first;
+    for (const Json& event : agreed_since(command.run, back)) {
+        const std::string what = text_of(event, "reason");
+        const std::string time = text_of(event, "time");
+        if (!speaks_of(what, name)) continue;
+        if (first.empty() && what.rfind("condemned " + name, 0) != 0) continue;
+        if (first.empty()) first = time;
+        const auto after = elapsed(first, time).value_or(Duration::zero());
+        steps.push_back(
+            {{"after_ms", std::chrono::duration_cast<std::chrono::milliseconds>(after).count()},
+             {"what", what}});
+    }
+    return steps;
+}
+
+}  // namespace
+
+Or<void> may_switch_off(const Command& command, const std::string& name) {
+    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    if (!status) return tl::unexpected(status.error());
+    if (text_of(*status, "node") == name)
+        return refusal(name, "it is this node, and no node switches itself off",
+                       "run it on another node");
+    const Json* peer = peer_of(*status, name);
+    if (peer == nullptr)
+        return refusal(name, "there is no node " + name, "see `inquest status` for their names");
+    if (const Json& stands = object_of(*peer, "condemned"); !stands.empty()) {
+        const std::string next = flag_of(stands, "held") ? "`inquest release " + name +
+                                                               "` lets "
+                                                               "its devices be asked"
+                                                         : "see `inquest explain " + name + "`";
+        return refusal(name, "it is condemned already, and the cluster sees to it", next);
+    }
+    const std::string prompt = fmt::format(
+        "{0} is {1}. It will lose its power: what runs on it ends there, without a shutdown.\n"
+        "Type the node's name ({0}) to switch it off: ",
+        name, text_of(*peer, "verdict"));
+    if (command.life.yes || is_typed(prompt, name)) return {};
+    return refusal(name, "another name was typed", "type the node's name, or give --yes");
+}
+
+Or<Json> switch_off(const Command& command, const std::string& name) {
+    const std::string what = name + " is not switched off";
+    const Clock::time_point begun = Clock::now();
+    Waiting waiting(command.life.timeout);
+    const Or<Agreed> agreed = agree(command, wire::SwitchOffChange{name, person()}, what, waiting);
+    if (!agreed) return tl::unexpected(agreed.error());
+    std::string receipt;
+    for (;;) {
+        const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+        std::string blocker = "inquestd, which does not answer";
+        if (status) {
+            const Json* peer = peer_of(*status, name);
+            const Json stands = peer == nullptr ? Json::object() : object_of(*peer, "condemned");
+            receipt = text_of(stands, "receipt");
+            if (stands.empty() || !receipt.empty()) break;
+            blocker = text_of(stands, "fencing");
+        }
+        if (!waiting.goes_on(blocker))
+            return tl::unexpected(waiting.ended(
+                what, "the cluster goes on with it: see `inquest explain " + name + "`",
+                wire::Exit::failed));
+    }
+    const Duration took = Clock::now() - begun;
+    Json steps = steps_of(command, name, took + std::chrono::seconds(1));
+    return Json{{"node", name},
+                {"off", receipt == "power_off"},
+                {"receipt", receipt},
+                {"took_ms", std::chrono::duration_cast<std::chrono::milliseconds>(took).count()},
+                {"steps", std::move(steps)}};
+}
+
+std::string switched_off_text(const Json& result) {
+    const std::string name = text_of(result, "node");
+    std::string shown;
+    for (const Json& step : list_of(result, "steps"))
+        shown +=
+            fmt::format("  {:>8}  {}\n", phrase(*age_of(step, "after_ms")), text_of(step, "what"));
+    const std::string receipt = text_of(result, "receipt");
+    if (flag_of(result, "off"))
+        return shown + fmt::format(
+                           "{0} is off, after {1}. It stays off until somebody switches it "
+                           "on; its next boot makes it a member as before.\n",
+                           name, phrase(*age_of(result, "took_ms")));
+    if (!receipt.empty())
+        return shown + fmt::format(
+                           "{0} runs nothing any more ({1}), and no device has seen it "
+                           "off: see `inquest explain {0}`\n",
+                           name, receipt);
+    return shown + fmt::format(
+                       "{0} is NOT off: nothing is left that could switch it off now. It "
+                       "goes on as a member: see `inquest fence status`\n",
+                       name);
+}
+
+wire::Exit switched_off_exit(const Json& result) {
+    if (flag_of(result, "off")) return wire::Exit::healthy;
+    return text_of(result, "receipt").empty() ? wire::Exit::failed : wire::Exit::degraded;
+}
+
+wire::Exit run_fence_off(const Command& command) {
+    const std::string& name = command.life.name;
+    if (const auto may = may_switch_off(command, name); !may) return refused(may.error());
+    const Or<Json> result = switch_off(command, name);
+    if (!result) return refused(result.error());
+    print(command.json ? line(*result) + "\n" : switched_off_text(*result));
+    return switched_off_exit(*result);
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,26 @@
+// inquest fence test: what a rehearsal has shown, level by level, as people and programs read it.
+#pragma once
+
+#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/core/settings/config.hpp"
+#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local.hpp"
+
+#include <functional>
+#include <string>
+
+namespace inquest::cli {
+
+/// Asks a device as a power-off would, but for the last step.
+using Rehearse = std::function<wire::FenceAnswer(const FenceDevice&)>;
+
+/// `{"node","from","levels":[{"level","parts":[{"part","ready","why","took_ms","steps":[..]}]}]}`.
+/// `ready` is null where it cannot be rehearsed from `self`. Pre: both are members.
+Json fence_test(const ClusterConfig& cluster, MemberId self, MemberId target,
+                const Rehearse& rehearse);
+
+std::string fence_test_text(const Json& test);
+/// Healthy: all that could be rehearsed is ready; degraded: some of it; failed: nothing of it.
+wire::Exit fence_test_exit(const Json& test);
+
+}  // namespace inquest::cli

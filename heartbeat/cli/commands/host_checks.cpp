@@ -1,0 +1,75 @@
+#include "heartbeat/cli/commands/host_checks.hpp"
+
+#include "heartbeat/cli/text/doctor_text.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <fstream>
+#include <iterator>
+#include <optional>
+#include <string_view>
+#include <sys/timex.h>
+
+namespace inquest::cli {
+namespace {
+
+/// So many percent of the last minute may programs wait; a host full of guests always has some.
+constexpr double processor_tolerated = 50;
+constexpr double interrupt_tolerated = 10;
+
+std::string text_of_file(const char* path) {
+    std::ifstream file(path);
+    return {std::istreambuf_iterator<char>(file), {}};
+}
+
+/// The percentage of the last minute out of "some avg10=1.53 avg60=1.87 avg300=1.73 total=1088168".
+std::optional<double> last_minute(std::string_view text) {
+    constexpr std::string_view key = "avg60=";
+    const std::size_t place = text.find(key);
+    if (place == std::string_view::npos) return std::nullopt;
+    const std::string_view rest = text.substr(place + key.size());
+    double percent = 0;
+    const auto read = std::from_chars(rest.data(), rest.data() + rest.size(), percent);
+    return read.ec == std::errc{} ? std::optional(percent) : std::nullopt;
+}
+
+Json check(const char* name, const std::string& what, const std::string& remedy = "") {
+    return doctor_check(name, remedy.empty() ? "ok" : "warning", what, remedy);
+}
+
+}  // namespace
+
+HostSigns host_signs() {
+    timex asked{};
+    return {.clock_is_kept = ::adjtimex(&asked) != -1 && (asked.status & STA_UNSYNC) == 0,
+            .processor_pressure = text_of_file("/proc/pressure/cpu"),
+            .interrupt_pressure = text_of_file("/proc/pressure/irq")};
+}
+
+Json host_checks(const HostSigns& signs) {
+    Json checks = Json::array();
+    checks.push_back(signs.clock_is_kept
+                         ? check("clock", "kept by a time service")
+                         : check("clock", "no time service keeps it",
+                                 "install chrony, or the events of several nodes cannot be put in "
+                                 "order; leases and verdicts do not depend on it"));
+    if (const auto waited = last_minute(signs.processor_pressure)) {
+        const std::string what =
+            fmt::format("programs waited for one in {:.0f} % of the last minute", *waited);
+        checks.push_back(*waited < processor_tolerated
+                             ? check("processors", what)
+                             : check("processors", what,
+                                     "move guests away, or give the host processors of its own"));
+    }
+    if (const auto taken = last_minute(signs.interrupt_pressure);
+        taken && *taken >= interrupt_tolerated)
+        checks.push_back(
+            check("interrupts",
+                  fmt::format("they took {:.0f} % of the last minute from programs", *taken),
+                  "spread them over the processors (irqbalance), and see which card "
+                  "they come from: /proc/interrupts"));
+    return checks;
+}
+
+}  // namespace inquest::cli

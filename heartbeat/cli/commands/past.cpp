@@ -1,0 +1,161 @@
+#include "heartbeat/cli/commands/past.hpp"
+
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/client/event_reading.hpp"
+#include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/text/event_text.hpp"
+#include "heartbeat/cli/text/past_text.hpp"
+#include "heartbeat/config/files.hpp"
+#include "heartbeat/incidents/timeline.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <optional>
+#include <utility>
+#include <vector>
+
+namespace inquest::cli {
+namespace {
+
+using incidents::Incident;
+
+/// What this node has kept, as text and as it is understood: both have the same places.
+struct Kept {
+    std::vector<std::string> texts;
+    std::vector<incidents::Event> events;
+};
+
+Or<Kept> kept(const Command& command) {
+    const Or<wire::Request> request = events_request(command);
+    if (!request) return tl::unexpected(request.error());
+    Or<Client> client = Client::connect(command.run);
+    if (!client) return tl::unexpected(client.error());
+    Kept all;
+    const Or<void> done = each_event(*client, *request, [&](const std::string& text) {
+        auto event = incidents::parse_event(text);
+        if (!event) return;
+        all.texts.push_back(text);
+        all.events.push_back(std::move(*event));
+    });
+    if (!done) return tl::unexpected(done.error());
+    return all;
+}
+
+/// An incident with all that was kept.
+struct Found {
+    Kept kept;
+    Incident incident;
+};
+
+/// The one that was asked for; without a name the newest.
+Or<Found> find(const Command& command) {
+    Or<Kept> all = kept(command);
+    if (!all) return tl::unexpected(all.error());
+    const std::vector<Incident> incidents = incidents::incidents_of(all->events);
+    const auto found = std::find_if(incidents.rbegin(), incidents.rend(), [&](const Incident& one) {
+        return command.incident.empty() || id_of(one) == command.incident;
+    });
+    if (found == incidents.rend())
+        return tl::unexpected(wire::ErrorReply{
+            {"no such incident",
+             command.incident.empty() ? "nothing has happened that is worth a name"
+                                      : "none is called \"" + command.incident + "\"",
+             "see `inquest incident list`"},
+            wire::Exit::usage});
+    return Found{std::move(*all), *found};
+}
+
+void print_event(const Command& command, const Screen& screen, const std::string& text) {
+    const auto event = parse_reply(text);
+    if (event) print(command.json ? text + "\n" : event_text(screen, *event));
+}
+
+/// Is it about that node, or one of its own doings?
+bool is_about(const incidents::Event& event, const std::string& node) {
+    if (event.peer == node) return true;
+    const std::string& reason = event.reason;
+    for (std::size_t at = reason.find(node); at != std::string::npos;
+         at = reason.find(node, at + 1)) {
+        const auto is_border = [&](std::size_t place) {
+            return place >= reason.size() ||
+                   std::isalnum(static_cast<unsigned char>(reason[place])) == 0;
+        };
+        if ((at == 0 || is_border(at - 1)) && is_border(at + node.size())) return true;
+    }
+    return false;
+}
+
+std::optional<Duration> condemn_after(const Command& command) {
+    const auto config = config::read_folder(command.etc);
+    if (!config) return std::nullopt;
+    return config->cluster.timing.condemn_after;
+}
+
+}  // namespace
+
+wire::Exit run_incident_list(const Command& command) {
+    const Or<Kept> all = kept(command);
+    if (!all) return refused(all.error());
+    const std::vector<Incident> incidents = incidents::incidents_of(all->events);
+    if (!command.json) print(incidents_text(screen_here(), incidents));
+    for (const Incident& one : incidents) {
+        if (command.json) print(to_json(one) + "\n");
+    }
+    return wire::Exit::healthy;
+}
+
+wire::Exit run_incident_show(const Command& command) {
+    const Or<Found> found = find(command);
+    if (!found) return refused(found.error());
+    const Incident& incident = found->incident;
+    const Screen screen = screen_here();
+    if (!command.json) print(id_of(incident) + "  " + clean(headline(incident)) + "\n\n");
+    for (std::size_t i = 0; i < incident.events; ++i)
+        print_event(command, screen, found->kept.texts[incident.first + i]);
+    return wire::Exit::healthy;
+}
+
+wire::Exit run_incident_export(const Command& command) {
+    const Or<Found> found = find(command);
+    if (!found) return refused(found.error());
+    const config::Text cluster = config::read_texts(command.etc).cluster;
+    if (!cluster)
+        return refused("no export", to_string(cluster.error()), "run it on a node of the cluster");
+    const Incident& incident = found->incident;
+    Json file{{"inquest-incident", 1},
+              {"incident", *parse_reply(to_json(incident))},
+              {"cluster.toml", *cluster},
+              {"timeline", incidents::timeline_of(incident, found->kept.events)},
+              {"events", Json::array()}};
+    for (std::size_t i = 0; i < incident.events; ++i) {
+        if (auto event = parse_reply(found->kept.texts[incident.first + i]))
+            file["events"].push_back(std::move(*event));
+    }
+    print(file.dump(1, ' ', false, Json::error_handler_t::replace) + "\n");
+    say("`inquest-sim replay FILE` plays it again; --set path_limit=1s asks what that had "
+        "changed\n");
+    return wire::Exit::healthy;
+}
+
+wire::Exit run_history(const Command& command) {
+    const Or<Kept> all = kept(command);
+    if (!all) return refused(all.error());
+    std::string node = command.node;
+    if (node == "self" && !all->events.empty()) node = all->events.back().observer;
+    const Screen screen = screen_here();
+    for (std::size_t i = 0; i < all->events.size(); ++i) {
+        if (is_about(all->events[i], node)) print_event(command, screen, all->texts[i]);
+    }
+    return wire::Exit::healthy;
+}
+
+wire::Exit run_report(const Command& command) {
+    const Or<Kept> all = kept(command);
+    if (!all) return refused(all.error());
+    const incidents::Past past = incidents::look_back(all->events, wall_now());
+    const std::optional<Duration> limit = condemn_after(command);
+    print(command.json ? report_json(past, limit) + "\n" : report_text(screen_here(), past, limit));
+    return wire::Exit::healthy;
+}
+
+}  // namespace inquest::cli

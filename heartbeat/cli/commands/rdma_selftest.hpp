@@ -1,0 +1,11 @@
+// `inquest rdma selftest`: the cards of two nodes, tried out while inquestd runs on.
+#pragma once
+
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/wire/local.hpp"
+
+namespace inquest::cli {
+
+wire::Exit run_rdma_selftest(const Command& command);
+
+}  // namespace inquest::cli

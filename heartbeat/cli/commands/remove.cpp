@@ -1,0 +1,106 @@
+// inquest remove and leave: a member takes no part any more.
+//
+// Steps: 1. the removal is agreed on, and with it a new key, for the removed node knows the old
+// ones; 2. the coordinator lets the key sign when all that remain have it, whether this command
+// still waits or not. Given again after a kill it finds the node gone, and waits for the key.
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/key_change.hpp"
+#include "heartbeat/cli/commands/life.hpp"
+
+#include <algorithm>
+#include <optional>
+
+namespace inquest::cli {
+namespace {
+
+bool lists(const Json& ledger, const char* list, const std::string& node) {
+    const Json& entries = list_of(ledger, list);
+    return std::any_of(entries.begin(), entries.end(),
+                       [&](const Json& entry) { return text_of(entry, "name") == node; });
+}
+
+wire::Exit wait_for_key_without(const Command& command, const std::string& node, Waiting& waiting) {
+    const wire::Exit exit = wait_for_key(command, waiting);
+    if (exit != wire::Exit::healthy) return exit;
+    if (command.json)
+        print(line({{"removed", node}}) + "\n");
+    else
+        say(node +
+            " is removed, and nobody signs with its keys any more. On it, `inquest reset-node` "
+            "makes it a bare node, which can be invited anew.\n");
+    return exit;
+}
+
+/// Which VMs the node owns: they are in the way of its removal.
+std::string owned_by(const Command& command, const std::string& node) {
+    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    std::string names;
+    if (!reply) return names;
+    for (const Json& vm : list_of(*reply, "vms")) {
+        if (text_of(vm, "owner") == node)
+            names += (names.empty() ? "" : ", ") + text_of(vm, "name");
+    }
+    return names;
+}
+
+/// Nothing where the node owns no VM.
+std::optional<wire::ErrorReply> in_the_way(const Command& command, const std::string& node,
+                                           const std::string& what) {
+    const std::string vms = owned_by(command, node);
+    if (vms.empty()) return std::nullopt;
+    return wire::ErrorReply{
+        {what, "it owns guarded VMs: " + vms,
+         "move each with `inquest vm move VM NODE`, or stop it with `inquest vm "
+         "stop VM`; where " +
+             node + " is lost, see `inquest explain " + node + "` for what proves that it is off"},
+        wire::Exit::failed};
+}
+
+wire::Exit has_left(const Command& command) {
+    if (command.json)
+        print(line({{"left", true}}) + "\n");
+    else
+        say("this node is a member of its cluster no more; `inquest reset-node` makes it a bare "
+            "node\n");
+    return wire::Exit::healthy;
+}
+
+}  // namespace
+
+wire::Exit run_remove(const Command& command) {
+    const std::string& node = command.life.name;
+    const Or<Json> before = ledger(command);
+    if (!before) return refused(before.error());
+    Waiting waiting(command.life.timeout);
+    if (!lists(*before, "members", node) && lists(*before, "tombstones", node)) {
+        say(node + " was removed before; now it is seen to that its keys are void\n");
+        return wait_for_key_without(command, node, waiting);
+    }
+    if (text_of(*before, "node") == node)
+        return refused("a node does not remove itself", node + " is this node",
+                       "run `inquest leave` here, or `inquest remove " + node + "` on another");
+    const std::string what = node + " is not removed";
+    if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
+    const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
+    if (!agreed) return refused(agreed.error());
+    return wait_for_key_without(command, node, waiting);
+}
+
+wire::Exit run_leave(const Command& command) {
+    const Or<Json> before = ledger(command);
+    if (!before) {
+        if (!was_removed(command)) return refused(before.error());
+        return has_left(command);
+    }
+    Waiting waiting(command.life.timeout);
+    const std::string what = "this node has not left";
+    const std::string node = text_of(*before, "node");
+    if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
+    const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
+    // A node that removes itself may hear no more of it than that it is removed.
+    if (!agreed && !was_removed(command)) return refused(agreed.error());
+    return has_left(command);
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,107 @@
+#include "heartbeat/cli/commands/vm_drain.hpp"
+
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/text/vm_text.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+
+namespace inquest::cli {
+namespace {
+
+/// Of those that fit the VM, the node with the most memory; it has less afterwards.
+std::string place_for(const Json& vm, std::map<std::string, std::int64_t>& free_mib) {
+    std::string best;
+    for (const Json& one : list_of(vm, "fits")) {
+        const std::string node = one.is_string() ? one.get<std::string>() : "";
+        if (!free_mib.contains(node)) continue;
+        if (best.empty() || free_mib[node] > free_mib[best]) best = node;
+    }
+    const std::int64_t needed = number_of(vm, "memory_mib").value_or(0);
+    if (best.empty() || free_mib[best] < needed) return "";
+    free_mib[best] -= needed;
+    return best;
+}
+
+/// The first VM that has not left yet, as a wait names it; empty: they all have.
+std::string still_there(const Json& reply, const std::vector<Departure>& leaving) {
+    for (const Departure& one : leaving) {
+        const Json* vm = vm_of(reply, one.vm);
+        if (!one.to.empty() && vm != nullptr && text_of(*vm, "owner") == one.from)
+            return one.vm + " to leave " + one.from;
+    }
+    return "";
+}
+
+/// What cannot go now is said at the end. `what`: that not all have gone.
+wire::Exit move(const Command& command, const std::vector<Departure>& leaving,
+                const std::string& what, Waiting& waiting) {
+    std::string stay;
+    for (const Departure& one : leaving) {
+        if (one.to.empty()) {
+            stay += (stay.empty() ? "" : ", ") + one.vm;
+            continue;
+        }
+        const Or<Agreed> agreed =
+            agree(command, wire::VmWantChange{one.vm, Wanted::running, one.to}, what, waiting);
+        if (!agreed) return refused(agreed.error());
+    }
+    for (;;) {
+        const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+        const std::string blocker = reply ? still_there(*reply, leaving) : reply.error().error.what;
+        if (blocker.empty()) break;
+        if (!waiting.goes_on(blocker))
+            return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
+    }
+    if (stay.empty()) return wire::Exit::healthy;
+    return refused(what, stay + " could not move now",
+                   "`inquest explain VM` says why; then give the command again, or "
+                   "`inquest vm stop VM`",
+                   wire::Exit::degraded);
+}
+
+}  // namespace
+
+std::vector<Departure> departures(const Json& reply, const std::string& node) {
+    std::map<std::string, std::int64_t> free_mib;
+    for (const Json& room : list_of(reply, "rooms")) {
+        if (text_of(room, "node") != node)
+            free_mib[text_of(room, "node")] = number_of(room, "memory_free_mib").value_or(0);
+    }
+    std::vector<Departure> all;
+    for (const Json& vm : list_of(reply, "vms")) {
+        if (text_of(vm, "owner") == node && text_of(vm, "wanted") == "running")
+            all.push_back({text_of(vm, "name"), node, place_for(vm, free_mib)});
+    }
+    return all;
+}
+
+std::vector<Departure> returns(const Json& reply, const std::string& node) {
+    std::vector<Departure> all;
+    for (const Json& vm : list_of(reply, "vms")) {
+        const std::string owner = text_of(vm, "owner");
+        if (text_of(vm, "home") != node || text_of(vm, "wanted") != "running" || owner.empty())
+            continue;
+        const Json& fits = list_of(vm, "fits");
+        const bool can = std::find(fits.begin(), fits.end(), Json(node)) != fits.end();
+        all.push_back({text_of(vm, "name"), owner, can ? node : ""});
+    }
+    return all;
+}
+
+wire::Exit drain(const Command& command, const std::string& node, Waiting& waiting) {
+    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    if (!reply) return refused(reply.error());
+    return move(command, departures(*reply, node), node + " has not handed over all its VMs",
+                waiting);
+}
+
+wire::Exit take_back(const Command& command, const std::string& node, Waiting& waiting) {
+    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    if (!reply) return refused(reply.error());
+    return move(command, returns(*reply, node), node + " has not got back all its VMs", waiting);
+}
+
+}  // namespace inquest::cli

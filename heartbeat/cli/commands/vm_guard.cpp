@@ -1,0 +1,201 @@
+// inquest vm guard, unguard: a VM becomes the cluster's, or this node's alone again.
+//
+// Steps of `guard`: 1. the guard of this node shows the VM; 2. its XML is agreed on piece by piece;
+// 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
+// piece that is missing.
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/vm_command_line.hpp"
+#include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/text/vm_text.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace inquest::cli {
+namespace {
+
+constexpr std::array<std::string_view, 4> ways{"auto", "stop", "pause", "keep-running"};
+
+OnIsolation way_of(std::string_view called) {
+    const auto found = std::find(ways.begin(), ways.end(), called);
+    return found == ways.end() ? OnIsolation::automatic
+                               : static_cast<OnIsolation>(found - ways.begin());
+}
+
+std::vector<std::string> texts_of(const Json& object, const char* name) {
+    std::vector<std::string> texts;
+    for (const Json& one : list_of(object, name)) {
+        if (one.is_string()) texts.push_back(one.get<std::string>());
+    }
+    return texts;
+}
+
+std::vector<std::string> split(const std::string& list) {
+    std::vector<std::string> parts{""};
+    for (const char letter : list) {
+        if (letter == ',')
+            parts.emplace_back();
+        else
+            parts.back() += letter;
+    }
+    std::erase(parts, "");
+    return parts;
+}
+
+/// What was agreed on so far; the defaults where it is not guarded yet.
+wire::VmGuardChange as_before(const std::string& name, const Json* vm) {
+    wire::VmGuardChange change{.vm = name};
+    if (vm == nullptr) return change;
+    change.priority = static_cast<std::uint16_t>(number_of(*vm, "priority").value_or(0));
+    change.group = text_of(*vm, "group");
+    change.nodes = texts_of(*vm, "nodes");
+    change.on_isolation = way_of(text_of(*vm, "on_isolation"));
+    change.restarts.most = static_cast<std::uint8_t>(number_of(*vm, "restarts").value_or(3));
+    change.restarts.window = age_of(*vm, "window_ms").value_or(change.restarts.window);
+    change.probes = texts_of(*vm, "probes");
+    return change;
+}
+
+wire::VmGuardChange wanted(const VmOptions& typed, const Json* before) {
+    wire::VmGuardChange change = as_before(typed.name, before);
+    if (typed.priority) change.priority = *typed.priority;
+    if (typed.group) change.group = *typed.group;
+    if (typed.nodes)
+        change.nodes = *typed.nodes == "all" ? std::vector<std::string>() : split(*typed.nodes);
+    if (typed.on_isolation) change.on_isolation = way_of(*typed.on_isolation);
+    if (typed.max_restarts)
+        change.restarts = restart_limit(*typed.max_restarts).value_or(change.restarts);
+    if (typed.probes == std::vector<std::string>{"none"})
+        change.probes.clear();
+    else if (!typed.probes.empty())
+        change.probes = typed.probes;
+    return change;
+}
+
+/// The VM as this node's hypervisor has it.
+Or<Json> domain(const Command& command, const std::string& what, Waiting& waiting) {
+    wire::Request request{.verb = wire::Verb::domain};
+    request.vm = command.vm.name;
+    for (;;) {
+        Or<Json> reply = ask(command, request);
+        if (!reply || flag_of(*reply, "whole")) return reply;
+        if (!waiting.goes_on("inquest-guardd, which asks the hypervisor of this node"))
+            return tl::unexpected(
+                waiting.ended(what, "see `systemctl status libvirtd`", wire::Exit::failed));
+    }
+}
+
+/// Why the VM cannot be guarded as it is; all of it, so that one change of it mends all.
+std::optional<wire::ErrorReply> objection(const std::string& name, const std::string& what,
+                                          const Json& domain) {
+    const std::vector<std::string> problems = texts_of(domain, "problems");
+    std::string why;
+    for (const std::string& problem : problems) why += (why.empty() ? "" : "; ") + problem;
+    if (!flag_of(domain, "there"))
+        return wire::ErrorReply{
+            {what, why.empty() ? "the hypervisor of this node has no VM of that name" : why,
+             "run it on a node where `virsh list --all` shows " + name},
+            wire::Exit::failed};
+    if (problems.empty()) return std::nullopt;
+    return wire::ErrorReply{
+        {what, why, "change that with `virsh edit " + name + "`, and try again"},
+        wire::Exit::failed};
+}
+
+/// One that runs belongs to its node from the start, so the node must be fit to own it.
+std::optional<wire::ErrorReply> unfit_node(const std::string& what, const Json& vms,
+                                           const Json& domain) {
+    if (!flag_of(domain, "running")) return std::nullopt;
+    if (!flag_of(vms, "armed"))
+        return wire::ErrorReply{{what, "it runs, and a cluster that only observes owns nothing",
+                                 "`inquest arm` first, or shut the VM down"},
+                                wire::Exit::failed};
+    for (const Json& room : list_of(vms, "rooms")) {
+        if (text_of(room, "node") == text_of(vms, "node") && !flag_of(room, "enforces"))
+            return wire::ErrorReply{{what, "it runs, and this node has no watchdog open",
+                                     "name one in node.toml (`[watchdog]`) and restart inquestd: "
+                                     "`inquest doctor` says how far it is"},
+                                    wire::Exit::failed};
+    }
+    return std::nullopt;
+}
+
+/// As many sentences as it takes: the last one guards the VM.
+Or<Agreed> agree_on_all(const Command& command, const wire::Change& change, const std::string& what,
+                        Waiting& waiting) {
+    for (;;) {
+        Or<Agreed> agreed = agree(command, change, what, waiting);
+        if (!agreed || !flag_of(agreed->answer, "more")) return agreed;
+    }
+}
+
+/// Who is away hears of it after its next boot, when its libvirt may have started a copy by itself.
+std::string untold(const std::string& name, const Json& vms) {
+    std::string nodes;
+    for (const Json& room : list_of(vms, "rooms")) {
+        if (text_of(room, "role") == "witness" || flag_of(room, "ready")) continue;
+        nodes += (nodes.empty() ? "" : ", ") + text_of(room, "node");
+    }
+    if (nodes.empty()) return "";
+    return "Not told yet: " + nodes + ". If libvirt has " + name +
+           " there too, disable its autostart there before the next boot: it would run twice.\n";
+}
+
+std::string advice(const wire::VmGuardChange& change, const Json& vm, const Json& vms) {
+    const std::string& name = change.vm;
+    std::string text = untold(name, vms);
+    if (text_of(vm, "wanted") == "stopped")
+        text += "It is stopped: `inquest vm start " + name + "` has it run.\n";
+    if (change.probes.empty())
+        text +=
+            "No address of the guest is known: with --probe, Inquest would also ask whether it "
+            "still answers before it is started elsewhere.\n";
+    return text;
+}
+
+}  // namespace
+
+wire::Exit run_vm_guard(const Command& command) {
+    const std::string& name = command.vm.name;
+    const std::string what = name + " is not guarded";
+    const Or<Json> here = ledger(command);
+    if (!here) return refused(here.error());
+    const Or<Json> before = ask(command, {.verb = wire::Verb::vms});
+    if (!before) return refused(before.error());
+    Waiting waiting(command.vm.timeout);
+    const Or<Json> found = domain(command, what, waiting);
+    if (!found) return refused(found.error());
+    if (const auto against = objection(name, what, *found)) return refused(*against);
+    if (const auto against = unfit_node(what, *before, *found)) return refused(*against);
+    const wire::VmGuardChange change = wanted(command.vm, vm_of(*before, name));
+    const Or<Agreed> agreed = agree_on_all(command, change, what, waiting);
+    if (!agreed) return refused(agreed.error());
+    const bool news = agreed->news == Agreed::News::yes;
+    if (command.json) {
+        print(line({{"guarded", name}, {"changed", news}, {"notes", texts_of(*found, "notes")}}) +
+              "\n");
+        return wire::Exit::healthy;
+    }
+    print(name + (news ? " is guarded\n" : " is guarded, as it was already\n"));
+    for (const std::string& note : texts_of(*found, "notes")) say(note + "\n");
+    const Or<Json> after = ask(command, {.verb = wire::Verb::vms});
+    const Json* vm = after ? vm_of(*after, name) : nullptr;
+    if (vm != nullptr) say(advice(change, *vm, *after));
+    return wire::Exit::healthy;
+}
+
+wire::Exit run_vm_unguard(const Command& command) {
+    const std::string& name = command.vm.name;
+    Waiting waiting(command.vm.timeout);
+    const Or<Agreed> agreed =
+        agree(command, wire::VmUnguardChange{name}, name + " is still guarded", waiting);
+    if (!agreed) return refused(agreed.error());
+    print(command.json ? line({{"unguarded", name}}) + "\n"
+                       : name +
+                             " is guarded no more: nothing restarts it, and nothing keeps it from "
+                             "being started twice\n");
+    return wire::Exit::healthy;
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,118 @@
+#include "heartbeat/cli/commands/watchdog_checks.hpp"
+
+#include "heartbeat/cli/client/program_output.hpp"
+#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/config/files.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/endings/boot_id.hpp"
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/watchdog/device.hpp"
+#include "heartbeat/watchdog/measurement.hpp"
+
+#include <fmt/format.h>
+
+#include <sstream>
+
+namespace inquest::cli {
+namespace {
+
+namespace fs = std::filesystem;
+using namespace std::chrono_literals;
+
+constexpr const char* systemd_name = "systemd watchdog";
+constexpr const char* test_name = "watchdog test";
+constexpr const char* test_again = "run `inquest watchdog test` again";
+
+/// `occasion`: "Reboot", "KExec" or "Runtime". Empty: systemd has not said it.
+std::string timeout_at(const std::string& occasion, const std::string& shown) {
+    const std::string key = occasion + "WatchdogUSec=";
+    std::istringstream lines(shown);
+    for (std::string each; std::getline(lines, each);) {
+        if (each.starts_with(key)) return clean(each.substr(key.size()));
+    }
+    return "";
+}
+
+Json recorded_check(const fs::path& file, const std::string& settings, const std::string& boot_id) {
+    const auto record = files::read_start(file);
+    if (record) return measurement_check(*record, settings, boot_id);
+    if (record.error() == std::errc::no_such_file_or_directory)
+        return doctor_check(test_name, "ok",
+                            "never done: `inquest watchdog test` measures how long a reset takes");
+    return doctor_check(test_name, "warning", file.string() + ": " + record.error().message(),
+                        "run `inquest doctor` as root");
+}
+
+}  // namespace
+
+Json systemd_watchdog_check(const std::string& shown) {
+    if (timeout_at("Reboot", shown).empty())
+        return doctor_check(systemd_name, "warning", "systemd does not report RebootWatchdogSec",
+                            "check that `systemctl show -p RebootWatchdogUSec` says 0");
+    for (const std::string occasion : {"Reboot", "KExec", "Runtime"}) {
+        const std::string timeout = timeout_at(occasion, shown);
+        if (timeout.empty() || timeout == "0") continue;
+        const bool is_unsafe = occasion != "Runtime";
+        return doctor_check(
+            systemd_name, is_unsafe ? "failed" : "warning",
+            fmt::format("{}WatchdogSec is {}: {}", occasion, timeout,
+                        is_unsafe ? "systemd takes the watchdog over at a shutdown, so a VM may "
+                                    "still run here when other nodes start it"
+                                  : "systemd holds a watchdog, and inquestd cannot open that one"),
+            fmt::format("set {}WatchdogSec=0 (`systemd-analyze cat-config systemd/system.conf` "
+                        "shows the files), then run `systemctl daemon-reload`",
+                        occasion));
+    }
+    return doctor_check(systemd_name, "ok", "systemd leaves the watchdog alone");
+}
+
+Json measurement_check(const std::string& record, const std::string& settings,
+                       const std::string& boot_id) {
+    const auto test = watchdog::parse_measurement(record);
+    if (!test) return doctor_check(test_name, "warning", "its record is damaged", test_again);
+    if (test->settings != settings)
+        return doctor_check(test_name, "warning",
+                            "the watchdog's settings have changed since the test", test_again);
+    const std::string device =
+        fmt::format("{}, set to {},", clean(test->identity), phrase(test->timeout));
+    if (test->survived)
+        return doctor_check(
+            test_name, "failed",
+            fmt::format("{} did not reset this machine in {}", device, phrase(test->took)),
+            "enable the watchdog in the firmware, or name another one in node.toml");
+    if (test->boot_id == boot_id)
+        return doctor_check(test_name, "warning", "a test has begun and has not reset this machine",
+                            std::string("wait for it, or ") + test_again);
+    if (test->took < test->timeout * 3 / 4)
+        return doctor_check(
+            test_name, "warning",
+            fmt::format("{} was not due when the test ended after {}", device, phrase(test->took)),
+            test_again);
+    const std::string result =
+        fmt::format("{} reset this machine after {}; other nodes count on {}", device,
+                    phrase(test->took), phrase(test->allowed()));
+    if (test->took <= test->allowed()) return doctor_check(test_name, "ok", result);
+    const auto missing =
+        std::chrono::ceil<std::chrono::seconds>(2 * (test->took - test->allowed()));
+    return doctor_check(
+        test_name, "failed", result + ", so a VM may run twice",
+        fmt::format(
+            "add {}s to `watchdog` in cluster.toml and to `reset_time` in node.toml, then {}",
+            missing.count(), test_again));
+}
+
+Json watchdog_checks(const fs::path& etc, const fs::path& state) {
+    Json checks = Json::array();
+    const auto config = config::read_folder(etc);
+    if (!config || !config->watchdog) return checks;
+    const auto boot = endings::read_boot_id(etc).value_or(endings::BootId{});
+    std::error_code error;
+    if (boot.kernel == endings::Kernel::own && fs::is_directory("/run/systemd/system", error))
+        checks.push_back(systemd_watchdog_check(output_of({"systemctl", "show"}, 10s).text));
+    const auto order = watchdog::order_for(*config->watchdog, config->cluster.timing);
+    checks.push_back(recorded_check(state / watchdog::measurement_file,
+                                    watchdog::settings_of(order), boot.text));
+    return checks;
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,21 @@
+// Incidents and the look back, drawn.
+#pragma once
+
+#include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/incidents/past.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::cli {
+
+std::string incidents_text(const Screen& screen, const std::vector<incidents::Incident>& incidents);
+
+/// `condemn_after` is the silence that an armed cluster bears; nothing: it is not known.
+std::string report_text(const Screen& screen, const incidents::Past& past,
+                        std::optional<Duration> condemn_after);
+/// The same for programs, on one line.
+std::string report_json(const incidents::Past& past, std::optional<Duration> condemn_after);
+
+}  // namespace inquest::cli

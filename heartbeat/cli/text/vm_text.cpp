@@ -1,0 +1,200 @@
+#include "heartbeat/cli/text/vm_text.hpp"
+
+#include "heartbeat/cli/text/table.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+namespace inquest::cli {
+namespace {
+
+constexpr const char* none_guarded =
+    "No VM is guarded. `inquest vm guard NAME`, on a node that has it, begins; docs/vms.md has the "
+    "picture.\n";
+
+bool is_wanted(const Json& vm) { return text_of(vm, "wanted") != "stopped"; }
+
+/// Who has stopped it wants it so; whoever wants it running wants it on its owner.
+bool is_well(const Json& vm) {
+    const std::string state = text_of(vm, "state");
+    const Json& findings = list_of(vm, "findings");
+    const auto alerts = [](const Json& finding) { return flag_of(finding, "alert"); };
+    return text_of(vm, "storage").empty() &&
+           std::none_of(findings.begin(), findings.end(), alerts) &&
+           (is_wanted(vm) ? state == "running" : state != "unknown");
+}
+
+std::string painted_state(const Screen& screen, const Json& vm) {
+    const std::string state = text_of(vm, "state");
+    const bool moves = state == "starting" || state == "stopping";
+    const Tone tone = is_well(vm) ? (state == "running" ? Tone::good : Tone::plain)
+                      : moves     ? Tone::warning
+                                  : Tone::bad;
+    return paint(screen, tone, state);
+}
+
+std::string remarks(const Json& vm) {
+    std::string text = text_of(vm, "why");
+    if (const std::string storage = text_of(vm, "storage"); !storage.empty())
+        text += (text.empty() ? "" : "; ") + ("its disk " + storage + " does not answer");
+    return text;
+}
+
+std::string findings(const Screen& screen, const Json& vm) {
+    std::string text;
+    for (const Json& finding : list_of(vm, "findings"))
+        text +=
+            paragraph(text_of(vm, "name") + ": ",
+                      text_of(finding, "what") + ": " + text_of(finding, "remedy"), screen.width);
+    return text;
+}
+
+std::string joined(const Json& list) {
+    std::string text;
+    for (const Json& one : list) {
+        if (one.is_string())
+            text += (text.empty() ? "" : ", ") + clean(one.get_ref<const std::string&>());
+    }
+    return text;
+}
+
+std::string or_none(std::string text, const char* none) { return text.empty() ? none : text; }
+
+std::string memory(const Json& vm) {
+    return text_of(vm, "memory_mib") + " MiB, " + text_of(vm, "vcpus") +
+           (number_of(vm, "vcpus") == 1 ? " processor" : " processors");
+}
+
+std::string failures(const Json& vm) {
+    std::string text;
+    for (const Json& failure : list_of(vm, "failures")) {
+        const std::string why = text_of(failure, "why");
+        text +=
+            "  " + text_of(failure, "time") + "  " +
+            (text_of(failure, "what") == "crashed" ? "crashed on " : "could not be started on ") +
+            text_of(failure, "node") + (why.empty() ? "" : ": " + why) + "\n";
+    }
+    return text.empty() ? "" : "Failures since it was last started by a person:\n" + text;
+}
+
+}  // namespace
+
+const Json* vm_of(const Json& reply, const std::string& name) {
+    const Json& all = list_of(reply, "vms");
+    const auto found = std::find_if(all.begin(), all.end(),
+                                    [&](const Json& vm) { return text_of(vm, "name") == name; });
+    return found == all.end() ? nullptr : &*found;
+}
+
+std::string vm_list_text(const Screen& screen, const Json& reply) {
+    std::string found;
+    Column names{"vm", {}}, states{"state", {}}, owners{"node", {}}, priorities{"priority", {}},
+        sizes{"needs", {}}, remarks_of{"remarks", {}};
+    for (const Json& vm : list_of(reply, "vms")) {
+        names.cells.push_back(text_of(vm, "name"));
+        states.cells.push_back(painted_state(screen, vm));
+        owners.cells.push_back(or_none(text_of(vm, "owner"), "-"));
+        priorities.cells.push_back(text_of(vm, "priority"));
+        sizes.cells.push_back(memory(vm));
+        remarks_of.cells.push_back(remarks(vm));
+        found += findings(screen, vm);
+    }
+    if (names.cells.empty()) return none_guarded;
+    return table(screen, {names, states, owners, priorities, sizes, remarks_of}) +
+           (found.empty() ? "" : "\n" + found);
+}
+
+wire::Exit vm_list_exit(const Json& reply) {
+    const Json& all = list_of(reply, "vms");
+    return std::all_of(all.begin(), all.end(), is_well) ? wire::Exit::healthy
+                                                        : wire::Exit::degraded;
+}
+
+std::string vm_text(const Screen& screen, const Json& vm) {
+    const std::string owner = text_of(vm, "owner");
+    std::string text = paint(screen, Tone::strong, text_of(vm, "name")) + ": " +
+                       painted_state(screen, vm) + (owner.empty() ? "" : " on " + owner) + "\n";
+    if (const std::string more = remarks(vm); !more.empty())
+        text += paragraph("", more, screen.width);
+    text += findings(screen, vm);
+    const std::string window = phrase(age_of(vm, "window_ms").value_or(Duration::zero()));
+    const std::string home = text_of(vm, "home");
+    const std::vector<std::pair<const char*, std::string>> lines{
+        {"uuid", text_of(vm, "uuid")},
+        {"wanted", text_of(vm, "wanted")},
+        {"goes back to", home.empty() ? "" : home + ", when its maintenance ends"},
+        {"ownership", text_of(vm, "epoch")},
+        {"needs", memory(vm)},
+        {"priority", text_of(vm, "priority")},
+        {"group", or_none(text_of(vm, "group"), "none")},
+        {"nodes", or_none(joined(list_of(vm, "nodes")), "all")},
+        {"when isolated", text_of(vm, "on_isolation")},
+        {"restarts", "at most " + text_of(vm, "restarts") + " in " + window},
+        {"probes", or_none(joined(list_of(vm, "probes")), "none")},
+        {"storages", joined(list_of(vm, "storages"))},
+        {"domain", text_of(vm, "domain")},
+    };
+    text += "\n";
+    constexpr std::size_t indent = 15;
+    for (const auto& [name, value] : lines)
+        if (!value.empty()) text += paragraph(padded(name, indent), value, screen.width);
+    const std::string failed = failures(vm);
+    return text + (failed.empty() ? "" : "\n" + failed);
+}
+
+std::optional<std::string> vm_blocker(const Json& vm, const Awaited& awaited) {
+    const std::string state = text_of(vm, "state");
+    const std::string owner = text_of(vm, "owner");
+    const std::string why = remarks(vm);
+    const std::string name = text_of(vm, "name");
+    if (awaited.state == Awaited::State::stopped) {
+        if (owner.empty() && state == "stopped") return std::nullopt;
+        return state == "unknown" ? "news of " + name + ": " + why
+                                  : name + " to end" + (owner.empty() ? "" : " on " + owner);
+    }
+    if (!awaited.on.empty() && !owner.empty() && owner != awaited.on && state != "unknown")
+        return name + " to leave " + owner;
+    if (state == "running" && !owner.empty()) return std::nullopt;
+    if (state == "waiting" || (state == "failed" && owner.empty()))
+        return "a place for " + name + ": " + why;
+    if (state == "unknown") return "news of " + name + ": " + why;
+    if (state == "vetoed")
+        return name + " to give no sign of life elsewhere: " + why +
+               " (`inquest vm start --override-veto`, if you have seen that it runs nowhere)";
+    if (state == "failed") return "another attempt on " + owner + ": " + why;
+    return name + " to start" + (owner.empty() ? "" : " on " + owner);
+}
+
+std::string capacity_text(const Screen& screen, const Json& reply) {
+    if (list_of(reply, "vms").empty()) return none_guarded;
+    Column nodes{"node", {}}, frees{"free", {}}, alls{"memory", {}}, states{"takes VMs", {}},
+        without{"if it was lost", {}};
+    for (const Json& room : list_of(reply, "rooms")) {
+        if (text_of(room, "role") == "witness") continue;
+        nodes.cells.push_back(text_of(room, "node"));
+        frees.cells.push_back(text_of(room, "memory_free_mib") + " MiB");
+        alls.cells.push_back(text_of(room, "memory_mib") + " MiB");
+        const std::string trouble = text_of(room, "trouble");
+        states.cells.push_back(!trouble.empty()             ? "no: " + trouble
+                               : !flag_of(room, "enforces") ? "no: its watchdog is not open"
+                                                            : "yes");
+        const std::string stranded = joined(list_of(room, "stranded"));
+        without.cells.push_back(stranded.empty()
+                                    ? paint(screen, Tone::good, "all find a place")
+                                    : paint(screen, Tone::bad, "NO PLACE") + " for " + stranded);
+    }
+    return table(screen, {nodes, frees, alls, states, without});
+}
+
+wire::Exit capacity_exit(const Json& reply) {
+    const Json& rooms = list_of(reply, "rooms");
+    const bool all_fit = std::all_of(rooms.begin(), rooms.end(), [](const Json& room) {
+        return list_of(room, "stranded").empty();
+    });
+    return all_fit ? wire::Exit::healthy : wire::Exit::degraded;
+}
+
+}  // namespace inquest::cli
