@@ -2,8 +2,8 @@
 // the answers to `inquest vm guard`.
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
-#include "vmguard/firmware_state.hpp"
 #include "vmguard/guard.hpp"
+#include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/storage/identify.hpp"
 
 #include <fmt/format.h>

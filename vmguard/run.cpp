@@ -2,7 +2,7 @@
 
 #include "heartbeat/service/log_line.hpp"
 #include "vmguard/guard.hpp"
-#include "vmguard/libvirt_hypervisor.hpp"
+#include "vmguard/libvirt/hypervisor.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>

@@ -63,8 +63,9 @@ MAY_INCLUDE = {
     "sim_swarm": ["sim_judges"],
     "sim_whatif": ["sim_world"],
     "sim_world": ["guests", "machine", "vmguard_rules"],
-    "vmguard": ["files", "service", "storage", "vmguard_rules"],
+    "vmguard": ["vmguard_libvirt"],
     "domain": ["core_cluster"],
+    "vmguard_libvirt": ["files", "service", "storage", "vmguard_rules"],
     "vmguard_rules": ["domain", "wire"],
     "storage": ["domain"],
 }

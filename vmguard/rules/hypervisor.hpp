@@ -1,5 +1,5 @@
 // What a hypervisor is to the guard: a list of what is there, and a few things that can be asked of
-// it. libvirt stands behind it (libvirt_hypervisor.hpp); another may.
+// it. libvirt stands behind it (hypervisor.hpp); another may.
 //
 // No call here waits: each answer comes later, on the thread that owns the hearers. A hypervisor
 // that is silent or restarts is not a lost guest, so a Listing that fails says only that.

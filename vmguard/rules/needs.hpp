@@ -1,7 +1,7 @@
 // What a domain needs of the node that it is to run on, and which of its own policies would have it
 // go on, end or stand still past its guard.
 //
-// Pure: whether the node has it is asked elsewhere (libvirt_examination.hpp).
+// Pure: whether the node has it is asked elsewhere (examination.hpp).
 #pragma once
 
 #include "heartbeat/wire/guard_line.hpp"

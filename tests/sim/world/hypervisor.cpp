@@ -112,7 +112,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
     return "";
 }
 
-/// As vmguard/libvirt_start.cpp: it overwrites no definition that the guard has not seen.
+/// As vmguard/libvirt/start.cpp: it overwrites no definition that the guard has not seen.
 vmguard::Outcome Hypervisor::start(const vmguard::Order& order, Moment now) {
     vmguard::Outcome outcome{.deed = order.deed, .uuid = order.uuid};
     if (const auto known = domains_.find(order.uuid); known != domains_.end()) {
@@ -155,7 +155,7 @@ void Hypervisor::run(Domain& domain) const {
 
 // ---- Migration ----------------------------------------------------------------------------------
 
-/// As vmguard/libvirt_move.cpp: the copy arrives paused, and is marked as complete once the guest
+/// As vmguard/libvirt/move.cpp: the copy arrives paused, and is marked as complete once the guest
 /// is gone here. A broken connection leaves the incomplete copy behind.
 std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment now,
                                                Hypervisor* peer) {

@@ -1,7 +1,7 @@
 // Defines and starts a guarded VM in libvirt.
 #pragma once
 
-#include "vmguard/libvirt_line.hpp"
+#include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "vmguard/firmware_state.hpp"
+#include "vmguard/libvirt/firmware_state.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/files/own_file.hpp"

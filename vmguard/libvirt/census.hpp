@@ -2,7 +2,7 @@
 // the XML of each. No call of a listing waits for a guest: one hung QEMU would hide all others.
 #pragma once
 
-#include "vmguard/libvirt_line.hpp"
+#include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <map>

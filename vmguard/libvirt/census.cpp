@@ -1,4 +1,4 @@
-#include "vmguard/libvirt_census.hpp"
+#include "vmguard/libvirt/census.hpp"
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/rules/domain_xml.hpp"

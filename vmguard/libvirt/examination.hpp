@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/wire/guard_line.hpp"
-#include "vmguard/libvirt_line.hpp"
+#include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>

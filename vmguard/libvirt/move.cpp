@@ -1,6 +1,6 @@
-#include "vmguard/libvirt_move.hpp"
+#include "vmguard/libvirt/move.hpp"
 
-#include "vmguard/libvirt_line.hpp"
+#include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/domain_xml.hpp"
 
 #include <memory>

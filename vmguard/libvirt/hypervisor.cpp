@@ -1,9 +1,9 @@
-#include "vmguard/libvirt_hypervisor.hpp"
+#include "vmguard/libvirt/hypervisor.hpp"
 
 #include "heartbeat/service/clocks.hpp"
-#include "vmguard/libvirt_examination.hpp"
-#include "vmguard/libvirt_move.hpp"
-#include "vmguard/libvirt_start.hpp"
+#include "vmguard/libvirt/examination.hpp"
+#include "vmguard/libvirt/move.hpp"
+#include "vmguard/libvirt/start.hpp"
 #include "vmguard/rules/domain_xml.hpp"
 
 #include <boost/asio/post.hpp>

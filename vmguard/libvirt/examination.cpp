@@ -1,6 +1,6 @@
-#include "vmguard/libvirt_examination.hpp"
+#include "vmguard/libvirt/examination.hpp"
 
-#include "vmguard/firmware_state.hpp"
+#include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/rules/needs.hpp"
 #include "vmguard/rules/note.hpp"
 #include "vmguard/storage/identify.hpp"

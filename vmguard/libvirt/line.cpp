@@ -1,4 +1,4 @@
-#include "vmguard/libvirt_line.hpp"
+#include "vmguard/libvirt/line.hpp"
 
 #include "vmguard/rules/start_failure.hpp"
 

@@ -7,8 +7,8 @@
 // its answer comes from a thread that never calls libvirt.
 #pragma once
 
-#include "vmguard/libvirt_census.hpp"
-#include "vmguard/libvirt_line.hpp"
+#include "vmguard/libvirt/census.hpp"
+#include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <boost/asio/io_context.hpp>

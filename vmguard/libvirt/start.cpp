@@ -1,7 +1,7 @@
-#include "vmguard/libvirt_start.hpp"
+#include "vmguard/libvirt/start.hpp"
 
 #include "heartbeat/files/own_file.hpp"
-#include "vmguard/firmware_state.hpp"
+#include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/rules/definition_xml.hpp"
 #include "vmguard/rules/domain_xml.hpp"
 #include "vmguard/rules/start_failure.hpp"
