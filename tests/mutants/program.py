@@ -19,14 +19,14 @@ FOLDERS = (
 )
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.
 PAIRS = (
-    "heartbeat/machine/marks", "tests/unit/ledger_world", "tests/unit/ledger_trouble",
-    "tests/unit/agreement_world",
+    "heartbeat/machine/marks", "tests/unit/ledger/world", "tests/unit/ledger/trouble",
+    "tests/unit/agreement/world",
 )
 # Unit tests of rules that no simulated world reaches: all its members run one release, and
 # propose only sound entries.
 UNITS = (
-    "core_levels", "agreement_levels", "guests_duties", "vmguard_reconciler", "vmguard_following",
-    "domain_claims",
+    "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
+    "vmguard/following", "vmguard/domain_claims",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"
@@ -57,7 +57,7 @@ constexpr bool on(Id id) {{ return id == Id::none ? false : is_active(id); }}
 MAIN = """// Generated: the simulator with the mutant that INQUEST_MUTANT names.
 #include "mutants/active.hpp"
 #include "tests/sim/command_line.hpp"
-#include "tests/unit/ledger_trouble.hpp"
+#include "tests/unit/ledger/trouble.hpp"
 
 #define DOCTEST_CONFIG_IMPLEMENT
 #include <doctest/doctest.h>
@@ -166,7 +166,7 @@ def sources(root: Path, mutants: list[entries.Mutant]) -> dict[str, str]:
                 files[str(path.relative_to(root))] = path.read_text(encoding="utf-8")
     singles = [root / f"{pair}.{ending}" for pair in PAIRS for ending in ("hpp", "cpp")]
     singles += [root / f"tests/unit/{unit}.cpp" for unit in UNITS]
-    for path in singles + sorted((root / "tests/unit").glob("*.hpp")):
+    for path in singles + sorted((root / "tests/unit").rglob("*.hpp")):
         files[str(path.relative_to(root))] = path.read_text(encoding="utf-8")
     for file, text in entries.applied(root, mutants).items():
         if file not in files:

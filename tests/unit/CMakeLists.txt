@@ -1,6 +1,6 @@
 find_package(doctest REQUIRED)
 
-file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 add_executable(inquest_unit ${sources})
 inquest_view(inquest_unit tests/unit PRIVATE)
 target_link_libraries(inquest_unit PRIVATE
@@ -17,7 +17,7 @@ if(INQUEST_SANITIZE)
     target_compile_options(inquest_unit PRIVATE -O0 -fno-sanitize=undefined)
     # The worlds in which thousands of lives are led.
     set_source_files_properties(
-        agreement_lives.cpp agreement_world.cpp ledger_lives.cpp ledger_trouble.cpp ledger_world.cpp
+        agreement/lives.cpp agreement/world.cpp ledger/lives.cpp ledger/trouble.cpp ledger/world.cpp
         PROPERTIES COMPILE_OPTIONS -O1)
 else()
     target_compile_options(inquest_unit PRIVATE -O0 -g1 -U_FORTIFY_SOURCE)

@@ -1,0 +1,72 @@
+// What commit 0995000, the first release, has stored opens whole, and is judged by the rules of
+// then.
+#include "heartbeat/agreement/agreement.hpp"
+#include "heartbeat/store/opening.hpp"
+#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/join_token.hpp"
+#include "heartbeat/wire/ledger_backup.hpp"
+#include "tests/unit/store/files.hpp"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <chrono>
+
+namespace inquest::test {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// From wherever in the tree the tests are run.
+std::filesystem::path kept(const char* file) {
+    const std::filesystem::path below = std::filesystem::path("tests/compat/0995000") / file;
+    std::filesystem::path folder = std::filesystem::current_path();
+    while (!std::filesystem::exists(folder / below) && folder != folder.root_path())
+        folder = folder.parent_path();
+    REQUIRE_MESSAGE(std::filesystem::exists(folder / below), "run the tests inside the tree");
+    return folder / below;
+}
+
+}  // namespace
+
+TEST_CASE("compat 0995000: a member's ledger opens, with all that was agreed") {
+    const store::StoreFolder folder;
+    std::filesystem::copy_file(kept("ledger.db"), folder.ledger());
+    auto opened = store::Database::open(folder.ledger(), store::own, store::no_reserve);
+    REQUIRE(opened.has_value());
+    agreement::Settings settings;
+    settings.ledger.self = MemberId(1);
+    const Instant start(1h);
+    auto agreement = agreement::Agreement::open(settings, std::move(opened->restored), start);
+    REQUIRE(agreement.has_value());
+    agreement::Actions actions;
+    agreement->step(start, agreement::Wake{}, actions);
+
+    const ClusterState& state = agreement->state();
+    CHECK_FALSE(agreement->outdated().has_value());
+    CHECK((state.name == "lab" && state.level == 0 && state.armed == Armed::yes));
+    CHECK(state.votes() == 3);
+    CHECK(state.keys.size() == 2);
+    CHECK(state.tombstones.size() == 1);
+    REQUIRE(state.vms.list.size() == 2);
+    for (const GuardedVm& vm : state.vms.list) {
+        CHECK((vm.terms.xml.has_text() && vm.terms.disks.empty()));
+        CHECK(vm.owner.has_value() == (vm.wanted == Wanted::running));
+        CHECK(vm.drift == VmDrift{});
+    }
+    // Members of the first release read the snapshots of this one until all are upgraded.
+    const wire::Bytes bytes = wire::encode(state);
+    CHECK(wire::level_of_state(bytes) == Level{0});
+    CHECK(wire::decode_state(bytes) == state);
+}
+
+TEST_CASE("compat 0995000: a backup and a token are read") {
+    const auto backup = wire::decode_backup(store::contents(kept("cluster.backup")));
+    REQUIRE(backup.has_value());
+    CHECK(backup->state.vms.list.size() == 2);
+    const auto token = wire::decode_token(store::contents(kept("token.txt")));
+    REQUIRE(token.has_value());
+    CHECK(token->cluster.name == "lab");
+}
+
+}  // namespace inquest::test

@@ -1,0 +1,130 @@
+// What an administrator asks for about a guarded VM, as the sentence that comes next.
+#include "heartbeat/guests/asked_guests.hpp"
+#include "tests/unit/core/cluster/guest_states.hpp"
+
+#include <doctest/doctest.h>
+
+#include <functional>
+#include <string>
+
+namespace inquest::guests {
+namespace {
+
+using namespace inquest::test;
+
+const ThisBoot n1{id(1), Incarnation(4), 40};
+
+wire::DomainFound domain(int vm, const std::string& disk, std::size_t padding = 0) {
+    wire::DomainFound found{.name = "vm" + std::to_string(vm), .problems = {}};
+    found.uuid = uuid(vm);
+    found.memory_mib = 2048;
+    found.vcpus = 2;
+    found.xml = "<domain><devices><disk type='file' device='disk'><source file='" + disk +
+                "'/></disk></devices>" + std::string(padding, ' ') + "</domain>";
+    return found;
+}
+
+wire::VmGuardChange change_of(int vm) { return {.vm = "vm" + std::to_string(vm)}; }
+
+/// As a person's command does it: asks until nothing more is to be said. Result: how often.
+int guard_all(GuestsTold& told, const wire::VmGuardChange& change, const wire::DomainFound& found) {
+    for (int sentences = 1;; ++sentences) {
+        const GuestAnswer next = sentence_of(change, told.told.state, n1, &found);
+        REQUIRE(next.has_value());
+        REQUIRE(told.tell(next->body) == "accepted");
+        if (!next->more) return sentences;
+    }
+}
+
+}  // namespace
+
+TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
+    GuestsTold told;
+    wire::VmGuardChange change = change_of(1);
+    change.nodes = {"n3", "n1", "n3"};
+    change.probes = {"192.0.2.80"};
+    change.priority = 7;
+    CHECK(guard_all(told, change, domain(1, "/srv/a", 2 * xml_part_bytes_max)) == 4);
+    const VmTerms& terms = told.vm(1).terms;
+    CHECK(terms.allowed == std::vector<MemberId>{id(1), id(3)});
+    CHECK((terms.priority == 7 && terms.memory_mib == 2048 && terms.vcpus == 2));
+    CHECK(terms.probes == change.probes);
+    CHECK(told.vm(1).wanted == Wanted::stopped);
+    wire::DomainFound running = domain(2, "/srv/b");
+    running.running = true;
+    guard_all(told, change_of(2), running);
+    REQUIRE(told.vm(2).owner);
+    CHECK(told.vm(2).owner->member == id(1));
+}
+
+TEST_CASE("asked guests: what cannot be guarded is said before anything is asked for") {
+    struct Row {
+        const char* why;
+        std::function<void(GuestsTold&, wire::VmGuardChange&, wire::DomainFound&)> spoils;
+        const char* expect;
+    };
+    const Row rows[] = {
+        {"nobody has shown it",
+         [](GuestsTold&, auto&, wire::DomainFound& found) { found.uuid = {}; }, "has not shown"},
+        {"it has a fault",
+         [](GuestsTold&, auto&, wire::DomainFound& found) { found.problems = {"no disk"}; },
+         "has not shown"},
+        {"no such node", [](GuestsTold&, auto& change, auto&) { change.nodes = {"n9"}; }, "n9"},
+        {"no address", [](GuestsTold&, auto& change, auto&) { change.probes = {"web"}; }, "web"},
+        {"another guarded VM has its disk",
+         [](GuestsTold& told, auto&, auto&) { guard_all(told, change_of(2), domain(2, "/srv/a")); },
+         "vm2 writes to the same disk"},
+        {"it runs on another node, which may know better",
+         [](GuestsTold& told, auto&, wire::DomainFound& found) {
+             guard_all(told, change_of(1), found);
+             told.accept(VmWanted{uuid(1), Wanted::running});
+             told.accept(given(1, 2));
+         },
+         "belongs to n2"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        GuestsTold told;
+        wire::VmGuardChange change = change_of(1);
+        wire::DomainFound found = domain(1, "/srv/a");
+        row.spoils(told, change, found);
+        const GuestAnswer answer = sentence_of(change, told.told.state, n1, &found);
+        REQUIRE_FALSE(answer.has_value());
+        CAPTURE(answer.error().why);
+        CHECK(answer.error().why.find(row.expect) != std::string::npos);
+        CHECK_FALSE(answer.error().remedy.empty());
+    }
+    const GuestsTold told;
+    CHECK_FALSE(sentence_of(change_of(1), told.told.state, n1, nullptr).has_value());
+}
+
+TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one") {
+    GuestsTold told;
+    told.accept(guarded(1));
+    const wire::VmUnguardChange change{"vm1"};
+    const auto said = [&] { return sentence_of(change, told.told.state, n1); };
+    REQUIRE(said().has_value());
+    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), nobody});
+    told.accept(given(1, 2));
+    CHECK_FALSE(said().has_value());
+    told.accept(released(1, 2));
+    told.accept(given(1, 1, 2));
+    REQUIRE(said().has_value());
+    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), id(1)});
+    CHECK_FALSE(sentence_of(wire::VmUnguardChange{"vm9"}, told.told.state, n1).has_value());
+}
+
+TEST_CASE("asked guests: what is wanted, and where") {
+    GuestsTold told;
+    told.accept(guarded(1));
+    const auto said = [&](const char* vm, const char* node) {
+        return sentence_of(wire::VmWantChange{vm, Wanted::running, node}, told.told.state);
+    };
+    REQUIRE(said("vm1", "n2").has_value());
+    CHECK(std::get<VmWanted>(said("vm1", "n2")->body) == VmWanted{uuid(1), Wanted::running, id(2)});
+    CHECK(std::get<VmWanted>(said("vm1", "")->body).at == nobody);
+    CHECK_FALSE(said("vm1", "n9").has_value());
+    CHECK_FALSE(said("vm9", "").has_value());
+}
+
+}  // namespace inquest::guests

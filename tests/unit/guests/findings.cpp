@@ -1,0 +1,80 @@
+// What `inquest doctor` says of VMs that could not run on this node, or would be harmed.
+#include "heartbeat/guests/guest_findings.hpp"
+#include "tests/unit/core/cluster/guest_states.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+
+namespace inquest::guests {
+namespace {
+
+using namespace inquest::test;
+using What = wire::GuestFault::What;
+
+GuestsTold with_vms(int count) {
+    GuestsTold told;
+    for (int number = 1; number <= count; ++number) told.accept(guarded(number));
+    return told;
+}
+
+std::string said_of(const wire::Fitness& fitness, const GuestsTold& told) {
+    std::string text;
+    for (const GuestFinding& finding : guest_findings(fitness, told.told.state, id(1)))
+        text += finding.what + "\n";
+    return text;
+}
+
+TEST_CASE("a cause is named once, with those whom it concerns") {
+    struct Row {
+        const char* why;
+        std::vector<wire::GuestFault> faults;
+        const char* said;
+    };
+    const auto without = [](int vm) { return wire::GuestFault{What::no_network, "dmz", uuid(vm)}; };
+    const Row rows[] = {
+        {"all is well", {}, ""},
+        {"one", {without(1)}, "vm1 cannot run here: libvirt has no network dmz on this node\n"},
+        {"as many as are named",
+         {without(1), without(2), without(3), without(4)},
+         "vm1, vm2, vm3, vm4 cannot run here: libvirt has no network dmz on this node\n"},
+        {"more",
+         {without(1), without(2), without(3), without(4), without(5)},
+         "vm1, vm2, vm3 and 2 more cannot run here: libvirt has no network dmz on this node\n"},
+        {"two causes",
+         {without(1), {What::no_link, "br0", uuid(1)}},
+         "vm1 cannot run here: libvirt has no network dmz on this node\n"
+         "vm1 cannot run here: this node has no bridge or card br0\n"},
+        {"unguarded meanwhile", {without(9)}, ""},
+    };
+    const GuestsTold told = with_vms(5);
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK(said_of({row.faults}, told) == row.said);
+    }
+}
+
+TEST_CASE("what a VM lacks matters only where it may run, and a bad habit everywhere") {
+    GuestsTold told;
+    VmTerms elsewhere = vm_terms();
+    elsewhere.allowed = {id(2), id(3)};
+    told.accept(guarded(1, elsewhere));
+    CHECK(said_of({{{What::no_file, "/srv/vm1", uuid(1)}}}, told).empty());
+    CHECK(said_of({{{What::stays_crashed, "on_crash=preserve", uuid(1)}}}, told)
+              .starts_with("vm1: on_crash=preserve "));
+}
+
+TEST_CASE("every fault has a sentence and a remedy") {
+    const GuestsTold told = with_vms(1);
+    for (std::size_t i = 0; i < wire::guest_faults; ++i) {
+        CAPTURE(i);
+        const wire::Fitness fitness{{{static_cast<What>(i), "it", uuid(1)}}};
+        const auto findings = guest_findings(fitness, told.told.state, id(1));
+        REQUIRE(findings.size() == 1);
+        CHECK(findings[0].what.starts_with("vm1"));
+        CHECK_FALSE(findings[0].remedy.empty());
+    }
+}
+
+}  // namespace
+}  // namespace inquest::guests

@@ -1,0 +1,117 @@
+#include "heartbeat/guests/proposals.hpp"
+
+#include "heartbeat/guests/vm_findings.hpp"
+#include "tests/unit/core/cluster/guest_states.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::test {
+namespace {
+
+using Drift = VmDrift::What;
+
+/// Member 3 owns vm1, and its guard has seen a snapshot.
+struct Proposing {
+    Proposing() {
+        raise_level(cluster.told);
+        cluster.accept(guarded(1));
+        cluster.accept(given(1, 3));
+    }
+
+    /// Each turn lets the ledger take the entries that were asked for.
+    void press(int turns) {
+        const guests::LedgerRequests requests{
+            .ask =
+                [this](ClusterEntry::Body body) {
+                    last = cluster.told.tell(std::move(body));
+                    return RequestId(++entries);
+                },
+            .handling =
+                [this](RequestId) {
+                    return agreement::Handling{.stage = agreement::Handling::Stage::handled,
+                                               .outcome = last};
+                }};
+        for (int i = 0; i < turns; ++i) proposals.press(cluster.told.state, requests);
+    }
+
+    GuestsTold cluster;
+    guests::Proposals proposals{
+        {id(3), Incarnation(4), cluster.told.state.member(id(3))->boot_tag}};
+    wire::Proposal snapshot{uuid(1),
+                            1,
+                            wire::domain_digest("<domain/>", {}),
+                            Drift::changing,
+                            "vda",
+                            std::string(2 * xml_part_bytes_max, 'x'),
+                            16,
+                            1,
+                            {{7, 8, false}}};
+    EntryRefusal last = EntryRefusal::none;
+    std::uint64_t entries = 0;
+};
+
+TEST_CASE("proposals: the mark goes first, and the definition ends it") {
+    Proposing node;
+    node.proposals.take(node.snapshot);
+    node.press(1);
+    CHECK(node.cluster.vm(1).drift.what == Drift::changing);
+    node.press(10);
+    CHECK(node.cluster.vm(1).terms.xml.text() == node.snapshot.xml);
+    node.proposals.take(node.snapshot);
+    node.press(10);
+    CHECK(node.cluster.vm(1).drift.what == Drift::none);
+    CHECK(node.entries == 4);
+}
+
+TEST_CASE("proposals: one of an ownership that has ended is dropped") {
+    Proposing node;
+    node.cluster.accept(released(1, 3));
+    node.cluster.accept(given(1, 3, 2));
+    node.proposals.take(node.snapshot);
+    node.press(10);
+    CHECK(node.entries == 0);
+}
+
+TEST_CASE("proposals: a definition with another VM's disk is asked for once, and the mark stays") {
+    Proposing node;
+    VmTerms terms = vm_terms();
+    terms.disks = node.snapshot.disks;
+    node.cluster.accept(guarded(2, terms));
+    node.proposals.take(node.snapshot);
+    node.press(10);
+    CHECK(node.entries == 4);
+    CHECK(node.cluster.vm(1).drift.what == Drift::changing);
+}
+
+TEST_CASE("findings: a backup alerts no person, and a disk that one node reaches does so once") {
+    Proposing node;
+    guests::FindingWatch watch;
+    const auto alerts_at = [&](Drift drift) {
+        node.cluster.tell(VmDrifted{uuid(1), id(3), Incarnation(4), 1, drift, ""});
+        return watch.follow(node.cluster.told.state, {}, {});
+    };
+    CHECK(alerts_at(Drift::changing).empty());
+    CHECK(alerts_at(Drift::unreachable).at(0).kind == "unreachable");
+    CHECK(alerts_at(Drift::unreachable).empty());
+    CHECK(alerts_at(Drift::none).at(0).text.empty());
+}
+
+TEST_CASE("disk news: a question goes to the other guards, and its answer back") {
+    const wire::DiskQuestion question{"file /srv/top", 7};
+    guests::GuestView view;
+    const auto tell = [&](int member, const wire::DiskNews& news) {
+        const wire::Bytes body = wire::encode(news).at(0);
+        CHECK_FALSE(wire::decode_guest_sight(body));
+        return view.take_news(id(member), wire::decode_disk_news(body).value(), at(1s));
+    };
+    CHECK(tell(3, {.questions = {question}}));
+    CHECK_FALSE(tell(3, {.questions = {question}}));
+    CHECK(view.news_for(id(3), at(1s)) == wire::DiskNews{});
+    CHECK(view.news_for(id(1), at(1s)).questions.at(0) == question);
+    CHECK(tell(1, {.reached = {question.key()}}));
+    CHECK(view.news_for(id(3), at(1s)).reached.at(0) == question.key());
+    CHECK(view.news_for(id(3), at(7s)).reached.empty());
+}
+
+}  // namespace
+}  // namespace inquest::test

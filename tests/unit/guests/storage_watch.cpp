@@ -1,0 +1,85 @@
+// Nodes whose guests' disks do not answer: what is said of them, and when.
+#include "heartbeat/guests/storage_watch.hpp"
+
+#include "tests/unit/core/cluster/guest_states.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+namespace inquest::guests {
+namespace {
+
+using namespace inquest::test;
+
+const Instant start = Instant{} + 1h;
+
+/// Two VMs of three members, each of whom says which disks fail it: of `vm1`, of `vm2`.
+struct Scene {
+    GuestsTold told;
+    GuestView view;
+
+    Scene() {
+        told.accept(guarded(1));
+        told.accept(guarded(2));
+    }
+    void tell(int number, const std::string& first, const std::string& second = "") {
+        wire::GuestSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
+        for (const auto& [vm, storage] : {std::pair(1, first), std::pair(2, second)})
+            sight.vms.push_back({.uuid = uuid(vm),
+                                 .epoch = 1,
+                                 .state = wire::GuestState::paused,
+                                 .why = "",
+                                 .storage = storage});
+        view.take(id(number), sight, start);
+    }
+    std::string trouble(int number, Duration later = 0s) const {
+        return storage_trouble(told.told.state, view, id(number), start + later);
+    }
+};
+
+}  // namespace
+
+TEST_CASE("storage: what is said of a node names the disk and what to do") {
+    Scene scene;
+    CHECK(scene.trouble(3).empty());
+    scene.tell(3, "", "");
+    CHECK(scene.trouble(3).empty());
+    scene.tell(3, "vda");
+    CHECK(scene.trouble(3) ==
+          "storage: disk vda of vm1 does not answer: `inquest maintenance on n3` has its VMs run "
+          "elsewhere");
+    scene.tell(3, "vda", "vdb");
+    CHECK(scene.trouble(3).starts_with(
+        "storage: disk vda of vm1 and disks of 1 other VMs do not answer"));
+    CHECK(scene.trouble(1).empty());
+    scene.tell(1, "", "vda");
+    // Then another node would help nobody.
+    CHECK(scene.trouble(3).ends_with(", as on n1: see to the storage itself"));
+    CHECK(scene.trouble(3, 1min).empty());
+}
+
+TEST_CASE("storage: each change is told once") {
+    Scene scene;
+    StorageWatch watch;
+    const auto changes = [&](Duration later = 0s) {
+        std::vector<std::string> nodes;
+        for (const auto& change : watch.follow(scene.told.told.state, scene.view, start + later))
+            nodes.push_back(change.node + (change.trouble.empty() ? " well" : " ill"));
+        return nodes;
+    };
+    CHECK(changes().empty());
+    scene.tell(3, "vda");
+    CHECK(changes() == std::vector<std::string>{"n3 ill"});
+    scene.tell(3, "vda", "vdb");
+    CHECK(changes().empty());
+    scene.tell(3, "");
+    CHECK(changes() == std::vector<std::string>{"n3 well"});
+    scene.tell(3, "vda");
+    CHECK(changes() == std::vector<std::string>{"n3 ill"});
+    // It says nothing any more.
+    CHECK(changes(1min) == std::vector<std::string>{"n3 well"});
+}
+
+}  // namespace inquest::guests

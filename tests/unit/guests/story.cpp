@@ -1,0 +1,168 @@
+// How a guarded VM stands, from what is agreed and what the members say of their guests.
+#include "heartbeat/guests/guest_story.hpp"
+#include "tests/unit/core/cluster/guest_states.hpp"
+
+#include <doctest/doctest.h>
+
+#include <functional>
+#include <string>
+
+namespace inquest::guests {
+namespace {
+
+using namespace inquest::test;
+
+const Instant start = Instant{} + 1h;
+
+struct Scene {
+    GuestsTold told;
+    GuestView view;
+
+    Scene() {
+        told.accept(guarded(1));
+        for (int number = 1; number <= 3; ++number) tell(number);
+    }
+    std::vector<GuestHost> hosts;
+
+    void tell(int number, std::vector<wire::GuestSeen> vms = {}, std::uint32_t free_mib = 4096,
+              const char* trouble = "") {
+        const GuestRoom room{.as_of = told.told.state.index,
+                             .ready = std::string_view(trouble).empty(),
+                             .memory_free_mib = free_mib,
+                             .vcpus = 4};
+        std::erase_if(hosts, [&](const GuestHost& host) { return host.member == id(number); });
+        hosts.push_back({id(number), room, 0s});
+        view.take(id(number),
+                  {.incarnation = Incarnation(4),
+                   .ready = std::string_view(trouble).empty(),
+                   .trouble = trouble,
+                   .memory_mib = 8192,
+                   .memory_free_mib = free_mib,
+                   .vcpus = 4,
+                   .vms = std::move(vms)},
+                  start);
+    }
+    GuestPicture picture(Duration later) const {
+        return picture_of(told.told.state, view, hosts, start + later, 1000);
+    }
+};
+
+wire::GuestSeen seen(wire::GuestState state, const char* why = "", std::uint64_t epoch = 1) {
+    return {.uuid = uuid(1), .epoch = epoch, .state = state, .why = why, .storage = ""};
+}
+
+}  // namespace
+
+TEST_CASE("guest story: one word and one reason") {
+    using State = wire::GuestState;
+    struct Row {
+        const char* why;
+        std::function<void(Scene&)> happens;
+        std::string_view state;
+        const char* reason;  ///< a part of it
+        Duration later = 0s;
+    };
+    const Row rows[] = {
+        {"nobody wants it",
+         [](Scene& scene) {
+             scene.told.accept(VmWanted{uuid(1), Wanted::stopped});
+         },
+         "stopped", ""},
+        {"it is about to be given", [](Scene&) {}, "starting", "about to start"},
+        {"the cluster only observes",
+         [](Scene& scene) { scene.told.told.accept(ArmedSet{Armed::no}); }, "waiting",
+         "inquest arm"},
+        {"it fits nowhere",
+         [](Scene& scene) {
+             for (int number = 1; number <= 3; ++number) scene.tell(number, {}, 512);
+         },
+         "waiting", "no node that may run it has 1024 MiB free"},
+        {"its node has just been given it", [](Scene& scene) { scene.told.accept(given(1, 1)); },
+         "starting", "n1"},
+        {"it runs",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 1));
+             scene.tell(1, {seen(State::running)});
+         },
+         "running", ""},
+        {"what was said of an ownership before says nothing",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 1));
+             scene.tell(1, {seen(State::running, "", 9)});
+         },
+         "starting", ""},
+        {"its address answers",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 1));
+             scene.tell(1, {seen(State::vetoed, "192.0.2.80 answers")});
+         },
+         "vetoed", "192.0.2.80 answers"},
+        {"its guard does not run",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 1));
+             scene.tell(1, {}, 0, "inquest-guardd does not run");
+         },
+         "unknown", "inquest-guardd does not run"},
+        {"it has failed too often",
+         [](Scene& scene) {
+             for (std::uint64_t epoch = 1; epoch <= 4; ++epoch) {
+                 scene.told.accept(given(1, 1, epoch));
+                 scene.told.accept(failed(1, 1, 1000, VmFailure::What::start_failed, epoch));
+                 scene.told.accept(released(1, 1, epoch));
+             }
+         },
+         "failed", "inquest vm start vm1"},
+        {"its owner is silent", [](Scene& scene) { scene.told.accept(given(1, 1)); }, "unknown",
+         "says nothing", 6s},
+        {"its owner is condemned",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 3));
+             condemn(scene.told.told, 3);
+         },
+         "unknown", "inquest explain n3", 6s},
+        {"it said a moment ago that it runs, and is lost",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 3));
+             scene.tell(3, {seen(State::running)});
+             condemn(scene.told.told, 3);
+         },
+         "unknown", "n3 is lost: vm1 starts elsewhere"},
+        {"somebody has started it by hand",
+         [](Scene& scene) { scene.tell(2, {seen(State::running, "", 0)}); }, "running", "on n2"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        Scene scene;
+        row.happens(scene);
+        const GuestPicture picture = scene.picture(row.later);
+        const GuestStanding standing = standing_of(picture, scene.told.vm(1));
+        CHECK(standing.state == row.state);
+        CAPTURE(standing.why);
+        CHECK(standing.why.find(row.reason) != std::string::npos);
+        const Explanation told = explain_guest(picture, scene.told.vm(1));
+        CHECK(told.claim.find(row.state) != std::string::npos);
+    }
+}
+
+TEST_CASE("guest view: a member's words count for five seconds, and for one boot") {
+    GuestView view;
+    const GuestsTold told;
+    wire::GuestSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = "", .vms = {}};
+    sight.vms = {seen(wire::GuestState::running)};
+    view.take(id(1), sight, start);
+    CHECK(view.room(id(1), start + 5s) != nullptr);
+    CHECK(view.room(id(1), start + 5s + 1ns) == nullptr);
+    CHECK(view.guest(id(1), uuid(1), start + 5s) != nullptr);
+    CHECK(view.guest(id(1), uuid(1), start + 5s + 1ns) == nullptr);
+    CHECK(view.guest(id(2), uuid(1), start) == nullptr);
+    sight.incarnation = Incarnation(5);
+    sight.vms.clear();
+    view.take(id(1), sight, start);
+    CHECK(view.guest(id(1), uuid(1), start) == nullptr);
+    view.take(id(9), sight, start);
+    view.follow(told.told.state);
+    CHECK(view.room(id(9), start) == nullptr);
+    CHECK(view.room(id(1), start) != nullptr);
+}
+
+}  // namespace inquest::guests

@@ -1,0 +1,359 @@
+// The guard's rules for a VM that changes: snapshots, pivots and edits.
+#include "tests/unit/vmguard/worlds.hpp"
+#include "vmguard/rules/domain_xml.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard {
+namespace {
+
+using Drift = VmDrift::What;
+using Is = DomainSeen::Is;
+using Part = wire::GuestPart;
+using Remark = wire::GuestRemark::What;
+
+std::string disk(const std::string& file, const std::string& more = "",
+                 const std::string& target = "vda") {
+    return "<disk type='file' device='disk'><driver name='qemu' cache='none'/><source file='" +
+           file + "'/>" + more + "<target dev='" + target + "'/></disk>";
+}
+
+std::string vm(const std::string& devices, int memory_mib = 16) {
+    return "<domain><name>web</name><uuid>" + uuid_text(web) + "</uuid><memory unit='MiB'>" +
+           std::to_string(memory_mib) + "</memory><devices>" + devices + "</devices></domain>";
+}
+
+const std::string base = vm(disk("/srv/base"));
+const std::string overlay =
+    vm(disk("/srv/top", "<backingStore type='file'><source file='/srv/base'/></backingStore>"));
+const std::string copying =
+    vm(disk("/srv/base", "<mirror type='file'><source file='/srv/new'/></mirror>"));
+
+std::string first_disk(const std::string& xml) { return domain::disks_of(xml).at(0).source.path; }
+
+domain::Identity identity_of(const domain::Source& source) {
+    const bool is_shared = source.path.starts_with("/srv/");
+    return {is_shared ? domain::Identity::Kind::shared : domain::Identity::Kind::local_file,
+            source.path, "nfs"};
+}
+
+/// One node, with a ledger that accepts what its guard proposes. Other nodes reach /srv.
+struct Host {
+    Host() { become(Part::run); }
+
+    Clocks now() const { return {at(clock), clock, clock}; }
+
+    void become(Part part) {
+        if (part == Part::run || part == Part::foreign) ++duty.epoch;
+        duty.part = part;
+        duty.since = part == Part::unowned ? 0 : duty.epoch;
+        pass(1s);
+    }
+
+    void end() {
+        seen.is = Is::off;
+        seen.live.clear();
+    }
+
+    void reboot() {
+        end();
+        guard = Reconciler({}, 1s, records);
+    }
+
+    void pass(Duration time) {
+        for (const Duration ends = clock + time; clock < ends;) {
+            clock += 100ms;
+            duty.domain = wire::domain_digest(agreed, {});
+            wire::Duty all{.lease = {now().reading(), 5s}, .vms = {duty}, .follows = follows};
+            for (const wire::DiskQuestion& question : guard.presence(now()).news.questions) {
+                if (question.source.starts_with("file /srv/"))
+                    all.heard.reached.push_back(question.key());
+            }
+            guard.hear(all, now());
+            const auto bytes = static_cast<std::uint32_t>(agreed.size());
+            guard.hear(wire::DomainPiece{web, duty.domain, {}, bytes, 0, agreed}, now());
+            guard.see({.asked = now().now, .domains = {seen, other}}, now());
+            carry_out(guard.step(now()));
+        }
+    }
+
+    void carry_out(const Tasks& tasks) {
+        if (tasks.notes) guard.noted("", now());
+        for (const auto& source : tasks.sources)
+            guard.identified(source, identity_of(source), now());
+        for (const auto& [uuid, record] : tasks.definitions)
+            records[uuid] = parse_definition(to_text(record.value())).value();
+        for (const wire::Proposal& proposal : tasks.proposals) {
+            if (!commits) continue;
+            marks += proposal.drift == Drift::none ? 0 : 1;
+            duty.drift = proposal.xml.empty() ? proposal.drift : Drift::none;
+            if (proposal.xml.empty()) continue;
+            agreed = proposal.xml;
+            duty.disks = proposal.disks;
+        }
+        for (const Order& order : tasks.orders) {
+            end();
+            if (order.deed == Deed::start) {
+                started = order;
+                seen.is = Is::running;
+                seen.live = seen.defined = order.xml;
+            }
+            guard.done({.deed = order.deed, .uuid = web, .defined = order.xml}, now());
+        }
+    }
+
+    wire::GuestState state() const { return guard.presence(now()).vms.at(0).state; }
+    bool remarks(Remark what) const {
+        const auto all = guard.presence(now()).news.remarks;
+        return all.size() == 1 && all[0].what == what;
+    }
+
+    Reconciler guard{{}, 1s};
+    Duration clock = 100s;
+    std::string agreed = as_guarded(base);
+    wire::GuestDuty duty{.uuid = web, .name = "web"};
+    DomainSeen seen{.uuid = web, .name = "web", .marked = true};
+    DomainSeen other{.uuid = mail, .name = "mail"};
+    Definitions records;
+    Order started;
+    int marks = 0;
+    bool commits = true;
+    bool follows = true;
+};
+
+TEST_CASE("following: a VM that nothing changes keeps its definition, and learns its disks") {
+    const Host host;
+    CHECK(host.state() == wire::GuestState::running);
+    CHECK(host.agreed == as_guarded(base));
+    CHECK(host.duty.disks.size() == 1);
+    CHECK(host.marks == 0);
+}
+
+TEST_CASE("following: a snapshot is marked first, and agreed on when others reach it") {
+    Host host;
+    host.seen.live = overlay;
+    SUBCASE("of a disk that libvirt's definition has") { host.seen.defined = overlay; }
+    SUBCASE("of a transient domain") { host.seen.defined.clear(); }
+    host.pass(100ms);
+    CHECK(host.duty.drift == Drift::changing);
+    host.pass(1s);
+    CHECK(host.duty.drift == Drift::none);
+    CHECK(domain::disks_of(host.agreed) == domain::disks_of(overlay));
+}
+
+TEST_CASE("following: a VM is neither released nor started before the ledger has the mark") {
+    Host host;
+    host.commits = false;
+    host.seen.defined = overlay;
+    host.end();
+    host.pass(20s);
+    CHECK(host.seen.is == Is::off);
+    host.become(Part::stop);
+    CHECK(host.state() == wire::GuestState::stopping);
+    host.commits = true;
+    host.pass(2s);
+    CHECK(host.state() == wire::GuestState::gone);
+    CHECK(first_disk(host.agreed) == "/srv/top");
+}
+
+TEST_CASE("following: a disk that only this node reaches is never agreed on") {
+    Host host;
+    host.seen.live = vm(disk("/local/new"));
+    host.pass(reach_patience + 1s);
+    CHECK(host.duty.drift == Drift::unreachable);
+    CHECK(first_disk(host.agreed) == "/srv/base");
+    SUBCASE("this node starts from it after a reboot") {
+        host.reboot();
+        host.become(Part::unowned);
+        host.become(Part::run);
+        CHECK(first_disk(host.seen.live) == "/local/new");
+    }
+    SUBCASE("a person decides for the agreed disk") {
+        host.reboot();
+        host.duty.drift = Drift::none;
+        host.become(Part::run);
+        CHECK(first_disk(host.seen.live) == "/srv/base");
+    }
+    SUBCASE("a node that has lost its record waits for that person") {
+        host.records.clear();
+        host.reboot();
+        host.become(Part::run);
+        CHECK(host.state() == wire::GuestState::failed);
+        host.duty.drift = Drift::none;
+        host.pass(1s);
+        CHECK(host.state() == wire::GuestState::running);
+    }
+}
+
+TEST_CASE("following: a block job keeps the mark for as long as it may pivot") {
+    Host host;
+    host.seen.live = copying;
+    host.seen.defined = vm(disk("/srv/base"), 32);
+    host.pass(1s);
+    CHECK(host.duty.drift == Drift::changing);
+    SUBCASE("it is aborted") {
+        host.seen.live = base;
+        host.pass(1s);
+        CHECK(host.duty.drift == Drift::none);
+        CHECK(size_of(host.agreed).memory_mib == 32);
+    }
+    SUBCASE("the node dies right after the pivot") {
+        host.seen.defined = vm(disk("/srv/new"));
+        host.reboot();
+        host.become(Part::run);
+        CHECK(first_disk(host.seen.live) == "/srv/new");
+        CHECK(first_disk(host.agreed) == "/srv/new");
+    }
+    SUBCASE("a transient domain ends, and leaves no note of a pivot") {
+        host.seen.defined.clear();
+        host.pass(1s);
+        host.end();
+        host.pass(1s);
+        CHECK(host.seen.is == Is::off);
+        CHECK(host.duty.drift == Drift::changing);
+    }
+}
+
+TEST_CASE("following: an edit counts at once, and its disks when the VM is off") {
+    Host host;
+    host.seen.defined = vm(disk("/srv/copy") + disk("/srv/data", "", "vdb"), 32);
+    host.pass(1s);
+    CHECK(size_of(host.agreed).memory_mib == 32);
+    CHECK(domain::disks_of(host.agreed) == domain::disks_of(base));
+    host.become(Part::stop);
+    CHECK(domain::disks_of(host.agreed) == domain::disks_of(host.seen.defined));
+}
+
+TEST_CASE("following: an old file that is defined again does not lead below a snapshot") {
+    Host host;
+    host.seen.live = host.seen.defined = overlay;
+    host.pass(1s);
+    host.seen.defined = base;
+    host.pass(1s);
+    host.end();
+    host.pass(1s);
+    CHECK(first_disk(host.seen.live) == "/srv/top");
+}
+
+TEST_CASE("following: a node that comes back with an old definition proposes nothing") {
+    Host host;
+    host.reboot();
+    host.agreed = as_guarded(overlay);
+    host.become(Part::foreign);
+    SUBCASE("as it was") { CHECK_FALSE(host.remarks(Remark::stray_edit)); }
+    SUBCASE("edited there") {
+        host.seen.defined = vm(disk("/srv/base"), 32);
+        host.pass(1s);
+        CHECK(host.remarks(Remark::stray_edit));
+        const auto offer = host.guard.offer({.name = "web", .xml = host.seen.defined}, {});
+        CHECK(first_disk(offer.value().candidate.xml) == "/srv/top");
+        CHECK(offer->candidate.memory_mib == 32);
+    }
+    const bool was_edited = host.remarks(Remark::stray_edit);
+    host.become(Part::run);
+    CHECK(host.agreed == as_guarded(overlay));
+    CHECK(first_disk(host.seen.live) == "/srv/top");
+    CHECK(host.started.keeps_replaced == was_edited);
+}
+
+TEST_CASE("following: an edit of a stopped VM counts unless another node has run it since") {
+    Host host;
+    host.become(Part::stop);
+    host.become(Part::unowned);
+    host.seen.defined = overlay;
+    host.pass(1s);
+    CHECK(host.remarks(Remark::edited));
+    std::string expected = "/srv/top";
+    SUBCASE("it starts here next") {}
+    SUBCASE("it ran elsewhere while this node was away") {
+        ++host.duty.epoch;
+        expected = "/srv/base";
+    }
+    host.become(Part::run);
+    CHECK(first_disk(host.seen.live) == expected);
+    CHECK(first_disk(host.agreed) == expected);
+}
+
+TEST_CASE("following: below level 1 a change is reported, and kept for starts on this node") {
+    Host host;
+    host.follows = false;
+    host.seen.live = host.seen.defined = overlay;
+    host.pass(1s);
+    CHECK(host.remarks(Remark::not_agreed));
+    host.end();
+    host.pass(1s);
+    CHECK(first_disk(host.seen.live) == "/srv/top");
+    CHECK(host.marks == 0);
+}
+
+TEST_CASE("following: a second writer is reported, and keeps the VM from starting") {
+    Host host;
+    host.other.is = Is::running;
+    host.other.live = base;
+    host.pass(2s);
+    CHECK(host.remarks(Remark::second_writer));
+    host.end();
+    host.pass(1s);
+    CHECK(host.state() == wire::GuestState::vetoed);
+}
+
+TEST_CASE("following: a card that only the running domain has is reported") {
+    Host host;
+    host.seen.live =
+        vm(disk("/srv/base") + "<interface><mac address='52:54:00:00:00:09'/></interface>");
+    host.pass(1s);
+    CHECK(host.remarks(Remark::live_only));
+    CHECK(host.agreed == as_guarded(base));
+}
+
+TEST_CASE("following: a start refuses a local file in the place of the agreed disk") {
+    Host host;
+    SUBCASE("as agreed") {}
+    SUBCASE("with an edit that is not agreed on yet") {
+        host.commits = false;
+        host.seen.defined = vm(disk("/srv/base"), 32);
+    }
+    host.end();
+    host.pass(1s);
+    CHECK(wrong_disk(host.started, identity_of).empty());
+    const auto unmounted = [](const domain::Source&) { return identity_of({.path = "/local"}); };
+    CHECK(wrong_disk(host.started, unmounted).starts_with("file /srv/base is another disk"));
+}
+
+TEST_CASE("offer: names what hinders a domain, and what other nodes would lack") {
+    struct Row {
+        std::string devices;
+        const char* problem;
+        const char* note;
+    };
+    const auto drive = [](const std::string& file) {
+        return "<disk type='file' device='cdrom'><source file='" + file + "'/></disk>";
+    };
+    const Row rows[] = {
+        {disk("/local/web"), "/local/web is on this node alone", ""},
+        {drive("/local/cloud-init.iso"), "eject it first, or move it", ""},
+        {drive("/srv/cloud-init.iso"), "", ""},
+        {"<filesystem><source dir='/projects'/></filesystem>", "", "/projects"},
+        {"<filesystem><source dir='/srv/projects'/></filesystem>", "", ""},
+        {"<serial type='file'><source path='/var/log/web.log'/></serial>", "", "in /var/log,"},
+        {"<hostdev type='pci'><source><address domain='0x0000' bus='0x1a' slot='0x00' "
+         "function='0x1'/></source></hostdev>",
+         "", "PCI device 0000:1a:00.1"},
+        {"</devices><os><kernel>/boot/guest</kernel></os><devices>", "", "boots from /boot/guest"},
+    };
+    const auto says = [](const std::vector<std::string>& texts, std::string_view part) {
+        return part.empty() ? texts.empty()
+                            : texts.size() == 1 && texts[0].find(part) != std::string::npos;
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.devices);
+        const Offer offer{.candidate = {.name = "web", .xml = vm(row.devices)},
+                          .allows_media = true};
+        const wire::DomainFound answer = appraised(offer, 0, identity_of);
+        CHECK(says(answer.problems, row.problem));
+        CHECK(says(answer.notes, row.note));
+    }
+}
+
+}  // namespace
+}  // namespace inquest::vmguard

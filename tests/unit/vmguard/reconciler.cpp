@@ -1,0 +1,613 @@
+// The guard of one node: what it starts, ends and says, and above all what it does not start.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard {
+namespace {
+
+using Is = DomainSeen::Is;
+using Part = wire::GuestPart;
+using State = wire::GuestState;
+using wire::WhenIsolated;
+
+TEST_CASE("a VM that this boot owns is started, once all is there") {
+    GuardWorld world;
+    CHECK(world.reconciler.presence(world.now()).guests == Guests::unknown);
+    world.say(Part::run, 4);
+    world.settle();
+    CHECK(world.done == std::vector{Deed::start});
+    CHECK(world.last.xml.find(mark_uri) != std::string::npos);
+    CHECK(world.seen().state == State::running);
+    CHECK(world.seen().epoch == 4);
+    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+}
+
+TEST_CASE("nothing starts without a right to it") {
+    struct Row {
+        const char* why;
+        void (*given)(GuardWorld& world);
+        State state;
+    };
+    const Row rows[] = {
+        {"another node owns it", [](GuardWorld& world) { world.say(Part::foreign, 4); },
+         State::absent},
+        {"nobody owns it", [](GuardWorld& world) { world.say(Part::unowned, 4); }, State::absent},
+        {"it is to stay stopped, which is told",
+         [](GuardWorld& world) { world.say(Part::stop, 4); }, State::gone},
+        {"there is no lease", [](GuardWorld& world) { world.say(Part::run, 4, 0s); },
+         State::absent},
+        {"this boot is condemned: it gives back what it does not run",
+         [](GuardWorld& world) {
+             world.duty.condemned = true;
+             world.say(Part::run, 4);
+         },
+         State::gone},
+        {"it was given back before, whatever a lagging ledger says",
+         [](GuardWorld& world) {
+             world.reconciler = Reconciler({{web, {4, Noted::ended}}});
+             world.show();
+             world.say(Part::run, 4);
+         },
+         State::gone},
+        {"a newer epoch is known here than this ledger's",
+         [](GuardWorld& world) {
+             world.reconciler = Reconciler({{web, {5, Noted::ended}}});
+             world.show();
+             world.say(Part::run, 4);
+         },
+         State::absent},
+        {"its own address answers",
+         [](GuardWorld& world) {
+             world.probes = {"192.0.2.7"};
+             world.life = "192.0.2.7 answers";
+             world.say(Part::run, 4);
+         },
+         State::vetoed},
+        {"it cannot be noted that it began",
+         [](GuardWorld& world) {
+             world.notes_fail = true;
+             world.say(Part::run, 4);
+         },
+         State::absent},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        GuardWorld world;
+        row.given(world);
+        world.settle();
+        CHECK_FALSE(world.was(Deed::start));
+        CHECK(world.seen().state == row.state);
+    }
+}
+
+TEST_CASE("a sign of life is heeded until it ends, or a person says so") {
+    GuardWorld world;
+    world.probes = {"192.0.2.7"};
+    world.life = "192.0.2.7 answers";
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    CHECK(world.seen().why == "192.0.2.7 answers");
+    SUBCASE("it ends") { world.life.clear(); }
+    SUBCASE("a person says so") {
+        world.vetoes = wire::Vetoes::overridden;
+        world.say(Part::run, 4, 1h);
+    }
+    world.settle(300);
+    CHECK(world.seen().state == State::running);
+}
+
+TEST_CASE("when the lease ends, each guest is treated as its policy says, at that instant") {
+    struct Row {
+        const char* why;
+        WhenIsolated policy;
+        std::vector<Deed> deeds;
+        State state;
+        std::vector<Deed> when_it_returns;
+    };
+    const Row rows[] = {
+        {"stopped, and started again",
+         WhenIsolated::stop,
+         {Deed::destroy},
+         State::absent,
+         {Deed::start}},
+        {"paused, and resumed", WhenIsolated::pause, {Deed::pause}, State::paused, {Deed::resume}},
+        {"left alone", WhenIsolated::keep_running, {}, State::running, {}},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        GuardWorld world;
+        world.when_isolated = row.policy;
+        world.say(Part::run, 4, 5s);
+        world.settle();
+        world.done.clear();
+        const Instant ends = after(world.duty.lease.read.now, 5s);
+        CHECK(world.reconciler.next_step() <= ends);
+        world.clock = ends.time_since_epoch() - 5ms;
+        world.show();
+        world.step();
+        CHECK(world.done.empty());
+        CHECK(world.reconciler.next_step() == ends);
+        world.clock = ends.time_since_epoch();
+        world.step();
+        CHECK(world.done == row.deeds);
+        world.settle();
+        CHECK(world.done == row.deeds);
+        CHECK(world.seen().state == row.state);
+        world.done.clear();
+        world.say(Part::run, 4, 5s);
+        world.settle();
+        CHECK(world.done == row.when_it_returns);
+        CHECK(world.reconciler.presence(world.now()).failures.empty());
+    }
+}
+
+TEST_CASE("what is done is not done again before it can be seen") {
+    GuardWorld world;
+    world.say(Part::run, 4, 5s);
+    world.settle();
+    world.done.clear();
+    world.blind = true;
+    world.clock += 5s;
+    for (int i = 0; i < 5; ++i) world.step();
+    CHECK(world.done == std::vector{Deed::destroy});
+}
+
+TEST_CASE("a guest that was just being started is ended with the lease") {
+    GuardWorld world;
+    world.holds = true;
+    world.say(Part::run, 4, 5s);
+    world.settle();
+    REQUIRE(world.done == std::vector{Deed::start});
+    CHECK(world.seen().state == State::starting);
+    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+    world.clock += 5s;
+    world.step();
+    CHECK(world.done == std::vector{Deed::start, Deed::destroy});
+    CHECK(world.reconciler.answer({.uuid = web}, world.now()) == "this node has no lease");
+}
+
+TEST_CASE("what is to stop is asked, then made to, then given back for good") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.say(Part::stop, 4, 1h);
+    world.settle();
+    CHECK(world.done == std::vector{Deed::shut_down});
+    CHECK(world.seen().state == State::stopping);
+    SUBCASE("it listens") { world.is = Is::off; }
+    SUBCASE("it does not") {
+        world.clock += shutdown_grace_default;
+        world.settle();
+        CHECK(world.was(Deed::destroy));
+    }
+    world.settle();
+    CHECK(world.seen().state == State::gone);
+    CHECK(world.seen().epoch == 4);
+    CHECK(world.reconciler.presence(world.now()).guests == Guests::none);
+    world.done.clear();
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    CHECK(world.done.empty());
+    world.say(Part::run, 5, 1h);
+    world.settle();
+    CHECK(world.done == std::vector{Deed::start});
+}
+
+TEST_CASE("nothing is given back before it is noted") {
+    GuardWorld world;
+    world.notes_fail = true;
+    world.say(Part::stop, 4, 1h);
+    world.settle();
+    CHECK(world.seen().state == State::stopping);
+    CHECK(world.seen().why == "no space left");
+    world.notes_fail = false;
+    world.settle(200);
+    CHECK(world.seen().state == State::gone);
+}
+
+TEST_CASE("a guest that somebody migrated past the guard may run on where nobody knows") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.is = Is::migrated;
+    SUBCASE("the guard sees it") { world.settle(); }
+    SUBCASE("the guard was away") {
+        world.reconciler = Reconciler({{web, {4, Noted::begun}}});
+        world.show();
+        world.say(Part::run, 4, 1h);
+        world.settle();
+    }
+    CHECK(world.seen().state == State::vetoed);
+    world.say(Part::stop, 4, 1h);
+    world.settle();
+    CHECK(world.seen().state == State::vetoed);
+    CHECK(world.done.empty());
+    world.vetoes = wire::Vetoes::overridden;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    CHECK(world.done == std::vector{Deed::start});
+}
+
+TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.holds = true;
+    world.say(Part::leave, 4, 1h);
+    world.settle();
+    CHECK(world.done == std::vector{Deed::move});
+    CHECK(world.last.to == "192.0.2.3");
+    CHECK(world.last.epoch == 4);
+    CHECK(world.seen().state == State::running);
+    SUBCASE("it is moved") { world.finish(Deed::move); }
+    SUBCASE("it is moved, though somebody has changed their mind") {
+        world.say(Part::run, 4, 1h);
+        world.settle();
+        world.finish(Deed::move);
+    }
+    SUBCASE("it is moved, and the answer was lost") {
+        world.is = Is::migrated;
+        world.finish(Deed::move, "the connection was closed");
+    }
+    SUBCASE("it cannot be moved, twice, and is ended") {
+        world.finish(Deed::move, "connection refused");
+        world.settle(120);
+        CHECK(world.done == std::vector{Deed::move});
+        world.clock += move_tried_again;
+        world.settle();
+        CHECK(world.done == std::vector{Deed::move, Deed::move});
+        world.finish(Deed::move, "connection refused");
+        world.settle(120);
+        CHECK(world.done == std::vector{Deed::move, Deed::move, Deed::shut_down});
+        world.is = Is::off;
+    }
+    world.settle();
+    CHECK(world.seen().state == State::gone);
+    CHECK_FALSE(world.was(Deed::start));
+}
+
+TEST_CASE("a hypervisor that is away is no failure of a move") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.holds = true;
+    world.say(Part::leave, 4, 1h);
+    world.settle();
+    for (int i = 0; i < 3; ++i) {
+        world.reconciler.done(
+            {.deed = Deed::move, .uuid = web, .trouble = "cannot connect", .unanswered = true},
+            world.now());
+        world.clock += move_tried_again;
+        world.settle();
+    }
+    CHECK(world.done == std::vector(4, Deed::move));
+}
+
+TEST_CASE("a guest goes on where it is when the node that it moved to has died") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.holds = true;
+    world.say(Part::leave, 4, 1h);
+    world.settle();
+    world.finish(Deed::move, "the connection was closed");
+    world.settle();
+    // The others have condemned it.
+    world.say(Part::run, 4, 1h);
+    world.clock += move_tried_again;
+    world.settle();
+    CHECK(world.done == std::vector{Deed::move});
+    CHECK(world.seen().state == State::running);
+    world.say(Part::leave, 4, 1h);
+    world.settle();
+    CHECK(world.done == std::vector{Deed::move, Deed::move});
+}
+
+TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
+    struct Row {
+        const char* why;
+        std::optional<Handover> handover;
+        std::uint64_t epoch;  ///< that it is owned under here
+        std::vector<Deed> deeds;
+    };
+    const Row rows[] = {
+        {"handed over", Handover{4, true}, 5, {Deed::resume}},
+        {"the last answer was lost: it went on there",
+         Handover{4, false},
+         5,
+         {Deed::destroy, Deed::start}},
+        {"it has run elsewhere since", Handover{4, true}, 6, {Deed::destroy, Deed::start}},
+        {"a person has paused it", std::nullopt, 5, {}},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        GuardWorld world;
+        world.say(Part::arrive, 4, 1h);
+        CHECK(world.reconciler.answer({HookQuestion::Operation::migrate, web, true}, world.now()) ==
+              "");
+        CHECK(world.reconciler.answer({HookQuestion::Operation::prepare, web, true}, world.now()) ==
+              "");
+        world.is = Is::paused;
+        world.handover = row.handover;
+        world.settle();
+        world.say(Part::unowned, 4, 1h);
+        world.settle();
+        CHECK(world.done.empty());
+        world.say(Part::run, row.epoch, 1h);
+        world.settle();
+        CHECK(world.done == row.deeds);
+    }
+}
+
+TEST_CASE("a hand-over that has ended since the last look is no copy that was left over") {
+    GuardWorld world;
+    world.say(Part::arrive, 4, 1h);
+    world.is = Is::paused;
+    world.handover = Handover{4, false};
+    world.settle();
+    world.say(Part::run, 5, 1h);
+    world.step();
+    CHECK(world.done.empty());
+    world.handover = Handover{4, true};
+    world.settle();
+    CHECK(world.done == std::vector{Deed::resume});
+}
+
+TEST_CASE("a guest found running is taken for what it is") {
+    struct Row {
+        const char* why;
+        Part part;
+        std::vector<Deed> deeds;
+        State state;
+        std::uint64_t epoch;
+    };
+    const Row rows[] = {
+        {"the guard was restarted: ours", Part::run, {}, State::running, 4},
+        {"another boot owns it: it must not run", Part::foreign, {Deed::destroy}, State::absent, 0},
+        {"nobody owns it: it is told, and runs", Part::unowned, {}, State::running, 0},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        GuardWorld world;
+        world.is = Is::running;
+        world.show();
+        world.say(row.part, 4);
+        world.settle();
+        CHECK(world.done == row.deeds);
+        CHECK(world.seen().state == row.state);
+        CHECK(world.seen().epoch == row.epoch);
+    }
+}
+
+TEST_CASE("an inquestd whose ledger lags does not end our guest") {
+    GuardWorld world({{web, {5, Noted::begun}}});
+    world.is = Is::running;
+    world.show();
+    world.say(Part::foreign, 4);
+    world.settle();
+    CHECK(world.done.empty());
+    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+    SUBCASE("but the end of the lease does") {
+        world.clock += 5s;
+        world.settle();
+        CHECK(world.done == std::vector{Deed::destroy});
+        return;
+    }
+    world.say(Part::foreign, 6);
+    world.settle();
+    CHECK(world.done == std::vector{Deed::destroy});
+}
+
+TEST_CASE("a guest that ends by itself is started again, and waits longer each time") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.is = Is::off;
+    world.settle(3);
+    CHECK(world.done == std::vector{Deed::start});
+    const auto told = world.reconciler.presence(world.now()).failures;
+    REQUIRE(told.size() == 1);
+    CHECK(told[0].what == VmFailure::What::crashed);
+    CHECK(told[0].epoch == 4);
+    CHECK(told[0].wall_seconds > 1'790'000'000);
+    world.done.clear();
+    world.is = Is::off;
+    world.settle(3);
+    CHECK(world.done.empty());
+    CHECK(world.seen().state == State::failed);
+    world.settle(100);
+    CHECK(world.done == std::vector{Deed::start});
+    world.duty.failures_heard = 1;
+    world.say(Part::run, 4, 1h);
+    CHECK(world.reconciler.presence(world.now()).failures.size() == 1);
+}
+
+TEST_CASE("a start that fails is told with its reason") {
+    GuardWorld world;
+    world.holds = true;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.finish(Deed::start, "no such network: 'lan'");
+    const auto presence = world.reconciler.presence(world.now());
+    REQUIRE(presence.failures.size() == 1);
+    CHECK(presence.failures[0].what == VmFailure::What::start_failed);
+    CHECK(presence.failures[0].why == "no such network: 'lan'");
+}
+
+TEST_CASE("a disk that somebody holds is a veto, and no failure") {
+    GuardWorld world;
+    world.holds = true;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.reconciler.done({Deed::start, web, "Failed to get \"write\" lock", true}, world.now());
+    world.settle();
+    CHECK(world.seen().state == State::vetoed);
+    CHECK(world.seen().why.find("in use") != std::string::npos);
+    CHECK(world.reconciler.presence(world.now()).failures.empty());
+    world.clock += 5s;
+    world.settle();
+    CHECK(world.done == std::vector{Deed::start, Deed::start});
+}
+
+TEST_CASE("a hypervisor that is away says nothing against the guest that was to start") {
+    GuardWorld world;
+    world.holds = true;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.reconciler.done(
+        {.deed = Deed::start, .uuid = web, .trouble = "it has gone", .unanswered = true},
+        world.now());
+    CHECK(world.reconciler.presence(world.now()).failures.empty());
+    world.step();
+    CHECK(world.done == std::vector{Deed::start});
+    world.clock += 1s;
+    world.settle();
+    CHECK(world.done == std::vector{Deed::start, Deed::start});
+}
+
+TEST_CASE("a hypervisor that is silent is no lost guest") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.clock += 10s;
+    world.reconciler.see({.asked = world.now().now, .trouble = "connection refused"}, world.now());
+    world.step();
+    const auto presence = world.reconciler.presence(world.now());
+    CHECK(presence.guests == Guests::unknown);
+    CHECK(presence.trouble == "connection refused");
+    CHECK(presence.vms.at(0).state == State::running);
+    CHECK(presence.failures.empty());
+    CHECK(world.done.empty());
+}
+
+TEST_CASE("a guest whose storage did not answer is told, and tried again") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.done.clear();
+    world.holds = true;
+    world.is = Is::stuck;
+    world.settle();
+    CHECK(world.seen().state == State::paused);
+    CHECK(world.seen().storage == "vda");
+    CHECK(world.done == std::vector{Deed::resume});
+    // It runs for a moment, which says nothing of its disk yet.
+    world.is = Is::running;
+    world.settle();
+    CHECK(world.seen().storage == "vda");
+    world.clock += storage_settles;
+    world.settle();
+    CHECK(world.seen().storage.empty());
+}
+
+TEST_CASE("before inquestd has spoken nobody is told to take a mark away") {
+    GuardWorld world;
+    using Operation = HookQuestion::Operation;
+    CHECK(world.reconciler.answer({Operation::prepare, mail, true}, world.now()) ==
+          "inquestd has not said yet whose it is: try again in a moment");
+    CHECK(world.reconciler.answer({Operation::prepare, mail, false}, world.now()).empty());
+}
+
+TEST_CASE("what was guarded before the boot is refused until inquestd says whose it is") {
+    GuardWorld world;
+    using Operation = HookQuestion::Operation;
+    for (const Operation operation : {Operation::prepare, Operation::migrate, Operation::restore})
+        CHECK_FALSE(world.reconciler.answer({operation, mail, false, true}, world.now()).empty());
+    world.say(Part::foreign, 4);
+    CHECK(world.reconciler.answer({Operation::prepare, mail, false, true}, world.now()).empty());
+}
+
+TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
+    GuardWorld world;
+    world.holds = true;
+    world.say(Part::foreign, 4);
+    using Operation = HookQuestion::Operation;
+    struct Row {
+        const char* why;
+        HookQuestion question;
+        std::string answer;
+    };
+    const Row rows[] = {
+        {"somebody's own VM", {Operation::prepare, mail, false}, ""},
+        {"one that only its mark tells",
+         {Operation::prepare, mail, true},
+         "this node's ledger does not know it; if it is guarded no more: virsh metadata DOMAIN "
+         "urn:inquest:guarded --config --remove"},
+        {"the wrong node", {Operation::prepare, web, true}, "n2 owns it"},
+        {"defined anew without its mark", {Operation::prepare, web, false}, "n2 owns it"},
+        {"an old memory with new disks",
+         {Operation::restore, web, true},
+         "its disks have gone on since its memory was saved"},
+        {"past the guard", {Operation::migrate, web, true}, "only inquest vm move migrates it"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK(world.reconciler.answer(row.question, world.now()) == row.answer);
+    }
+    world.say(Part::run, 5);
+    CHECK_FALSE(world.reconciler.answer({.uuid = web}, world.now()).empty());
+    world.settle();
+    REQUIRE(world.done == std::vector{Deed::start});
+    CHECK(world.reconciler.answer({.uuid = web}, world.now()).empty());
+}
+
+TEST_CASE("what a VM of another node is started from is here before it is needed") {
+    GuardWorld world;
+    world.is = Is::off;
+    world.marked = false;
+    world.say(Part::foreign, 4, 1h);
+    CHECK_FALSE(world.reconciler.to_examine().has_value());
+    world.settle();
+    const auto vms = world.reconciler.to_examine();
+    REQUIRE(vms.has_value());
+    REQUIRE(vms->size() == 1);
+    CHECK(vms->front().xml == xml_of(web));
+    CHECK(vms->front().is_defined);
+    world.say(Part::run, 5, 1h);
+    for (int i = 0; i < 5; ++i) CHECK(world.step().wants.empty());
+    CHECK(world.was(Deed::start));
+}
+
+TEST_CASE("a libvirt that asks no hook is noticed") {
+    GuardWorld world;
+    world.holds = true;
+    world.say(Part::run, 4);
+    world.settle();
+    SUBCASE("it asks") {
+        CHECK(world.reconciler.answer({.uuid = web}, world.now()).empty());
+        world.finish(Deed::start);
+        CHECK(world.seen().why.empty());
+    }
+    SUBCASE("it does not") {
+        world.finish(Deed::start);
+        CHECK(world.seen().why.find("restart libvirtd") != std::string::npos);
+    }
+}
+
+TEST_CASE("a domain loses its mark when it is guarded no more") {
+    GuardWorld world;
+    world.say(Part::run, 4, 1h);
+    world.settle();
+    world.duty.vms.clear();
+    world.reconciler.hear(world.duty, world.now());
+    world.settle();
+    CHECK_FALSE(world.was(Deed::unmark));
+    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+    world.clock += 5s;
+    world.step();
+    CHECK(world.was(Deed::unmark));
+    world.settle();
+    CHECK_FALSE(world.was(Deed::destroy));
+    CHECK(world.reconciler.presence(world.now()).guests == Guests::none);
+}
+
+}  // namespace
+}  // namespace inquest::vmguard

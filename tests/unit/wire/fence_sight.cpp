@@ -1,0 +1,63 @@
+// What members tell each other of fence devices, as bytes: only what encode() writes is taken.
+#include "heartbeat/wire/fence_sight.hpp"
+
+#include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/core/settings/fence_topology.hpp"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+
+namespace inquest::wire {
+namespace {
+
+using namespace std::chrono_literals;
+
+FenceSight sight() {
+    return {.device = std::string(fence_name_bytes_max, 'd'),
+            .target = MemberId(3),
+            .ready = true,
+            .age = 2s,
+            .held = 61s,
+            .why = std::string(fence_why_bytes_max, 'w')};
+}
+
+}  // namespace
+
+TEST_CASE("fence sight: there and back, at its longest") {
+    const Bytes bytes = encode(sight());
+    CHECK(bytes.size() <= 1184);
+    CHECK(decode_fence_sight(bytes) == sight());
+}
+
+TEST_CASE("fence sight: what is cut, longer or absurd is none") {
+    const Bytes bytes = encode(sight());
+    for (std::size_t length = 0; length < bytes.size(); ++length)
+        CHECK_FALSE(decode_fence_sight(std::span(bytes).first(length)).has_value());
+    Bytes longer = bytes;
+    longer.push_back(std::byte{0});
+    CHECK_FALSE(decode_fence_sight(longer).has_value());
+    Bytes another = bytes;
+    another[0] = std::byte{fence_sight_version + 1};
+    CHECK_FALSE(decode_fence_sight(another).has_value());
+    struct Row {
+        const char* why;
+        FenceSight sight;
+    };
+    Row rows[] = {{"of no device", sight()},
+                  {"of no node", sight()},
+                  {"of the future", sight()},
+                  {"so for less than it is known", sight()}};
+    rows[0].sight.device.clear();
+    rows[1].sight.target = nobody;
+    rows[2].sight.age = -1s;
+    rows[3].sight.held = 1s;
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK_FALSE(decode_fence_sight(encode(row.sight)).has_value());
+    }
+}
+
+}  // namespace inquest::wire

@@ -1,0 +1,227 @@
+// The line between inquestd and inquest-guardd: what is meant comes through, all else is refused.
+#include "heartbeat/wire/guard_line.hpp"
+
+#include "heartbeat/core/cluster/cluster_state.hpp"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+namespace inquest::wire {
+namespace {
+
+using namespace std::chrono_literals;
+
+VmUuid uuid(std::uint8_t first) {
+    VmUuid made{};
+    made[0] = static_cast<std::byte>(first);
+    return made;
+}
+
+Duty duty_of(std::size_t vms) {
+    Duty duty{.member = MemberId(2), .node = "n2", .incarnation = Incarnation(7)};
+    duty.lease = {{at(90s), 89s}, 5s};
+    duty.failures_heard = 3;
+    duty.heard.questions.resize(disk_questions_max, {std::string(disk_source_bytes_max, 'q'), 7});
+    for (std::size_t i = 0; i < vms; ++i) {
+        GuestDuty vm{.uuid = uuid(static_cast<std::uint8_t>(i)),
+                     .name = std::string(name_bytes_max, 'v'),
+                     .owner = std::string(name_bytes_max, 'n'),
+                     .epoch = 4,
+                     .part = GuestPart::run};
+        vm.when_isolated = WhenIsolated::keep_running;
+        vm.vetoes = Vetoes::overridden;
+        vm.domain = 77;
+        vm.to = std::string(address_bytes_max, '2');
+        vm.since = 123;
+        vm.drift = VmDrift::What::changing;
+        vm.disks.resize(written_disks_max);
+        duty.vms.push_back(vm);
+    }
+    return duty;
+}
+
+Presence presence_of(std::size_t vms, std::size_t failures) {
+    Presence presence{.guests = Guests::some, .trouble = "libvirtd is silent"};
+    presence.memory_mib = 64'000;
+    presence.memory_free_mib = 32'000;
+    presence.vcpus = 16;
+    for (std::size_t i = 0; i < vms; ++i)
+        presence.vms.push_back({uuid(static_cast<std::uint8_t>(i)), 4, GuestState::vetoed,
+                                std::string(guard_why_bytes_max, 'w'),
+                                std::string(guard_storage_bytes_max, 's')});
+    for (std::size_t i = 0; i < failures; ++i)
+        presence.failures.push_back({static_cast<std::uint32_t>(i + 1), uuid(1), 4,
+                                     VmFailure::What::crashed, 1'790'000'000,
+                                     std::string(guard_why_bytes_max, 'w')});
+    return presence;
+}
+
+TEST_CASE("what inquestd tells the guard is the same on both sides") {
+    struct Row {
+        const char* why;
+        GuardOrder order;
+    };
+    const Row rows[] = {
+        {"nothing is guarded", duty_of(0)},
+        {"as much as a cluster guards", duty_of(guarded_vms_max)},
+        {"the last piece of a domain",
+         DomainPiece{uuid(1), 9, {"192.0.2.7", "2001:db8::7"}, 12, 9, "</>"}},
+        {"the longest piece", DomainPiece{uuid(1),
+                                          9,
+                                          {},
+                                          domain_xml_bytes_max,
+                                          domain_xml_bytes_max - domain_piece_bytes_max,
+                                          std::string(domain_piece_bytes_max, 'x')}},
+        {"somebody wants to guard it", DomainWanted{"web", 32'768}},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        const Bytes bytes = encode(row.order);
+        CHECK(bytes.size() <= guard_message_bytes_max);
+        const auto read = decode_guard_order(bytes);
+        REQUIRE(read.has_value());
+        CHECK(*read == row.order);
+        CHECK_FALSE(decode_guard_report(bytes).has_value());
+    }
+}
+
+TEST_CASE("what the guard tells inquestd is the same on both sides") {
+    struct Row {
+        const char* why;
+        GuardReport report;
+    };
+    const Row rows[] = {
+        {"nothing runs", presence_of(0, 0)},
+        {"all that can be said", presence_of(guarded_vms_max, guest_failures_told_max)},
+        {"it lacks a domain", PieceWanted{uuid(3), 77, 32'768}},
+        {"there is one",
+         DomainFound{
+             "web", {"disk vda is a local file"}, uuid(3), true, 2048, 4, 77, 12, 9, "</>"}},
+        {"a VM has changed",
+         Proposal{uuid(1), 4, 9, VmDrift::What::changing, "vda", "</>", 16, 1, {{1, 2, true}}}},
+        {"all could run here", Fitness{}},
+        {"as much as hinders them",
+         Fitness{std::vector<GuestFault>(
+             guest_faults_told_max,
+             {GuestFault::What::stays_crashed, std::string(guest_fault_bytes_max, 'f'), uuid(3)})}},
+        {"there is none", DomainFound{.name = "web", .problems = {"no domain has that name"}}},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        const Bytes bytes = encode(row.report);
+        CHECK(bytes.size() <= guard_message_bytes_max);
+        const auto read = decode_guard_report(bytes);
+        REQUIRE(read.has_value());
+        CHECK(*read == row.report);
+        CHECK_FALSE(decode_guard_order(bytes).has_value());
+    }
+}
+
+TEST_CASE("what could mislead the guard is refused") {
+    struct Row {
+        const char* why;
+        Bytes bytes;
+    };
+    const auto changed = [](auto change) {
+        Duty duty = duty_of(3);
+        change(duty);
+        return encode(GuardOrder(duty));
+    };
+    Bytes with_more = encode(GuardOrder(duty_of(1)));
+    with_more.push_back(std::byte{0});
+    Bytes cut = encode(GuardOrder(duty_of(1)));
+    cut.pop_back();
+    const Row rows[] = {
+        {"nothing", {}},
+        {"a word of another line", {std::byte{0xe0}}},
+        {"something is left over", with_more},
+        {"something is missing", cut},
+        {"longer than a message", Bytes(guard_message_bytes_max + 1, std::byte{0xd0})},
+        {"one VM twice", changed([](Duty& duty) { duty.vms[1].uuid = duty.vms[0].uuid; })},
+        {"out of order", changed([](Duty& duty) { std::swap(duty.vms[0], duty.vms[2]); })},
+        {"more VMs than a cluster guards",
+         changed([](Duty& duty) { duty = duty_of(guarded_vms_max + 1); })},
+        {"a lease that nobody gives", changed([](Duty& duty) { duty.lease.left = 2h; })},
+        {"a lease of less than nothing", changed([](Duty& duty) { duty.lease.left = -1ns; })},
+        {"a clock before its zero", changed([](Duty& duty) { duty.lease.read.raw = -1ns; })},
+        {"a part that is none",
+         changed([](Duty& duty) { duty.vms[0].part = static_cast<GuestPart>(guest_parts); })},
+        {"a piece past the end", encode(GuardOrder(DomainPiece{uuid(1), 9, {}, 3, 4, ""}))},
+        {"a piece longer than the whole",
+         encode(GuardOrder(DomainPiece{uuid(1), 9, {}, 3, 1, "xyz"}))},
+        {"a domain that is too long",
+         encode(GuardOrder(DomainPiece{uuid(1), 9, {}, domain_xml_bytes_max + 1, 0, "x"}))},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK_FALSE(decode_guard_order(row.bytes).has_value());
+    }
+}
+
+TEST_CASE("whatever a hypervisor says, inquestd can read it") {
+    Presence said = presence_of(1, guest_failures_told_max + 1);
+    said.trouble = "two\nlines";
+    said.vms[0].why = std::string(5000, '\xff');
+    const auto read = decode_guard_report(encode(GuardReport(said)));
+    REQUIRE(read.has_value());
+    const auto& heard = std::get<Presence>(*read);
+    CHECK(heard.trouble == "two lines");
+    CHECK(heard.vms[0].why.size() <= guard_why_bytes_max);
+    CHECK(heard.failures.size() == guest_failures_told_max);
+
+    const GuestFault endless{GuestFault::What::no_machine, std::string(5000, 'x'), uuid(1)};
+    const Fitness many{std::vector<GuestFault>(guest_faults_told_max + 1, endless)};
+    const auto unfit = decode_guard_report(encode(GuardReport(many)));
+    REQUIRE(unfit.has_value());
+    CHECK(std::get<Fitness>(*unfit).faults.size() == guest_faults_told_max);
+}
+
+TEST_CASE("a lease ends by whichever clock says so first") {
+    const LeaseTold lease{{at(100s), 90s}, 5s};
+    struct Row {
+        const char* why;
+        Reading now;
+        Duration left;
+    };
+    const Row rows[] = {
+        {"at once", {at(100s), 90s}, 5s},
+        {"both go alike", {at(102s), 92s}, 3s},
+        {"the one is slewed", {at(102s), 93s}, 2s},
+        {"the machine was suspended", {at(200s), 91s}, 0s},
+        {"its last moment", {at(105s) - 1ns, 95s - 1ns}, 1ns},
+        {"over", {at(105s), 95s}, 0s},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK(remaining(lease, row.now) == row.left);
+    }
+}
+
+TEST_CASE("a domain comes in pieces that fit together") {
+    GuardedVm vm;
+    vm.uuid = uuid(5);
+    vm.terms.probes = {"192.0.2.7"};
+    std::string xml;
+    for (std::size_t i = 0; i < domain_xml_bytes_max - 7; ++i)
+        xml += static_cast<char>('a' + i % 26);
+    vm.terms.xml = DomainXml(xml);
+    std::string whole;
+    std::size_t pieces = 0;
+    while (whole.size() < xml.size()) {
+        const DomainPiece piece = piece_of(vm, static_cast<std::uint32_t>(whole.size()));
+        REQUIRE_FALSE(piece.xml.empty());
+        CHECK(piece.domain == domain_digest(xml, vm.terms.probes));
+        whole += piece.xml;
+        ++pieces;
+    }
+    CHECK(whole == xml);
+    CHECK(pieces == 2);
+    CHECK(piece_of(vm, 1'000'000).xml.empty());
+    CHECK(domain_digest("x", {"a"}) != domain_digest("x", {"b"}));
+}
+
+}  // namespace
+}  // namespace inquest::wire
