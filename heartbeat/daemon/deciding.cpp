@@ -66,8 +66,8 @@ Deciding::Deciding(Parts parts)
     : config_(std::move(parts.belongings.files.config)),
       identity_(parts.identity),
       journal_(parts.journal),
-      keeper_(std::move(parts.keeper)),
-      enforcing_({keeper_, parts.journal, parts.state, parts.boot_id}),
+      supervisor_(std::move(parts.supervisor)),
+      enforcing_({supervisor_, parts.journal, parts.state, parts.boot_id}),
       io_(1),
       traffic_(config_, std::move(parts.belongings.files.keyring)),
       node_(config_.cluster, parts.identity, read_clocks().now),
@@ -123,7 +123,7 @@ Deciding::Deciding(Parts parts)
     std::uint64_t watchdog_us = 0;
     if (::sd_watchdog_enabled(0, &watchdog_us) > 0)
         systemd_interval_ = std::chrono::microseconds(watchdog_us) / 3;
-    tell_keeper_of_death(keeper_.fd());
+    tell_supervisor_of_death(supervisor_.fd());
     // The run counts as begun only now that nothing can stop it any more.
     const Clocks clocks = read_clocks();
     const endings::Wall wall = wall_of(clocks.now, clocks);
@@ -177,8 +177,8 @@ int Deciding::run() {
     links_->begin();
     wait_for_signal();
     wait_for_timer();
-    wait_for_keeper();
-    tell_keeper();
+    wait_for_supervisor();
+    tell_supervisor();
     belonging_->begin(node_.roster().name(node_.roster().self()));
     guests_told();
     arm();
@@ -372,7 +372,7 @@ void Deciding::reconfigure(HostFiles files) {
     node_.step(clocks.now, Reconfigured{config_.cluster}, actions_);
     traffic_.reconfigure(config_, clocks.now);
     traffic_.set_keys(std::move(files.keyring));
-    tell_keeper();
+    tell_supervisor();
     for (const config::Complaint& warning : files.warnings)
         journal_.say(Level::warning, to_string(warning));
     tell_followed(std::move(told), clocks);
@@ -406,7 +406,7 @@ void Deciding::leave(int signal) {
     ends_at_ = clocks.now + 2 * config_.cluster.timing.beat_interval;
     journal_.say(Level::notice, "told to stop: saying goodbye");
     node_.step(clocks.now, Leave{}, actions_);
-    tell_keeper();
+    tell_supervisor();
     carry_out(clocks);
 }
 
@@ -420,7 +420,7 @@ void Deciding::ledger_told(const LedgerTold& told) {
 /// Beats of a node that was removed would only be refused. It goes on answering people.
 void Deciding::fall_silent() {
     silent_ = true;
-    tell_keeper();
+    tell_supervisor();
     enforcing_.leave();
 }
 
@@ -436,10 +436,20 @@ bool Deciding::has_time() const {
 }
 
 Knowledge Deciding::knowledge() const {
-    return {
-        config_,       node_,         traffic_,           privileges_,         journal_.dropped(),
-        diary_health_, read_clocks(), *belonging_,        enforcing_,          *links_,
-        history_,      last_words_,   keeper_.is_there(), guarding_->fitness()};
+    return {config_,
+            node_,
+            traffic_,
+            privileges_,
+            journal_.dropped(),
+            diary_health_,
+            read_clocks(),
+            *belonging_,
+            enforcing_,
+            *links_,
+            history_,
+            last_words_,
+            supervisor_.is_there(),
+            guarding_->fitness()};
 }
 
 std::string Deciding::reply(const wire::Request& request) {

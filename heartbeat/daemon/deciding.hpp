@@ -21,7 +21,7 @@
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/reload.hpp"
 #include "heartbeat/daemon/supervisor/enforcing.hpp"
-#include "heartbeat/daemon/supervisor/keeper_line.hpp"
+#include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
 
@@ -49,7 +49,7 @@ class Deciding {
         Journal& journal;
         std::filesystem::path state;  ///< the folder of the diary, and of what was agreed
         std::string boot_id;
-        KeeperLine keeper;
+        SupervisorLine supervisor;
     };
 
     /// Opens everything. Throws Failure with one line where that is not possible.
@@ -77,9 +77,9 @@ class Deciding {
     void reconfigure(HostFiles files);
     void tell_followed(std::vector<std::string> differences, const Clocks& clocks);
     void fall_silent();
-    void tell_keeper();
-    void wait_for_keeper();
-    void hear_keeper();
+    void tell_supervisor();
+    void wait_for_supervisor();
+    void hear_supervisor();
     void guests_told();
     std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
     void tell_findings(const Agreeing& agreeing, const Clocks& clocks);
@@ -99,7 +99,7 @@ class Deciding {
     config::HostConfig config_;
     Identity identity_;
     Journal& journal_;
-    KeeperLine keeper_;
+    SupervisorLine supervisor_;
     Enforcing enforcing_;
     boost::asio::io_context io_;
     Traffic traffic_;
@@ -112,7 +112,7 @@ class Deciding {
     boost::asio::posix::stream_descriptor timer_;
     boost::asio::signal_set signals_;
     std::unique_ptr<Links> links_;
-    std::unique_ptr<boost::asio::posix::stream_descriptor> keeper_ready_;
+    std::unique_ptr<boost::asio::posix::stream_descriptor> supervisor_ready_;
     std::unique_ptr<Control> control_;
     std::unique_ptr<Reload> reload_;
     std::unique_ptr<Belonging> belonging_;

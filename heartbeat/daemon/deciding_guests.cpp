@@ -1,5 +1,5 @@
-// What the deciding thread does for the guests of this node: the keeper that feeds the watchdog,
-// the guard that runs them, and the lease that both are told of.
+// What the deciding thread does for the guests of this node: the supervisor that feeds the
+// watchdog, the guard that runs them, and the lease that both are told of.
 #include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/core/cluster/terms_rules.hpp"
 #include "heartbeat/daemon/control/guest_replies.hpp"
@@ -18,25 +18,26 @@ namespace inquest::daemon {
 using namespace std::chrono_literals;
 namespace asio = boost::asio;
 
-void Deciding::wait_for_keeper() {
-    if (!keeper_.is_there()) return;
-    if (!keeper_ready_)
-        keeper_ready_ = std::make_unique<asio::posix::stream_descriptor>(io_, ::dup(keeper_.fd()));
-    keeper_ready_->async_wait(asio::posix::descriptor_base::wait_read,
-                              [this](boost::system::error_code error) {
-                                  if (!error) hear_keeper();
-                              });
+void Deciding::wait_for_supervisor() {
+    if (!supervisor_.is_there()) return;
+    if (!supervisor_ready_)
+        supervisor_ready_ =
+            std::make_unique<asio::posix::stream_descriptor>(io_, ::dup(supervisor_.fd()));
+    supervisor_ready_->async_wait(asio::posix::descriptor_base::wait_read,
+                                  [this](boost::system::error_code error) {
+                                      if (!error) hear_supervisor();
+                                  });
 }
 
-/// Whose keeper has died dies too, a moment later: it is not listened to any more.
-void Deciding::hear_keeper() {
+/// Whose supervisor has died dies too, a moment later: it is not listened to any more.
+void Deciding::hear_supervisor() {
     char byte = 0;
-    if (::recv(keeper_.fd(), &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT) == 0) return;
+    if (::recv(supervisor_.fd(), &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT) == 0) return;
     while (const auto opened = enforcing_.take_news()) {
         node_.step(read_clocks().now, *opened, actions_);
         guests_told();
     }
-    wait_for_keeper();
+    wait_for_supervisor();
 }
 
 /// What runs here, and what watches it, as far as it is known.
@@ -155,8 +156,8 @@ wire::LeaseTold Deciding::lease_told() const {
 }
 
 /// What it is to say should this daemon die: nothing for a node that was removed, or leaves.
-void Deciding::tell_keeper() {
-    if (keeper_.leave(silent_ ? std::nullopt : testament_of(node_, config_, traffic_.keys())))
+void Deciding::tell_supervisor() {
+    if (supervisor_.leave(silent_ ? std::nullopt : last_will_of(node_, config_, traffic_.keys())))
         return;
     journal_.say(Level::warning,
                  "the keeper has not taken what it is to say should inquestd die: it would say "

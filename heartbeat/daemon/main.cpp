@@ -1,6 +1,6 @@
 // inquestd: the daemon that beats, listens and judges on each node.
 #include "heartbeat/daemon/run.hpp"
-#include "heartbeat/daemon/supervisor/keeper_process.hpp"
+#include "heartbeat/daemon/supervisor/supervisor.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -29,8 +29,8 @@ int main(int argc, char** argv) {
     }
     try {
         if (alone) return inquest::daemon::run(folders, inquest::Descriptor());
-        return inquest::daemon::keep([&](inquest::Descriptor keeper) {
-            return inquest::daemon::run(folders, std::move(keeper));
+        return inquest::daemon::keep([&](inquest::Descriptor supervisor) {
+            return inquest::daemon::run(folders, std::move(supervisor));
         });
     } catch (const std::exception& failure) {
         std::fprintf(stderr, "inquestd: %s\n", failure.what());

@@ -45,7 +45,7 @@ Value must(tl::expected<Value, std::string> value) {
 
 }  // namespace
 
-int run(const Folders& folders, Descriptor keeper) {
+int run(const Folders& folders, Descriptor supervisor) {
     prepare_memory();
     const machine::Marks marks = machine::read_marks(folders.etc);
     auto files = read_host_files(folders.etc);
@@ -73,7 +73,7 @@ int run(const Folders& folders, Descriptor keeper) {
                             .machine = machine.value};
     Deciding deciding({gather(identity, folders.etc, folders.state, std::move(*files)), identity,
                        folders.etc, folders.run, journal, folders.state, boot_id,
-                       KeeperLine(std::move(keeper))});
+                       SupervisorLine(std::move(supervisor))});
     return deciding.run();
 }
 

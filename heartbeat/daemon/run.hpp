@@ -14,8 +14,8 @@ struct Folders {
 };
 
 /// Reads the configuration, counts the boot and runs until told to stop. Everything is checked
-/// before anything is opened. `keeper` is the line to the keeper, closed where there is none.
-/// Throws Failure, or prints the complaints and returns 1; 0 when done.
-int run(const Folders& folders, Descriptor keeper);
+/// before anything is opened. `supervisor` is the line to the supervisor, closed where there is
+/// none. Throws Failure, or prints the complaints and returns 1; 0 when done.
+int run(const Folders& folders, Descriptor supervisor);
 
 }  // namespace inquest::daemon

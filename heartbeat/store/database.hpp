@@ -4,7 +4,7 @@
 // All that one Persist asks for is one transaction, on the disk before anything is answered. An
 // error is final: the file may then hold what was not acknowledged, never less than what was.
 //
-// Every operation blocks for as long as the disk does: keeper.hpp has the thread for that.
+// Every operation blocks for as long as the disk does: writer.hpp has the thread for that.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"

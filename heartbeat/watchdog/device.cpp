@@ -118,7 +118,7 @@ tl::expected<WatchdogDevice, std::string> open_mux(const wire::OpenWatchdog& ord
     std::memcpy(address.sun_path, order.path.c_str(), order.path.size() + 1);
     Descriptor fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
     if (!fd.is_open()) return failed(order.path, "no socket", "see the limits of open files");
-    // Whoever has more clients waiting than it takes would hold up the keeper.
+    // Whoever has more clients waiting than it takes would hold up the supervisor.
     ::fcntl(fd.get(), F_SETFL, O_NONBLOCK);
     if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
         return failed(order.path, "watchdog-mux does not answer", "start watchdog-mux.service");

@@ -106,8 +106,8 @@ bool sound_electorate(const Beat& beat) {
 }
 
 bool sound_header(const Beat& beat) {
-    const bool sound_keeper = !beat.restarting || (!beat.goodbye && beat.electorate.empty());
-    return sound_electorate(beat) && sound_keeper && beat.sender != nobody &&
+    const bool sound_supervisor = !beat.restarting || (!beat.goodbye && beat.electorate.empty());
+    return sound_electorate(beat) && sound_supervisor && beat.sender != nobody &&
            beat.via != beat.sender && beat.path.value < beat.paths && beat.paths <= paths_max &&
            beat.incarnation.value != 0 && beat.session.value != 0;
 }

@@ -5,7 +5,7 @@
 namespace inquest::wire {
 namespace {
 
-/// The first byte of each; a testament begins with its version, a last word is one byte.
+/// The first byte of each; a last will begins with its version, a last word is one byte.
 enum class Tag : std::uint8_t { open = 0xe0, close, is_open, refused };
 
 constexpr std::size_t text_max = 200;

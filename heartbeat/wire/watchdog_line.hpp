@@ -1,8 +1,9 @@
-// What the daemon and its keeper say to each other of the watchdog, on the line between them.
+// What the daemon and its supervisor say to each other of the watchdog, on the line between them.
 //
-// The keeper opens it once for the life of the boot: the kernel counts opening and closing as
-// feeding, and only the daemon, which knows of leases, may feed. So the daemon asks, and the keeper
-// hands it the open descriptor along with its answer; and again to each daemon that follows.
+// The supervisor opens it once for the life of the boot: the kernel counts opening and closing as
+// feeding, and only the daemon, which knows of leases, may feed. So the daemon asks, and the
+// supervisor hands it the open descriptor along with its answer; and again to each daemon that
+// follows.
 #pragma once
 
 #include "heartbeat/core/settings/terms.hpp"
@@ -62,7 +63,7 @@ inline constexpr std::size_t watchdog_message_bytes_max = 2048;
 Bytes encode(const WatchdogOrder& order);
 Bytes encode(const WatchdogNews& news);
 
-/// Nothing where the bytes are none; a testament is none either.
+/// Nothing where the bytes are none; a last will is none either.
 std::optional<WatchdogOrder> decode_watchdog_order(std::span<const std::byte> bytes);
 std::optional<WatchdogNews> decode_watchdog_news(std::span<const std::byte> bytes);
 

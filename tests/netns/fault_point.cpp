@@ -8,8 +8,9 @@
 //
 //     ACTION WHEN CALL PART [COUNT]
 //
-//     ACTION   kill (SIGKILL to itself, and first to a keeper that would start it again), EIO (this
-//     call and all like it fail from now on), hold (such calls wait, as long as the file is there
+//     ACTION   kill (SIGKILL to itself, and first to a supervisor that would start it again), EIO
+//     (this call and all like it fail from now on), hold (such calls wait, as long as the file is
+//     there
 //              and says so), up or
 //              down (another version, as long as the file is there)
 //     WHEN     before or after; all but kill want before
@@ -87,7 +88,7 @@ bool follow() {
 
 bool is_action(const char* action) { return std::strcmp(armed.action.data(), action) == 0; }
 
-/// Its parent is the keeper of inquestd, and no shell or test.
+/// Its parent is the supervisor of inquestd, and no shell or test.
 bool is_kept() {
     const std::string file = "/proc/" + std::to_string(::getppid()) + "/comm";
     const int comm = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);

@@ -170,7 +170,7 @@ BeatRefusal PeerEvidence::heard(const Beat& beat, PathId path, Instant arrived, 
     if (newest_.value > slots && beat.sequence.value < newest_.value - slots)
         return BeatRefusal::replayed;
     if (!notes.replay.take(beat)) return BeatRefusal::replayed;
-    // A keeper counts from elsewhere and begins anew: nothing was lost on the way there.
+    // A supervisor counts from elsewhere and begins anew: nothing was lost on the way there.
     if (beat.restarting && !restarting_) arrivals_.restart();
     count(notes, beat, same_session && !beat.restarting);
     note_newest(beat);

@@ -129,7 +129,7 @@ class PeerEvidence {
     /// Others have heard it since: it is back, or was.
     void farewell_is_over() { left_ = false; }
     bool left() const { return left_; }
-    /// Its newest beat is its keeper's: its daemon has died, and it runs on.
+    /// Its newest beat is its supervisor's: its daemon has died, and it runs on.
     bool restarting() const { return restarting_; }
     bool ever_heard() const { return incarnation_ != Incarnation{}; }
     /// Newest beat on any path of its own.

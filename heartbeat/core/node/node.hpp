@@ -20,11 +20,11 @@
 #include "heartbeat/core/detector/verdict.hpp"
 #include "heartbeat/core/node/action.hpp"
 #include "heartbeat/core/node/event.hpp"
-#include "heartbeat/core/node/keeper.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/node/relays.hpp"
 #include "heartbeat/core/node/report.hpp"
 #include "heartbeat/core/node/stopwatches.hpp"
+#include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/core/node/warning.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/core/settings/explanation.hpp"
@@ -80,8 +80,8 @@ class Node {
     Guests guests() const { return guests_; }
     /// Both clocks at its last wake.
     Reading latest_reading() const { return {woke_, raw_}; }
-    /// What its keeper says should it die; nothing once it leaves on purpose.
-    std::optional<Will> will() const;
+    /// What its supervisor says should it die; nothing once it leaves on purpose.
+    std::optional<LastWill> will() const;
 
  private:
     struct Peer {

@@ -3,8 +3,8 @@
 // The tree goes from the verdict over the witnesses to their single paths. Every sentence can be
 // read aloud; figures carry their limit, so that the reader sees how far it was from another word.
 #include "heartbeat/core/detector/fault_side.hpp"
-#include "heartbeat/core/node/keeper.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/core/node/wording.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
@@ -218,7 +218,7 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
     if (restarting) {
         root.rule = fmt::format(
             "a keeper's beats count as heard for restart_grace, {}, once in {}; they earn no lease",
-            phrase(timing_.restart_grace), phrase(keeper_rest));
+            phrase(timing_.restart_grace), phrase(supervisor_rest));
     } else if (peer.verdict == Verdict::degraded && where.empty() && peer.well_since) {
         root.rule =
             fmt::format("a node that was missed is called alive when it has been well for {}",

@@ -66,7 +66,8 @@ void Node::take_grant(const BeatHeard& heard) {
     }
 }
 
-/// For the beat that is sent now. A keeper's beat earns none: nobody is there who would act on it.
+/// For the beat that is sent now. A supervisor's beat earns none: nobody is there who would act on
+/// it.
 std::optional<Grant> Node::grant_for(std::size_t place) const {
     const PeerEvidence& evidence = peers_[place].evidence;
     if (!ledger_.grants || !evidence.ever_heard() || evidence.restarting()) return std::nullopt;

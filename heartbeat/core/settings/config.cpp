@@ -153,8 +153,8 @@ void check_lease(const Timing& timing, Findings& findings) {
                    "set it to " + text(lease_min) + " or more");
 }
 
-/// A node whose daemon is down is granted nothing: its keeper must not speak for it longer than its
-/// guests may run on by what was granted before.
+/// A node whose daemon is down is granted nothing: its supervisor must not speak for it longer than
+/// its guests may run on by what was granted before.
 void check_restart(const Timing& timing, Findings& findings) {
     if (timing.restart_grace < timing.lease) return;
     findings.error("timing.restart_grace",

@@ -23,10 +23,10 @@ struct Timing {
     Duration condemn_after{3s};     ///< unanimous silence since the last beat heard by anyone
     Duration boot_grace{30s};       ///< how long "not heard yet" is an excuse
     Duration lease{30s};            ///< how long a loss of all networks stops nobody
-    Duration restart_grace{3s};     ///< how long a keeper beats in place of a daemon that has died
-    Duration watchdog{10s};         ///< from the last feed that a lease allowed to the reset
-    Duration margin{500ms};         ///< slack in the wait for a node that resets itself
-    Duration pulse_limit{1s};       ///< a pulse that stands still for so long is frozen (RDMA)
+    Duration restart_grace{3s};  ///< how long a supervisor beats in place of a daemon that has died
+    Duration watchdog{10s};      ///< from the last feed that a lease allowed to the reset
+    Duration margin{500ms};      ///< slack in the wait for a node that resets itself
+    Duration pulse_limit{1s};    ///< a pulse that stands still for so long is frozen (RDMA)
 
     /// The column `fast`.
     static constexpr Timing fast() { return {10ms, 40ms, 400ms, 10s, 2s, 1s, 5s, 500ms, 50ms}; }

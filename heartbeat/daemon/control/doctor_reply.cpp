@@ -175,7 +175,7 @@ void check_lease(const LeaseReport& report, const std::string& self, ordered_jso
         fmt::format("see `inquest explain {}`: it names who grants and who does not", self)));
 }
 
-ordered_json check_keeper(const Knowledge& k) {
+ordered_json check_supervisor(const Knowledge& k) {
     if (!k.kept)
         return check("keeper", "warning",
                      "none: should inquestd die, this node looks lost to the others",
@@ -368,7 +368,7 @@ std::string doctor_reply(const Knowledge& k) {
                                "anew"));
         return dump({{"checks", std::move(checks)}, {"refused", ordered_json::object()}});
     }
-    checks.push_back(check_keeper(k));
+    checks.push_back(check_supervisor(k));
     check_paths(k, checks);
     for (const netmon::Finding& finding : link_findings(k))
         checks.push_back(check(finding.name, finding.remedy.empty() ? "ok" : "warning",

@@ -2,7 +2,7 @@
 
 #include "heartbeat/endings/evidence.hpp"
 #include "heartbeat/files/reading.hpp"
-#include "heartbeat/wire/testament.hpp"
+#include "heartbeat/wire/last_will.hpp"
 
 #include <array>
 #include <cerrno>
@@ -24,7 +24,7 @@ constexpr std::array fatal{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGSYS, SIG
 
 /// What the catcher needs, made ready beforehand: it may call nothing but pwrite(2) and send(2).
 struct LastWords {
-    int keeper = -1;
+    int supervisor = -1;
     int fd = -1;
     std::array<std::array<char, 64>, fatal.size()> text{};
     std::size_t bytes = 0;
@@ -38,7 +38,8 @@ void catch_fatal(int signal) {
     const int error = errno;
     // Before anything that waits for a disk, as the kernel does when it keeps the dead one's
     // memory.
-    static_cast<void>(::send(last_words.keeper, &wire::last_word, 1, MSG_DONTWAIT | MSG_NOSIGNAL));
+    static_cast<void>(
+        ::send(last_words.supervisor, &wire::last_word, 1, MSG_DONTWAIT | MSG_NOSIGNAL));
     for (std::size_t i = 0; i < fatal.size(); ++i) {
         if (fatal[i] != signal) continue;
         const ssize_t written =
@@ -102,8 +103,8 @@ Result<void> RunFile::write(const endings::Piece& piece) {
     return {};
 }
 
-void tell_keeper_of_death(int line) {
-    last_words.keeper = line < 0 ? -1 : ::fcntl(line, F_DUPFD_CLOEXEC, 0);
+void tell_supervisor_of_death(int line) {
+    last_words.supervisor = line < 0 ? -1 : ::fcntl(line, F_DUPFD_CLOEXEC, 0);
 }
 
 void RunFile::catch_fatal_signals() const {

@@ -91,7 +91,7 @@ std::vector<Privilege> take_privileges() {
     return {take_priority(), lock_memory()};
 }
 
-void take_keeper_privileges() {
+void take_supervisor_privileges() {
     static_cast<void>(take_priority());
     static_cast<void>(::mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT));
 }

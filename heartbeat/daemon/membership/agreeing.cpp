@@ -158,8 +158,9 @@ Agreeing::Agreeing(Parts parts)
                   .look = [this] { see_to_storage(); }}) {
     know(parts.here);
     // Answers come on the store's thread; the loop takes them from there.
-    keeper_ = std::make_unique<store::Keeper>(
-        std::move(parts.database), store::Keeper::Options{}, [this](const store::Answer& answer) {
+    writer_ = std::make_unique<store::LedgerWriter>(
+        std::move(parts.database), store::LedgerWriter::Options{},
+        [this](const store::Answer& answer) {
             asio::post(io_, [this, answer] { take_answer(answer); });
         });
 }
@@ -326,7 +327,7 @@ std::string Agreeing::trouble() const {
 void Agreeing::carry(ledger::Persist& persist) {
     if (written_ == asked_) owed_since_ = read_clocks().now;
     asked_ = persist.number;
-    if (keeper_->submit(std::move(persist))) return;
+    if (writer_->submit(std::move(persist))) return;
     followers_.failed(
         "the disk of the ledger has stood still for too long: see to the disk, then "
         "start inquestd again");

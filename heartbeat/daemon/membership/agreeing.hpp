@@ -26,7 +26,7 @@
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/guests/guest_reports.hpp"
 #include "heartbeat/guests/guest_view.hpp"
-#include "heartbeat/store/keeper.hpp"
+#include "heartbeat/store/ledger_writer.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -194,7 +194,7 @@ class Agreeing final : private bus::Sink {
     std::unique_ptr<bus::KnetBus> bus_;
     std::vector<bus::Peer> peers_;  ///< of the bus, those who are leaving or were met last
     agreement::Company company_;
-    std::unique_ptr<store::Keeper> keeper_;
+    std::unique_ptr<store::LedgerWriter> writer_;
     boost::asio::posix::stream_descriptor bus_ready_;
     BootTimer timer_;
     std::string name_;

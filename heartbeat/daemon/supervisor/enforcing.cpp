@@ -26,7 +26,7 @@ constexpr Duration ask_again = 30s;
 /// Before a guard has come for the first time in this boot no guarded VM can have been started:
 /// without a guard each start is refused. Afterwards only a guard knows.
 Enforcing::Enforcing(const Parts& parts)
-    : keeper_(parts.keeper),
+    : supervisor_(parts.supervisor),
       journal_(parts.journal),
       watchdog_mark_(parts.state / "watchdog.boot", parts.boot_id),
       guard_mark_(parts.state / "guard.boot", parts.boot_id),
@@ -41,18 +41,18 @@ void Enforcing::consider(const Node& node, const config::HostConfig& config, Arm
     // It must reset nobody who has not got so far that it may be fed.
     if (node.lease().remaining(node.latest_reading()) <= Duration::zero()) return;
     ask_at_ = now + ask_again;
-    if (!keeper_.is_there()) {
+    if (!supervisor_.is_there()) {
         trouble_ = "there is no keeper to hold it: start inquestd without --no-keeper";
         return;
     }
     wire::OpenWatchdog order = watchdog::order_for(*config.watchdog, config.cluster.timing);
     order.mark = watchdog_mark_.file().string();
     order.boot_id = watchdog_mark_.boot_id();
-    if (!keeper_.ask(order)) trouble_ = "the keeper does not answer";
+    if (!supervisor_.ask(order)) trouble_ = "the keeper does not answer";
 }
 
 std::optional<WatchdogOpened> Enforcing::take_news() {
-    auto news = keeper_.take();
+    auto news = supervisor_.take();
     if (!news) return std::nullopt;
     if (const auto* refused = std::get_if<wire::WatchdogRefused>(&news->told)) {
         if (trouble_ != refused->why)
@@ -157,7 +157,7 @@ void Enforcing::close() {
     fd_.close();
     watchdog_.reset();
     device_.clear();
-    static_cast<void>(keeper_.ask(wire::CloseWatchdog{}));
+    static_cast<void>(supervisor_.ask(wire::CloseWatchdog{}));
 }
 
 }  // namespace inquest::daemon

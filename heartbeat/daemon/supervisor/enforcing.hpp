@@ -1,6 +1,6 @@
-// This node's watchdog and its guests, between the core, the keeper and the guard.
+// This node's watchdog and its guests, between the core, the supervisor and the guard.
 //
-//   armed, and a lease is held ──> the keeper opens the watchdog ──> the core; the terms
+//   armed, and a lease is held ──> the supervisor opens the watchdog ──> the core; the terms
 //   the core: FeedWatchdog ──────> one byte to the device; a thread of its own waits for a BMC
 //   the guard: what runs ────────> the core
 //
@@ -14,7 +14,7 @@
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/host/boot_mark.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
-#include "heartbeat/daemon/supervisor/keeper_line.hpp"
+#include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 #include "heartbeat/watchdog/feeder.hpp"
 
 #include <filesystem>
@@ -26,7 +26,7 @@ namespace inquest::daemon {
 class Enforcing {
  public:
     struct Parts {
-        KeeperLine& keeper;
+        SupervisorLine& supervisor;
         Journal& journal;
         std::filesystem::path state;
         std::string boot_id;
@@ -35,7 +35,7 @@ class Enforcing {
 
     /// Asks for the watchdog as soon as it is wanted and may be fed.
     void consider(const Node& node, const config::HostConfig& config, Armed armed, Instant now);
-    /// What the keeper has answered, if anything: what the core is to be told.
+    /// What the supervisor has answered, if anything: what the core is to be told.
     std::optional<WatchdogOpened> take_news();
     void feed();
     /// A guard says what runs, or has gone. Error: why that cannot be noted; then it is not known.
@@ -60,7 +60,7 @@ class Enforcing {
     int feed_error();
     void close();
 
-    KeeperLine& keeper_;
+    SupervisorLine& supervisor_;
     Journal& journal_;
     BootMark watchdog_mark_;
     BootMark guard_mark_;

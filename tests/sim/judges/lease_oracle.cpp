@@ -30,7 +30,7 @@ const LeaseOracle::Receipt* LeaseOracle::receipt(std::size_t host, MemberId spea
 void LeaseOracle::heard(const World& world, std::size_t host, const BeatHeard& heard,
                         Moment arrived) {
     const Beat& beat = heard.beat;
-    if (beat.restarting) return;  // a keeper's beat is granted nothing
+    if (beat.restarting) return;  // a supervisor's beat is granted nothing
     const Receipt fresh{.host = world.host(host).self(),
                         .speaker = beat.sender,
                         .incarnation = beat.incarnation,

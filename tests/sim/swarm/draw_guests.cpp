@@ -9,7 +9,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Both outlast what a keeper may speak for.
+/// Both outlast what a supervisor may speak for.
 void draw_timing(Dice& dice, Timing& timing) {
     const Duration least = std::max(2 * timing.path_limit, timing.restart_grace + 1ms);
     timing.lease = least + dice.pick(std::vector<Duration>{0ms, 500ms, 3s, 20s});

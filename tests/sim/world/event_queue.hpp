@@ -16,7 +16,8 @@ struct Due {
         arrival,       ///< datagram `what` reaches host `host` on path `path`
         wake,          ///< host `host` wakes, if `what` still is its latest alarm
         links,         ///< host `host` learns what its links do
-        keeper,        ///< the keeper of host `host` may speak, if `what` still is the daemon's run
+        supervisor,    ///< the supervisor of host `host` may speak, if `what` still is the daemon's
+                       ///< run
         watchdog,      ///< the watchdog of host `host` may reset it
         guard,         ///< the guard of host `host` has its turn, if it is still armed for now
         former,        ///< the guard of former machine `what` has its turn

@@ -65,7 +65,7 @@ void Host::power_on(Moment now) {
 
 void Host::power_off() {
     end_daemon();
-    keeper_ = {};
+    supervisor_ = {};
     end_guests();
     power_ = Power::off;
 }
@@ -88,7 +88,7 @@ void Host::start_daemon(Moment now) {
                             .seed = seed,
                             .machine = machine_.value};
     node_ = std::make_unique<Node>(papers_.cluster, identity, started);
-    keeper_.daemon_speaks(node_->will());
+    supervisor_.daemon_speaks(node_->will());
     life_ = stored_;
     open_guard_line(now);
     told_ = {};
@@ -103,13 +103,13 @@ void Host::start_daemon(Moment now) {
 /// What its disk had under way ends now or never: nobody will hear of it.
 void Host::hang() {
     power_ = Power::hung;
-    keeper_ = {};
+    supervisor_ = {};
     scribe_.end(Scribe::Ending::cut, *bus_);
 }
 
 void Host::crash(Moment now) {
     end_daemon();
-    keeper_.daemon_died(clock_.since_boot(now));
+    supervisor_.daemon_died(clock_.since_boot(now));
 }
 
 /// What `inquest init` or `join` wrote is on another disk.
@@ -121,7 +121,7 @@ void Host::lose_disk() {
 
 void Host::reset() {
     end_daemon(Scribe::Ending::in_peace);
-    keeper_ = {};
+    supervisor_ = {};
     end_guests();
     stored_ = {.incarnation = Incarnation(power_ == Power::on ? 1 : 0), .session = {}};
     papers_ = {};
@@ -138,7 +138,7 @@ void Host::be_removed() {
     papers_.removed = true;
     close_watchdog_if_idle();
     if (guard_) guard_->daemon_ends();
-    keeper_.daemon_speaks(std::nullopt);
+    supervisor_.daemon_speaks(std::nullopt);
     empty_sockets();
     ++alarm_;
 }
@@ -180,7 +180,7 @@ bool Host::follow(Moment now, Actions& out) {
     std::sort(audience_.begin(), audience_.end());
     audience_.erase(std::unique(audience_.begin(), audience_.end()), audience_.end());
     node_->step(local, Reconfigured{papers_.cluster}, out);
-    keeper_.daemon_speaks(node_->will());
+    supervisor_.daemon_speaks(node_->will());
     return true;
 }
 
@@ -283,7 +283,7 @@ void Host::read_links(Moment now, Actions& out) {
 void Host::leave(Moment now, Actions& out) {
     leaves_at_ = std::min(leaves_at_, now + 2 * papers_.cluster.timing.beat_interval);
     node_->step(clock_.since_boot(now), Leave{}, out);
-    keeper_.daemon_speaks(node_->will());
+    supervisor_.daemon_speaks(node_->will());
 }
 
 /// Where its ledger has come so far, that knows better.
@@ -294,11 +294,12 @@ void Host::be_warned(Moment now, Incarnation incarnation, std::uint64_t condemna
     if (is_news) node_->step(clock_.since_boot(now), CondemnedTold{condemnation}, out);
 }
 
-void Host::keep(Moment now, Actions& out) { keeper_.step(clock_.since_boot(now), out); }
+void Host::keep(Moment now, Actions& out) { supervisor_.step(clock_.since_boot(now), out); }
 
-Moment Host::keeper_due(Moment now) {
-    if (keeper_.next_deadline() == never) return end_of_time;
-    return std::max(scheduled(std::max(clock_.when(keeper_.next_deadline()), now)), paused_until_);
+Moment Host::supervisor_due(Moment now) {
+    if (supervisor_.next_deadline() == never) return end_of_time;
+    return std::max(scheduled(std::max(clock_.when(supervisor_.next_deadline()), now)),
+                    paused_until_);
 }
 
 void Host::wake(Moment now, const Heard& heard, Actions& out) {

@@ -3,15 +3,15 @@
 // The daemon is the loop of core/node/node.hpp as heartbeat/daemon runs it: sockets that fill, a
 // drain before every judgement, arrival stamps by the clock of day, overruns, the goodbye. Beside
 // it stands the agreement (scribe.hpp) with its disk, and what was agreed becomes the configuration
-// that the core follows. When the daemon dies its keeper speaks (core/node/keeper.hpp). The guests
-// and the watchdog behind them are the machine's (host_guests.cpp).
+// that the core follows. When the daemon dies its supervisor speaks (core/node/supervisor.hpp). The
+// guests and the watchdog behind them are the machine's (host_guests.cpp).
 #pragma once
 
 #include "heartbeat/agreement/company.hpp"
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/core/node/keeper.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/core/node/supervisor_beats.hpp"
 #include "tests/sim/world/former_machine.hpp"
 #include "tests/sim/world/host_clock.hpp"
 #include "tests/sim/world/moment.hpp"
@@ -68,7 +68,7 @@ class Host {
     void start_daemon(Moment now);  ///< a new session. Pre: the power is on
     /// Without a word: sockets gone. In peace its writes are done first.
     void end_daemon(Scribe::Ending ending = Scribe::Ending::cut);
-    void crash(Moment now);  ///< its daemon dies under its keeper
+    void crash(Moment now);  ///< its daemon dies under its supervisor
     void crash_guard(Moment now, Actions& out);
     /// A fence device keeps it from these storages, by the attempt at that index of the ledger.
     void cut_storage(const std::vector<std::string>& storages, std::uint64_t attempt);
@@ -99,10 +99,10 @@ class Host {
     using Heard = std::function<void(const BeatHeard&, Moment)>;
     void wake(Moment now, const Heard& heard, Actions& out);
 
-    /// What its keeper says, as long as no daemon speaks.
+    /// What its supervisor says, as long as no daemon speaks.
     void keep(Moment now, Actions& out);
     /// When it has something to say again; end_of_time: never.
-    Moment keeper_due(Moment now);
+    Moment supervisor_due(Moment now);
 
     /// What others read of its memory over RDMA, also while its software stands still; nothing
     /// where no daemon of the cluster has any.
@@ -242,7 +242,7 @@ class Host {
     Stored life_;
     std::uint32_t boot_tag_ = 0;
     std::unique_ptr<Node> node_;  ///< none while no daemon runs
-    Keeper keeper_;
+    SupervisorBeats supervisor_;
     MachineId machine_;
     std::uint32_t first_boot_tag_;  ///< 0 once it has booted
     std::function<RequestId(ClusterEntry::Body)> ask_;

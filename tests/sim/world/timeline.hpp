@@ -16,7 +16,7 @@ enum class Verb : std::uint8_t {
     power_off,     ///< the machine has no power
     hang,          ///< its software stands still until it is started anew
     pause,         ///< its software stands still for a while: SIGSTOP, VM steal, suspend
-    crash,         ///< its daemon dies; the keeper starts it again after a second
+    crash,         ///< its daemon dies; the supervisor starts it again after a second
     stop,          ///< its daemon is told to stop, and says goodbye
     guard_crash,   ///< whoever knows of its guests dies, and is started again in a while
     libvirt_hang,  ///< its hypervisor answers nothing for a while: guests run on, none starts or

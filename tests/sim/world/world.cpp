@@ -144,7 +144,7 @@ void World::take(const Due& due) {
             carry_out(due.host);
             arm(due.host);
             break;
-        case Due::Kind::keeper:
+        case Due::Kind::supervisor:
             if (due.what == hosts_[due.host].run()) keep(due.host);
             break;
         case Due::Kind::watchdog: look_at_watchdog(due.host); break;
@@ -373,15 +373,15 @@ void World::start(std::size_t place) {
     arm_agreement(place);
 }
 
-/// While no daemon speaks; a keeper sleeps as its machine does.
+/// While no daemon speaks; a supervisor sleeps as its machine does.
 void World::keep(std::size_t place) {
     Host& host = hosts_[place];
     if (now_ >= host.paused_until()) {
         host.keep(now_, actions_);
         carry_out(place);
     }
-    const Moment due = host.keeper_due(now_);
-    if (due != end_of_time) put(Due::Kind::keeper, due, place, host.run());
+    const Moment due = host.supervisor_due(now_);
+    if (due != end_of_time) put(Due::Kind::supervisor, due, place, host.run());
 }
 
 void World::watch(std::size_t place) {

@@ -194,7 +194,7 @@ void World::carry_out(std::size_t place, const agreement::Dismissed&) {
     be_removed(place, "a committed change has removed this node from the cluster");
 }
 
-/// A daemon whose ledger makes no sense to it ends, and its keeper tries again.
+/// A daemon whose ledger makes no sense to it ends, and its supervisor tries again.
 void World::carry_out(std::size_t place, const agreement::Unreadable&) {
     hosts_[place].end_daemon();
 }

@@ -1,8 +1,8 @@
-// What a daemon and its keeper say of the watchdog comes through whole, or not at all; and no
+// What a daemon and its supervisor say of the watchdog comes through whole, or not at all; and no
 // message of their line is taken for one of another sort.
 #include "heartbeat/wire/watchdog_line.hpp"
 
-#include "heartbeat/wire/testament.hpp"
+#include "heartbeat/wire/last_will.hpp"
 
 #include <doctest/doctest.h>
 
@@ -102,19 +102,19 @@ std::vector<Bytes> news_bytes() {
     return all;
 }
 
-/// What else comes over the line: a testament, that there is none, and the word before a death.
+/// What else comes over the line: a last will, that there is none, and the word before a death.
 std::vector<Bytes> other_bytes() {
-    Will will{.self = MemberId(3),
-              .incarnation = Incarnation(5),
-              .session = Session(2),
-              .beat_interval = 100ms,
-              .restart_grace = 3s,
-              .paths = 1};
+    LastWill will{.self = MemberId(3),
+                  .incarnation = Incarnation(5),
+                  .session = Session(2),
+                  .beat_interval = 100ms,
+                  .restart_grace = 3s,
+                  .paths = 1};
     will.speaks_on.push_back(PathId(0));
     will.peers.push_back(MemberId(1));
-    Testament left{.will = will, .cluster = cluster_tag("prod"), .key_id = KeyId(4)};
+    LastWillMessage left{.will = will, .cluster = cluster_tag("prod"), .key_id = KeyId(4)};
     left.ways = {{PathId(0), "eth0", "192.0.2.3", 7740, {"192.0.2.1"}}};
-    return {encode(left), encode(std::optional<Testament>()), Bytes{last_word}};
+    return {encode(left), encode(std::optional<LastWillMessage>()), Bytes{last_word}};
 }
 
 /// Has `check` look at each message of both directions, with the decoder that it is meant for.
@@ -142,7 +142,7 @@ TEST_SUITE("watchdog line") {
     }
 
     TEST_CASE("the longest message fits into what its reader has room for") {
-        for (const Bytes& bytes : order_bytes()) CHECK(bytes.size() <= testament_bytes_max);
+        for (const Bytes& bytes : order_bytes()) CHECK(bytes.size() <= last_will_bytes_max);
         for (const Bytes& bytes : news_bytes()) CHECK(bytes.size() <= watchdog_message_bytes_max);
     }
 
@@ -235,12 +235,12 @@ TEST_SUITE("watchdog line") {
             CHECK_FALSE(decode_watchdog_news(bytes).has_value());
         }
         for (const Bytes& bytes : order_bytes()) {
-            CHECK_FALSE(decode_testament(bytes).has_value());
+            CHECK_FALSE(decode_last_will(bytes).has_value());
             CHECK_FALSE(decode_watchdog_news(bytes).has_value());
             CHECK(bytes != Bytes{last_word});
         }
         for (const Bytes& bytes : news_bytes()) {
-            CHECK_FALSE(decode_testament(bytes).has_value());
+            CHECK_FALSE(decode_last_will(bytes).has_value());
             CHECK_FALSE(decode_watchdog_order(bytes).has_value());
         }
     }

@@ -1,4 +1,4 @@
-#include "heartbeat/store/keeper.hpp"
+#include "heartbeat/store/ledger_writer.hpp"
 
 #include "heartbeat/base/assert.hpp"
 
@@ -29,7 +29,7 @@ std::thread begin_without_signals(const std::function<void()>& work) {
 
 }  // namespace
 
-Keeper::Keeper(Database database, const Options& options, Sink sink)
+LedgerWriter::LedgerWriter(Database database, const Options& options, Sink sink)
     : database_(std::move(database)),
       options_(options),
       sink_(std::move(sink)),
@@ -40,24 +40,24 @@ Keeper::Keeper(Database database, const Options& options, Sink sink)
     thread_ = begin_without_signals([this] { run(); });
 }
 
-Keeper::~Keeper() {
+LedgerWriter::~LedgerWriter() {
     ending_ = true;
     wake();
     thread_.join();
 }
 
-bool Keeper::submit(ledger::Persist persist) {
+bool LedgerWriter::submit(ledger::Persist persist) {
     if (!queue_.push(std::move(persist))) return false;
     wake();
     return true;
 }
 
-void Keeper::wake() const {
+void LedgerWriter::wake() const {
     const std::uint64_t one = 1;
     if (::write(wake_.get(), &one, sizeof one) < 0) return;  // it is awake already
 }
 
-void Keeper::run() {
+void LedgerWriter::run() {
     tell_space();
     for (;;) {
         await_work();
@@ -68,7 +68,7 @@ void Keeper::run() {
     if (!failed_) database_.close();
 }
 
-void Keeper::await_work() {
+void LedgerWriter::await_work() {
     pollfd ready{wake_.get(), POLLIN, 0};
     while (::poll(&ready, 1, static_cast<int>(options_.look_interval.count())) <= 0) {
         if (failed_) continue;
@@ -80,7 +80,7 @@ void Keeper::await_work() {
 }
 
 /// What arrives meanwhile is the next group.
-void Keeper::work_off() {
+void LedgerWriter::work_off() {
     while (!failed_ && take_group()) {
         if (const auto done = database_.commit(group_); !done) return fail(done.error());
         sink_(ledger::Persisted{group_.back().number});
@@ -89,7 +89,7 @@ void Keeper::work_off() {
     }
 }
 
-bool Keeper::take_group() {
+bool LedgerWriter::take_group() {
     group_.clear();
     while (group_.size() < options_.group_max) {
         std::optional<ledger::Persist> next = queue_.pop();
@@ -99,13 +99,13 @@ bool Keeper::take_group() {
     return !group_.empty();
 }
 
-void Keeper::tell_space() {
+void LedgerWriter::tell_space() {
     if (told_ == database_.space()) return;
     told_ = database_.space();
     sink_(SpaceTold{*told_});
 }
 
-void Keeper::fail(const std::error_code& error) {
+void LedgerWriter::fail(const std::error_code& error) {
     failed_ = true;
     sink_(
         Failed{fmt::format("{}: cannot be written ({}): free space or mend the disk; the daemon "

@@ -1,4 +1,4 @@
-#include "heartbeat/wire/testament.hpp"
+#include "heartbeat/wire/last_will.hpp"
 
 #include "heartbeat/core/settings/config.hpp"
 
@@ -14,7 +14,7 @@ constexpr std::size_t name_max = 63;     ///< of an interface; Linux takes 15
 constexpr std::size_t address_max = 63;  ///< an IPv6 address has 39 letters
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Will>& will) {
+void fields(Pack& pack, typename Pack::template Of<LastWill>& will) {
     pack.number(will.self);
     pack.number(will.incarnation);
     pack.number(will.session);
@@ -28,7 +28,7 @@ void fields(Pack& pack, typename Pack::template Of<Will>& will) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Testament::Way>& way) {
+void fields(Pack& pack, typename Pack::template Of<LastWillMessage::Way>& way) {
     pack.number(way.path);
     pack.text(way.interface, name_max);
     pack.text(way.address, address_max);
@@ -37,16 +37,16 @@ void fields(Pack& pack, typename Pack::template Of<Testament::Way>& way) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Testament>& testament) {
-    fields(pack, testament.will);
-    pack.number(testament.cluster);
-    pack.number(testament.key_id);
-    pack.fixed(testament.key);
-    pack.list(testament.ways, paths_max, [&](auto& way) { fields(pack, way); });
+void fields(Pack& pack, typename Pack::template Of<LastWillMessage>& last_will) {
+    fields(pack, last_will.will);
+    pack.number(last_will.cluster);
+    pack.number(last_will.key_id);
+    pack.fixed(last_will.key);
+    pack.list(last_will.ways, paths_max, [&](auto& way) { fields(pack, way); });
 }
 
-/// A keeper makes beats of it: they must have a form on the wire.
-bool sound(const Will& will) {
+/// A supervisor makes beats of it: they must have a form on the wire.
+bool sound(const LastWill& will) {
     const bool has_paths = will.paths >= 1 && will.paths <= paths_max &&
                            std::all_of(will.speaks_on.begin(), will.speaks_on.end(),
                                        [&](PathId path) { return path.value < will.paths; });
@@ -59,36 +59,36 @@ bool sound(const Will& will) {
            will.restart_grace > Duration::zero() && has_paths && has_peers;
 }
 
-bool sound(const Testament& testament) {
-    return testament.key_id.value != 0 && sound(testament.will) &&
-           std::all_of(testament.ways.begin(), testament.ways.end(), [&](const auto& way) {
-               return way.path.value < testament.will.paths && way.port != 0;
+bool sound(const LastWillMessage& last_will) {
+    return last_will.key_id.value != 0 && sound(last_will.will) &&
+           std::all_of(last_will.ways.begin(), last_will.ways.end(), [&](const auto& way) {
+               return way.path.value < last_will.will.paths && way.port != 0;
            });
 }
 
 }  // namespace
 
-Bytes encode(const std::optional<Testament>& testament) {
+Bytes encode(const std::optional<LastWillMessage>& last_will) {
     Bytes bytes;
-    bytes.reserve(testament_bytes_max);  // no copies of the key are left behind by growing
+    bytes.reserve(last_will_bytes_max);  // no copies of the key are left behind by growing
     Writer writer(bytes);
     writer.number(version);
-    writer.optional(testament, [&](const Testament& held) { fields(writer, held); });
+    writer.optional(last_will, [&](const LastWillMessage& held) { fields(writer, held); });
     return bytes;
 }
 
-std::optional<std::optional<Testament>> decode_testament(std::span<const std::byte> bytes) {
+std::optional<std::optional<LastWillMessage>> decode_last_will(std::span<const std::byte> bytes) {
     Reader reader(bytes);
     std::uint8_t read = 0;
     reader.number(read);
     reader.must(read == version);
-    std::optional<Testament> testament;
-    reader.optional(testament, [&](Testament& held) {
+    std::optional<LastWillMessage> last_will;
+    reader.optional(last_will, [&](LastWillMessage& held) {
         fields(reader, held);
         reader.must(sound(held));
     });
     if (!reader.complete()) return std::nullopt;
-    return testament;
+    return last_will;
 }
 
 void wipe(Bytes& bytes) {
@@ -96,6 +96,8 @@ void wipe(Bytes& bytes) {
     bytes.clear();
 }
 
-void wipe(Testament& testament) { sodium_memzero(testament.key.data(), testament.key.size()); }
+void wipe(LastWillMessage& last_will) {
+    sodium_memzero(last_will.key.data(), last_will.key.size());
+}
 
 }  // namespace inquest::wire

@@ -33,7 +33,7 @@ struct Failed {
 /// Persisted speaks for every number up to its own; numbers rise.
 using Answer = std::variant<ledger::Persisted, SpaceTold, Failed>;
 
-class Keeper {
+class LedgerWriter {
  public:
     struct Options {
         std::size_t queue_max = 1024;  ///< > 0
@@ -42,15 +42,15 @@ class Keeper {
         /// node that stands still for want of it writes nothing. Whole milliseconds, > 0.
         std::chrono::milliseconds look_interval{2000};
     };
-    /// Runs on the keeper's thread: it copies the answer and posts it, and does nothing else.
+    /// Runs on the writer's thread: it copies the answer and posts it, and does nothing else.
     using Sink = std::function<void(const Answer&)>;
 
-    Keeper(Database database, const Options& options, Sink sink);
+    LedgerWriter(Database database, const Options& options, Sink sink);
     /// Makes durable and answers what is in the queue, closes the file and ends the thread. Takes
     /// as long as the disk does.
-    ~Keeper();
-    Keeper(const Keeper&) = delete;
-    Keeper& operator=(const Keeper&) = delete;
+    ~LedgerWriter();
+    LedgerWriter(const LedgerWriter&) = delete;
+    LedgerWriter& operator=(const LedgerWriter&) = delete;
 
     /// By one thread, never waiting. False: the queue is full, so the disk has stood still for
     /// very long; the ledger cannot go on without this transaction.

@@ -1,10 +1,11 @@
-// A daemon's will on its way to its keeper: what to say, under which key, from where and to whom.
+// A daemon's will on its way to its supervisor: what to say, under which key, from where and to
+// whom.
 //
 // It goes over a socket that the two inherit and nobody else has, and holds a key: whoever has its
 // bytes wipes them.
 #pragma once
 
-#include "heartbeat/core/node/keeper.hpp"
+#include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/wire/keys.hpp"
 #include "heartbeat/wire/packing.hpp"
 
@@ -18,7 +19,7 @@
 
 namespace inquest::wire {
 
-struct Testament {
+struct LastWillMessage {
     /// One path of the daemon's, and the other ends of it.
     struct Way {
         PathId path;
@@ -29,30 +30,30 @@ struct Testament {
 
         friend bool operator==(const Way&, const Way&) = default;
     };
-    Will will;
+    LastWill will;
     ClusterTag cluster;
     KeyId key_id;
     std::array<std::byte, key_bytes> key{};
     std::vector<Way> ways;
 
-    friend bool operator==(const Testament&, const Testament&) = default;
+    friend bool operator==(const LastWillMessage&, const LastWillMessage&) = default;
 };
 
-/// No testament is longer: every path, every peer, the longest texts.
-inline constexpr std::size_t testament_bytes_max = 256 + paths_max * (256 + members_max * 64);
+/// No last will is longer: every path, every peer, the longest texts.
+inline constexpr std::size_t last_will_bytes_max = 256 + paths_max * (256 + members_max * 64);
 
 /// Alone in a message, from a daemon that a signal is about to end: it may take a while to be gone.
 inline constexpr std::byte last_word{0xff};
 
-/// The bytes of a testament, or of "nobody shall speak for me" where there is none.
-Bytes encode(const std::optional<Testament>& testament);
+/// The bytes of a last will, or of "nobody shall speak for me" where there is none.
+Bytes encode(const std::optional<LastWillMessage>& last_will);
 
-/// Nothing where the bytes are not what encode() writes of a sound one; else the testament, or that
+/// Nothing where the bytes are not what encode() writes of a sound one; else the last will, or that
 /// there is none.
-std::optional<std::optional<Testament>> decode_testament(std::span<const std::byte> bytes);
+std::optional<std::optional<LastWillMessage>> decode_last_will(std::span<const std::byte> bytes);
 
 /// Overwrites bytes that held a key.
 void wipe(Bytes& bytes);
-void wipe(Testament& testament);
+void wipe(LastWillMessage& last_will);
 
 }  // namespace inquest::wire

@@ -1,6 +1,6 @@
 // The store's thread: answers in order, and what was answered survives kill -9, a full disk and a
 // disk that fails.
-#include "heartbeat/store/keeper.hpp"
+#include "heartbeat/store/ledger_writer.hpp"
 
 #include "tests/unit/store/files.hpp"
 
@@ -40,13 +40,13 @@ bool is_sound(const ledger::Restored& restored) {
     return true;
 }
 
-/// What the sink heard, to be looked at once the keeper has ended.
+/// What the sink heard, to be looked at once the writer has ended.
 struct Heard {
     std::vector<std::uint64_t> persisted;
     std::vector<Space> space;
     std::vector<std::string> failures;
 
-    Keeper::Sink sink() {
+    LedgerWriter::Sink sink() {
         return [this](const Answer& answer) {
             if (const auto* done = std::get_if<Persisted>(&answer)) {
                 persisted.push_back(done->number);
@@ -71,8 +71,9 @@ TEST_SUITE("store: keeper") {
             create_ledger(folder);
             Heard heard;
             {
-                Keeper keeper(open_ledger(folder).database, {.group_max = group_max}, heard.sink());
-                for (std::uint64_t i = 1; i <= 300; ++i) REQUIRE(keeper.submit(step(i, i)));
+                LedgerWriter writer(open_ledger(folder).database, {.group_max = group_max},
+                                    heard.sink());
+                for (std::uint64_t i = 1; i <= 300; ++i) REQUIRE(writer.submit(step(i, i)));
             }
             CHECK(heard.rises());
             REQUIRE(!heard.persisted.empty());
@@ -96,12 +97,12 @@ TEST_SUITE("store: keeper") {
         std::uint64_t taken = 0;
         {
             // The disk that stands still is a sink that does not return.
-            Keeper keeper(open_ledger(folder).database, {.queue_max = 4, .group_max = 2},
-                          [sink = heard.sink(), opened](const Answer& answer) {
-                              opened.wait();
-                              sink(answer);
-                          });
-            while (keeper.submit(step(taken + 1, taken + 1))) ++taken;
+            LedgerWriter writer(open_ledger(folder).database, {.queue_max = 4, .group_max = 2},
+                                [sink = heard.sink(), opened](const Answer& answer) {
+                                    opened.wait();
+                                    sink(answer);
+                                });
+            while (writer.submit(step(taken + 1, taken + 1))) ++taken;
             CHECK(taken >= 4);
             CHECK(taken <= 4 + 2);
             gate.set_value();
@@ -128,10 +129,10 @@ TEST_SUITE("store: keeper") {
                     Database::open(folder.ledger(), own, {.reserve_bytes = 0, .log_pages_max = 20});
                 if (!opened) return 1;
                 const std::uint64_t last = last_of(opened->restored).value;
-                Keeper keeper(std::move(opened->database),
-                              {.queue_max = 16, .group_max = std::size_t{8}}, tell);
+                LedgerWriter writer(std::move(opened->database),
+                                    {.queue_max = 16, .group_max = std::size_t{8}}, tell);
                 for (std::uint64_t i = 1;;) {
-                    if (keeper.submit(step(i, last + i, 400))) ++i;
+                    if (writer.submit(step(i, last + i, 400))) ++i;
                 }
             });
             ::close(acknowledged[1]);
@@ -230,11 +231,11 @@ int break_the_disk(const StoreFolder& folder, rlim_t limit, int log_pages_max) {
     expect(::setrlimit(RLIMIT_FSIZE, &some) == 0, "a limit");
     Heard heard;
     {
-        Keeper keeper(std::move(opened->database), {.group_max = 3}, heard.sink());
+        LedgerWriter writer(std::move(opened->database), {.group_max = 3}, heard.sink());
         for (std::uint64_t i = 1; i <= 900; ++i) {
             Persist persist = step(i, i, 900);
             persist.snapshot.reset();
-            expect(keeper.submit(std::move(persist)), "there is room in the queue");
+            expect(writer.submit(std::move(persist)), "there is room in the queue");
         }
     }
     expect(heard.failures.size() == 1, "the failure is told once");

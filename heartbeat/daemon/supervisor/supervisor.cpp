@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/supervisor/keeper_process.hpp"
+#include "heartbeat/daemon/supervisor/supervisor.hpp"
 
 #include "heartbeat/daemon/host/boot_mark.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
@@ -8,7 +8,7 @@
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
-#include "heartbeat/wire/testament.hpp"
+#include "heartbeat/wire/last_will.hpp"
 #include "heartbeat/wire/watchdog_line.hpp"
 
 #include <fmt/format.h>
@@ -36,7 +36,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// The kernel keeps 15 letters. Whoever looks for inquestd finds the daemon.
-constexpr const char* keeper_name = "inquest-keeper";
+constexpr const char* supervisor_name = "inquest-keeper";
 constexpr const char* daemon_name = "inquestd";
 
 /// A daemon that dies and is not excused is started again after this: it may die at once.
@@ -50,9 +50,9 @@ struct Way {
     std::vector<paths::Endpoint> peers;
 };
 
-class KeeperProcess {
+class Supervisor {
  public:
-    explicit KeeperProcess(const DaemonMain& daemon);
+    explicit Supervisor(const DaemonMain& daemon);
 
     int run();
 
@@ -63,10 +63,10 @@ class KeeperProcess {
     std::optional<int> pass_on(int signal);
     std::optional<int> has_ended(int status);
 
-    int be_the_daemon(pid_t keeper, Descriptor line);
+    int be_the_daemon(pid_t supervisor, Descriptor line);
     void wait_for_something() const;
     void hear_daemon();
-    void take(wire::Testament& testament);
+    void take(wire::LastWillMessage& last_will);
     void obey(const wire::WatchdogOrder& order);
     void open_watchdog(const wire::OpenWatchdog& order);
     void tell_of_watchdog(const wire::WatchdogNews& news);
@@ -82,8 +82,8 @@ class KeeperProcess {
     Instant start_at_ = never;  ///< when the daemon is started again
     bool ending_ = false;       ///< this process was told to stop
     bool aborted_ = false;      ///< by systemd, which has waited for a sign of life in vain
-    bool has_spoken_ = false;   ///< some daemon has come so far as to leave a testament
-    Keeper keeper_;
+    bool has_spoken_ = false;   ///< some daemon has come so far as to leave a last will
+    SupervisorBeats supervisor_;
     std::optional<wire::Keyring> keyring_;
     std::vector<Way> ways_;
     std::optional<watchdog::WatchdogDevice> watchdog_;  ///< open, for the life of this boot
@@ -91,7 +91,7 @@ class KeeperProcess {
     std::array<std::byte, wire::beat_bytes_max> bytes_{};
 };
 
-KeeperProcess::KeeperProcess(const DaemonMain& daemon) : daemon_(daemon) {
+Supervisor::Supervisor(const DaemonMain& daemon) : daemon_(daemon) {
     sigset_t mask;
     ::sigemptyset(&mask);
     for (const int signal : {SIGCHLD, SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGABRT})
@@ -102,13 +102,13 @@ KeeperProcess::KeeperProcess(const DaemonMain& daemon) : daemon_(daemon) {
     signals_ = Descriptor(::signalfd(-1, &mask, SFD_NONBLOCK | SFD_CLOEXEC));
     if (!signals_.is_open())
         throw service::Failure(fmt::format("signalfd: {}", std::strerror(errno)));
-    ::prctl(PR_SET_NAME, keeper_name);
+    ::prctl(PR_SET_NAME, supervisor_name);
     // systemd's watchdog takes signs of life from any process, unless it is told of one.
     ::unsetenv("WATCHDOG_PID");
-    take_keeper_privileges();
+    take_supervisor_privileges();
 }
 
-int KeeperProcess::run() {
+int Supervisor::run() {
     if (const auto code = start()) return *code;
     for (;;) {
         wait_for_something();
@@ -122,7 +122,7 @@ int KeeperProcess::run() {
 
 // ---- The daemon ---------------------------------------------------------------------------------
 
-std::optional<int> KeeperProcess::start() {
+std::optional<int> Supervisor::start() {
     start_at_ = read_clocks().now + restart_pause;  // should it fail here
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
@@ -131,9 +131,9 @@ std::optional<int> KeeperProcess::start() {
     }
     line_ = Descriptor(ends[0]);
     Descriptor other_end(ends[1]);
-    const pid_t keeper = ::getpid();
+    const pid_t supervisor = ::getpid();
     const pid_t child = ::fork();
-    if (child == 0) return be_the_daemon(keeper, std::move(other_end));
+    if (child == 0) return be_the_daemon(supervisor, std::move(other_end));
     if (child < 0)
         say(fmt::format("inquestd cannot be started: {}: tried again", std::strerror(errno)));
     else
@@ -142,10 +142,10 @@ std::optional<int> KeeperProcess::start() {
     return std::nullopt;
 }
 
-/// Nothing of the keeper's stays open or in force here.
-int KeeperProcess::be_the_daemon(pid_t keeper, Descriptor line) {
+/// Nothing of the supervisor's stays open or in force here.
+int Supervisor::be_the_daemon(pid_t supervisor, Descriptor line) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != keeper) ::_exit(1);
+    if (::getppid() != supervisor) ::_exit(1);
     ::prctl(PR_SET_NAME, daemon_name);
     signals_.close();
     line_.close();
@@ -156,13 +156,13 @@ int KeeperProcess::be_the_daemon(pid_t keeper, Descriptor line) {
     return daemon_(std::move(line));
 }
 
-void KeeperProcess::hear_daemon() {
-    static std::array<std::byte, wire::testament_bytes_max> bytes;
+void Supervisor::hear_daemon() {
+    static std::array<std::byte, wire::last_will_bytes_max> bytes;
     for (;;) {
         const ssize_t length = ::recv(line_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
         if (length <= 0) break;
         if (length == 1 && bytes[0] == wire::last_word) {
-            keeper_.daemon_died(read_clocks().now);
+            supervisor_.daemon_died(read_clocks().now);
             speak();
             continue;
         }
@@ -171,12 +171,12 @@ void KeeperProcess::hear_daemon() {
             obey(*order);
             continue;
         }
-        auto read = wire::decode_testament(message);
+        auto read = wire::decode_last_will(message);
         if (!read) {
             say("inquestd has left a testament that is none: nothing is said for it");
-            keeper_.daemon_speaks(std::nullopt);
+            supervisor_.daemon_speaks(std::nullopt);
         } else if (!*read) {
-            keeper_.daemon_speaks(std::nullopt);
+            supervisor_.daemon_speaks(std::nullopt);
         } else {
             take(**read);
         }
@@ -184,13 +184,13 @@ void KeeperProcess::hear_daemon() {
     }
 }
 
-void KeeperProcess::take(wire::Testament& testament) {
+void Supervisor::take(wire::LastWillMessage& last_will) {
     has_spoken_ = true;
-    keyring_.emplace(testament.cluster);
-    static_cast<void>(keyring_->add(testament.key_id, testament.key));
-    wire::wipe(testament);
+    keyring_.emplace(last_will.cluster);
+    static_cast<void>(keyring_->add(last_will.key_id, last_will.key));
+    wire::wipe(last_will);
     ways_.clear();
-    for (const wire::Testament::Way& left : testament.ways) {
+    for (const wire::LastWillMessage::Way& left : last_will.ways) {
         Way& way = ways_.emplace_back(
             Way{left.path, paths::SocketPath({left.interface, left.address, 0}), {}});
         for (const std::string& peer : left.peers) {
@@ -198,12 +198,12 @@ void KeeperProcess::take(wire::Testament& testament) {
                 way.peers.push_back(*endpoint);
         }
     }
-    keeper_.daemon_speaks(testament.will);
+    supervisor_.daemon_speaks(last_will.will);
 }
 
 // ---- The watchdog -------------------------------------------------------------------------------
 
-void KeeperProcess::obey(const wire::WatchdogOrder& order) {
+void Supervisor::obey(const wire::WatchdogOrder& order) {
     if (const auto* open = std::get_if<wire::OpenWatchdog>(&order)) return open_watchdog(*open);
     if (!watchdog_) return;
     watchdog::close_watchdog(watchdog_->fd);
@@ -211,9 +211,9 @@ void KeeperProcess::obey(const wire::WatchdogOrder& order) {
     watchdog_mark_->clear();
 }
 
-/// The keeper of before has died with it open: opening it once more would feed it, and nobody has
-/// allowed that.
-void KeeperProcess::open_watchdog(const wire::OpenWatchdog& order) {
+/// The supervisor of before has died with it open: opening it once more would feed it, and nobody
+/// has allowed that.
+void Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
     if (watchdog_) return tell_of_watchdog(watchdog_->told);
     const BootMark mark(order.mark, order.boot_id);
     if (mark.is_set()) {
@@ -231,7 +231,7 @@ void KeeperProcess::open_watchdog(const wire::OpenWatchdog& order) {
     tell_of_watchdog(watchdog_->told);
 }
 
-void KeeperProcess::tell_of_watchdog(const wire::WatchdogNews& news) {
+void Supervisor::tell_of_watchdog(const wire::WatchdogNews& news) {
     wire::Bytes bytes = wire::encode(news);
     iovec part{bytes.data(), bytes.size()};
     alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> extra{};
@@ -252,7 +252,7 @@ void KeeperProcess::tell_of_watchdog(const wire::WatchdogNews& news) {
         say(fmt::format("the watchdog cannot be handed over: {}", std::strerror(errno)));
 }
 
-std::optional<int> KeeperProcess::has_ended(int status) {
+std::optional<int> Supervisor::has_ended(int status) {
     child_ = 0;
     const Instant now = read_clocks().now;
     if (WIFEXITED(status)) {
@@ -275,18 +275,19 @@ std::optional<int> KeeperProcess::has_ended(int status) {
         return 1;
     }
     // What it left on the line before it died is read by now.
-    keeper_.daemon_died(now);
-    start_at_ = keeper_.speaks() ? now : now + restart_pause;
+    supervisor_.daemon_died(now);
+    start_at_ = supervisor_.speaks() ? now : now + restart_pause;
     speak();
-    say(how + (keeper_.speaks() ? ": started again; its keeper beats meanwhile"
-                                : ": started again in a second; nobody speaks for it meanwhile"));
+    say(how + (supervisor_.speaks()
+                   ? ": started again; its keeper beats meanwhile"
+                   : ": started again in a second; nobody speaks for it meanwhile"));
     return std::nullopt;
 }
 
 // ---- Others -------------------------------------------------------------------------------------
 
-void KeeperProcess::wait_for_something() const {
-    const Instant due = std::min(keeper_.next_deadline(), child_ == 0 ? start_at_ : never);
+void Supervisor::wait_for_something() const {
+    const Instant due = std::min(supervisor_.next_deadline(), child_ == 0 ? start_at_ : never);
     timespec left{};
     if (due != never) {
         const Duration wait = std::max(due - read_clocks().now, Duration::zero());
@@ -303,7 +304,7 @@ void KeeperProcess::wait_for_something() const {
         ::poll(watched.data(), 1, 100);
 }
 
-std::optional<int> KeeperProcess::hear_signals() {
+std::optional<int> Supervisor::hear_signals() {
     signalfd_siginfo told{};
     while (::read(signals_.get(), &told, sizeof told) == sizeof told) {
         if (const auto code = pass_on(static_cast<int>(told.ssi_signo))) return code;
@@ -311,7 +312,7 @@ std::optional<int> KeeperProcess::hear_signals() {
     return std::nullopt;
 }
 
-std::optional<int> KeeperProcess::pass_on(int signal) {
+std::optional<int> Supervisor::pass_on(int signal) {
     if (signal == SIGCHLD) {
         int status = 0;
         if (child_ == 0 || ::waitpid(child_, &status, WNOHANG) != child_) return std::nullopt;
@@ -327,15 +328,15 @@ std::optional<int> KeeperProcess::pass_on(int signal) {
     return std::nullopt;
 }
 
-void KeeperProcess::speak() {
+void Supervisor::speak() {
     Actions actions;
-    keeper_.step(read_clocks().now, actions);
+    supervisor_.step(read_clocks().now, actions);
     for (const Action& action : actions) send(std::get<SendBeat>(action).beat);
-    if (keeper_.speaks()) return;
+    if (supervisor_.speaks()) return;
     for (Way& way : ways_) way.socket.close();
 }
 
-void KeeperProcess::send(const Beat& beat) {
+void Supervisor::send(const Beat& beat) {
     const auto way = std::find_if(ways_.begin(), ways_.end(),
                                   [&](const Way& known) { return known.path == beat.path; });
     if (way == ways_.end() || !keyring_) return;
@@ -346,7 +347,7 @@ void KeeperProcess::send(const Beat& beat) {
 }
 
 /// Rather nothing than to wait for whoever reads the log.
-void KeeperProcess::say(const std::string& text) const {
+void Supervisor::say(const std::string& text) const {
     pollfd log{STDERR_FILENO, POLLOUT, 0};
     if (::poll(&log, 1, 0) != 1 || (log.revents & POLLOUT) == 0) return;
     const Clocks clocks = read_clocks();
@@ -359,6 +360,6 @@ void KeeperProcess::say(const std::string& text) const {
 
 }  // namespace
 
-int keep(const DaemonMain& daemon) { return KeeperProcess(daemon).run(); }
+int keep(const DaemonMain& daemon) { return Supervisor(daemon).run(); }
 
 }  // namespace inquest::daemon

@@ -1,6 +1,6 @@
-// Who speaks while a daemon is down: the keeper, for how long and how often, and what others make
-// of it.
-#include "heartbeat/core/node/keeper.hpp"
+// Who speaks while a daemon is down: the supervisor, for how long and how often, and what others
+// make of it.
+#include "heartbeat/core/node/supervisor_beats.hpp"
 
 #include "tests/unit/core/node/cluster.hpp"
 
@@ -15,33 +15,33 @@ namespace {
 
 constexpr Timing timing;
 
-std::vector<Beat> spoken(Keeper& keeper, Instant now) {
+std::vector<Beat> spoken(SupervisorBeats& supervisor, Instant now) {
     Actions actions;
-    keeper.step(now, actions);
+    supervisor.step(now, actions);
     std::vector<Beat> beats;
     for (const Action& action : actions) beats.push_back(std::get<SendBeat>(action).beat);
     return beats;
 }
 
 /// All that it says from one instant to another, as whoever steps it at its deadlines hears it.
-std::vector<Beat> spoken(Keeper& keeper, Instant from, Instant to) {
+std::vector<Beat> spoken(SupervisorBeats& supervisor, Instant from, Instant to) {
     std::vector<Beat> beats;
-    for (Instant now = from; now <= to; now = std::max(now, keeper.next_deadline())) {
-        const std::vector<Beat> more = spoken(keeper, now);
+    for (Instant now = from; now <= to; now = std::max(now, supervisor.next_deadline())) {
+        const std::vector<Beat> more = spoken(supervisor, now);
         beats.insert(beats.end(), more.begin(), more.end());
     }
     return beats;
 }
 
-std::optional<Will> will() {
-    Will will{.self = MemberId(3),
-              .incarnation = Incarnation(5),
-              .session = Session(2),
-              .boot_tag = 77,
-              .config_hash = 7,
-              .beat_interval = timing.beat_interval,
-              .restart_grace = timing.restart_grace,
-              .paths = 3};
+std::optional<LastWill> will() {
+    LastWill will{.self = MemberId(3),
+                  .incarnation = Incarnation(5),
+                  .session = Session(2),
+                  .boot_tag = 77,
+                  .config_hash = 7,
+                  .beat_interval = timing.beat_interval,
+                  .restart_grace = timing.restart_grace,
+                  .paths = 3};
     for (const PathId path : {PathId(0), PathId(2)}) will.speaks_on.push_back(path);
     for (const MemberId peer : {MemberId(1), MemberId(2)}) will.peers.push_back(peer);
     return will;
@@ -53,24 +53,24 @@ bool says_nothing(const PeerRow& row) {
                        [](const Cell& cell) { return cell == Cell{}; });
 }
 
-/// A node of a cluster whose daemon dies, with the keeper that outlives it.
+/// A node of a cluster whose daemon dies, with the supervisor that outlives it.
 class Keeping {
  public:
     Keeping(Cluster& cluster, std::string node) : cluster_(cluster), node_(std::move(node)) {}
 
     void die() {
-        keeper_.daemon_speaks(cluster_.node(node_).will());
+        supervisor_.daemon_speaks(cluster_.node(node_).will());
         cluster_.power_off(node_);
-        keeper_.daemon_died(cluster_.now());
+        supervisor_.daemon_died(cluster_.now());
     }
     void come_back() {
         cluster_.restart_daemon(node_);
-        keeper_.daemon_speaks(cluster_.node(node_).will());
+        supervisor_.daemon_speaks(cluster_.node(node_).will());
     }
-    /// Time passes, and the keeper's beats reach everybody else.
+    /// Time passes, and the supervisor's beats reach everybody else.
     void run(Duration length) {
         for (const Instant end = cluster_.now() + length; cluster_.now() < end;) {
-            for (const Beat& beat : spoken(keeper_, cluster_.now())) {
+            for (const Beat& beat : spoken(supervisor_, cluster_.now())) {
                 for (const MemberConfig& member : cluster_.newest().members) {
                     const std::string& path = cluster_.newest().paths[beat.path.value].name;
                     if (member.name != node_) cluster_.inject(member.name, path, beat);
@@ -83,19 +83,19 @@ class Keeping {
  private:
     Cluster& cluster_;
     std::string node_;
-    Keeper keeper_;
+    SupervisorBeats supervisor_;
 };
 
 TEST_SUITE("core.keeper") {
     TEST_CASE("it speaks at once on every path of its daemon, and then in its pace") {
-        Keeper keeper;
-        keeper.daemon_speaks(will());
-        CHECK(keeper.next_deadline() == never);
-        CHECK(spoken(keeper, at(10s)).empty());
-        keeper.daemon_died(at(20s));
-        CHECK(keeper.next_deadline() <= at(20s));
+        SupervisorBeats supervisor;
+        supervisor.daemon_speaks(will());
+        CHECK(supervisor.next_deadline() == never);
+        CHECK(spoken(supervisor, at(10s)).empty());
+        supervisor.daemon_died(at(20s));
+        CHECK(supervisor.next_deadline() <= at(20s));
 
-        const std::vector<Beat> first = spoken(keeper, at(20s));
+        const std::vector<Beat> first = spoken(supervisor, at(20s));
         REQUIRE(first.size() == 2);
         CHECK(first[0].path == PathId(0));
         CHECK(first[1].path == PathId(2));
@@ -115,14 +115,14 @@ TEST_SUITE("core.keeper") {
                 CHECK(says_nothing(row));
             }
         }
-        const std::vector<Beat> later = spoken(keeper, at(20s), at(21s));
+        const std::vector<Beat> later = spoken(supervisor, at(20s), at(21s));
         for (const PathId path : {PathId(0), PathId(2)}) {
             const auto count = std::count_if(
                 later.begin(), later.end(), [path](const Beat& beat) { return beat.path == path; });
             CHECK(count >= 9);
             CHECK(count <= 11);
         }
-        std::uint64_t number = keeper_sequence_min;
+        std::uint64_t number = supervisor_sequence_min;
         for (const Beat& beat : later) {
             CHECK(beat.sequence.value > number);
             number = beat.sequence.value;
@@ -130,26 +130,26 @@ TEST_SUITE("core.keeper") {
     }
 
     TEST_CASE("it falls silent when its grace ends, or when a daemon speaks again") {
-        Keeper keeper;
-        keeper.daemon_speaks(will());
-        keeper.daemon_died(at(20s));
-        CHECK_FALSE(spoken(keeper, at(20s), at(23s) - 1ms).empty());
-        CHECK(spoken(keeper, at(23s), at(60s)).empty());
-        CHECK(keeper.next_deadline() == never);
+        SupervisorBeats supervisor;
+        supervisor.daemon_speaks(will());
+        supervisor.daemon_died(at(20s));
+        CHECK_FALSE(spoken(supervisor, at(20s), at(23s) - 1ms).empty());
+        CHECK(spoken(supervisor, at(23s), at(60s)).empty());
+        CHECK(supervisor.next_deadline() == never);
 
-        keeper.daemon_speaks(will());
-        keeper.daemon_died(at(1h));
-        CHECK(keeper.speaks());
-        keeper.daemon_speaks(will());
-        CHECK_FALSE(keeper.speaks());
-        CHECK(spoken(keeper, at(1h), at(1h + 10s)).empty());
+        supervisor.daemon_speaks(will());
+        supervisor.daemon_died(at(1h));
+        CHECK(supervisor.speaks());
+        supervisor.daemon_speaks(will());
+        CHECK_FALSE(supervisor.speaks());
+        CHECK(spoken(supervisor, at(1h), at(1h + 10s)).empty());
     }
 
     TEST_CASE("a daemon that dies again within ten minutes is not excused") {
-        Keeper keeper;
-        keeper.daemon_speaks(will());
-        keeper.daemon_died(at(20s));
-        keeper.daemon_speaks(will());
+        SupervisorBeats supervisor;
+        supervisor.daemon_speaks(will());
+        supervisor.daemon_died(at(20s));
+        supervisor.daemon_speaks(will());
         struct Row {
             const char* why;
             Instant dies;
@@ -157,39 +157,39 @@ TEST_SUITE("core.keeper") {
         };
         const Row rows[] = {
             {"at once", at(21s), false},
-            {"just within the rest", at(20s + keeper_rest - 1ns), false},
-            {"after it", at(20s + keeper_rest), true},
-            {"what was excused begins another rest", at(21s + keeper_rest), false},
+            {"just within the rest", at(20s + supervisor_rest - 1ns), false},
+            {"after it", at(20s + supervisor_rest), true},
+            {"what was excused begins another rest", at(21s + supervisor_rest), false},
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);
-            keeper.daemon_died(row.dies);
-            CHECK(keeper.speaks() == row.excused);
-            CHECK(spoken(keeper, row.dies).empty() != row.excused);
-            keeper.daemon_speaks(will());
+            supervisor.daemon_died(row.dies);
+            CHECK(supervisor.speaks() == row.excused);
+            CHECK(spoken(supervisor, row.dies).empty() != row.excused);
+            supervisor.daemon_speaks(will());
         }
     }
 
     TEST_CASE("one that dies before it has spoken has what is left of the grace") {
-        Keeper keeper;
-        keeper.daemon_speaks(will());
-        keeper.daemon_died(at(20s));
-        keeper.daemon_died(at(22s));
-        CHECK_FALSE(spoken(keeper, at(22s), at(23s) - 1ms).empty());
-        CHECK(spoken(keeper, at(23s), at(30s)).empty());
-        keeper.daemon_died(at(31s));
-        CHECK_FALSE(keeper.speaks());
+        SupervisorBeats supervisor;
+        supervisor.daemon_speaks(will());
+        supervisor.daemon_died(at(20s));
+        supervisor.daemon_died(at(22s));
+        CHECK_FALSE(spoken(supervisor, at(22s), at(23s) - 1ms).empty());
+        CHECK(spoken(supervisor, at(23s), at(30s)).empty());
+        supervisor.daemon_died(at(31s));
+        CHECK_FALSE(supervisor.speaks());
     }
 
     TEST_CASE("one that left no will is not spoken for") {
-        Keeper keeper;
-        keeper.daemon_died(at(20s));
-        CHECK_FALSE(keeper.speaks());
-        keeper.daemon_speaks(will());
-        keeper.daemon_speaks(std::nullopt);
-        keeper.daemon_died(at(30s));
-        CHECK_FALSE(keeper.speaks());
-        CHECK(spoken(keeper, at(30s), at(40s)).empty());
+        SupervisorBeats supervisor;
+        supervisor.daemon_died(at(20s));
+        CHECK_FALSE(supervisor.speaks());
+        supervisor.daemon_speaks(will());
+        supervisor.daemon_speaks(std::nullopt);
+        supervisor.daemon_died(at(30s));
+        CHECK_FALSE(supervisor.speaks());
+        CHECK(spoken(supervisor, at(30s), at(40s)).empty());
     }
 
     TEST_CASE("a node whose daemon has died is degraded, and never missed") {

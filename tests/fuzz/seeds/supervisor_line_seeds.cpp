@@ -1,6 +1,6 @@
-// Writes the first inputs of fuzz_keeper_line: `keeper_line_seeds FOLDER`. Run it again when a
-// format changes.
-#include "heartbeat/wire/testament.hpp"
+// Writes the first inputs of fuzz_supervisor_line: `supervisor_line_seeds FOLDER`. Run it again
+// when a format changes.
+#include "heartbeat/wire/last_will.hpp"
 #include "heartbeat/wire/watchdog_line.hpp"
 
 #include <chrono>
@@ -16,18 +16,18 @@ using namespace inquest;
 using namespace inquest::wire;
 using namespace std::chrono_literals;
 
-Testament testament() {
-    Will will{.self = MemberId(3),
-              .incarnation = Incarnation(5),
-              .session = Session(2),
-              .boot_tag = 77,
-              .config_hash = 7,
-              .beat_interval = 100ms,
-              .restart_grace = 3s,
-              .paths = 2};
+LastWillMessage last_will() {
+    LastWill will{.self = MemberId(3),
+                  .incarnation = Incarnation(5),
+                  .session = Session(2),
+                  .boot_tag = 77,
+                  .config_hash = 7,
+                  .beat_interval = 100ms,
+                  .restart_grace = 3s,
+                  .paths = 2};
     for (const PathId path : {PathId(0), PathId(1)}) will.speaks_on.push_back(path);
     for (const MemberId peer : {MemberId(1), MemberId(2)}) will.peers.push_back(peer);
-    Testament left{.will = will, .cluster = cluster_tag("fuzz"), .key_id = KeyId(4)};
+    LastWillMessage left{.will = will, .cluster = cluster_tag("fuzz"), .key_id = KeyId(4)};
     left.ways = {{PathId(0), "eth0", "192.0.2.3", 7740, {"192.0.2.1", "192.0.2.2"}},
                  {PathId(1), "eth1", "2001:db8::3", 7741, {"2001:db8::1"}}};
     return left;
@@ -65,8 +65,8 @@ bool write_all(const std::filesystem::path& folder) {
            write(folder / "close", encode(WatchdogOrder(CloseWatchdog{}))) &&
            write(folder / "is_open", encode(WatchdogNews(is_open))) &&
            write(folder / "refused", encode(WatchdogNews(WatchdogRefused{"it is in use"}))) &&
-           write(folder / "testament", encode(testament())) &&
-           write(folder / "no_testament", encode(std::optional<Testament>())) &&
+           write(folder / "testament", encode(last_will())) &&
+           write(folder / "no_testament", encode(std::optional<LastWillMessage>())) &&
            write(folder / "last_word", {last_word});
 }
 
@@ -74,12 +74,12 @@ bool write_all(const std::filesystem::path& folder) {
 
 int main(int argc, char** argv) {
     if (argc != 2) {
-        std::fprintf(stderr, "usage: keeper_line_seeds FOLDER\n");
+        std::fprintf(stderr, "usage: supervisor_line_seeds FOLDER\n");
         return 2;
     }
     if (!write_all(argv[1])) {
         std::fprintf(stderr,
-                     "keeper_line_seeds: %s: cannot write there: give a folder that exists\n",
+                     "supervisor_line_seeds: %s: cannot write there: give a folder that exists\n",
                      argv[1]);
         return 1;
     }

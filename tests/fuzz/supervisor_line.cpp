@@ -1,11 +1,11 @@
-// Any message on the line between a daemon and its keeper: an order, news, a testament, or none of
-// them; of one sort alone, and of exactly one form. A keeper that has taken a testament says only
-// what has a form on the wire.
+// Any message on the line between a daemon and its supervisor: an order, news, a last will, or none
+// of them; of one sort alone, and of exactly one form. A supervisor that has taken a last will says
+// only what has a form on the wire.
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/core/node/keeper.hpp"
+#include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
-#include "heartbeat/wire/testament.hpp"
+#include "heartbeat/wire/last_will.hpp"
 #include "heartbeat/wire/watchdog_line.hpp"
 
 #include <algorithm>
@@ -25,14 +25,14 @@ void one_form(const wire::Bytes& again, std::span<const std::byte> bytes) {
 }
 
 /// A longer interval than any configuration allows overflows the schedule.
-void speak_for(const Will& will) {
+void speak_for(const LastWill& will) {
     if (will.beat_interval > beat_interval_max) return;
-    Keeper keeper;
-    keeper.daemon_speaks(will);
-    keeper.daemon_died(at(1s));
+    SupervisorBeats supervisor;
+    supervisor.daemon_speaks(will);
+    supervisor.daemon_died(at(1s));
     Actions actions;
     for (const Instant now : {at(1s), at(1s + will.beat_interval / 2)}) {
-        keeper.step(now, actions);
+        supervisor.step(now, actions);
         for (const Action& action : actions)
             INQUEST_ASSERT(wire::sound(std::get<SendBeat>(action).beat));
         actions.clear();
@@ -45,12 +45,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::span<const std::byte> bytes = std::as_bytes(std::span(data, size));
     const auto order = wire::decode_watchdog_order(bytes);
     const auto news = wire::decode_watchdog_news(bytes);
-    const auto testament = wire::decode_testament(bytes);
+    const auto last_will = wire::decode_last_will(bytes);
     const bool last_word = size == 1 && bytes[0] == wire::last_word;
-    INQUEST_ASSERT(order.has_value() + news.has_value() + testament.has_value() + last_word <= 1);
+    INQUEST_ASSERT(order.has_value() + news.has_value() + last_will.has_value() + last_word <= 1);
     if (order) one_form(wire::encode(*order), bytes);
     if (news) one_form(wire::encode(*news), bytes);
-    if (testament) one_form(wire::encode(*testament), bytes);
-    if (testament && *testament) speak_for((*testament)->will);
+    if (last_will) one_form(wire::encode(*last_will), bytes);
+    if (last_will && *last_will) speak_for((*last_will)->will);
     return 0;
 }

@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/supervisor/keeper_line.hpp"
+#include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,36 +7,37 @@
 
 namespace inquest::daemon {
 
-std::optional<wire::Testament> testament_of(const Node& node, const config::HostConfig& config,
-                                            const wire::Keyring& keyring) {
+std::optional<wire::LastWillMessage> last_will_of(const Node& node,
+                                                  const config::HostConfig& config,
+                                                  const wire::Keyring& keyring) {
     auto will = node.will();
     if (!will) return std::nullopt;
-    wire::Testament testament{
+    wire::LastWillMessage last_will{
         .will = *will, .cluster = keyring.cluster(), .key_id = keyring.signing()};
     const auto key = keyring.key(0);
-    std::copy(key.begin(), key.end(), testament.key.begin());
+    std::copy(key.begin(), key.end(), last_will.key.begin());
     for (const PathId path : will->speaks_on) {
         const config::Endpoint* own = config.endpoint(config.self, path);
-        // A keeper speaks by IP alone: it must never wait for a disk.
+        // A supervisor speaks by IP alone: it must never wait for a disk.
         if (own == nullptr || !config::is_ip(own->address)) continue;
-        wire::Testament::Way way{path,
-                                 config.interfaces[path.value].name,
-                                 own->address.text,
-                                 config.ports[path.value],
-                                 {}};
+        wire::LastWillMessage::Way way{path,
+                                       config.interfaces[path.value].name,
+                                       own->address.text,
+                                       config.ports[path.value],
+                                       {}};
         for (const config::Endpoint& other : config.endpoints) {
             if (other.path == path && other.member != config.self)
                 way.peers.push_back(other.address.text);
         }
-        testament.ways.push_back(std::move(way));
+        last_will.ways.push_back(std::move(way));
     }
-    return testament;
+    return last_will;
 }
 
-bool KeeperLine::leave(std::optional<wire::Testament>&& testament) {
+bool SupervisorLine::leave(std::optional<wire::LastWillMessage>&& last_will) {
     wire::Bytes bytes;
-    if (line_.is_open()) bytes = wire::encode(testament);
-    if (testament) wire::wipe(*testament);
+    if (line_.is_open()) bytes = wire::encode(last_will);
+    if (last_will) wire::wipe(*last_will);
     if (!line_.is_open()) return true;
     const ssize_t sent =
         ::send(line_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -45,14 +46,14 @@ bool KeeperLine::leave(std::optional<wire::Testament>&& testament) {
     return taken;
 }
 
-bool KeeperLine::ask(const wire::WatchdogOrder& order) {
+bool SupervisorLine::ask(const wire::WatchdogOrder& order) {
     const wire::Bytes bytes = wire::encode(order);
     if (wire::decode_watchdog_order(bytes) != order) return false;  // a text is too long
     return ::send(line_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL) ==
            static_cast<ssize_t>(bytes.size());
 }
 
-std::optional<KeeperLine::News> KeeperLine::take() {
+std::optional<SupervisorLine::News> SupervisorLine::take() {
     if (!line_.is_open()) return std::nullopt;
     std::array<std::byte, wire::watchdog_message_bytes_max> bytes{};
     alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> extra{};
