@@ -70,7 +70,7 @@ void OrderSocket::listen_to(const Handle& connection) {
 /// power-off and the word that takes it back wait here together, and by then its node may be well.
 /// Nor is anything begun for a client that has gone meanwhile: another attempt will ask.
 void OrderSocket::hear(const Handle& connection) {
-    std::vector<wire::FenceOrder> orders;
+    std::vector<wire::AgentJob> orders;
     std::string text;
     while (orders.size() < heard_at_once_max) {
         text.assign(wire::fence_message_bytes_max + 1, '\0');
@@ -82,7 +82,7 @@ void OrderSocket::hear(const Handle& connection) {
         if (static_cast<std::size_t>(length) > wire::fence_message_bytes_max)
             return part(connection, "a message is too long");
         text.resize(static_cast<std::size_t>(length));
-        auto order = wire::parse_fence_order(text);
+        auto order = wire::parse_agent_job(text);
         if (!order) return part(connection, "not an order: " + order.error());
         orders.push_back(std::move(*order));
     }
@@ -90,19 +90,19 @@ void OrderSocket::hear(const Handle& connection) {
     if (!connection->is_gone) listen_to(connection);
 }
 
-void OrderSocket::carry_out(const Handle& connection, std::vector<wire::FenceOrder> orders) {
+void OrderSocket::carry_out(const Handle& connection, std::vector<wire::AgentJob> orders) {
     for (auto order = orders.begin(); order != orders.end() && !connection->is_gone; ++order) {
-        const wire::FenceOrderId id = id_of(*order);
+        const wire::AgentJobId id = id_of(*order);
         const bool is_taken_back =
             !std::holds_alternative<wire::FenceGiveUp>(*order) &&
-            std::any_of(order + 1, orders.end(), [&](const wire::FenceOrder& later) {
+            std::any_of(order + 1, orders.end(), [&](const wire::AgentJob& later) {
                 return std::holds_alternative<wire::FenceGiveUp>(later) && id_of(later) == id;
             });
         if (is_taken_back) {
             hearers_.log(fmt::format("order={} answer=failed why=\"given up before it was begun\"",
                                      id.value));
             answer(connection->client, {.id = id,
-                                        .answer = wire::FenceWord::failed,
+                                        .answer = wire::AgentOutcome::failed,
                                         .why = "given up before it was begun",
                                         .took = {},
                                         .steps = {}});
@@ -112,7 +112,7 @@ void OrderSocket::carry_out(const Handle& connection, std::vector<wire::FenceOrd
     }
 }
 
-void OrderSocket::answer(Client client, const wire::FenceAnswer& answer) {
+void OrderSocket::answer(Client client, const wire::AgentReport& answer) {
     const auto found =
         std::find_if(connections_.begin(), connections_.end(),
                      [&](const Handle& connection) { return connection->client == client; });

@@ -31,7 +31,7 @@ class OrderSocket {
 
     struct Hearers {
         /// False: it has a number that is in use.
-        std::function<bool(Client, const wire::FenceOrder&)> order;
+        std::function<bool(Client, const wire::AgentJob&)> order;
         std::function<void(Client)> left;
         std::function<void(const std::string&)> log;
     };
@@ -44,7 +44,7 @@ class OrderSocket {
     OrderSocket& operator=(const OrderSocket&) = delete;
 
     /// Lost where the client has gone.
-    void answer(Client client, const wire::FenceAnswer& answer);
+    void answer(Client client, const wire::AgentReport& answer);
 
  private:
     struct Connection;
@@ -54,7 +54,7 @@ class OrderSocket {
     void welcome(int fd);
     void listen_to(const Handle& connection);
     void hear(const Handle& connection);
-    void carry_out(const Handle& connection, std::vector<wire::FenceOrder> orders);
+    void carry_out(const Handle& connection, std::vector<wire::AgentJob> orders);
     void flush(const Handle& connection);
     void part(const Handle& connection, const std::string& why);
 

@@ -19,9 +19,9 @@ namespace asio = boost::asio;
 
 using Clock = std::chrono::steady_clock;
 using Outcome = wire::FenceStep::Outcome;
-using wire::FenceWord;
+using wire::AgentOutcome;
 
-const wire::AgentCall* call_in(const wire::FenceOrder& order) {
+const wire::AgentCall* call_in(const wire::AgentJob& order) {
     if (const auto* const off = std::get_if<wire::FenceOff>(&order)) return &off->call;
     if (const auto* const on = std::get_if<wire::FenceOn>(&order)) return &on->call;
     if (const auto* const probe = std::get_if<wire::FenceProbe>(&order)) return &probe->call;
@@ -41,19 +41,19 @@ std::string why_no_proof(const wire::AgentCall& call) {
     return objection ? objection->line() : "";
 }
 
-std::string_view asks(const wire::FenceOrder& order) {
+std::string_view asks(const wire::AgentJob& order) {
     if (std::holds_alternative<wire::FenceOff>(order)) return "off";
     if (std::holds_alternative<wire::FenceOn>(order)) return "on";
     if (std::holds_alternative<wire::FenceProbe>(order)) return "probe";
     return std::holds_alternative<wire::FenceRehearse>(order) ? "rehearse" : "notify";
 }
 
-Schedule::Kind kind_of(const wire::FenceOrder& order) {
+Schedule::Kind kind_of(const wire::AgentJob& order) {
     if (std::holds_alternative<wire::FenceOff>(order)) return Schedule::Kind::off;
     return call_in(order) != nullptr ? Schedule::Kind::question : Schedule::Kind::notice;
 }
 
-Duration timeout_of(const wire::FenceOrder& order) {
+Duration timeout_of(const wire::AgentJob& order) {
     const wire::AgentCall* const call = call_in(order);
     return call != nullptr ? call->timeout : std::get<wire::FenceNotify>(order).timeout;
 }
@@ -61,12 +61,12 @@ Duration timeout_of(const wire::FenceOrder& order) {
 }  // namespace
 
 struct Orders::Order {
-    Order(asio::io_context& io, wire::FenceOrder ordered)
+    Order(asio::io_context& io, wire::AgentJob ordered)
         : order(std::move(ordered)), deadline(io), pause(io) {}
 
     Schedule::Ticket ticket = 0;
     Owner owner = 0;
-    wire::FenceOrder order;
+    wire::AgentJob order;
     Clock::time_point received = Clock::now();
     asio::steady_timer deadline;
     asio::steady_timer pause;
@@ -78,7 +78,7 @@ struct Orders::Order {
     bool has_begun = false;
     bool is_answered = false;
 
-    wire::FenceOrderId id() const { return id_of(order); }
+    wire::AgentJobId id() const { return id_of(order); }
     Duration took() const { return std::chrono::duration_cast<Duration>(Clock::now() - received); }
     Duration left() const { return timeout_of(order) - took(); }
 };
@@ -86,8 +86,8 @@ struct Orders::Order {
 Orders::Orders(asio::io_context& io, Surroundings surroundings)
     : io_(io), surroundings_(std::move(surroundings)), processes_(io) {}
 
-bool Orders::take(Owner owner, const wire::FenceOrder& ordered) {
-    const wire::FenceOrderId id = id_of(ordered);
+bool Orders::take(Owner owner, const wire::AgentJob& ordered) {
+    const wire::AgentJobId id = id_of(ordered);
     if (std::holds_alternative<wire::FenceGiveUp>(ordered)) {
         give_up(owner, id);
         return true;
@@ -102,7 +102,7 @@ bool Orders::take(Owner owner, const wire::FenceOrder& ordered) {
     const wire::AgentCall* const call = call_in(ordered);
     orders_[order->ticket] = order;
     if (!schedule_.add(order->ticket, kind_of(ordered), call != nullptr ? call->device.name : "")) {
-        conclude(order, FenceWord::failed, "too many orders wait already");
+        conclude(order, AgentOutcome::failed, "too many orders wait already");
         return true;
     }
     watch(order);
@@ -118,7 +118,7 @@ void Orders::owner_left(Owner owner) {
     }
 }
 
-void Orders::give_up(Owner owner, wire::FenceOrderId id) {
+void Orders::give_up(Owner owner, wire::AgentJobId id) {
     const auto all = orders_;
     for (const auto& [ticket, order] : all) {
         if (order->owner == owner && order->id() == id)
@@ -198,7 +198,7 @@ bool Orders::prepare(const Handle& order, const wire::AgentCall& call) {
     }
     const std::string why = !file ? file.error() : !secrets ? secrets.error() : "";
     if (!why.empty()) {
-        conclude(order, FenceWord::failed, why);
+        conclude(order, AgentOutcome::failed, why);
         return false;
     }
     order->program = *file;
@@ -221,7 +221,7 @@ void Orders::follow(const Handle& order, const Step& step) {
 
 void Orders::run_agent(const Handle& order, const RunAgent& run) {
     if (run.limit <= Duration::zero() || order->left() <= Duration::zero())
-        return conclude(order, FenceWord::failed, "time is up");
+        return conclude(order, AgentOutcome::failed, "time is up");
     const wire::AgentCall& call = *call_in(order->order);
     Launch launch{.program = order->program,
                   .environment = agent_environment(),
@@ -236,12 +236,12 @@ void Orders::run_agent(const Handle& order, const RunAgent& run) {
     order->process = processes_.start(std::move(launch),
                                       [this, order](const ProcessEnd& end) { heard(order, end); });
     if (std::exchange(order->has_begun, true)) return;
-    answer(order, FenceWord::begun, "");
+    answer(order, AgentOutcome::begun, "");
 }
 
 void Orders::begin_notice(const Handle& order, const wire::FenceNotify& notice) {
     const auto file = notified_file(notice.program);
-    if (!file) return conclude(order, FenceWord::failed, file.error());
+    if (!file) return conclude(order, AgentOutcome::failed, file.error());
     Launch launch{.program = *file,
                   .environment = agent_environment(),
                   .input = {},
@@ -251,7 +251,7 @@ void Orders::begin_notice(const Handle& order, const wire::FenceNotify& notice) 
         // Others would change what the program runs, LD_PRELOAD say.
         if (variable.name.rfind("INQUEST_", 0) != 0) {
             return conclude(
-                order, FenceWord::failed,
+                order, AgentOutcome::failed,
                 fmt::format("variable {}: only INQUEST_* are passed on: rename it", variable.name));
         }
         launch.environment.push_back(variable.name + "=" + variable.value);
@@ -259,18 +259,18 @@ void Orders::begin_notice(const Handle& order, const wire::FenceNotify& notice) 
     order->process = processes_.start(std::move(launch),
                                       [this, order](const ProcessEnd& end) { heard(order, end); });
     order->has_begun = true;
-    answer(order, FenceWord::begun, "");
+    answer(order, AgentOutcome::begun, "");
 }
 
 void Orders::heard(const Handle& order, const ProcessEnd& end) {
     order->process.reset();
     if (order->is_answered) return;
     if (!order->stopped_because.empty())
-        return conclude(order, FenceWord::failed, order->stopped_because);
+        return conclude(order, AgentOutcome::failed, order->stopped_because);
     const Step next = std::visit(
         [&](auto& plan) -> Step {
             if constexpr (std::is_same_v<std::decay_t<decltype(plan)>, std::monostate>) {
-                return Conclude{end.was_good() ? FenceWord::done : FenceWord::failed,
+                return Conclude{end.was_good() ? AgentOutcome::done : AgentOutcome::failed,
                                 described("the program", end)};
             } else {
                 return plan.heard(end, order->left());
@@ -287,12 +287,12 @@ void Orders::stop(const Handle& order, const std::string& why, ProcessEnd::How h
     if (order->process)
         processes_.end(*order->process, how);
     else
-        conclude(order, FenceWord::failed, why);
+        conclude(order, AgentOutcome::failed, why);
 }
 
 // ---- Answers ------------------------------------------------------------------------------------
 
-void Orders::conclude(const Handle& order, FenceWord word, const std::string& why) {
+void Orders::conclude(const Handle& order, AgentOutcome word, const std::string& why) {
     order->is_answered = true;
     order->deadline.cancel();
     order->pause.cancel();
@@ -302,16 +302,16 @@ void Orders::conclude(const Handle& order, FenceWord word, const std::string& wh
     next_turn();
 }
 
-void Orders::answer(const Handle& order, FenceWord word, const std::string& why) {
-    wire::FenceAnswer said{
+void Orders::answer(const Handle& order, AgentOutcome word, const std::string& why) {
+    wire::AgentReport said{
         .id = order->id(), .answer = word, .why = why, .took = order->took(), .steps = {}};
     if (const auto* const rehearsal = std::get_if<Rehearsal>(&order->plan))
         said.steps = rehearsal->steps();
-    if (word != FenceWord::begun) log(*order, said);
+    if (word != AgentOutcome::begun) log(*order, said);
     surroundings_.answer(order->owner, said);
 }
 
-void Orders::log(const Order& order, const wire::FenceAnswer& said) const {
+void Orders::log(const Order& order, const wire::AgentReport& said) const {
     std::string whom;
     if (const wire::AgentCall* const call = call_in(order.order)) {
         whom = fmt::format("device={} agent={} node={}", call->device.name, call->device.agent,

@@ -29,14 +29,14 @@ class Orders {
     struct Surroundings {
         std::filesystem::path agents;  ///< the folder of the agents
         std::filesystem::path etc;     ///< the folder above `fence`, which has the secrets
-        std::function<void(Owner, const wire::FenceAnswer&)> answer;
+        std::function<void(Owner, const wire::AgentReport&)> answer;
         std::function<void(const std::string&)> log;  ///< one line an order, when it has ended
     };
 
     Orders(boost::asio::io_context& io, Surroundings surroundings);
 
     /// False: it has the number of one that runs; nothing was done.
-    [[nodiscard]] bool take(Owner owner, const wire::FenceOrder& order);
+    [[nodiscard]] bool take(Owner owner, const wire::AgentJob& order);
 
     /// What only asks is given up with its owner, and so is `on`: nobody would end it any more if
     /// the node were condemned. A power-off goes on, since half of one would be worse than either;
@@ -47,7 +47,7 @@ class Orders {
     struct Order;
     using Handle = std::shared_ptr<Order>;
 
-    void give_up(Owner owner, wire::FenceOrderId id);
+    void give_up(Owner owner, wire::AgentJobId id);
     void next_turn();
     void begin(const Handle& order);
     void begin_asking(const Handle& order, const wire::AgentCall& call);
@@ -58,9 +58,9 @@ class Orders {
     void run_agent(const Handle& order, const RunAgent& run);
     void heard(const Handle& order, const ProcessEnd& end);
     void stop(const Handle& order, const std::string& why, ProcessEnd::How how);
-    void conclude(const Handle& order, wire::FenceWord answer, const std::string& why);
-    void answer(const Handle& order, wire::FenceWord answer, const std::string& why);
-    void log(const Order& order, const wire::FenceAnswer& answer) const;
+    void conclude(const Handle& order, wire::AgentOutcome answer, const std::string& why);
+    void answer(const Handle& order, wire::AgentOutcome answer, const std::string& why);
+    void log(const Order& order, const wire::AgentReport& answer) const;
 
     boost::asio::io_context& io_;
     Surroundings surroundings_;

@@ -7,7 +7,7 @@
 
 namespace inquest::fence {
 
-using wire::FenceWord;
+using wire::AgentOutcome;
 
 namespace {
 
@@ -48,16 +48,17 @@ Step OffPlan::heard(const ProcessEnd& end, Duration left) {
         case State::looking:
         case State::asking: return status_said(end, left);
         case State::looking_again:
-            if (end.was_good()) return Conclude{FenceWord::off, std::string(wire::was_off_before)};
+            if (end.was_good())
+                return Conclude{AgentOutcome::off, std::string(wire::was_off_before)};
             return become(State::switching, left);
         case State::asking_again:
-            if (end.was_good()) return Conclude{FenceWord::off, "status said off"};
+            if (end.was_good()) return Conclude{AgentOutcome::off, "status said off"};
             if (!is_cut_short(end, left))
                 last_ = described(fmt::format("{}, and monitor", doubt), end);
             return not_off(left);
         case State::switching:
             // It may be off all the same; whoever ordered it can have the status looked at first.
-            if (!end.was_good()) return Conclude{FenceWord::failed, described("off", end)};
+            if (!end.was_good()) return Conclude{AgentOutcome::failed, described("off", end)};
             last_ = "off ended well, and there was no time for a status";
             return left > Duration::zero() ? become(State::asking, left) : not_off(left);
     }
@@ -69,7 +70,7 @@ Step OffPlan::status_said(const ProcessEnd& end, Duration left) {
     const bool was_asked = std::exchange(was_asked_, !looking);
     switch (status_word(end)) {
         case StatusWord::off:
-            return Conclude{FenceWord::off,
+            return Conclude{AgentOutcome::off,
                             looking ? std::string(wire::was_off_before) : "status said off"};
         case StatusWord::off_by_code_alone:
             last_ = doubt;
@@ -84,7 +85,7 @@ Step OffPlan::status_said(const ProcessEnd& end, Duration left) {
 }
 
 Step OffPlan::not_off(Duration left) {
-    if (left <= pause_) return Conclude{FenceWord::failed, fmt::format("time is up: {}", last_)};
+    if (left <= pause_) return Conclude{AgentOutcome::failed, fmt::format("time is up: {}", last_)};
     const Pause pause{pause_};
     pause_ = std::min(pause_ * 2, pause_max);
     return pause;
@@ -98,21 +99,22 @@ Step OnPlan::begin(Duration left) { return RunAgent{AgentAction::on, left}; }
 
 Step OnPlan::heard(const ProcessEnd& end, Duration left) {
     if (!has_ended_well_) {
-        if (!end.was_good()) return Conclude{FenceWord::failed, described("on", end)};
+        if (!end.was_good()) return Conclude{AgentOutcome::failed, described("on", end)};
         has_ended_well_ = true;
-        if (left <= Duration::zero()) return Conclude{FenceWord::done, "on ended well"};
+        if (left <= Duration::zero()) return Conclude{AgentOutcome::done, "on ended well"};
         return paused(left);
     }
     switch (status_word(end)) {
-        case StatusWord::on: return Conclude{FenceWord::done, "status says on"};
+        case StatusWord::on: return Conclude{AgentOutcome::done, "status says on"};
         case StatusWord::unclear:
-            return Conclude{FenceWord::done, "on ended well, and status says nothing against it"};
+            return Conclude{AgentOutcome::done,
+                            "on ended well, and status says nothing against it"};
         // An agent that has just ended with 0 can be read: no doubt is left in a 2.
         case StatusWord::off_by_code_alone:
         case StatusWord::off: break;
     }
     if (left <= pause_)
-        return Conclude{FenceWord::failed, "time is up: on ended well, but status says off"};
+        return Conclude{AgentOutcome::failed, "time is up: on ended well, but status says off"};
     const Pause pause{pause_};
     pause_ = std::min(pause_ * 2, pause_max);
     return pause;
@@ -126,18 +128,19 @@ Step ProbePlan::begin(Duration left) { return RunAgent{AgentAction::status, left
 
 Step ProbePlan::heard(const ProcessEnd& end, Duration left) {
     if (is_confirming_) {
-        if (end.was_good()) return Conclude{FenceWord::ready, "status says off"};
-        return Conclude{FenceWord::failed, described(fmt::format("{}, and monitor", doubt), end)};
+        if (end.was_good()) return Conclude{AgentOutcome::ready, "status says off"};
+        return Conclude{AgentOutcome::failed,
+                        described(fmt::format("{}, and monitor", doubt), end)};
     }
     switch (status_word(end)) {
-        case StatusWord::on: return Conclude{FenceWord::ready, "status says on"};
-        case StatusWord::off: return Conclude{FenceWord::ready, "status says off"};
+        case StatusWord::on: return Conclude{AgentOutcome::ready, "status says on"};
+        case StatusWord::off: return Conclude{AgentOutcome::ready, "status says off"};
         case StatusWord::off_by_code_alone:
             is_confirming_ = true;
             return RunAgent{AgentAction::monitor, left};
         case StatusWord::unclear: break;
     }
-    return Conclude{FenceWord::failed, described("status", end)};
+    return Conclude{AgentOutcome::failed, described("status", end)};
 }
 
 }  // namespace inquest::fence

@@ -28,7 +28,7 @@ struct Pause {
     Duration length{};
 };
 struct Conclude {
-    wire::FenceWord answer = wire::FenceWord::failed;
+    wire::AgentOutcome answer = wire::AgentOutcome::failed;
     std::string why;
 };
 using Step = std::variant<RunAgent, Pause, Conclude>;

@@ -12,7 +12,7 @@ namespace inquest::fence {
 namespace {
 
 using Outcome = wire::FenceStep::Outcome;
-using wire::FenceWord;
+using wire::AgentOutcome;
 
 std::string told(const std::vector<wire::DeviceComplaint>& complaints) {
     std::string text;
@@ -45,7 +45,7 @@ Step Rehearsal::heard(const ProcessEnd& end, Duration left) {
     Step step = probe_.heard(end, left);
     const auto* const answer = std::get_if<Conclude>(&step);
     if (answer == nullptr) return step;
-    note("status", answer->answer == FenceWord::ready ? Outcome::good : Outcome::bad, end.took,
+    note("status", answer->answer == AgentOutcome::ready ? Outcome::good : Outcome::bad, end.took,
          answer->why);
     return conclude();
 }
@@ -83,8 +83,9 @@ Step Rehearsal::conclude() const {
     const auto bad = std::find_if(steps_.begin(), steps_.end(), [](const wire::FenceStep& step) {
         return step.outcome == Outcome::bad;
     });
-    if (bad == steps_.end()) return Conclude{FenceWord::ready, "every step but the last was good"};
-    return Conclude{FenceWord::failed, fmt::format("{}: {}", bad->step, bad->why)};
+    if (bad == steps_.end())
+        return Conclude{AgentOutcome::ready, "every step but the last was good"};
+    return Conclude{AgentOutcome::failed, fmt::format("{}: {}", bad->step, bad->why)};
 }
 
 }  // namespace inquest::fence

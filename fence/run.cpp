@@ -36,7 +36,7 @@ class Daemon {
           orders_(io_, {.agents = folders.agents,
                         .etc = folders.etc,
                         .answer =
-                            [this](Orders::Owner owner, const wire::FenceAnswer& answer) {
+                            [this](Orders::Owner owner, const wire::AgentReport& answer) {
                                 socket_->answer(owner, answer);
                             },
                         .log = say}),
@@ -46,7 +46,7 @@ class Daemon {
             OrderSocket::Hearers{
                 .order = [this](
                              OrderSocket::Client client,
-                             const wire::FenceOrder& order) { return orders_.take(client, order); },
+                             const wire::AgentJob& order) { return orders_.take(client, order); },
                 .left = [this](OrderSocket::Client client) { orders_.owner_left(client); },
                 .log = say});
         stop_.async_wait([this](boost::system::error_code error, int) {

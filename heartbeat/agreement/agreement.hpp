@@ -70,7 +70,7 @@ struct SpaceTold {
 /// log, everybody else leaves it to the coordinator's own core. A HypervisorSeen is told on every
 /// change and each second: what is older than room_age_max counts as none, and nobody is given a
 /// VM.
-using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, SpaceTold, Motions, FenceReply,
+using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, SpaceTold, Motions, FenceResult,
                            HypervisorSeen>;
 
 // ---- What goes out ------------------------------------------------------------------------------
@@ -134,7 +134,7 @@ struct Outdated {
 
 using Action = std::variant<ledger::Persist, SendMessage, Applied, StateReplaced, KeysChanged,
                             Answered, CoordinatorChanged, Dismissed, Diverged, Unreadable, Outdated,
-                            FenceOrder, DropFence>;
+                            FenceRequest, DropFence>;
 using Actions = std::vector<Action>;
 
 // ---- The state machine --------------------------------------------------------------------------
@@ -212,7 +212,7 @@ class Agreement {
     const Refusals& refusals() const { return refusals_; }
     /// What a device has answered to this node, as long as the state does not show it: to be asked
     /// for like anything else.
-    std::optional<FenceAnswered> owed_answer() const;
+    std::optional<FenceResultRecorded> owed_answer() const;
     /// The members that may have room for VMs, this one included, and what they have told of it.
     std::vector<GuestHost> guest_hosts() const;
     /// The keys to run with, the first of which signs: those of the state. After a start the state
@@ -241,7 +241,7 @@ class Agreement {
     void on(const Ask& ask, Instant now, Actions& out);
     void on(const SpaceTold& told, Instant now, Actions& out);
     void on(const Motions& motions, Instant now, Actions& out);
-    void on(const FenceReply& reply, Instant now, Actions& out);
+    void on(const FenceResult& reply, Instant now, Actions& out);
     void on(const HypervisorSeen& seen, Instant now, Actions& out);
 
     // The ledger.
@@ -382,7 +382,7 @@ class Agreement {
     std::map<std::pair<std::uint64_t, FenceMoment>, Instant> known_since_;
     bool has_new_orders_ = false;  ///< perhaps for this node; they are given at the next wake
     /// What was asked of this node's devices, and what they have answered.
-    std::map<FenceOrderId, std::optional<FenceReply>> orders_;
+    std::map<FenceRequestId, std::optional<FenceResult>> orders_;
     /// What this node's guard has said, and when; what each member has told of its room.
     std::optional<HypervisorSeen> hypervisor_;
     Instant hypervisor_seen_{};

@@ -28,7 +28,7 @@ std::vector<const AgreedMember*> by_priority(const ClusterState& state) {
     return all;
 }
 
-FenceOrder order_for(const AgreedMember& target, std::size_t task, const FenceDevice& device) {
+FenceRequest order_for(const AgreedMember& target, std::size_t task, const FenceDevice& device) {
     const FenceAttempt& attempt = *target.condemnation->attempt;
     return {.id = {attempt.index, static_cast<std::uint8_t>(task)},
             .device = device,
@@ -111,7 +111,7 @@ void Agreement::fence(const Motions& motions, Instant now, Actions& out) {
 void Agreement::order_devices(Actions& out) {
     const bool is_current = (std::exchange(has_new_orders_, false) || coordinates()) &&
                             ledger_.log().term_at(ledger::Index(state_.index)) == ledger_.term();
-    std::map<FenceOrderId, FenceOrder> wanted;
+    std::map<FenceRequestId, FenceRequest> wanted;
     for (const AgreedMember& target : state_.members) {
         if (!target.condemnation || !target.condemnation->attempt) continue;
         if (target.condemnation->receipt != Receipt::none) continue;
@@ -119,9 +119,9 @@ void Agreement::order_devices(Actions& out) {
         for (std::size_t task = 0; task < tasks.size(); ++task) {
             const FenceDevice* device = state_.device(tasks[task].part.device);
             const bool ours = tasks[task].by == settings_.ledger.self &&
-                              tasks[task].result == FenceResult::awaited;
+                              tasks[task].result == FenceStatus::awaited;
             if (!ours || device == nullptr) continue;
-            FenceOrder order = order_for(target, task, *device);
+            FenceRequest order = order_for(target, task, *device);
             wanted.emplace(order.id, std::move(order));
         }
     }
@@ -140,23 +140,23 @@ void Agreement::order_devices(Actions& out) {
     }
 }
 
-void Agreement::on(const FenceReply& reply, Instant, Actions&) {
+void Agreement::on(const FenceResult& reply, Instant, Actions&) {
     const auto given = orders_.find(reply.id);
-    if (given != orders_.end() && reply.result != FenceResult::awaited) given->second = reply;
+    if (given != orders_.end() && reply.result != FenceStatus::awaited) given->second = reply;
 }
 
-std::optional<FenceAnswered> Agreement::owed_answer() const {
+std::optional<FenceResultRecorded> Agreement::owed_answer() const {
     for (const AgreedMember& target : state_.members) {
         if (!target.condemnation || !target.condemnation->attempt) continue;
         for (const auto& [id, reply] : orders_) {
             if (!reply || id.attempt != target.condemnation->attempt->index) continue;
-            return FenceAnswered{.member = target.id,
-                                 .condemnation = target.condemnation->index,
-                                 .attempt = id.attempt,
-                                 .task = id.task,
-                                 .by = settings_.ledger.self,
-                                 .result = reply->result,
-                                 .why = reply->why};
+            return FenceResultRecorded{.member = target.id,
+                                       .condemnation = target.condemnation->index,
+                                       .attempt = id.attempt,
+                                       .task = id.task,
+                                       .by = settings_.ledger.self,
+                                       .result = reply->result,
+                                       .why = reply->why};
         }
     }
     return std::nullopt;

@@ -11,17 +11,17 @@
 
 namespace inquest::agreement {
 
-struct FenceOrderId {
+struct FenceRequestId {
     std::uint64_t attempt = 0;  ///< its index
     std::uint8_t task = 0;      ///< its place in it
 
-    friend auto operator<=>(const FenceOrderId&, const FenceOrderId&) = default;
+    friend auto operator<=>(const FenceRequestId&, const FenceRequestId&) = default;
 };
 
-/// Ask this device to switch a node off, and to show that it is off; answer with a FenceReply,
+/// Ask this device to switch a node off, and to show that it is off; answer with a FenceResult,
 /// whatever comes of it. It is asked for once in a run of the daemon.
-struct FenceOrder {
-    FenceOrderId id;
+struct FenceRequest {
+    FenceRequestId id;
     FenceDevice device;
     MemberId target;
     std::string node;         ///< the target's name
@@ -30,12 +30,12 @@ struct FenceOrder {
 
 /// Nobody waits for that any more: let it be.
 struct DropFence {
-    FenceOrderId id;
+    FenceRequestId id;
 };
 
-struct FenceReply {
-    FenceOrderId id;
-    FenceResult result = FenceResult::failed;
+struct FenceResult {
+    FenceRequestId id;
+    FenceStatus result = FenceStatus::failed;
     std::string why;  ///< it failed
 };
 

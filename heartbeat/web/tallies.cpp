@@ -49,7 +49,7 @@ void Tallies::fencing(const incidents::Event& event) {
               {"result", std::string(result)}})
         .Increment();
     const auto begun = begun_.find(node);
-    if (result != word(FenceResult::done) || begun == begun_.end()) return;
+    if (result != word(FenceStatus::done) || begun == begun_.end()) return;
     fencings_.Add({{"node", node}}, fence_seconds)
         .Observe(std::chrono::duration<double>(event.time - begun->second).count());
     begun_.erase(begun);

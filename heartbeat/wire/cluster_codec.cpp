@@ -99,7 +99,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceAttempt>& attempt) {
         fields(pack, task.part);
         pack.word(task.proves, fence_proofs);
         pack.number(task.by);
-        pack.word(task.result, fence_results);
+        pack.word(task.result, fence_statuses);
         pack.text(task.why, fence_why_bytes_max);
     });
     pack.number(attempt.wall_seconds);
@@ -436,13 +436,13 @@ void fields(Pack& pack, typename Pack::template Of<FenceBegun>& begun) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<FenceAnswered>& answered) {
+void fields(Pack& pack, typename Pack::template Of<FenceResultRecorded>& answered) {
     pack.number(answered.member);
     pack.number(answered.condemnation);
     pack.number(answered.attempt);
     pack.number(answered.task);
     pack.number(answered.by);
-    pack.word(answered.result, fence_results);
+    pack.word(answered.result, fence_statuses);
     pack.text(answered.why, fence_why_bytes_max);
 }
 

@@ -11,10 +11,10 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr std::array<std::string_view, std::variant_size_v<FenceOrder>> orders{
+constexpr std::array<std::string_view, std::variant_size_v<AgentJob>> orders{
     "off", "on", "probe", "rehearse", "give-up", "notify"};
-constexpr std::array<std::string_view, fence_words> words{"begun", "off", "ready", "failed",
-                                                          "done"};
+constexpr std::array<std::string_view, agent_outcomes> words{"begun", "off", "ready", "failed",
+                                                             "done"};
 constexpr std::array<std::string_view, 2> outcomes{"good", "bad"};
 constexpr Duration took_max = std::chrono::hours(24);
 constexpr std::size_t step_bytes_max = 40;
@@ -56,8 +56,8 @@ Json written(const FenceStep& step) {
 
 // ---- Reading ------------------------------------------------------------------------------------
 
-FenceOrderId read_id(JsonFields& fields) {
-    return FenceOrderId(fields.number("id", 1, fence_order_id_max));
+AgentJobId read_id(JsonFields& fields) {
+    return AgentJobId(fields.number("id", 1, agent_job_id_max));
 }
 
 AgentCall read_call(const Json& json, JsonFields& fields) {
@@ -96,11 +96,11 @@ void read(const Json&, JsonFields& fields, FenceNotify& order) {
 }
 
 template <std::size_t Kind = 0>
-FenceOrder order_of_kind(std::size_t kind) {
-    if constexpr (Kind + 1 < std::variant_size_v<FenceOrder>) {
+AgentJob order_of_kind(std::size_t kind) {
+    if constexpr (Kind + 1 < std::variant_size_v<AgentJob>) {
         if (kind != Kind) return order_of_kind<Kind + 1>(kind);
     }
-    return FenceOrder(std::in_place_index<Kind>);
+    return AgentJob(std::in_place_index<Kind>);
 }
 
 FenceStep read_step(const Json& json, JsonFields& outer) {
@@ -117,9 +117,9 @@ FenceStep read_step(const Json& json, JsonFields& outer) {
 
 }  // namespace
 
-std::string_view word(FenceWord answer) { return words[static_cast<std::size_t>(answer)]; }
+std::string_view word(AgentOutcome answer) { return words[static_cast<std::size_t>(answer)]; }
 
-FenceOrderId id_of(const FenceOrder& order) {
+AgentJobId id_of(const AgentJob& order) {
     return std::visit([](const auto& body) { return body.id; }, order);
 }
 
@@ -134,14 +134,14 @@ AgentCall call_of(const FenceDevice& device, MemberId member, const std::string&
     return call;
 }
 
-std::string to_text(const FenceOrder& order) {
+std::string to_text(const AgentJob& order) {
     Json json = std::visit([](const auto& body) { return written(body); }, order);
     json["order"] = orders[order.index()];
     json["id"] = id_of(order).value;
     return on_one_line(json);
 }
 
-std::string to_text(const FenceAnswer& answer) {
+std::string to_text(const AgentReport& answer) {
     Json steps = Json::array();
     const std::size_t told = std::min(answer.steps.size(), fence_steps_max);
     for (std::size_t i = 0; i < told; ++i) steps.push_back(written(answer.steps[i]));
@@ -152,10 +152,10 @@ std::string to_text(const FenceAnswer& answer) {
                         {"steps", steps}});
 }
 
-tl::expected<FenceOrder, std::string> parse_fence_order(std::string_view text) {
+tl::expected<AgentJob, std::string> parse_agent_job(std::string_view text) {
     const Json json = parsed_message(text);
     JsonFields fields(json);
-    FenceOrder order = order_of_kind(fields.choice("order", orders));
+    AgentJob order = order_of_kind(fields.choice("order", orders));
     std::visit(
         [&](auto& body) {
             body.id = read_id(fields);
@@ -167,12 +167,12 @@ tl::expected<FenceOrder, std::string> parse_fence_order(std::string_view text) {
     return order;
 }
 
-tl::expected<FenceAnswer, std::string> parse_fence_answer(std::string_view text) {
+tl::expected<AgentReport, std::string> parse_agent_report(std::string_view text) {
     const Json json = parsed_message(text);
     JsonFields fields(json);
-    FenceAnswer answer;
+    AgentReport answer;
     answer.id = read_id(fields);
-    answer.answer = static_cast<FenceWord>(fields.choice("answer", words));
+    answer.answer = static_cast<AgentOutcome>(fields.choice("answer", words));
     answer.why = fields.text("why", 0, fence_why_bytes_max);
     answer.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
     const auto& steps = fields.list("steps", fence_steps_max);

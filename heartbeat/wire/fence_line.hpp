@@ -40,10 +40,10 @@ inline constexpr std::size_t fence_steps_max = 16;
 inline constexpr std::size_t notify_variables_max = 32;
 inline constexpr std::size_t notify_value_bytes_max = 1024;
 inline constexpr std::size_t notify_program_bytes_max = 255;
-inline constexpr std::uint64_t fence_order_id_max = std::uint64_t{1} << 53;  ///< exact in any JSON
+inline constexpr std::uint64_t agent_job_id_max = std::uint64_t{1} << 53;  ///< exact in any JSON
 
 /// The orderer's own number of an order, 1..fence_order_id_max; not used again while it runs.
-using FenceOrderId = Strong<std::uint64_t, struct FenceOrderIdTag>;
+using AgentJobId = Strong<std::uint64_t, struct AgentJobIdTag>;
 
 /// A device as an agent needs to know it: whose plug it is stands in the order.
 struct AgentDevice {
@@ -69,7 +69,7 @@ struct AgentCall {
 enum class LookFirst : std::uint8_t { no, yes };
 
 struct FenceOff {
-    FenceOrderId id;
+    AgentJobId id;
     AgentCall call;
     LookFirst look_first = LookFirst::no;
 
@@ -78,7 +78,7 @@ struct FenceOff {
 
 /// The device lets the node back to what it has cut it off from.
 struct FenceOn {
-    FenceOrderId id;
+    AgentJobId id;
     AgentCall call;
 
     friend bool operator==(const FenceOn&, const FenceOn&) = default;
@@ -86,7 +86,7 @@ struct FenceOn {
 
 /// Could the device do it? Changes nothing.
 struct FenceProbe {
-    FenceOrderId id;
+    AgentJobId id;
     AgentCall call;
 
     friend bool operator==(const FenceProbe&, const FenceProbe&) = default;
@@ -94,7 +94,7 @@ struct FenceProbe {
 
 /// All steps of a power-off but the last, each with its time.
 struct FenceRehearse {
-    FenceOrderId id;
+    AgentJobId id;
     AgentCall call;
 
     friend bool operator==(const FenceRehearse&, const FenceRehearse&) = default;
@@ -102,14 +102,14 @@ struct FenceRehearse {
 
 /// What runs for that order is ended; it answers `failed`.
 struct FenceGiveUp {
-    FenceOrderId id;
+    AgentJobId id;
 
     friend bool operator==(const FenceGiveUp&, const FenceGiveUp&) = default;
 };
 
 /// A program of this node is told of an alert.
 struct FenceNotify {
-    FenceOrderId id;
+    AgentJobId id;
     std::string program;                   ///< absolute
     std::vector<FenceOption> environment;  ///< ascending by name, each once; INQUEST_*
     Duration timeout = fence_timeout_min;
@@ -117,19 +117,19 @@ struct FenceNotify {
     friend bool operator==(const FenceNotify&, const FenceNotify&) = default;
 };
 
-using FenceOrder =
+using AgentJob =
     std::variant<FenceOff, FenceOn, FenceProbe, FenceRehearse, FenceGiveUp, FenceNotify>;
 
-enum class FenceWord : std::uint8_t {
+enum class AgentOutcome : std::uint8_t {
     begun,   ///< the order's first process runs; the last answer follows
     off,     ///< the device's status says so: the proof
     ready,   ///< a probe or a rehearsal: the device could do it
     failed,  ///< whatever else happened, a time-out included
     done,    ///< a notified program has ended well; the device lets the node in
 };
-inline constexpr std::size_t fence_words = 5;
+inline constexpr std::size_t agent_outcomes = 5;
 
-std::string_view word(FenceWord answer);
+std::string_view word(AgentOutcome answer);
 
 /// One step of a rehearsal.
 struct FenceStep {
@@ -146,17 +146,17 @@ struct FenceStep {
 /// `why` of an `off` for which nothing had to be done.
 inline constexpr std::string_view was_off_before = "status said off before anything was switched";
 
-struct FenceAnswer {
-    FenceOrderId id;
-    FenceWord answer = FenceWord::failed;
+struct AgentReport {
+    AgentJobId id;
+    AgentOutcome answer = AgentOutcome::failed;
     std::string why;  ///< for a person; cut to fence_why_bytes_max
     Duration took{};  ///< since the order was received
     std::vector<FenceStep> steps;
 
-    friend bool operator==(const FenceAnswer&, const FenceAnswer&) = default;
+    friend bool operator==(const AgentReport&, const AgentReport&) = default;
 };
 
-FenceOrderId id_of(const FenceOrder& order);
+AgentJobId id_of(const AgentJob& order);
 
 /// What this device is asked for this member; its plug is found among the device's.
 AgentCall call_of(const FenceDevice& device, MemberId member, const std::string& node);
@@ -167,12 +167,12 @@ std::string presentable(std::string_view text, std::size_t bytes_max);
 /// One line of JSON. Whatever stands in an answer's texts, a reader takes it: line breaks become
 /// blanks, bytes that are no UTF-8 are replaced, what is too long is cut. An order with such a text
 /// is refused by its reader, since an agent would take it for something else.
-std::string to_text(const FenceOrder& order);
-std::string to_text(const FenceAnswer& answer);
+std::string to_text(const AgentJob& order);
+std::string to_text(const AgentReport& answer);
 
 /// The message, or what is wrong with it. Strict: a field that is missing, unknown or out of its
 /// bounds is an error.
-tl::expected<FenceOrder, std::string> parse_fence_order(std::string_view text);
-tl::expected<FenceAnswer, std::string> parse_fence_answer(std::string_view text);
+tl::expected<AgentJob, std::string> parse_agent_job(std::string_view text);
+tl::expected<AgentReport, std::string> parse_agent_report(std::string_view text);
 
 }  // namespace inquest::wire

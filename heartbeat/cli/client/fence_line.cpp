@@ -43,7 +43,7 @@ Or<FenceLine> FenceLine::connect(const std::filesystem::path& folder) {
     return FenceLine(std::move(fd), std::move(path));
 }
 
-Or<wire::FenceAnswer> FenceLine::rehearse(const wire::AgentCall& call) {
+Or<wire::AgentReport> FenceLine::rehearse(const wire::AgentCall& call) {
     ++last_.value;
     const std::string order = wire::to_text(wire::FenceRehearse{.id = last_, .call = call});
     if (::send(socket_.get(), order.data(), order.size(), MSG_NOSIGNAL) < 0)
@@ -62,10 +62,10 @@ Or<wire::FenceAnswer> FenceLine::rehearse(const wire::AgentCall& call) {
         const ssize_t length = ::recv(socket_.get(), text.data(), text.size(), 0);
         if (length < 0 && errno == EINTR) continue;
         if (length <= 0) return trouble(path_, length == 0 ? ECONNRESET : errno);
-        const auto answer = wire::parse_fence_answer(
+        const auto answer = wire::parse_agent_report(
             std::string_view(text).substr(0, static_cast<std::size_t>(length)));
         if (!answer) return trouble(path_, EPROTO);
-        if (answer->id == last_ && answer->answer != wire::FenceWord::begun) return *answer;
+        if (answer->id == last_ && answer->answer != wire::AgentOutcome::begun) return *answer;
     }
 }
 

@@ -16,7 +16,7 @@ class FenceLine {
 
     /// All steps of a power-off but the last. Waits as long as the device may take, and a little
     /// for inquest-fenced itself.
-    Or<wire::FenceAnswer> rehearse(const wire::AgentCall& call);
+    Or<wire::AgentReport> rehearse(const wire::AgentCall& call);
 
  private:
     FenceLine(Descriptor socket, std::filesystem::path path)
@@ -24,7 +24,7 @@ class FenceLine {
 
     Descriptor socket_;
     std::filesystem::path path_;
-    wire::FenceOrderId last_;
+    wire::AgentJobId last_;
 };
 
 }  // namespace inquest::cli

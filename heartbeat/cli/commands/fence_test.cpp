@@ -53,7 +53,7 @@ Json not_rehearsed(const FencePart& part, const std::string& why) {
             {"steps", Json::array()}};
 }
 
-Json rehearsed(const FencePart& part, const wire::FenceAnswer& answer) {
+Json rehearsed(const FencePart& part, const wire::AgentReport& answer) {
     Json steps = Json::array();
     for (const wire::FenceStep& step : answer.steps)
         steps.push_back({{"step", step.step},
@@ -61,7 +61,7 @@ Json rehearsed(const FencePart& part, const wire::FenceAnswer& answer) {
                          {"took_ms", ms(step.took)},
                          {"why", step.why}});
     return {{"part", word(part)},
-            {"ready", answer.answer == wire::FenceWord::ready},
+            {"ready", answer.answer == wire::AgentOutcome::ready},
             {"why", answer.why},
             {"took_ms", ms(answer.took)},
             {"steps", std::move(steps)}};
@@ -193,13 +193,13 @@ wire::Exit run_fence_test(const Command& command) {
     std::optional<wire::ErrorReply> trouble;
     const Json test =
         fence_test(config->cluster, config->self, target->id, [&](const FenceDevice& device) {
-            if (trouble) return wire::FenceAnswer{};
+            if (trouble) return wire::AgentReport{};
             say(fmt::format("{} is asked about {}...\n", device.name, name));
-            Or<wire::FenceAnswer> answer =
+            Or<wire::AgentReport> answer =
                 fenced->rehearse(wire::call_of(device, target->id, name));
             if (answer) return std::move(*answer);
             trouble = answer.error();
-            return wire::FenceAnswer{};
+            return wire::AgentReport{};
         });
     if (trouble) return refused(*trouble);
     if (command.life.for_real) return go_on_for_real(command, test);

@@ -12,7 +12,7 @@
 namespace inquest::cli {
 
 /// Asks a device as a power-off would, but for the last step.
-using Rehearse = std::function<wire::FenceAnswer(const FenceDevice&)>;
+using Rehearse = std::function<wire::AgentReport(const FenceDevice&)>;
 
 /// `{"node","from","levels":[{"level","parts":[{"part","ready","why","took_ms","steps":[..]}]}]}`.
 /// `ready` is null where it cannot be rehearsed from `self`. Pre: both are members.

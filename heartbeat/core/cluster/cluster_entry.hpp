@@ -257,16 +257,16 @@ struct FenceBegun {
 };
 
 /// What a device has answered to the member that asked it.
-struct FenceAnswered {
+struct FenceResultRecorded {
     MemberId member;                 ///< that is to be switched off
     std::uint64_t condemnation = 0;  ///< its index
     std::uint64_t attempt = 0;       ///< its index
     std::uint8_t task = 0;           ///< its place in the attempt
     MemberId by;                     ///< who says so
-    FenceResult result = FenceResult::failed;
+    FenceStatus result = FenceStatus::failed;
     std::string why;  ///< it failed
 
-    friend bool operator==(const FenceAnswered&, const FenceAnswered&) = default;
+    friend bool operator==(const FenceResultRecorded&, const FenceResultRecorded&) = default;
 };
 
 /// Every member reads this level: entries are judged by its rules from now on.
@@ -283,7 +283,7 @@ using Sentence =
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
                  Condemned, Acquitted, ConfirmedOff, HoldLifted, TermsSet, SelfFenceElapsed,
                  Released, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
-                 FenceBegun, FenceAnswered, WordWithdrawn, XmlPart, VmGuarded, VmUnguarded,
+                 FenceBegun, FenceResultRecorded, WordWithdrawn, XmlPart, VmGuarded, VmUnguarded,
                  VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed, VmDrifted>;
 
 struct ClusterEntry {

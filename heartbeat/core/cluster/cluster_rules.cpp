@@ -290,7 +290,9 @@ Refusal make(ClusterState& state, const StormGuardSet& said) {
     return set_storm_guard(state, said);
 }
 Refusal make(ClusterState& state, const FenceBegun& said) { return begin_fence(state, said); }
-Refusal make(ClusterState& state, const FenceAnswered& said) { return answer_fence(state, said); }
+Refusal make(ClusterState& state, const FenceResultRecorded& said) {
+    return answer_fence(state, said);
+}
 // terms_rules.hpp has those about terms.
 Refusal make(ClusterState& state, const TermsSet& said) { return set_terms(state, said); }
 // guest_rules.hpp has those about guarded VMs.
@@ -358,7 +360,7 @@ bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* set = std::get_if<TermsSet>(&entry.body)) return set->member != entry.asked_by;
     if (const auto* said = std::get_if<Released>(&entry.body))
         return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<FenceAnswered>(&entry.body))
+    if (const auto* said = std::get_if<FenceResultRecorded>(&entry.body))
         return said->by != entry.asked_by;
     if (const auto* said = std::get_if<VmReleased>(&entry.body))
         return said->member != entry.asked_by;

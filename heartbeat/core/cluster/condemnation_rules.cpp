@@ -56,7 +56,7 @@ bool has_fenced_itself(const Condemnation& condemnation) {
     return condemnation.receipt == Receipt::released ||
            condemnation.receipt == Receipt::self_fence_elapsed ||
            std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
-               return task.part.kind == FencePart::Kind::itself && task.result == FenceResult::done;
+               return task.part.kind == FencePart::Kind::itself && task.result == FenceStatus::done;
            });
 }
 

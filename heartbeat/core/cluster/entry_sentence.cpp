@@ -17,7 +17,7 @@ std::string false_reports(const AgreedMember* heard) {
     if (has_failed(*heard->condemnation->attempt)) return text;
     for (const FenceTask& task : heard->condemnation->attempt->tasks) {
         if (task.part.kind == FencePart::Kind::device && task.proves == FenceProof::power &&
-            task.result == FenceResult::done)
+            task.result == FenceStatus::done)
             text += fmt::format("; {} reported it as off: check that device", task.part.device);
     }
     return text;
@@ -147,9 +147,9 @@ class Teller {
         return fmt::format("attempt {} to switch {} off begins: {}", begun.number,
                            name(begun.member), asked_by(begun));
     }
-    std::string operator()(const FenceAnswered& answered) const {
+    std::string operator()(const FenceResultRecorded& answered) const {
         const std::string device = device_of(answered);
-        if (answered.result == FenceResult::done)
+        if (answered.result == FenceStatus::done)
             return fmt::format("{} has switched {} off: {} saw it", device, name(answered.member),
                                name(answered.by));
         return fmt::format("{} has not switched {} off, asked by {}: {}", device,
@@ -237,7 +237,7 @@ class Teller {
         return listing(asked);
     }
 
-    std::string device_of(const FenceAnswered& answered) const {
+    std::string device_of(const FenceResultRecorded& answered) const {
         const AgreedMember* member = before_.member(answered.member);
         const bool known = member != nullptr && member->condemnation &&
                            member->condemnation->attempt &&

@@ -14,18 +14,18 @@
 
 namespace inquest {
 
-enum class FenceResult : std::uint8_t {
+enum class FenceStatus : std::uint8_t {
     awaited,
     done,    ///< proven: switched off and seen to be off, its time has passed
     failed,  ///< everything else, late and odd answers among it
 };
-inline constexpr std::size_t fence_results = 3;
+inline constexpr std::size_t fence_statuses = 3;
 
-constexpr std::string_view word(FenceResult result) {
+constexpr std::string_view word(FenceStatus result) {
     switch (result) {
-        case FenceResult::awaited: return "awaited";
-        case FenceResult::done: return "done";
-        case FenceResult::failed: return "failed";
+        case FenceStatus::awaited: return "awaited";
+        case FenceStatus::done: return "done";
+        case FenceStatus::failed: return "failed";
     }
     return "?";
 }
@@ -37,7 +37,7 @@ struct FenceTask {
     FencePart part;
     FenceProof proves = FenceProof::power;  ///< of a device
     MemberId by;                            ///< who asks the device; nobody where it is none
-    FenceResult result = FenceResult::awaited;
+    FenceStatus result = FenceStatus::awaited;
     std::string why;  ///< it failed
 
     friend bool operator==(const FenceTask&, const FenceTask&) = default;

@@ -64,7 +64,7 @@ Duration patience(const ClusterState& state, const FenceTask& task) {
 bool is_stuck(const ClusterState& state, const FenceAttempt& attempt, const FenceHands& hands,
               Duration begun) {
     return std::any_of(attempt.tasks.begin(), attempt.tasks.end(), [&](const FenceTask& task) {
-        if (task.part.kind != Kind::device || task.result != FenceResult::awaited) return false;
+        if (task.part.kind != Kind::device || task.result != FenceStatus::awaited) return false;
         const bool there = std::find(hands.begin(), hands.end(), task.by) != hands.end();
         return !there || begun >= patience(state, task);
     });
@@ -80,17 +80,17 @@ int rounds_of(const AgreedMember& target) {
 
 bool has_failed(const FenceAttempt& attempt) {
     return std::any_of(attempt.tasks.begin(), attempt.tasks.end(),
-                       [](const FenceTask& task) { return task.result == FenceResult::failed; });
+                       [](const FenceTask& task) { return task.result == FenceStatus::failed; });
 }
 
 bool is_complete(const FenceAttempt& attempt) {
     return std::all_of(attempt.tasks.begin(), attempt.tasks.end(),
-                       [](const FenceTask& task) { return task.result == FenceResult::done; });
+                       [](const FenceTask& task) { return task.result == FenceStatus::done; });
 }
 
 bool awaits_device(const FenceAttempt& attempt) {
     return std::any_of(attempt.tasks.begin(), attempt.tasks.end(), [](const FenceTask& task) {
-        return task.part.kind == Kind::device && task.result == FenceResult::awaited;
+        return task.part.kind == Kind::device && task.result == FenceStatus::awaited;
     });
 }
 

@@ -193,7 +193,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     return Refusal::none;
 }
 
-EntryRefusal answer_fence(ClusterState& state, const FenceAnswered& answered) {
+EntryRefusal answer_fence(ClusterState& state, const FenceResultRecorded& answered) {
     Condemnation* stands = standing(state, answered.member, answered.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
     if (stands->receipt != Receipt::none) return Refusal::already;
@@ -201,8 +201,8 @@ EntryRefusal answer_fence(ClusterState& state, const FenceAnswered& answered) {
     if (answered.task >= stands->attempt->tasks.size()) return Refusal::malformed;
     FenceTask& task = stands->attempt->tasks[answered.task];
     if (task.part.kind != Kind::device || task.by != answered.by) return Refusal::not_fit;
-    if (task.result != FenceResult::awaited) return Refusal::already;
-    if (answered.result == FenceResult::awaited || answered.why.size() > fence_why_bytes_max)
+    if (task.result != FenceStatus::awaited) return Refusal::already;
+    if (answered.result == FenceStatus::awaited || answered.why.size() > fence_why_bytes_max)
         return Refusal::malformed;
     task.result = answered.result;
     task.why = answered.why;
@@ -224,8 +224,8 @@ bool note_elapsed(const ClusterState& state, const AgreedMember& member,
     if (!condemnation.attempt) return false;
     bool noted = false;
     for (FenceTask& task : condemnation.attempt->tasks) {
-        if (task.part.kind != Kind::itself || task.result != FenceResult::awaited) continue;
-        task.result = FenceResult::done;
+        if (task.part.kind != Kind::itself || task.result != FenceStatus::awaited) continue;
+        task.result = FenceStatus::done;
         noted = true;
     }
     conclude(state, member.id, condemnation);

@@ -33,7 +33,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun);
 /// The last thing that its level asks for makes it a receipt. Where that is a storage cut it is one
 /// only if every VM that the node owns lies on what was cut; else these VMs alone are free, and the
 /// other levels go on.
-EntryRefusal answer_fence(ClusterState& state, const FenceAnswered& answered);
+EntryRefusal answer_fence(ClusterState& state, const FenceResultRecorded& answered);
 /// Its lease and its watchdog have run out: a proof by itself where the plan says so, and the part
 /// of a level where that asks for more. False: neither is so.
 bool note_elapsed(const ClusterState& state, const AgreedMember& member,

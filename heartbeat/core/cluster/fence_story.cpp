@@ -23,18 +23,18 @@ std::string told(const ClusterState& state, const FenceTask& task) {
     switch (task.part.kind) {
         case Kind::device: break;
         case Kind::itself:
-            return task.result == FenceResult::done
+            return task.result == FenceStatus::done
                        ? "its lease and its watchdog have run out"
                        : "its lease and its watchdog must have run out too";
         case Kind::operators_word: return "a person must give their word";
     }
     switch (task.result) {
-        case FenceResult::awaited:
+        case FenceStatus::awaited:
             return fmt::format("{} is asked by {}", what, name_of(state, task.by));
-        case FenceResult::done:
+        case FenceStatus::done:
             return fmt::format("{} has switched it off, asked by {}", what,
                                name_of(state, task.by));
-        case FenceResult::failed:
+        case FenceStatus::failed:
             return fmt::format("{} failed, asked by {}: {}", what, name_of(state, task.by),
                                task.why);
     }
@@ -102,7 +102,7 @@ std::string switched_by(const ClusterState& state, const AgreedMember& member) {
 std::string fence_facts(const ClusterState& state, const ClusterEntry& entry) {
     if (const auto* begun = std::get_if<FenceBegun>(&entry.body))
         return fmt::format("fenced={} result=begun", name_of(state, begun->member));
-    const auto* answered = std::get_if<FenceAnswered>(&entry.body);
+    const auto* answered = std::get_if<FenceResultRecorded>(&entry.body);
     if (answered == nullptr) return "";
     const AgreedMember* member = state.member(answered->member);
     const bool is_known = member != nullptr && member->condemnation &&

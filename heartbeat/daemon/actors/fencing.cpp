@@ -78,7 +78,7 @@ bool Fencing::connect() {
     return true;
 }
 
-void Fencing::ask(const agreement::FenceOrder& order) {
+void Fencing::ask(const agreement::FenceRequest& order) {
     journal_.say(Level::notice,
                  fmt::format("fence: asks {} to switch {} off{}", order.device.name, order.node,
                              order.look_first ? ", and looks first" : ""));
@@ -88,7 +88,7 @@ void Fencing::ask(const agreement::FenceOrder& order) {
          .device = order.device.name,
          .node = order.node,
          .objection = objection_to(order.device, order.target)},
-        [&](wire::FenceOrderId number) -> wire::FenceOrder {
+        [&](wire::AgentJobId number) -> wire::AgentJob {
             return wire::FenceOff{
                 .id = number,
                 .call = wire::call_of(order.device, order.target, order.node),
@@ -100,13 +100,13 @@ void Fencing::probe(const FenceDevice& device, MemberId target, const std::strin
                     Probed probed) {
     const Duration timeout = std::min(device.timeout, probe_time);
     order({.id = {},
-           .good = wire::FenceWord::ready,
+           .good = wire::AgentOutcome::ready,
            .gives_up = read_clocks().now + timeout + fence_answer_time / 2,
            .device = device.name,
            .node = node,
            .probed = std::move(probed),
            .objection = objection_to(device, target)},
-          [&](wire::FenceOrderId number) -> wire::FenceOrder {
+          [&](wire::AgentJobId number) -> wire::AgentJob {
               wire::FenceProbe made{.id = number, .call = wire::call_of(device, target, node)};
               made.call.timeout = timeout;
               return made;
@@ -116,12 +116,12 @@ void Fencing::probe(const FenceDevice& device, MemberId target, const std::strin
 std::uint64_t Fencing::let_in(const FenceDevice& device, MemberId self, const std::string& node,
                               Probed answered) {
     order({.id = {},
-           .good = wire::FenceWord::done,
+           .good = wire::AgentOutcome::done,
            .gives_up = read_clocks().now + device.timeout + fence_answer_time / 2,
            .device = device.name,
            .node = node,
            .probed = std::move(answered)},
-          [&](wire::FenceOrderId number) -> wire::FenceOrder {
+          [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceOn{.id = number, .call = wire::call_of(device, self, node)};
           });
     return last_number_;
@@ -130,13 +130,13 @@ std::uint64_t Fencing::let_in(const FenceDevice& device, MemberId self, const st
 std::uint64_t Fencing::cut_again(const FenceDevice& device, MemberId target,
                                  const std::string& node, Probed answered) {
     order({.id = {},
-           .good = wire::FenceWord::off,
+           .good = wire::AgentOutcome::off,
            .gives_up = read_clocks().now + device.timeout + fence_answer_time / 2,
            .device = device.name,
            .node = node,
            .probed = std::move(answered),
            .objection = objection_to(device, target)},
-          [&](wire::FenceOrderId number) -> wire::FenceOrder {
+          [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceOff{.id = number,
                                     .call = wire::call_of(device, target, node),
                                     .look_first = wire::LookFirst::yes};
@@ -147,7 +147,7 @@ std::uint64_t Fencing::cut_again(const FenceDevice& device, MemberId target,
 void Fencing::give_up(std::uint64_t number) {
     if (waiting_.erase(number) == 0) return;
     if (line_)
-        say(line_->native_handle(), wire::to_text(wire::FenceGiveUp{wire::FenceOrderId(number)}));
+        say(line_->native_handle(), wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
     arm();
 }
 
@@ -160,7 +160,7 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
                             fmt::format("alerts: {} is not told of one: it is busy with {} others",
                                         program, under_way));
     order({.id = {},
-           .good = wire::FenceWord::done,
+           .good = wire::AgentOutcome::done,
            .gives_up = read_clocks().now + notice_time + fence_answer_time / 2,
            .device = program,
            .node = "",
@@ -170,7 +170,7 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
                        journal_.say(Level::warning,
                                     fmt::format("alerts: {} was not told: {}", program, why));
                }},
-          [&](wire::FenceOrderId number) -> wire::FenceOrder {
+          [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceNotify{.id = number,
                                        .program = program,
                                        .environment = std::move(environment),
@@ -178,12 +178,11 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
           });
 }
 
-void Fencing::order(Waiting waiting,
-                    const std::function<wire::FenceOrder(wire::FenceOrderId)>& made) {
+void Fencing::order(Waiting waiting, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {
     const std::uint64_t number = ++last_number_;
     std::string failure = waiting.objection;
     waiting_[number] = std::move(waiting);
-    const std::string text = wire::to_text(made(wire::FenceOrderId(number)));
+    const std::string text = wire::to_text(made(wire::AgentJobId(number)));
     if (failure.empty() && (!connect() || !say(line_->native_handle(), text)))
         failure = trouble_.empty() ? "inquest-fenced takes no orders" : trouble_;
     // Not at once: the caller is in the middle of a step.
@@ -192,7 +191,7 @@ void Fencing::order(Waiting waiting,
     arm();
 }
 
-void Fencing::drop(const agreement::FenceOrderId& id) {
+void Fencing::drop(const agreement::FenceRequestId& id) {
     for (auto waits = waiting_.begin(); waits != waiting_.end();) {
         if (waits->second.probed || waits->second.id != id) {
             ++waits;
@@ -200,7 +199,7 @@ void Fencing::drop(const agreement::FenceOrderId& id) {
         }
         if (line_)
             say(line_->native_handle(),
-                wire::to_text(wire::FenceGiveUp{wire::FenceOrderId(waits->first)}));
+                wire::to_text(wire::FenceGiveUp{wire::AgentJobId(waits->first)}));
         journal_.say(Level::notice, fmt::format("fence: nobody waits for {} to switch {} off any "
                                                 "more",
                                                 waits->second.device, waits->second.node));
@@ -224,7 +223,7 @@ void Fencing::hear() {
             ::recv(line->native_handle(), buffer.data(), buffer.size(), MSG_DONTWAIT);
         if (got < 0 && (errno == EAGAIN || errno == EINTR)) return wait_for_answer();
         if (got <= 0) return lose("inquest-fenced has ended");
-        const auto answer = wire::parse_fence_answer(
+        const auto answer = wire::parse_agent_report(
             std::string_view(buffer.data(), static_cast<std::size_t>(got)));
         if (!answer) return lose("inquest-fenced is not understood: " + answer.error());
         take(*answer);
@@ -239,8 +238,8 @@ void Fencing::lose(const std::string& why) {
     while (!waiting_.empty()) settle(waiting_.begin()->first, false, why);
 }
 
-void Fencing::take(const wire::FenceAnswer& answer) {
-    if (answer.answer == wire::FenceWord::begun) return;
+void Fencing::take(const wire::AgentReport& answer) {
+    if (answer.answer == wire::AgentOutcome::begun) return;
     const auto waits = waiting_.find(answer.id.value);
     if (waits == waiting_.end()) return;
     settle(answer.id.value, answer.answer == waits->second.good, answer.why);
@@ -257,7 +256,7 @@ void Fencing::settle(std::uint64_t number, bool good, const std::string& why) {
     journal_.say(good ? Level::notice : Level::error,
                  fmt::format("fence: {} {} {} off: {}", settled.device,
                              good ? "has switched" : "has not switched", settled.node, shown));
-    answered_({settled.id, good ? FenceResult::done : FenceResult::failed, good ? "" : shown});
+    answered_({settled.id, good ? FenceStatus::done : FenceStatus::failed, good ? "" : shown});
 }
 
 /// inquest-fenced keeps time itself; this is for one that does not. It may have slept: what it
@@ -270,8 +269,7 @@ void Fencing::give_up_late_ones() {
     }
     for (const std::uint64_t number : late) {
         if (line_)
-            say(line_->native_handle(),
-                wire::to_text(wire::FenceGiveUp{wire::FenceOrderId(number)}));
+            say(line_->native_handle(), wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
         settle(number, false, "inquest-fenced has not answered in time");
     }
     arm();

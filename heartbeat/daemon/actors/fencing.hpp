@@ -24,15 +24,15 @@ namespace inquest::daemon {
 
 class Fencing {
  public:
-    using Answered = std::function<void(const agreement::FenceReply&)>;
+    using Answered = std::function<void(const agreement::FenceResult&)>;
     /// Whether a device could do it, or has let this node in; and what was seen.
     using Probed = std::function<void(bool, const std::string&)>;
 
     Fencing(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
             const ClusterState& state, Answered answered);
 
-    void ask(const agreement::FenceOrder& order);
-    void drop(const agreement::FenceOrderId& id);
+    void ask(const agreement::FenceRequest& order);
+    void drop(const agreement::FenceRequestId& id);
     /// Could this device switch that member off? Changes nothing. `probed` is called once, later.
     void probe(const FenceDevice& device, MemberId target, const std::string& node, Probed probed);
     /// This device is to let this node back to its storage. `answered` is called once, later,
@@ -53,8 +53,8 @@ class Fencing {
 
  private:
     struct Waiting {
-        agreement::FenceOrderId id;
-        wire::FenceWord good = wire::FenceWord::off;  ///< the one answer that is good
+        agreement::FenceRequestId id;
+        wire::AgentOutcome good = wire::AgentOutcome::off;  ///< the one answer that is good
         Instant gives_up{};
         std::string device;
         std::string node;         ///< empty: a notice
@@ -63,13 +63,13 @@ class Fencing {
     };
     using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
-    void order(Waiting waiting, const std::function<wire::FenceOrder(wire::FenceOrderId)>& made);
+    void order(Waiting waiting, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
     std::string objection_to(const FenceDevice& device, MemberId target) const;
     bool connect();
     void wait_for_answer();
     void hear();
     void lose(const std::string& why);
-    void take(const wire::FenceAnswer& answer);
+    void take(const wire::AgentReport& answer);
     void settle(std::uint64_t number, bool good, const std::string& why);
     void give_up_late_ones();
     void arm();

@@ -71,7 +71,7 @@ void StandingCuts::follow(const ClusterState& state, Instant now) {
     arm();
 }
 
-bool StandingCuts::repeat(const agreement::FenceOrder& order, const Fencing::Answered& answered) {
+bool StandingCuts::repeat(const agreement::FenceRequest& order, const Fencing::Answered& answered) {
     const StandingCut cut{order.device, order.target, order.node};
     const auto one = std::find_if(all_.begin(), all_.end(),
                                   [&](const Watched& each) { return each.cut == cut; });
@@ -81,7 +81,7 @@ bool StandingCuts::repeat(const agreement::FenceOrder& order, const Fencing::Ans
         cut.device, cut.target, cut.node,
         [this, cut, id = order.id, answered](bool done, const std::string& why) {
             take(cut, done, why);
-            answered({id, done ? FenceResult::done : FenceResult::failed, done ? "" : why});
+            answered({id, done ? FenceStatus::done : FenceStatus::failed, done ? "" : why});
         });
     return true;
 }

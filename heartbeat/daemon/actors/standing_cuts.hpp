@@ -39,7 +39,7 @@ class StandingCuts {
     void follow(const ClusterState& state, Instant now);
     /// Carries out an attempt that repeats a standing cut, since it may be the first to find that
     /// cut lifted. False: the order is no such one.
-    bool repeat(const agreement::FenceOrder& order, const Fencing::Answered& answered);
+    bool repeat(const agreement::FenceRequest& order, const Fencing::Answered& answered);
 
  private:
     struct Watched {

@@ -28,7 +28,7 @@ std::string first_line(Incarnation incarnation) {
 std::string order_of(const FenceDevice& device, const AgreedMember& member) {
     wire::AgentCall call = wire::call_of(device, member.id, member.name);
     call.timeout = fence_timeout_default;
-    return wire::to_text(wire::FenceOn{wire::FenceOrderId(1), std::move(call)});
+    return wire::to_text(wire::FenceOn{wire::AgentJobId(1), std::move(call)});
 }
 
 bool owns_any_in(const ClusterState& state, MemberId member, Incarnation incarnation) {

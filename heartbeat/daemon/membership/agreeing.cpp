@@ -137,7 +137,7 @@ Agreeing::Agreeing(Parts parts)
       bus_ready_(parts.io, ::dup(bus_->fd())),
       timer_(parts.io),
       fencing_(parts.io, parts.fenced, parts.journal, agreement_.state(),
-               [this](const agreement::FenceReply& reply) {
+               [this](const agreement::FenceResult& reply) {
                    step(reply);
                    tell_fence();
                }),
@@ -442,8 +442,8 @@ void Agreeing::carry(const agreement::CoordinatorChanged& changed) {
     followers_.tell(told);
 }
 
-void Agreeing::carry(const agreement::FenceOrder& order) {
-    const auto answered = [this](const agreement::FenceReply& reply) {
+void Agreeing::carry(const agreement::FenceRequest& order) {
+    const auto answered = [this](const agreement::FenceResult& reply) {
         step(reply);
         tell_fence();
     };

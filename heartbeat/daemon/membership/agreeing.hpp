@@ -164,7 +164,7 @@ class Agreeing final : private bus::Sink {
     void carry(const agreement::Diverged& diverged);
     void carry(const agreement::Unreadable& unreadable);
     void carry(const agreement::Outdated& outdated);
-    void carry(const agreement::FenceOrder& order);
+    void carry(const agreement::FenceRequest& order);
     void carry(const agreement::DropFence& drop) { fencing_.drop(drop.id); }
 
     void know(const config::HostConfig& config);

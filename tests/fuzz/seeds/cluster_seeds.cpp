@@ -126,7 +126,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"storm_guard_set", StormGuardSet{{.limit = 2, .window = 10min}}},
         {"fence_begun", FenceBegun{second, 8, 1, 0, {MemberId(1)}, 1000}},
         {"fence_answered",
-         FenceAnswered{second, 8, 9, 0, MemberId(1), FenceResult::failed, "no route"}},
+         FenceResultRecorded{second, 8, 9, 0, MemberId(1), FenceStatus::failed, "no route"}},
         {"xml_part", XmlPart{xml, 0, "<domain/>"}},
         {"xml_part_later", XmlPart{xml, 3, "main/>"}},
         {"vm_guarded", VmGuarded{web, "web", vm_terms(), {}}},

@@ -53,13 +53,13 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
         known->attempt = told->index;
         known->level = said->level;
     }
-    if (const auto* said = std::get_if<FenceAnswered>(&body)) judge_answer(world, *said);
+    if (const auto* said = std::get_if<FenceResultRecorded>(&body)) judge_answer(world, *said);
 }
 
-void FenceOracle::judge_answer(const World& world, const FenceAnswered& answered) {
+void FenceOracle::judge_answer(const World& world, const FenceResultRecorded& answered) {
     const Standing* known = standing(answered.condemnation);
     const auto place = world.place(answered.member);
-    if (answered.result != FenceResult::done || known == nullptr || !place) return;
+    if (answered.result != FenceStatus::done || known == nullptr || !place) return;
     // A storage device leaves the power on; the owner oracle judges its cut.
     const FencePart& part =
         world.cluster().members[*place].fence.levels[known->level][answered.task];

@@ -40,7 +40,7 @@ class FenceOracle : public Watcher {
     };
 
     Standing* standing(std::uint64_t condemnation);
-    void judge_answer(const World& world, const FenceAnswered& answered);
+    void judge_answer(const World& world, const FenceResultRecorded& answered);
     void broken(const World& world, std::string rule, std::string what);
 
     std::vector<Standing> condemned_;

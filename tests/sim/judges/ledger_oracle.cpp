@@ -248,7 +248,7 @@ bool rests_on_a_cut(const Condemnation& condemnation) {
     const auto& tasks = condemnation.attempt->tasks;
     return std::all_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
         return task.part.kind == FencePart::Kind::device ? task.proves == FenceProof::storage
-                                                         : task.result != FenceResult::done;
+                                                         : task.result != FenceStatus::done;
     });
 }
 

@@ -20,8 +20,8 @@ std::uint64_t proven_by(const ClusterEntry& entry) {
     if (const auto* said = std::get_if<ConfirmedOff>(&entry.body)) return said->condemnation;
     if (const auto* said = std::get_if<SelfFenceElapsed>(&entry.body)) return said->condemnation;
     if (const auto* said = std::get_if<Released>(&entry.body)) return said->condemnation;
-    const auto* said = std::get_if<FenceAnswered>(&entry.body);
-    return said != nullptr && said->result == FenceResult::done ? said->condemnation : 0;
+    const auto* said = std::get_if<FenceResultRecorded>(&entry.body);
+    return said != nullptr && said->result == FenceStatus::done ? said->condemnation : 0;
 }
 
 std::uint64_t voided_by(const ClusterEntry& entry) {
@@ -118,24 +118,25 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
         if (is_same_machine && member->boot_tag != begun->boot_tag)
             proofs_.push_back({begun->member, Incarnation(begun->incarnation.value - 1), 0});
     }
-    if (const auto* answered = std::get_if<FenceAnswered>(&entry.body)) take_cut(world, *answered);
+    if (const auto* answered = std::get_if<FenceResultRecorded>(&entry.body))
+        take_cut(world, *answered);
     const std::uint64_t condemnation = proven_by(entry);
     const AgreedMember* member = condemnation == 0 ? nullptr : proven(state_, condemnation);
     if (member == nullptr || member->condemnation->receipt == Receipt::storage_cut) return;
     proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
     const auto place = world.place(member->id);
     const bool by_word = std::holds_alternative<ConfirmedOff>(entry.body);
-    const bool by_device = std::holds_alternative<FenceAnswered>(entry.body);
+    const bool by_device = std::holds_alternative<FenceResultRecorded>(entry.body);
     const bool has_power = (place && world.host(*place).power() != Host::Power::off) ||
                            has_former_machine(world, member->id);
     // A device that errs is the fence oracle's to judge.
     if (has_power && (by_word || by_device)) lied_about_.push_back(member->id);
 }
 
-void OwnerOracle::take_cut(const World& world, const FenceAnswered& answered) {
+void OwnerOracle::take_cut(const World& world, const FenceResultRecorded& answered) {
     const Condemnation& stands = *state_.member(answered.member)->condemnation;
     const FenceDevice& device = *state_.device(stands.attempt->tasks[answered.task].part.device);
-    if (answered.result != FenceResult::done || device.proves != FenceProof::storage) return;
+    if (answered.result != FenceStatus::done || device.proves != FenceProof::storage) return;
     std::vector<std::string> cut = device.covers;
     for (const Proof& proof : proofs_) {
         if (proof.condemnation != stands.index || !proof.storages) continue;

@@ -40,7 +40,7 @@ class OwnerOracle : public Watcher {
 
     void take_proofs(const World& world, const ClusterState& before, const ClusterEntry& entry);
     void judge_owners(const World& world, const ClusterState& before, const ClusterEntry& entry);
-    void take_cut(const World& world, const FenceAnswered& answered);
+    void take_cut(const World& world, const FenceResultRecorded& answered);
     bool is_proven(const GuardedVm& vm) const;
     Nodes writers(const World& world, const VmUuid& vm) const;
     bool is_lied_about(const World& world, const Nodes& places) const;

@@ -39,7 +39,7 @@ std::uint32_t FenceYard::begin(FenceWork work) {
     return static_cast<std::uint32_t>(works_.size() - 1);
 }
 
-void FenceYard::drop(std::size_t by, std::uint32_t run, const agreement::FenceOrderId& id) {
+void FenceYard::drop(std::size_t by, std::uint32_t run, const agreement::FenceRequestId& id) {
     for (FenceWork& work : works_) {
         if (work.by == by && work.run == run && work.order.id == id) work.dropped = true;
     }

@@ -20,7 +20,7 @@ struct FenceWork {
     std::size_t by = 0;      ///< the machine whose daemon asked
     std::uint32_t run = 0;   ///< of that daemon
     std::size_t target = 0;  ///< the machine that it switches
-    agreement::FenceOrder order;
+    agreement::FenceRequest order;
     Duration takes{};      ///< until it has done it
     bool dropped = false;  ///< nobody waits for it
 };
@@ -43,7 +43,7 @@ class FenceYard {
 
     /// Its number, for as long as the world lives.
     std::uint32_t begin(FenceWork work);
-    void drop(std::size_t by, std::uint32_t run, const agreement::FenceOrderId& id);
+    void drop(std::size_t by, std::uint32_t run, const agreement::FenceRequestId& id);
     const FenceWork& work(std::uint32_t number) const { return works_[number]; }
 
  private:

@@ -148,7 +148,7 @@ class World {
     void carry_out(std::size_t, const agreement::Diverged&) {}
     void carry_out(std::size_t host, const agreement::Unreadable&);
     void carry_out(std::size_t host, const agreement::Outdated&);
-    void carry_out(std::size_t host, const agreement::FenceOrder& order);
+    void carry_out(std::size_t host, const agreement::FenceRequest& order);
     void carry_out(std::size_t host, const agreement::DropFence& drop);
     void follow(std::size_t host);
     void introduce(std::size_t host);

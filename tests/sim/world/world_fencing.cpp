@@ -16,7 +16,7 @@ constexpr Duration own_request_time = 30s;
 }  // namespace
 
 /// What a device has been told it does, whether anybody still waits for its answer or not.
-void World::carry_out(std::size_t by, const agreement::FenceOrder& order) {
+void World::carry_out(std::size_t by, const agreement::FenceRequest& order) {
     const auto& machines = setup_.cluster.members;
     const auto target = std::find_if(machines.begin(), machines.end(),
                                      [&](const auto& each) { return each.name == order.node; });
@@ -67,9 +67,9 @@ void World::answer_fence(std::uint32_t number) {
     const std::string& device = work.order.device.name;
     const bool late = work.takes > work.order.device.timeout;
     const bool done = !fences_.fails(work.target, device) && !late;
-    step_agreement(work.by, agreement::FenceReply{work.order.id,
-                                                  done ? FenceResult::done : FenceResult::failed,
-                                                  done ? "" : "the device does not answer"});
+    step_agreement(work.by, agreement::FenceResult{work.order.id,
+                                                   done ? FenceStatus::done : FenceStatus::failed,
+                                                   done ? "" : "the device does not answer"});
     tell_fence(work.by);
 }
 

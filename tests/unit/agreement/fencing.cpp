@@ -38,8 +38,8 @@ class FencedWorld : public ArmedWorld {
         });
     }
 
-    std::vector<FenceOrder> orders() const {
-        std::vector<FenceOrder> all;
+    std::vector<FenceRequest> orders() const {
+        std::vector<FenceRequest> all;
         for (int number = 1; number <= 9 && knows(id(number)); ++number) {
             const auto& own = heard(number).orders;
             all.insert(all.end(), own.begin(), own.end());
@@ -70,13 +70,13 @@ TEST_CASE("agreement: a condemned node is switched off by one order, and a recei
     world.crash(lost);
     world.keep_moving({lost}, 3s);
     REQUIRE(world.orders().size() == 1);
-    const FenceOrder order = world.orders().front();
+    const FenceRequest order = world.orders().front();
     CHECK(world.heard(leader.value).orders.size() == 1);
     CHECK(order.target == lost);
     CHECK(order.node == "n" + std::to_string(lost.value));
     CHECK(order.device.name == "bmc-" + order.node);
     CHECK_FALSE(order.look_first);
-    world.reply(leader, {order.id, FenceResult::done, ""});
+    world.reply(leader, {order.id, FenceStatus::done, ""});
     world.tell(leader);
     CHECK(word(world.receipt(lost)) == "power_off");
     world.keep_moving({lost}, 2min);
@@ -104,15 +104,15 @@ TEST_CASE("agreement: whom a person wants off is not acquitted for being heard")
     go_on(1s);
     REQUIRE(world.orders().size() == 1);
     CHECK(world.orders().front().target == other);
-    const FenceOrderId order = world.orders().front().id;
+    const FenceRequestId order = world.orders().front().id;
     SUBCASE("and is off when a device has done it") {
-        world.reply(leader, {order, FenceResult::done, ""});
+        world.reply(leader, {order, FenceStatus::done, ""});
         world.tell(leader);
         go_on(1s);
         CHECK(word(world.receipt(other)) == "power_off");
     }
     SUBCASE("but goes on as a member when nothing could do it") {
-        world.reply(leader, {order, FenceResult::failed, "no route"});
+        world.reply(leader, {order, FenceStatus::failed, "no route"});
         world.tell(leader);
         go_on(1s);
         CHECK_FALSE(world.state(leader.value).member(other)->condemnation.has_value());
@@ -158,11 +158,11 @@ TEST_CASE("agreement: a coordinator that dies over it is followed by one that lo
     world.crash(leader);
     REQUIRE(world.run_until(10s, [&] { return world.coordinator() != nobody; }));
     world.keep_moving({lost}, 3s);
-    const std::vector<FenceOrder> all = world.orders();
+    const std::vector<FenceRequest> all = world.orders();
     REQUIRE(all.size() == 2);
     CHECK(all[0].id != all[1].id);
     CHECK(std::count_if(all.begin(), all.end(),
-                        [](const FenceOrder& order) { return order.look_first; }) == 1);
+                        [](const FenceRequest& order) { return order.look_first; }) == 1);
     SUBCASE("the answer of the first counts for nothing any more") {
         world.start(leader);
         world.run(3s);
@@ -199,7 +199,7 @@ TEST_CASE("agreement: an order is taken back when nobody waits for it any more")
     const auto& dropped = world.heard(leader.value).dropped;
     REQUIRE(dropped.size() == 1);
     CHECK(dropped.front() == world.orders().front().id);
-    world.reply(leader, {world.orders().front().id, FenceResult::failed, "too late"});
+    world.reply(leader, {world.orders().front().id, FenceStatus::failed, "too late"});
     CHECK_FALSE(world.member(leader.value).owed_answer().has_value());
     // The word is taken back: the same attempt goes on, and the device may have acted meanwhile.
     REQUIRE(world.fate(world.ask(leader, WordWithdrawn{lost, world.condemnation(lost).index,
@@ -222,7 +222,7 @@ TEST_CASE("agreement: another member asks where the coordinator may not, and tel
     world.keep_moving({lost}, 3s);
     CHECK(world.heard(leader.value).orders.empty());
     REQUIRE(world.heard(other.value).orders.size() == 1);
-    world.reply(other, {world.heard(other.value).orders[0].id, FenceResult::done, ""});
+    world.reply(other, {world.heard(other.value).orders[0].id, FenceStatus::done, ""});
     world.tell(other);
     CHECK(word(world.receipt(lost)) == "power_off");
     CHECK(world.fault() == "");
@@ -235,7 +235,7 @@ TEST_CASE("agreement: a device that fails is followed by a pause, and asked agai
     world.crash(lost);
     world.keep_moving({lost}, 3s);
     REQUIRE(world.orders().size() == 1);
-    world.reply(leader, {world.orders()[0].id, FenceResult::failed, "no route"});
+    world.reply(leader, {world.orders()[0].id, FenceStatus::failed, "no route"});
     world.tell(leader);
     world.keep_moving({lost}, 8s);
     CHECK(world.orders().size() == 1);
@@ -260,7 +260,7 @@ TEST_CASE(
         CHECK(world.condemnation(others[1]).hold == Hold::too_many);
     }
     SUBCASE("when it is, the guard against storms holds the second until its window is over") {
-        world.reply(leader, {world.orders()[0].id, FenceResult::done, ""});
+        world.reply(leader, {world.orders()[0].id, FenceStatus::done, ""});
         world.tell(leader);
         world.keep_moving({others[0], others[1]}, 3s);
         CHECK(world.condemnation(others[1]).hold == Hold::storm);

@@ -394,7 +394,7 @@ void AgreementWorld::carry_out(MemberId id, const Diverged& diverged) {
     members_.at(id).heard.diverged.push_back(diverged);
 }
 
-void AgreementWorld::carry_out(MemberId id, const FenceOrder& order) {
+void AgreementWorld::carry_out(MemberId id, const FenceRequest& order) {
     members_.at(id).heard.orders.push_back(order);
 }
 

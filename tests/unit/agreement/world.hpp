@@ -66,7 +66,7 @@ class AgreementWorld {
     /// What its core would have decided, as far as it has a say.
     void move(MemberId member, const Motions& motions);
     /// A device has answered to it. Pre: it runs.
-    void reply(MemberId member, const agreement::FenceReply& reply) { step(member, reply); }
+    void reply(MemberId member, const agreement::FenceResult& reply) { step(member, reply); }
     /// Its guard has looked at its hypervisor. Pre: it runs.
     void see(MemberId member, const HypervisorSeen& seen) { step(member, seen); }
     /// What a core says that has missed these for long: those voters testify that run.
@@ -121,8 +121,8 @@ class AgreementWorld {
         std::vector<std::uint64_t> unreadable;
         std::vector<std::string> outdated;  ///< the releases that it would need
         std::vector<agreement::Applied> applied;
-        std::vector<agreement::FenceOrder> orders;
-        std::vector<agreement::FenceOrderId> dropped;
+        std::vector<agreement::FenceRequest> orders;
+        std::vector<agreement::FenceRequestId> dropped;
     };
     const Heard& heard(int number) const { return members_.at(id(number)).heard; }
     std::vector<ClusterEntry> asked() const;
@@ -176,7 +176,7 @@ class AgreementWorld {
     void carry_out(MemberId id, const agreement::Diverged& diverged);
     void carry_out(MemberId id, const agreement::Unreadable& unreadable);
     void carry_out(MemberId id, const agreement::Outdated& outdated);
-    void carry_out(MemberId id, const agreement::FenceOrder& order);
+    void carry_out(MemberId id, const agreement::FenceRequest& order);
     void carry_out(MemberId id, const agreement::DropFence& drop);
     static void read_keys(Member& started);
     void compare(MemberId id);

@@ -31,10 +31,10 @@ ClusterConfig cluster() {
     return made;
 }
 
-wire::FenceAnswer seen(wire::FenceWord word) {
-    const bool ready = word == wire::FenceWord::ready;
+wire::AgentReport seen(wire::AgentOutcome word) {
+    const bool ready = word == wire::AgentOutcome::ready;
     return {
-        .id = wire::FenceOrderId(1),
+        .id = wire::AgentJobId(1),
         .answer = word,
         .why = ready ? "the status is on" : "the agent says that the login failed",
         .took = 412ms,
@@ -50,7 +50,7 @@ TEST_SUITE("cli fence test") {
         std::vector<std::string> asked;
         const Json test = fence_test(cluster(), n1, n3, [&](const FenceDevice& device) {
             asked.push_back(device.name);
-            return seen(wire::FenceWord::ready);
+            return seen(wire::AgentOutcome::ready);
         });
         CHECK(asked == std::vector<std::string>{"bmc-n3"});
         CHECK(fence_test_text(test) ==
@@ -74,8 +74,8 @@ TEST_SUITE("cli fence test") {
     TEST_CASE("what would not do is told with its reason, and in the exit code") {
         const auto tested = [](MemberId from) {
             return fence_test(cluster(), from, n3, [](const FenceDevice& device) {
-                return seen(device.name == "pdu" ? wire::FenceWord::ready
-                                                 : wire::FenceWord::failed);
+                return seen(device.name == "pdu" ? wire::AgentOutcome::ready
+                                                 : wire::AgentOutcome::failed);
             });
         };
         CHECK(fence_test_text(tested(n1))
@@ -89,7 +89,7 @@ TEST_SUITE("cli fence test") {
 
     TEST_CASE("a node without levels is not switched off by anything") {
         const Json test =
-            fence_test(cluster(), n1, n2, [](const FenceDevice&) { return wire::FenceAnswer{}; });
+            fence_test(cluster(), n1, n2, [](const FenceDevice&) { return wire::AgentReport{}; });
         CHECK(fence_test_text(test) == "n2 has no levels: nothing switches it off\n");
         CHECK(fence_test_exit(test) == wire::Exit::failed);
     }

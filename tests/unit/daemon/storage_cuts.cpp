@@ -55,7 +55,7 @@ void half_cut(Told& told) {
     condemn(told);
     told.accept(begin(told, 0, {id(1), id(2)}));
     told.accept(answer(told, 0, id(1)));
-    told.accept(answer(told, 1, id(2), FenceResult::failed));
+    told.accept(answer(told, 1, id(2), FenceStatus::failed));
 }
 
 void acquit(Told& told) { told.accept(Acquitted{id(3), condemnation(told).index}); }

@@ -12,7 +12,7 @@ namespace inquest::fence {
 namespace {
 
 using namespace std::chrono_literals;
-using wire::FenceWord;
+using wire::AgentOutcome;
 using wire::LookFirst;
 using How = ProcessEnd::How;
 

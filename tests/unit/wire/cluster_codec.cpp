@@ -76,7 +76,7 @@ FenceAttempt largest_attempt() {
         attempt.tasks.push_back({.part = {FencePart::Kind::device, "bmc"},
                                  .proves = FenceProof::storage,
                                  .by = id(7),
-                                 .result = static_cast<FenceResult>(i % fence_results),
+                                 .result = static_cast<FenceStatus>(i % fence_statuses),
                                  .why = std::string(fence_why_bytes_max, 'w')});
     return attempt;
 }
@@ -165,8 +165,8 @@ std::vector<ClusterEntry> one_of_each() {
     add(StormGuardSet{{.limit = 255, .window = Duration(17)}});
     add(FenceBegun{id(17), std::uint64_t{1} << 46, 65535, 255,
                    std::vector<MemberId>(fence_parts_max, id(18)), -8});
-    add(FenceAnswered{id(18), std::uint64_t{1} << 47, std::uint64_t{1} << 48, 255, id(19),
-                      FenceResult::failed, std::string(fence_why_bytes_max, 'w')});
+    add(FenceResultRecorded{id(18), std::uint64_t{1} << 47, std::uint64_t{1} << 48, 255, id(19),
+                            FenceStatus::failed, std::string(fence_why_bytes_max, 'w')});
     add(WordWithdrawn{id(20), std::uint64_t{1} << 49, std::string(name_bytes_max, 'q')});
     add(XmlPart{DomainXml::named(~std::uint64_t{0}, 2000), 1000,
                 std::string(xml_part_bytes_max, '<')});

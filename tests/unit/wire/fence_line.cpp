@@ -41,34 +41,34 @@ std::string with(std::string text, const std::string& old, const std::string& fr
 TEST_CASE("an order to inquest-fenced is the same on both sides") {
     struct Row {
         const char* why;
-        FenceOrder order;
+        AgentJob order;
         std::string text;
     };
     const Row rows[] = {
-        {"somebody else may have begun", FenceOff{FenceOrderId(7), bmc_call(), LookFirst::yes},
+        {"somebody else may have begun", FenceOff{AgentJobId(7), bmc_call(), LookFirst::yes},
          off_text()},
-        {"nobody has", FenceOff{FenceOrderId(7), bmc_call(), LookFirst::no},
+        {"nobody has", FenceOff{AgentJobId(7), bmc_call(), LookFirst::no},
          with(off_text(), "true", "false")},
-        {"let it in", FenceOn{FenceOrderId(11), bmc_call()},
+        {"let it in", FenceOn{AgentJobId(11), bmc_call()},
          R"({"device":)" + device_text +
              R"(,"id":11,"node":"n3","order":"on","plug":"4","timeout_ms":20000})"},
-        {"could it?", FenceProbe{FenceOrderId(8), bmc_call()},
+        {"could it?", FenceProbe{AgentJobId(8), bmc_call()},
          R"({"device":)" + device_text +
              R"(,"id":8,"node":"n3","order":"probe","plug":"4","timeout_ms":20000})"},
-        {"all but the last step", FenceRehearse{FenceOrderId(fence_order_id_max), bmc_call()},
+        {"all but the last step", FenceRehearse{AgentJobId(agent_job_id_max), bmc_call()},
          R"({"device":)" + device_text +
              R"(,"id":9007199254740992,"node":"n3","order":"rehearse","plug":"4",)"
              R"("timeout_ms":20000})"},
-        {"never mind", FenceGiveUp{FenceOrderId(1)}, R"({"id":1,"order":"give-up"})"},
+        {"never mind", FenceGiveUp{AgentJobId(1)}, R"({"id":1,"order":"give-up"})"},
         {"tell people",
-         FenceNotify{FenceOrderId(10), "/usr/local/bin/page", {{"INQUEST_EVENT", "a=b c"}}, 10s},
+         FenceNotify{AgentJobId(10), "/usr/local/bin/page", {{"INQUEST_EVENT", "a=b c"}}, 10s},
          R"({"environment":{"INQUEST_EVENT":"a=b c"},"id":10,"order":"notify",)"
          R"("program":"/usr/local/bin/page","timeout_ms":10000})"},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
         CHECK(to_text(row.order) == row.text);
-        const auto read = parse_fence_order(row.text);
+        const auto read = parse_agent_job(row.text);
         REQUIRE_MESSAGE(read.has_value(), read.error());
         CHECK(*read == row.order);
     }
@@ -116,7 +116,7 @@ TEST_CASE("an order that is none is refused") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        const auto read = parse_fence_order(row.text);
+        const auto read = parse_agent_job(row.text);
         REQUIRE_FALSE(read.has_value());
         CHECK_MESSAGE(read.error().find(row.named) != std::string::npos, read.error());
     }
@@ -128,28 +128,28 @@ TEST_CASE("as many options as a device may have, and not one more") {
         call.device.options.clear();
         for (std::size_t i = 0; i < options; ++i)
             call.device.options.push_back({std::string(1, static_cast<char>('a' + i)), "v"});
-        return to_text(FenceOrder(FenceProbe{FenceOrderId(1), call}));
+        return to_text(AgentJob(FenceProbe{AgentJobId(1), call}));
     };
-    CHECK(parse_fence_order(call_with(fence_options_max)).has_value());
-    CHECK_FALSE(parse_fence_order(call_with(fence_options_max + 1)).has_value());
+    CHECK(parse_agent_job(call_with(fence_options_max)).has_value());
+    CHECK_FALSE(parse_agent_job(call_with(fence_options_max + 1)).has_value());
 }
 
 TEST_CASE("an answer is the same on both sides") {
     struct Row {
         const char* why;
-        FenceAnswer answer;
+        AgentReport answer;
         std::string text;
     };
     const Row rows[] = {
         {"its agent runs",
-         {FenceOrderId(7), FenceWord::begun, "", 1ms, {}},
+         {AgentJobId(7), AgentOutcome::begun, "", 1ms, {}},
          R"({"answer":"begun","id":7,"steps":[],"took_ms":1,"why":""})"},
         {"the proof",
-         {FenceOrderId(7), FenceWord::off, "status said off", 3120ms, {}},
+         {AgentJobId(7), AgentOutcome::off, "status said off", 3120ms, {}},
          R"({"answer":"off","id":7,"steps":[],"took_ms":3120,"why":"status said off"})"},
         {"a rehearsal",
-         {FenceOrderId(9),
-          FenceWord::failed,
+         {AgentJobId(9),
+          AgentOutcome::failed,
           "status",
           3s,
           {{"agent", FenceStep::Outcome::good, 0ms, "there"},
@@ -162,7 +162,7 @@ TEST_CASE("an answer is the same on both sides") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         CHECK(to_text(row.answer) == row.text);
-        const auto read = parse_fence_answer(row.text);
+        const auto read = parse_agent_report(row.text);
         REQUIRE_MESSAGE(read.has_value(), read.error());
         CHECK(*read == row.answer);
     }
@@ -186,7 +186,7 @@ TEST_CASE("whatever stands in an answer, it can be read") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         const auto read =
-            parse_fence_answer(to_text(FenceAnswer{.id = FenceOrderId(1), .why = row.said}));
+            parse_agent_report(to_text(AgentReport{.id = AgentJobId(1), .why = row.said}));
         REQUIRE_MESSAGE(read.has_value(), read.error());
         CHECK(read->why.size() <= fence_why_bytes_max);
         if (!row.heard.empty()) CHECK(read->why == row.heard);
@@ -195,7 +195,7 @@ TEST_CASE("whatever stands in an answer, it can be read") {
 
 TEST_CASE("an answer that is none is refused") {
     const std::string sound = R"({"answer":"off","id":7,"steps":[],"took_ms":3,"why":"w"})";
-    REQUIRE(parse_fence_answer(sound).has_value());
+    REQUIRE(parse_agent_report(sound).has_value());
     struct Row {
         const char* why;
         std::string text;
@@ -211,7 +211,7 @@ TEST_CASE("an answer that is none is refused") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        CHECK_FALSE(parse_fence_answer(row.text).has_value());
+        CHECK_FALSE(parse_agent_report(row.text).has_value());
     }
 }
 

@@ -115,7 +115,7 @@ TEST_CASE("fence planning: what follows an attempt") {
         CAPTURE(row.why);
         Told told = planned({"bmc-n3", "pdu-a"});
         told.accept(begin(told, 0, {id(1)}));
-        if (row.failed) told.accept(answer(told, 0, id(1), FenceResult::failed));
+        if (row.failed) told.accept(answer(told, 0, id(1), FenceStatus::failed));
         CHECK(next(told, row.fit, row.waits) == row.expect);
     }
 }
@@ -123,9 +123,9 @@ TEST_CASE("fence planning: what follows an attempt") {
 TEST_CASE("fence planning: behind the last level the first again, after a pause") {
     Told told = planned({"bmc-n3", "pdu-a"});
     told.accept(begin(told, 0, {id(1)}));
-    told.accept(answer(told, 0, id(1), FenceResult::failed));
+    told.accept(answer(told, 0, id(1), FenceStatus::failed));
     told.accept(begin(told, 1, {id(1)}));
-    told.accept(answer(told, 0, id(1), FenceResult::failed));
+    told.accept(answer(told, 0, id(1), FenceStatus::failed));
     CHECK(next(told, hands({1, 2}), {.ended = fence_pause_first - 1ns}) == "nothing");
     CHECK(next(told, hands({1, 2}), {.ended = fence_pause_first}) == "level 0 by n1");
 }

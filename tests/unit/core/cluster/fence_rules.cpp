@@ -148,7 +148,7 @@ TEST_CASE("fence rules: nobody is acquitted whom a device may be switching off")
     Told told = begun({"bmc-n3"});
     CHECK(word(told.tell(Acquitted{id(3), condemnation(told).index})) == "being-fenced");
     SUBCASE("when it has failed, nobody is at work any more") {
-        told.accept(answer(told, 0, id(1), FenceResult::failed));
+        told.accept(answer(told, 0, id(1), FenceStatus::failed));
         told.accept(Acquitted{id(3), condemnation(told).index});
     }
     SUBCASE("when it has done its work, the node is off") {
@@ -157,7 +157,7 @@ TEST_CASE("fence rules: nobody is acquitted whom a device may be switching off")
     }
     SUBCASE("one of two has failed, and the other may be at work") {
         Told two = begun({"pdu-a+pdu-b"}, 2);
-        two.accept(answer(two, 0, id(1), FenceResult::failed));
+        two.accept(answer(two, 0, id(1), FenceStatus::failed));
         CHECK(word(two.tell(Acquitted{id(3), condemnation(two).index})) == "being-fenced");
         two.accept(answer(two, 1, id(1)));
         two.accept(Acquitted{id(3), condemnation(two).index});
@@ -167,36 +167,36 @@ TEST_CASE("fence rules: nobody is acquitted whom a device may be switching off")
 TEST_CASE("fence rules: what a device's answer is worth") {
     struct Row {
         const char* why;
-        std::function<void(Told&, FenceAnswered&)> change;
+        std::function<void(Told&, FenceResultRecorded&)> change;
         std::string_view outcome;
         Receipt receipt;
     };
     const Row rows[] = {
-        {"it is off", [](Told&, FenceAnswered&) {}, "accepted", Receipt::power_off},
-        {"it is not", [](Told&, FenceAnswered& said) { said.result = FenceResult::failed; },
+        {"it is off", [](Told&, FenceResultRecorded&) {}, "accepted", Receipt::power_off},
+        {"it is not", [](Told&, FenceResultRecorded& said) { said.result = FenceStatus::failed; },
          "accepted", Receipt::none},
         {"nothing is known yet",
-         [](Told&, FenceAnswered& said) { said.result = FenceResult::awaited; }, "malformed",
+         [](Told&, FenceResultRecorded& said) { said.result = FenceStatus::awaited; }, "malformed",
          Receipt::none},
-        {"of another attempt", [](Told&, FenceAnswered& said) { ++said.attempt; }, "no-attempt",
-         Receipt::none},
-        {"of another condemnation", [](Told&, FenceAnswered& said) { ++said.condemnation; },
+        {"of another attempt", [](Told&, FenceResultRecorded& said) { ++said.attempt; },
+         "no-attempt", Receipt::none},
+        {"of another condemnation", [](Told&, FenceResultRecorded& said) { ++said.condemnation; },
          "no-condemnation", Receipt::none},
-        {"of a task that is not there", [](Told&, FenceAnswered& said) { said.task = 1; },
+        {"of a task that is not there", [](Told&, FenceResultRecorded& said) { said.task = 1; },
          "malformed", Receipt::none},
-        {"by one who did not ask", [](Told&, FenceAnswered& said) { said.by = id(2); }, "not-fit",
-         Receipt::none},
+        {"by one who did not ask", [](Told&, FenceResultRecorded& said) { said.by = id(2); },
+         "not-fit", Receipt::none},
         {"more words than there is room for",
-         [](Told&, FenceAnswered& said) {
-             said.result = FenceResult::failed;
+         [](Told&, FenceResultRecorded& said) {
+             said.result = FenceStatus::failed;
              said.why = std::string(fence_why_bytes_max + 1, 'x');
          },
          "malformed", Receipt::none},
         {"another attempt has begun meanwhile",
-         [](Told& told, FenceAnswered&) { told.accept(begin(told, 0, {id(2)})); }, "no-attempt",
-         Receipt::none},
+         [](Told& told, FenceResultRecorded&) { told.accept(begin(told, 0, {id(2)})); },
+         "no-attempt", Receipt::none},
         {"it boots anew meanwhile",
-         [](Told& told, FenceAnswered&) {
+         [](Told& told, FenceResultRecorded&) {
              told.accept(IncarnationBegun{id(3), Incarnation(5), 50U});
          },
          "no-condemnation", Receipt::none},
@@ -204,7 +204,7 @@ TEST_CASE("fence rules: what a device's answer is worth") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         Told told = begun({"bmc-n3"});
-        FenceAnswered said = answer(told, 0, id(1));
+        FenceResultRecorded said = answer(told, 0, id(1));
         row.change(told, said);
         CHECK(word(told.tell(said)) == row.outcome);
         const auto& stands = told.state.member(id(3))->condemnation;
@@ -226,7 +226,7 @@ TEST_CASE("fence rules: all of a level must succeed") {
     CHECK(word(told.tell(answer(told, 1, id(1)))) == "already");
     told.accept(answer(told, 0, id(1)));
     CHECK(condemnation(told).receipt == Receipt::power_off);
-    CHECK(word(told.tell(answer(told, 0, id(1), FenceResult::failed))) == "already");
+    CHECK(word(told.tell(answer(told, 0, id(1), FenceStatus::failed))) == "already");
 }
 
 TEST_CASE("fence rules: what is proven by what") {
@@ -353,7 +353,7 @@ TEST_CASE("fence rules: the guard against storms") {
         CHECK(word(then.tell(second)) == row.outcome);
     }
     SUBCASE("another attempt at the same node is no other node") {
-        told.accept(answer(told, 0, id(1), FenceResult::failed));
+        told.accept(answer(told, 0, id(1), FenceStatus::failed));
         told.accept(begin(told, 0, {id(5)}));
     }
     SUBCASE("a person has released it") {

@@ -80,15 +80,15 @@ inline FenceBegun begin(const Told& told, int level, std::vector<MemberId> by, i
             .wall_seconds = 1010};
 }
 
-inline FenceAnswered answer(const Told& told, int task, MemberId by,
-                            FenceResult result = FenceResult::done, int member = 3) {
+inline FenceResultRecorded answer(const Told& told, int task, MemberId by,
+                                  FenceStatus result = FenceStatus::done, int member = 3) {
     return {.member = id(member),
             .condemnation = condemnation(told, member).index,
             .attempt = condemnation(told, member).attempt->index,
             .task = static_cast<std::uint8_t>(task),
             .by = by,
             .result = result,
-            .why = result == FenceResult::done ? "" : "the device does not answer"};
+            .why = result == FenceStatus::done ? "" : "the device does not answer"};
 }
 
 }  // namespace inquest::test

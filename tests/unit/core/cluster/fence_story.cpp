@@ -40,7 +40,7 @@ TEST_CASE("fence story: one sentence for each stage") {
          {"bmc-n3"},
          [](Told& told) {
              told.accept(begin(told, 0, {id(1)}));
-             told.accept(answer(told, 0, id(1), FenceResult::failed));
+             told.accept(answer(told, 0, id(1), FenceStatus::failed));
          },
          "bmc-n3 failed, asked by n1: the device does not answer"},
         {"proven",
@@ -81,7 +81,7 @@ TEST_CASE("fence story: who has done it, and for whom") {
     CHECK(switched_by(told.state, member()) == "");
     SUBCASE("all of the level is done") {
         told.accept(FencePlanSet{id(3), plan({"pdu-a+pdu-b"})});
-        told.accept(answer(told, 1, id(2), FenceResult::failed));
+        told.accept(answer(told, 1, id(2), FenceStatus::failed));
         told.accept(begin(told, 0, {id(2), id(1)}));
         told.accept(answer(told, 0, id(2)));
         told.accept(answer(told, 1, id(1)));
@@ -101,7 +101,7 @@ TEST_CASE("fence story: facts for machines name the node, the device and the res
     const auto begun = begin(told, 0, {id(1), id(2)});
     told.accept(begun);
     CHECK(fence_facts(told.state, {.body = begun}) == "fenced=n3 result=begun");
-    const auto failed = answer(told, 1, id(2), FenceResult::failed);
+    const auto failed = answer(told, 1, id(2), FenceStatus::failed);
     told.accept(failed);
     CHECK(fence_facts(told.state, {.body = failed}) == "fenced=n3 device=pdu-b result=failed");
 }
@@ -111,7 +111,7 @@ TEST_CASE("fence story: the tree names the attempt, its level and each device") 
     told.accept(FencePlanSet{id(3), plan({"bmc-n3", "pdu-a+pdu-b", "self"})});
     condemn(told);
     told.accept(begin(told, 0, {id(1)}));
-    told.accept(answer(told, 0, id(1), FenceResult::failed));
+    told.accept(answer(told, 0, id(1), FenceStatus::failed));
     told.accept(begin(told, 1, {id(2), id(1)}));
     const auto tree = explain_fence(told.state, *std::as_const(told.state).member(id(3)));
     REQUIRE(tree.has_value());

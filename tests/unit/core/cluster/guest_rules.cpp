@@ -245,7 +245,7 @@ TEST_CASE("guest rules: what ends an ownership, and what does not") {
              guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
              condemn(guests.told);
              guests.told.accept(begin(guests.told, 0, {id(1)}));
-             guests.told.accept(answer(guests.told, 0, id(1), FenceResult::failed));
+             guests.told.accept(answer(guests.told, 0, id(1), FenceStatus::failed));
          },
          true},
         {"another kernel runs there",

@@ -170,7 +170,7 @@ TEST_CASE("storage cuts: the next level follows while the node owns VMs that are
     }
     SUBCASE("acquitted after the next level has failed, it has lost what was cut") {
         guests.told.accept(begin(guests.told, 1, {id(2)}));
-        guests.told.accept(answer(guests.told, 0, id(2), FenceResult::failed));
+        guests.told.accept(answer(guests.told, 0, id(2), FenceStatus::failed));
         guests.accept(Acquitted{id(3), condemnation(guests.told).index});
         CHECK(guests.owned(1));
         CHECK_FALSE(guests.vm(2).owner.has_value());
