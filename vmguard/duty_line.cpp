@@ -63,7 +63,8 @@ void DutyLine::hear() {
 }
 
 void DutyLine::tell(const wire::GuardReport& report) {
-    if (!socket_ || (level_ < 1 && std::holds_alternative<wire::Proposal>(report))) return;
+    if (!socket_ || (level_ < 1 && std::holds_alternative<wire::DefinitionProposal>(report)))
+        return;
     // Who does not read has a full socket; the next Presence will say the same.
     send(socket_->native_handle(), wire::encode(report, level_));
 }

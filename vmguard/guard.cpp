@@ -134,7 +134,7 @@ void Guard::carry_out(const Tasks& tasks) {
             act_soon();
         });
     }
-    for (const wire::Proposal& proposal : tasks.proposals) line_.tell(proposal);
+    for (const wire::DefinitionProposal& proposal : tasks.proposals) line_.tell(proposal);
     ask_storage(tasks);
     if (!tasks.notes) return;
     const std::string trouble = notebook_.write(*tasks.notes);

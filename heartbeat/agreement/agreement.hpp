@@ -21,7 +21,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/guest_planning.hpp"
 #include "heartbeat/core/node/ledger_told.hpp"
-#include "heartbeat/core/node/motion.hpp"
+#include "heartbeat/core/node/proposal.hpp"
 #include "heartbeat/ledger/ledger.hpp"
 
 #include <tl/expected.hpp>
@@ -66,11 +66,11 @@ struct SpaceTold {
     Space space = Space::enough;
 };
 
-/// A Motions is what this node's core would have decided, as of now: a coordinator puts it into the
-/// log, everybody else leaves it to the coordinator's own core. A HypervisorSeen is told on every
-/// change and each second: what is older than room_age_max counts as none, and nobody is given a
-/// VM.
-using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, SpaceTold, Motions, FenceResult,
+/// A Proposals is what this node's core would have decided, as of now: a coordinator puts it into
+/// the log, everybody else leaves it to the coordinator's own core. A HypervisorSeen is told on
+/// every change and each second: what is older than room_age_max counts as none, and nobody is
+/// given a VM.
+using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, SpaceTold, Proposals, FenceResult,
                            HypervisorSeen>;
 
 // ---- What goes out ------------------------------------------------------------------------------
@@ -240,7 +240,7 @@ class Agreement {
     void on(const ledger::Persisted& persisted, Instant now, Actions& out);
     void on(const Ask& ask, Instant now, Actions& out);
     void on(const SpaceTold& told, Instant now, Actions& out);
-    void on(const Motions& motions, Instant now, Actions& out);
+    void on(const Proposals& proposals, Instant now, Actions& out);
     void on(const FenceResult& reply, Instant now, Actions& out);
     void on(const HypervisorSeen& seen, Instant now, Actions& out);
 
@@ -291,21 +291,22 @@ class Agreement {
 
     // Condemnations.
     void search_log();
-    void condemn(const CondemnMotion& motion, const Motions& all, Instant now, Actions& out);
-    void prove(const ElapsedMotion& motion, Instant now, Actions& out);
+    void condemn(const CondemnProposal& proposal, const Proposals& all, Instant now, Actions& out);
+    void prove(const ElapsedProposal& proposal, Instant now, Actions& out);
     bool has_had_its_time(MemberId member, Instant now) const;
     bool is_on_another_machine() const;
     bool knows_its_losses(MemberId member, Instant now) const;
-    Hold hold_for(const AgreedMember& member, const Motions& motions, Instant now) const;
+    Hold hold_for(const AgreedMember& member, const Proposals& proposals, Instant now) const;
 
     // Fencing.
     enum class FenceMoment : std::uint8_t { begun, ended };
     Duration known_for(std::uint64_t index, FenceMoment moment, Instant now);
     FenceWaits waits_for(const Condemnation& condemnation, Instant now);
-    std::optional<ClusterEntry> next_of_fence(const AgreedMember& target, const Motions& motions,
-                                              const FenceWaits& waits, Instant now) const;
-    bool has_a_wish_to_fulfil(MemberId member, const Motions& motions, Instant now);
-    void fence(const Motions& motions, Instant now, Actions& out);
+    std::optional<ClusterEntry> next_of_fence(const AgreedMember& target,
+                                              const Proposals& proposals, const FenceWaits& waits,
+                                              Instant now) const;
+    bool has_a_wish_to_fulfil(MemberId member, const Proposals& proposals, Instant now);
+    void fence(const Proposals& proposals, Instant now, Actions& out);
     void order_devices(Actions& out);
 
     // Guests.

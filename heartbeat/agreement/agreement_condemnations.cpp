@@ -1,5 +1,5 @@
-// Condemnations: what the coordinator makes of its core's motions, and what a member's core is told
-// of those that stand.
+// Condemnations: what the coordinator makes of its core's proposals, and what a member's core is
+// told of those that stand.
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
@@ -110,22 +110,23 @@ LedgerTold Agreement::told() const {
 // ---- What the coordinator does ------------------------------------------------------------------
 
 /// Only what holds now is asked for: the core says it again at its next wake.
-void Agreement::on(const Motions& motions, Instant now, Actions& out) {
+void Agreement::on(const Proposals& proposals, Instant now, Actions& out) {
     if (frozen() || !coordinates()) return;
     if (ledger_.log().term_at(ledger_.committed()) != ledger_.term()) return;
     if (ledger_.committed() == ledger_.log().last()) {
-        for (const AcquitMotion& motion : motions.acquit) {
-            if (!knows_its_losses(motion.member, now)) continue;
-            if (has_a_wish_to_fulfil(motion.member, motions, now)) continue;
+        for (const AcquitProposal& proposal : proposals.acquit) {
+            if (!knows_its_losses(proposal.member, now)) continue;
+            if (has_a_wish_to_fulfil(proposal.member, proposals, now)) continue;
             ClusterEntry entry{.asked_by = settings_.ledger.self,
                                .wall_seconds = wall_seconds(now)};
-            entry.body = Acquitted{motion.member, motion.condemnation};
+            entry.body = Acquitted{proposal.member, proposal.condemnation};
             if (check(state_, entry) == EntryRefusal::none) propose(entry, now, out);
         }
     }
-    for (const ElapsedMotion& motion : motions.elapsed) prove(motion, now, out);
-    for (const CondemnMotion& motion : motions.condemn) condemn(motion, motions, now, out);
-    fence(motions, now, out);
+    for (const ElapsedProposal& proposal : proposals.elapsed) prove(proposal, now, out);
+    for (const CondemnProposal& proposal : proposals.condemn)
+        condemn(proposal, proposals, now, out);
+    fence(proposals, now, out);
 }
 
 /// Who was taken for off may have lost VMs to others. Acquitted, it gets leases again, and its own
@@ -139,10 +140,10 @@ bool Agreement::knows_its_losses(MemberId member, Instant now) const {
 }
 
 /// Not while anything is on its way: it may be the acquittal.
-void Agreement::prove(const ElapsedMotion& motion, Instant now, Actions& out) {
+void Agreement::prove(const ElapsedProposal& proposal, Instant now, Actions& out) {
     if (ledger_.committed() != ledger_.log().last()) return;
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
-    entry.body = SelfFenceElapsed{motion.member, motion.condemnation, motion.waited};
+    entry.body = SelfFenceElapsed{proposal.member, proposal.condemnation, proposal.waited};
     if (check(state_, entry) == EntryRefusal::none) propose(entry, now, out);
 }
 
@@ -154,19 +155,19 @@ bool Agreement::has_had_its_time(MemberId member, Instant now) const {
     return now >= after(since, state_.timing.condemn_after);
 }
 
-void Agreement::condemn(const CondemnMotion& motion, const Motions& all, Instant now,
+void Agreement::condemn(const CondemnProposal& proposal, const Proposals& all, Instant now,
                         Actions& out) {
-    const AgreedMember* member = state_.member(motion.member);
-    const bool is_asked =
-        std::any_of(appended_.begin(), appended_.end(),
-                    [&](const KnownCondemnation& known) { return known.member == motion.member; });
-    if (member == nullptr || is_asked || !has_had_its_time(motion.member, now)) return;
+    const AgreedMember* member = state_.member(proposal.member);
+    const bool is_asked = std::any_of(
+        appended_.begin(), appended_.end(),
+        [&](const KnownCondemnation& known) { return known.member == proposal.member; });
+    if (member == nullptr || is_asked || !has_had_its_time(proposal.member, now)) return;
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
-    entry.body = Condemned{.member = motion.member,
+    entry.body = Condemned{.member = proposal.member,
                            .incarnation = member->incarnation,
                            .hold = hold_for(*member, all, now),
-                           .silence = motion.silence,
-                           .witnesses = motion.witnesses,
+                           .silence = proposal.silence,
+                           .witnesses = proposal.witnesses,
                            .wall_seconds = wall_seconds(now)};
     if (check(state_, entry) == EntryRefusal::none) propose(entry, now, out);
 }
@@ -174,14 +175,15 @@ void Agreement::condemn(const CondemnMotion& motion, const Motions& all, Instant
 /// The guard against fence storms. The others that are missed now, and those that are condemned and
 /// not proven off, are counted with it; who is proven off, or is being switched off by a person's
 /// wish, is missed for a reason that is known.
-Hold Agreement::hold_for(const AgreedMember& member, const Motions& motions, Instant now) const {
+Hold Agreement::hold_for(const AgreedMember& member, const Proposals& proposals,
+                         Instant now) const {
     std::size_t missed = 1;
     bool same_fate = false;
     for (const AgreedMember& other : state_.members) {
         if (other.id == member.id) continue;
         const bool known = other.condemnation && (other.condemnation->receipt != Receipt::none ||
                                                   !other.condemnation->wished_by.empty());
-        const bool gone = other.condemnation || ledger::contains(motions.lost, other.id);
+        const bool gone = other.condemnation || ledger::contains(proposals.lost, other.id);
         if (!gone || known) continue;
         ++missed;
         same_fate =

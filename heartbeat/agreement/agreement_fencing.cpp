@@ -58,14 +58,14 @@ FenceWaits Agreement::waits_for(const Condemnation& condemnation, Instant now) {
 
 /// The entry that would be accepted now, if there is any.
 std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
-                                                     const Motions& motions,
+                                                     const Proposals& proposals,
                                                      const FenceWaits& waits, Instant now) const {
     const Condemnation& condemnation = *target.condemnation;
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
     if (condemnation.hold == Hold::storm) {
         entry.body = HoldLifted{target.id, condemnation.index, HoldLifted::Because::storm_over,
                                 entry.wall_seconds};
-    } else if (auto begun = next_fence(state_, target, motions.fit, waits)) {
+    } else if (auto begun = next_fence(state_, target, proposals.fit, waits)) {
         begun->wall_seconds = entry.wall_seconds;
         entry.body = std::move(*begun);
     } else {
@@ -78,17 +78,18 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
 /// Does a person want this one off, and is there a device to begin with at once? Then no beat ends
 /// its condemnation. Once every level has failed, or none can be asked, the wish has come to
 /// nothing, and a node that is heard is acquitted like any other.
-bool Agreement::has_a_wish_to_fulfil(MemberId member, const Motions& motions, Instant now) {
+bool Agreement::has_a_wish_to_fulfil(MemberId member, const Proposals& proposals, Instant now) {
     const AgreedMember* target = state_.member(member);
     const bool is_wished = target != nullptr && target->condemnation &&
                            !target->condemnation->wished_by.empty() &&
                            target->condemnation->receipt == Receipt::none;
     if (!is_wished) return false;
-    return next_of_fence(*target, motions, waits_for(*target->condemnation, now), now).has_value();
+    return next_of_fence(*target, proposals, waits_for(*target->condemnation, now), now)
+        .has_value();
 }
 
 /// Not while anything is on its way: it may be the acquittal, or the last answer.
-void Agreement::fence(const Motions& motions, Instant now, Actions& out) {
+void Agreement::fence(const Proposals& proposals, Instant now, Actions& out) {
     std::set<std::uint64_t> current;
     for (const AgreedMember* target : by_priority(state_)) {
         const Condemnation& condemnation = *target->condemnation;
@@ -96,7 +97,7 @@ void Agreement::fence(const Motions& motions, Instant now, Actions& out) {
         if (condemnation.attempt) current.insert(condemnation.attempt->index);
         const FenceWaits waits = waits_for(condemnation, now);
         if (ledger_.committed() != ledger_.log().last()) continue;
-        if (const auto entry = next_of_fence(*target, motions, waits, now))
+        if (const auto entry = next_of_fence(*target, proposals, waits, now))
             propose(*entry, now, out);
     }
     std::erase_if(known_since_,

@@ -251,13 +251,13 @@ void Deciding::carry_out(const Clocks& clocks) {
         if (const auto* transition = std::get_if<Transition>(&action)) tell(*transition, clocks);
     }
     const auto moved = std::find_if(actions_.begin(), actions_.end(), [](const Action& action) {
-        return std::holds_alternative<Motions>(action);
+        return std::holds_alternative<Proposals>(action);
     });
     if (moved == actions_.end()) return actions_.clear();
     // What the members make of it may ask the core something, which has actions of its own.
-    const Motions motions = std::get<Motions>(*moved);
+    const Proposals proposals = std::get<Proposals>(*moved);
     actions_.clear();
-    belonging_->move(motions);
+    belonging_->move(proposals);
 }
 
 void Deciding::tell(const Transition& transition, const Clocks& clocks) {

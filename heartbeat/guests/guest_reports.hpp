@@ -5,8 +5,8 @@
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/guests/definition_proposals.hpp"
 #include "heartbeat/guests/duties.hpp"
-#include "heartbeat/guests/proposals.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "heartbeat/wire/guest_sight.hpp"
 
@@ -27,7 +27,7 @@ class GuestReports {
 
     /// Nothing: there is no guard.
     void take(const std::optional<wire::Presence>& presence);
-    void propose(const wire::Proposal& proposal) { proposals_.take(proposal); }
+    void propose(const wire::DefinitionProposal& proposal) { proposals_.take(proposal); }
     /// Asks for what the state does not show yet. To be called whenever either may have changed.
     void press(const ClusterState& state);
 
@@ -44,7 +44,7 @@ class GuestReports {
 
     ThisBoot here_;
     Requests requests_;
-    Proposals proposals_;
+    DefinitionProposals proposals_;
     std::optional<wire::Presence> presence_;
     std::map<VmUuid, RequestId> releasing_;  ///< what is under way
     struct Failure {

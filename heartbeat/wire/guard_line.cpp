@@ -35,7 +35,7 @@ constexpr Tag tag_of(const Presence*) { return Tag::presence; }
 constexpr Tag tag_of(const PieceWanted*) { return Tag::piece_wanted; }
 constexpr Tag tag_of(const DomainFound*) { return Tag::found; }
 constexpr Tag tag_of(const Fitness*) { return Tag::fitness; }
-constexpr Tag tag_of(const Proposal*) { return Tag::proposal; }
+constexpr Tag tag_of(const DefinitionProposal*) { return Tag::proposal; }
 
 constexpr std::uint8_t first_byte(Tag tag, std::uint8_t level) {
     return static_cast<std::uint8_t>(static_cast<std::uint8_t>(tag) + level * tags_of_a_level);
@@ -197,7 +197,7 @@ void fields(Pack& pack, typename Pack::template Of<Fitness>& fitness) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Proposal>& proposal) {
+void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal) {
     pack.fixed(proposal.uuid);
     pack.number(proposal.epoch);
     pack.number(proposal.domain);
@@ -258,7 +258,7 @@ Fitness fitting(Fitness fitness, std::uint8_t level) {
     return fitness;
 }
 
-Proposal fitting(Proposal proposal, std::uint8_t) {
+DefinitionProposal fitting(DefinitionProposal proposal, std::uint8_t) {
     fit(proposal.about, drift_bytes_max);
     return proposal;
 }
@@ -350,7 +350,7 @@ std::optional<GuardReport> decode_guard_report(std::span<const std::byte> bytes)
         reads_as<GuardReport, PieceWanted>(bytes, report) ||
         reads_as<GuardReport, DomainFound>(bytes, report) ||
         reads_as<GuardReport, Fitness>(bytes, report) ||
-        reads_as<GuardReport, Proposal>(bytes, report);
+        reads_as<GuardReport, DefinitionProposal>(bytes, report);
     return report;
 }
 

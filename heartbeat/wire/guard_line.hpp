@@ -276,7 +276,7 @@ struct Fitness {
 };
 
 /// What the ledger should say of a VM that this node owns: first the drift, then the definition.
-struct Proposal {
+struct DefinitionProposal {
     VmUuid uuid{};
     std::uint64_t epoch = 0;
     std::uint64_t domain = 0;  ///< domain_digest of the agreed definition that it was compared with
@@ -287,10 +287,10 @@ struct Proposal {
     std::uint16_t vcpus = 0;
     std::vector<AgreedDisk> disks;
 
-    friend bool operator==(const Proposal&, const Proposal&) = default;
+    friend bool operator==(const DefinitionProposal&, const DefinitionProposal&) = default;
 };
 
-using GuardReport = std::variant<Presence, PieceWanted, DomainFound, Fitness, Proposal>;
+using GuardReport = std::variant<Presence, PieceWanted, DomainFound, Fitness, DefinitionProposal>;
 
 /// Of all that a VM is started from: its XML and the addresses that must be silent before.
 std::uint64_t domain_digest(std::string_view xml, const std::vector<std::string>& probes);

@@ -137,9 +137,9 @@ std::vector<AgreedDisk> Follower::disks_to_agree(const Guest& guest, const Step&
     return guest.duty->disks;
 }
 
-wire::Proposal Follower::proposal(const Guest& guest, const Step& step) const {
+wire::DefinitionProposal Follower::proposal(const Guest& guest, const Step& step) const {
     const wire::GuestDuty& duty = *guest.duty;
-    wire::Proposal next{.uuid = guest.uuid, .epoch = duty.epoch, .domain = duty.domain};
+    wire::DefinitionProposal next{.uuid = guest.uuid, .epoch = duty.epoch, .domain = duty.domain};
     // An agreed definition ends the mark, so none is proposed while a block job may pivot.
     if (!look_.jobs.empty() || definition_.unsure) {
         next.drift = Drift::changing;
@@ -165,7 +165,7 @@ wire::Proposal Follower::proposal(const Guest& guest, const Step& step) const {
 }
 
 void Follower::propose(Guest& guest, const Step& step) {
-    const wire::Proposal next = proposal(guest, step);
+    const wire::DefinitionProposal next = proposal(guest, step);
     const Drift agreed = guest.duty->drift;
     const bool is_owed = next.drift != agreed || !next.xml.empty();
     const bool is_due =

@@ -69,7 +69,7 @@ class Follower {
     void look_at(const Guest& guest, const Step& step);
     bool is_reached(const Step& step) const;
     std::vector<AgreedDisk> disks_to_agree(const Guest& guest, const Step& step) const;
-    wire::Proposal proposal(const Guest& guest, const Step& step) const;
+    wire::DefinitionProposal proposal(const Guest& guest, const Step& step) const;
     void propose(Guest& guest, const Step& step);
     void save_firmware(const Guest& guest, const Step& step);
     void remark(const Guest& guest, const Step& step) const;
@@ -79,7 +79,7 @@ class Follower {
     Look look_;
     Instant changed_;  ///< its definition, its block jobs or its owner, last
     Instant ran_;      ///< here, last
-    wire::Proposal proposed_;
+    wire::DefinitionProposal proposed_;
     Instant proposed_at_;
     Instant save_begun_;
     bool is_saving_ = false;

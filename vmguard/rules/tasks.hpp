@@ -19,11 +19,11 @@ struct Tasks {
         VmUuid uuid{};
         std::vector<std::string> addresses;
     };
-    std::vector<Order> orders;              ///< for the hypervisor
-    std::vector<wire::PieceWanted> wants;   ///< for inquestd
-    std::vector<wire::Proposal> proposals;  ///< for inquestd
-    std::vector<Probe> probes;              ///< answered by `probed`
-    std::vector<domain::Source> sources;    ///< answered by `identified`
+    std::vector<Order> orders;                        ///< for the hypervisor
+    std::vector<wire::PieceWanted> wants;             ///< for inquestd
+    std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd
+    std::vector<Probe> probes;                        ///< answered by `probed`
+    std::vector<domain::Source> sources;              ///< answered by `identified`
     /// The XML of VMs whose firmware state is to be saved; answered by `saved`.
     std::map<VmUuid, std::string> saves;
     std::optional<Notes> notes;  ///< to be on the disk; answered by `noted`

@@ -4,7 +4,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/detector/beat.hpp"
-#include "heartbeat/core/node/motion.hpp"
+#include "heartbeat/core/node/proposal.hpp"
 #include "heartbeat/core/node/transition.hpp"
 
 #include <string>
@@ -29,7 +29,7 @@ struct RelayBeat {
 /// or no guest needs one.
 struct FeedWatchdog {};
 
-using Action = std::variant<FeedWatchdog, SendBeat, RelayBeat, Transition, Motions>;
+using Action = std::variant<FeedWatchdog, SendBeat, RelayBeat, Transition, Proposals>;
 
 /// The caller clears it between steps and keeps its memory.
 using Actions = std::vector<Action>;

@@ -8,7 +8,8 @@
 //     step(now, Wake{}), carry out the actions
 //
 // Only Wake judges, so no deadline is judged while a beat lies unread in a socket. A node acts on
-// nobody: it moves to condemn or to acquit (motion.hpp), and the ledger tells it what was decided.
+// nobody: it moves to condemn or to acquit (proposal.hpp), and the ledger tells it what was
+// decided.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -170,7 +171,7 @@ class Node {
     bool belies_a_device(std::size_t place) const;
     Incarnation heard_as(std::size_t place) const;
     bool is_heard_itself(Instant now) const;
-    void move_motions(Instant now, Actions& out) const;
+    void move_proposals(Instant now, Actions& out) const;
     Explanation explain_condemnation(std::size_t place, Instant now) const;
     std::optional<Duration> self_fence_left(const KnownCondemnation& known, Instant now) const;
 

@@ -97,44 +97,44 @@ bool Node::is_heard_itself(Instant now) const {
 }
 
 /// A condemned node may be the coordinator by the time that it is heard again: then nobody else's
-/// motion counts.
-void Node::move_motions(Instant now, Actions& out) const {
-    Motions motions;
+/// proposal counts.
+void Node::move_proposals(Instant now, Actions& out) const {
+    Proposals proposals;
     const KnownCondemnation* own = condemnation(roster_.self());
     if (own != nullptr && own->incarnation == identity_.incarnation && is_heard_itself(now))
-        motions.acquit.push_back({identity_.self, own->index});
+        proposals.acquit.push_back({identity_.self, own->index});
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         if (place == roster_.self()) continue;
         const Peer& peer = peers_[place];
         const KnownCondemnation* known = condemnation(place);
         if (known != nullptr && heard_as(place) == known->incarnation)
-            motions.acquit.push_back({roster_.id(place), known->index});
+            proposals.acquit.push_back({roster_.id(place), known->index});
         if (peer.finding.verdict != Verdict::lost) continue;
-        motions.lost.push_back(roster_.id(place));
+        proposals.lost.push_back(roster_.id(place));
         const Instant silent = silent_since(peer);
         if (known != nullptr || !ledger_.armed || now < silent + patience_.condemn) continue;
-        CondemnMotion motion{roster_.id(place), now - silent, {}};
+        CondemnProposal proposal{roster_.id(place), now - silent, {}};
         for (const std::uint8_t witness : peer.finding.deaf) {
-            if (roster_.votes(witness)) motion.witnesses.push_back(roster_.id(witness));
+            if (roster_.votes(witness)) proposal.witnesses.push_back(roster_.id(witness));
         }
-        motions.condemn.push_back(motion);
+        proposals.condemn.push_back(proposal);
     }
-    motions.fit.push_back(identity_.self);
+    proposals.fit.push_back(identity_.self);
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         const bool fit =
             peers_[place].verdict == Verdict::alive || peers_[place].verdict == Verdict::degraded;
-        if (place != roster_.self() && fit) motions.fit.push_back(roster_.id(place));
+        if (place != roster_.self() && fit) proposals.fit.push_back(roster_.id(place));
     }
     for (const KnownCondemnation& known : ledger_.condemned) {
-        motions.awaits_proof = motions.awaits_proof || waits_for_proof(known.stage);
+        proposals.awaits_proof = proposals.awaits_proof || waits_for_proof(known.stage);
         const auto place = roster_.place(known.member);
         const std::optional<Duration> left = self_fence_left(known, now);
         if (!place || *place == roster_.self() || left != Duration::zero()) continue;
         if (heard_as(*place) == known.incarnation) continue;
-        motions.elapsed.push_back(
+        proposals.elapsed.push_back(
             {known.member, known.index, *stopwatches_.elapsed(known.index, reading(now))});
     }
-    if (!motions.empty()) out.emplace_back(motions);
+    if (!proposals.empty()) out.emplace_back(proposals);
 }
 
 /// Until its own reset is a proof by this node's stopwatch; nothing where it never will be.

@@ -38,7 +38,7 @@ class Guarding {
         /// The guard says what is; nothing: it has gone. Result: why it is not relied on, and told
         /// nothing; empty: it is.
         std::function<std::string(const std::optional<wire::Presence>&)> said;
-        std::function<void(const wire::Proposal&)> proposed;
+        std::function<void(const wire::DefinitionProposal&)> proposed;
         /// The questions and answers of the other nodes' guards.
         std::function<wire::DiskNews()> heard;
     };
@@ -77,7 +77,7 @@ class Guarding {
     void take(const wire::PieceWanted& wanted);
     void take(const wire::DomainFound& found);
     void take(const wire::Fitness& fitness);
-    void take(const wire::Proposal& proposal) { hooks_.proposed(proposal); }
+    void take(const wire::DefinitionProposal& proposal) { hooks_.proposed(proposal); }
     void tell_duty();
     bool may_tell(const wire::LeaseTold& lease);
 

@@ -583,7 +583,7 @@ void Agreeing::take(std::optional<wire::Presence> presence, bool leased) {
     tell_guests(presence ? presence->news : wire::DiskNews());
 }
 
-void Agreeing::propose(const wire::Proposal& proposal) {
+void Agreeing::propose(const wire::DefinitionProposal& proposal) {
     reports_.propose(proposal);
     reports_.press(agreement_.state());
 }

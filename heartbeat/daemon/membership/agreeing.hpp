@@ -97,7 +97,7 @@ class Agreeing final : private bus::Sink {
     RequestId ask(ClusterEntry::Body body, Duration time);
 
     /// What this node's core would have decided, from what it knows now.
-    void move(const Motions& motions) { step(motions); }
+    void move(const Proposals& proposals) { step(proposals); }
 
     /// What this node says of itself, as soon as the others can hear it.
     void show(const std::optional<Watchdog>& watchdog, Guests guests) {
@@ -110,7 +110,7 @@ class Agreeing final : private bus::Sink {
 
     /// What this node's guard says; nothing: there is none. `leased`: guests may run here.
     void take(std::optional<wire::Presence> presence, bool leased);
-    void propose(const wire::Proposal& proposal);
+    void propose(const wire::DefinitionProposal& proposal);
     /// The highest number of a guest's failure that is dealt with.
     std::uint32_t failures_heard() const { return reports_.failures_heard(); }
 

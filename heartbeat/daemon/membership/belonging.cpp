@@ -240,8 +240,8 @@ void Belonging::be_removed(const std::string& word) {
     hooks_.fall_silent();
 }
 
-void Belonging::move(const Motions& motions) {
-    if (agreeing_ != nullptr && !removed()) agreeing_->move(motions);
+void Belonging::move(const Proposals& proposals) {
+    if (agreeing_ != nullptr && !removed()) agreeing_->move(proposals);
 }
 
 void Belonging::show(const std::optional<Watchdog>& watchdog, Guests guests) {

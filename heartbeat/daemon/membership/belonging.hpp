@@ -86,7 +86,7 @@ class Belonging {
     /// Somebody beats from this address who is no member as far as this node knows.
     void meet(MemberId stranger, PathId path, const std::string& address);
     /// What this node's core would have the members decide.
-    void move(const Motions& motions);
+    void move(const Proposals& proposals);
     /// What this node has to say of itself: its watchdog, once it is open, and its guests.
     void show(const std::optional<Watchdog>& watchdog, Guests guests);
     /// Another member says that this one was removed.
@@ -101,7 +101,7 @@ class Belonging {
     void take(const std::optional<wire::Presence>& presence, bool leased) {
         if (agreeing_ && !removed()) agreeing_->take(presence, leased);
     }
-    void propose(const wire::Proposal& proposal) {
+    void propose(const wire::DefinitionProposal& proposal) {
         if (agreeing_ && !removed()) agreeing_->propose(proposal);
     }
     /// Has inquest-fenced run a program that is told of an alert, where there is a ledger: without

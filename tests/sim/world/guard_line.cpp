@@ -21,7 +21,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
             news_ = guests::hypervisor_seen(presence_, lease.left > Duration::zero());
             reports_.take(presence_);
             pressed_index_ = 0;
-        } else if (const auto* proposal = std::get_if<wire::Proposal>(&report)) {
+        } else if (const auto* proposal = std::get_if<wire::DefinitionProposal>(&report)) {
             reports_.propose(*proposal);
             pressed_index_ = 0;
         } else if (const auto* wanted = std::get_if<wire::PieceWanted>(&report)) {

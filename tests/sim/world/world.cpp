@@ -485,7 +485,7 @@ void World::arm(std::size_t place) {
 void World::carry_out(std::size_t from) {
     Actions actions;
     actions.swap(actions_);
-    std::optional<Motions> motions;
+    std::optional<Proposals> proposals;
     for (const Action& action : actions) {
         if (std::holds_alternative<FeedWatchdog>(action)) {
             hosts_[from].feed_watchdog(now_);
@@ -506,14 +506,14 @@ void World::carry_out(std::size_t from) {
         } else if (const auto* told = std::get_if<Transition>(&action)) {
             note(mixed(log_line(*told)) ^ from);
             for (Watcher* watcher : watchers_) watcher->told(*this, from, *told);
-        } else if (const auto* moved = std::get_if<Motions>(&action)) {
-            motions = *moved;
+        } else if (const auto* moved = std::get_if<Proposals>(&action)) {
+            proposals = *moved;
         }
     }
     actions.clear();
     actions_.swap(actions);
-    if (!motions) return;
-    step_agreement(from, *motions);
+    if (!proposals) return;
+    step_agreement(from, *proposals);
     arm_agreement(from);
 }
 

@@ -52,10 +52,10 @@ class ArmedWorld : public AgreementWorld {
     const Condemnation& condemnation(MemberId of) const {
         return *state(coordinator().value).member(of)->condemnation;
     }
-    Motions heard_again(MemberId of) const {
-        Motions motions;
-        motions.acquit.push_back({of, condemnation(of).index});
-        return motions;
+    Proposals heard_again(MemberId of) const {
+        Proposals proposals;
+        proposals.acquit.push_back({of, condemnation(of).index});
+        return proposals;
     }
     std::vector<MemberId> followers() const {
         std::vector<MemberId> found = running();

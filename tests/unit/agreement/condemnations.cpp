@@ -36,9 +36,9 @@ TEST_CASE("agreement: whoever appends a condemnation stops granting, until it is
     ArmedWorld world;
     const MemberId leader = world.coordinator();
     const MemberId lost = world.follower();
-    const Motions motions = world.missed({lost});
+    const Proposals proposals = world.missed({lost});
     world.isolate(leader);
-    world.move(leader, motions);
+    world.move(leader, proposals);
     CHECK_MESSAGE(world.told(leader, lost) == Stage::appended, "in the same step");
     CHECK(world.told(lost, lost) == std::nullopt);
     REQUIRE(world.run_until(
@@ -55,7 +55,7 @@ TEST_CASE("agreement: grants begin again when the acquittal is committed, not wh
     const MemberId lost = world.follower();
     world.move(leader, world.missed({lost}));
     REQUIRE(world.soon_told(lost, Stage::committed));
-    const Motions heard = world.heard_again(lost);
+    const Proposals heard = world.heard_again(lost);
     world.isolate(leader);
     world.move(leader, heard);
     const ledger::Ledger& ledger = world.member(leader.value).ledger();
@@ -75,9 +75,9 @@ TEST_CASE("agreement: a restart forgets no condemnation, whether it is committed
     ArmedWorld world;
     const MemberId leader = world.coordinator();
     const MemberId lost = world.follower();
-    const Motions motions = world.missed({lost});
+    const Proposals proposals = world.missed({lost});
     world.isolate(leader);
-    world.move(leader, motions);
+    world.move(leader, proposals);
     world.run(50ms);  // written, and nobody else has it
     world.crash(leader);
     world.start(leader);
@@ -121,10 +121,10 @@ TEST_CASE("agreement: those that vanish together are held") {
 
 TEST_CASE("agreement: one is held when another is lost whose time has not come yet") {
     ArmedWorld world(5);
-    Motions motions = world.missed({world.followers()[0]});
-    motions.lost.push_back(world.followers()[1]);
+    Proposals proposals = world.missed({world.followers()[0]});
+    proposals.lost.push_back(world.followers()[1]);
     const MemberId first = world.followers()[0];
-    world.move(world.coordinator(), motions);
+    world.move(world.coordinator(), proposals);
     CHECK(world.soon_told(first, Stage::held));
 }
 

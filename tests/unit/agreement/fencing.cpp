@@ -94,10 +94,10 @@ TEST_CASE("agreement: whom a person wants off is not acquitted for being heard")
     REQUIRE(world.fate(world.ask(leader, wish)) == "accepted");
     const auto go_on = [&](Duration length) {
         world.run_until(length, [&] {
-            Motions motions = world.missed({});
+            Proposals proposals = world.missed({});
             const auto& stands = world.state(leader.value).member(other)->condemnation;
-            if (stands) motions.acquit.push_back({other, stands->index});
-            world.move(leader, motions);
+            if (stands) proposals.acquit.push_back({other, stands->index});
+            world.move(leader, proposals);
             return false;
         });
     };

@@ -133,9 +133,9 @@ class Trouble {
         const MemberId other = anybody();
         if (draw(8) == 0 && other != member) missed.push_back(other);
         std::sort(missed.begin(), missed.end());
-        const Motions motions = world_.missed(missed);
+        const Proposals proposals = world_.missed(missed);
         if (draw(2) == 0) world_.isolate(member);
-        for (const MemberId observer : world_.running()) world_.move(observer, motions);
+        for (const MemberId observer : world_.running()) world_.move(observer, proposals);
         if (draw(2) > 0) return;
         world_.run(random_.below(150ms));
         const MemberId dies = anybody();
@@ -161,22 +161,23 @@ class Trouble {
     /// All stopwatches have run out.
     void wait_long() {
         for (const MemberId observer : world_.running()) {
-            Motions motions;
+            Proposals proposals;
             for (const KnownCondemnation& known : world_.member(observer.value).told().condemned) {
                 if (known.self_fence_wait)
-                    motions.elapsed.push_back({known.member, known.index, *known.self_fence_wait});
+                    proposals.elapsed.push_back(
+                        {known.member, known.index, *known.self_fence_wait});
             }
-            world_.move(observer, motions);
+            world_.move(observer, proposals);
         }
     }
     /// A condemned member is heard.
     void hear(MemberId member) {
         for (const MemberId observer : world_.running()) {
-            Motions motions;
+            Proposals proposals;
             for (const KnownCondemnation& known : world_.member(observer.value).told().condemned) {
-                if (known.member == member) motions.acquit.push_back({member, known.index});
+                if (known.member == member) proposals.acquit.push_back({member, known.index});
             }
-            world_.move(observer, motions);
+            world_.move(observer, proposals);
         }
     }
     /// The same request, at another member perhaps, however it was answered.

@@ -74,10 +74,10 @@ class CondemnedWorld : public ArmedWorld {
         const ClusterState& agreed = state(leader.value);
         return self_fence_wait(*agreed.member(lost)->terms, agreed.timing.margin);
     }
-    Motions elapsed(Duration waited) const {
-        Motions motions;
-        motions.elapsed.push_back({lost, condemnation(lost).index, waited});
-        return motions;
+    Proposals elapsed(Duration waited) const {
+        Proposals proposals;
+        proposals.elapsed.push_back({lost, condemnation(lost).index, waited});
+        return proposals;
     }
     /// Entries in the leader's log, whether they are agreed on or not.
     std::uint64_t written() const { return member(leader.value).ledger().log().last().value; }
@@ -331,9 +331,9 @@ TEST_CASE("agreement: nobody waits for what is not committed") {
     const MemberId lost = world.follower();
     const TermsSet said{lost, Incarnation(1), world.state(leader.value).timing_index, card};
     REQUIRE(world.fate(world.ask(said.member, said)) == "accepted");
-    const Motions motions = world.missed({lost});
+    const Proposals proposals = world.missed({lost});
     world.isolate(leader);
-    world.move(leader, motions);
+    world.move(leader, proposals);
     const auto known = world.known(leader, lost);
     REQUIRE(known.has_value());
     CHECK(known->stage == Stage::appended);
@@ -348,17 +348,17 @@ TEST_CASE("agreement: the coordinator makes a receipt of the wait, once and not 
     world.move(world.other, world.elapsed(world.wait()));
     world.run(1s);
     CHECK_MESSAGE(world.written() == before, "the coordinator's stopwatch counts alone");
-    Motions wrong = world.elapsed(world.wait());
+    Proposals wrong = world.elapsed(world.wait());
     --wrong.elapsed[0].condemnation;
     world.move(world.leader, wrong);
     CHECK_MESSAGE(world.written() == before, "no such condemnation stands");
 
-    const Motions motions = world.elapsed(world.wait());
-    for (int wake = 0; wake < 5; ++wake) world.move(world.leader, motions);
+    const Proposals proposals = world.elapsed(world.wait());
+    for (int wake = 0; wake < 5; ++wake) world.move(world.leader, proposals);
     CHECK_MESSAGE(world.written() == before + 1, "while it is on its way");
     REQUIRE(world.soon_told(world.lost, Stage::proven));
     for (int wake = 0; wake < 5; ++wake) {
-        world.move(world.leader, motions);
+        world.move(world.leader, proposals);
         world.run(10ms);
     }
     CHECK(world.written() == before + 1);
@@ -368,7 +368,7 @@ TEST_CASE("agreement: the coordinator makes a receipt of the wait, once and not 
 
     world.move(world.leader, world.heard_again(world.lost));
     CHECK_MESSAGE(world.soon_told(world.lost, std::nullopt), "whoever is heard is heard");
-    world.move(world.leader, motions);
+    world.move(world.leader, proposals);
     CHECK(world.applied<SelfFenceElapsed>() == 1);
     CHECK(world.fault() == "");
 }
@@ -395,12 +395,12 @@ TEST_CASE("agreement: who is held proves itself too") {
     world.move(leader, world.missed(lost));
     for (const MemberId each : lost) REQUIRE(world.soon_told(each, Stage::held));
     REQUIRE(world.known(leader, lost[0])->self_fence_wait.has_value());
-    Motions motions;
+    Proposals proposals;
     for (const MemberId each : lost)
-        motions.elapsed.push_back({each, world.condemnation(each).index, 40s});
+        proposals.elapsed.push_back({each, world.condemnation(each).index, 40s});
     // One after the other: each is said again at each wake.
     CHECK(world.run_until(5s, [&] {
-        world.move(leader, motions);
+        world.move(leader, proposals);
         return world.all_told(lost[0], Stage::proven) && world.all_told(lost[1], Stage::proven);
     }));
     CHECK(world.fault() == "");
@@ -409,11 +409,11 @@ TEST_CASE("agreement: who is held proves itself too") {
 TEST_CASE("agreement: an acquittal on its way comes before any receipt") {
     CondemnedWorld world;
     const std::uint64_t before = world.written();
-    Motions motions = world.heard_again(world.lost);
-    motions.elapsed = world.elapsed(world.wait()).elapsed;
-    world.move(world.leader, motions);
+    Proposals proposals = world.heard_again(world.lost);
+    proposals.elapsed = world.elapsed(world.wait()).elapsed;
+    world.move(world.leader, proposals);
     CHECK(world.written() == before + 1);
-    world.move(world.leader, motions);
+    world.move(world.leader, proposals);
     CHECK(world.written() == before + 1);
     CHECK(world.soon_told(world.lost, std::nullopt));
     world.run(1s);
@@ -423,22 +423,22 @@ TEST_CASE("agreement: an acquittal on its way comes before any receipt") {
 
 TEST_CASE("agreement: a coordinator that cannot agree on anything proves nothing") {
     CondemnedWorld world;
-    const Motions motions = world.elapsed(world.wait());
+    const Proposals proposals = world.elapsed(world.wait());
     const std::uint64_t before = world.written();
     SUBCASE("it has no room") {
         world.tell_space(world.leader, AgreementWorld::Space::low);
-        world.move(world.leader, motions);
+        world.move(world.leader, proposals);
         CHECK(world.written() == before);
     }
     SUBCASE("it is alone") {
         world.isolate(world.leader);
-        world.move(world.leader, motions);
+        world.move(world.leader, proposals);
         CHECK(world.told(world.leader, world.lost) == Stage::committed);
         world.run(2s);
         CHECK(world.told(world.leader, world.lost) == Stage::committed);
         world.heal();
         REQUIRE(world.run_until(10s, [&] {
-            if (world.coordinator() != nobody) world.move(world.coordinator(), motions);
+            if (world.coordinator() != nobody) world.move(world.coordinator(), proposals);
             return world.all_told(world.lost, Stage::proven);
         }));
     }

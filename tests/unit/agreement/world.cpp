@@ -105,26 +105,26 @@ void AgreementWorld::isolate(MemberId member) {
 
 void AgreementWorld::tell_space(MemberId member, Space space) { step(member, SpaceTold{space}); }
 
-void AgreementWorld::move(MemberId member, const Motions& motions) { step(member, motions); }
+void AgreementWorld::move(MemberId member, const Proposals& proposals) { step(member, proposals); }
 
-Motions AgreementWorld::missed(const std::vector<MemberId>& members) const {
-    Motions motions;
-    for (const MemberId member : members) motions.lost.push_back(member);
+Proposals AgreementWorld::missed(const std::vector<MemberId>& members) const {
+    Proposals proposals;
+    for (const MemberId member : members) proposals.lost.push_back(member);
     const MemberId leader = coordinator();
-    if (leader == nobody) return motions;
-    motions.fit.push_back(leader);
+    if (leader == nobody) return proposals;
+    proposals.fit.push_back(leader);
     for (const MemberId member : running()) {
-        if (member != leader && !has(members, member)) motions.fit.push_back(member);
+        if (member != leader && !has(members, member)) proposals.fit.push_back(member);
     }
     for (const MemberId member : members) {
-        CondemnMotion motion{member, 3s, {}};
+        CondemnProposal proposal{member, 3s, {}};
         for (const AgreedMember& voter : state(leader.value).members) {
             if (voter.votes == Vote::yes && runs(voter.id) && !has(members, voter.id))
-                motion.witnesses.push_back(voter.id);
+                proposal.witnesses.push_back(voter.id);
         }
-        motions.condemn.push_back(motion);
+        proposals.condemn.push_back(proposal);
     }
-    return motions;
+    return proposals;
 }
 
 void AgreementWorld::inject(MemberId to, MemberId from, Channel channel, const wire::Bytes& body) {

@@ -64,13 +64,13 @@ class AgreementWorld {
     }
     void tell_space(MemberId member, Space space);
     /// What its core would have decided, as far as it has a say.
-    void move(MemberId member, const Motions& motions);
+    void move(MemberId member, const Proposals& proposals);
     /// A device has answered to it. Pre: it runs.
     void reply(MemberId member, const agreement::FenceResult& reply) { step(member, reply); }
     /// Its guard has looked at its hypervisor. Pre: it runs.
     void see(MemberId member, const HypervisorSeen& seen) { step(member, seen); }
     /// What a core says that has missed these for long: those voters testify that run.
-    Motions missed(const std::vector<MemberId>& members) const;
+    Proposals missed(const std::vector<MemberId>& members) const;
     /// Hands bytes over as if they had just come.
     void inject(MemberId to, MemberId from, agreement::Channel channel, const wire::Bytes& body);
     /// What somebody else wrote in its log stands on its disk from now on. Pre: it does not run.

@@ -83,7 +83,7 @@ struct Host {
             guard.identified(source, identity_of(source), now());
         for (const auto& [uuid, record] : tasks.definitions)
             records[uuid] = parse_definition(to_text(record.value())).value();
-        for (const wire::Proposal& proposal : tasks.proposals) {
+        for (const wire::DefinitionProposal& proposal : tasks.proposals) {
             if (!commits) continue;
             marks += proposal.drift == Drift::none ? 0 : 1;
             duty.drift = proposal.xml.empty() ? proposal.drift : Drift::none;

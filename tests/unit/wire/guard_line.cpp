@@ -101,7 +101,8 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
          DomainFound{
              "web", {"disk vda is a local file"}, uuid(3), true, 2048, 4, 77, 12, 9, "</>"}},
         {"a VM has changed",
-         Proposal{uuid(1), 4, 9, VmDrift::What::changing, "vda", "</>", 16, 1, {{1, 2, true}}}},
+         DefinitionProposal{
+             uuid(1), 4, 9, VmDrift::What::changing, "vda", "</>", 16, 1, {{1, 2, true}}}},
         {"all could run here", Fitness{}},
         {"as much as hinders them",
          Fitness{std::vector<GuestFault>(

@@ -194,7 +194,7 @@ void Cluster::receive(Host& host, const Beat& beat, PathId path, Instant arrived
 void Cluster::wake(Host& host) {
     drain(host);
     host.moved.reset();
-    host.motions.reset();
+    host.proposals.reset();
     step(host, Wake{});
     if (host.node->next_deadline() < local(host)) FAIL_CHECK("a deadline in the past");
     host.wakes_at_once = host.last_wake == now_ ? host.wakes_at_once + 1 : 0;
@@ -240,8 +240,8 @@ void Cluster::carry_out(Host& host, Actions& actions) {
             for (std::size_t to = 0; to < hosts_.size(); ++to) {
                 if (to != from) send(from, to, beat->path, beat);
             }
-        } else if (const auto* moved = std::get_if<Motions>(&action)) {
-            host.motions = *moved;
+        } else if (const auto* moved = std::get_if<Proposals>(&action)) {
+            host.proposals = *moved;
             const bool decides =
                 !moved->condemn.empty() || !moved->acquit.empty() || !moved->elapsed.empty();
             if (decides) host.moved = *moved;

@@ -117,10 +117,10 @@ class Cluster {
     std::uint64_t relayed_beats() const { return relayed_beats_; }
     const Node& node(std::string_view name) const;
     /// What a node would have decided, as of its last wake; nothing: nothing.
-    const std::optional<Motions>& moved(std::string_view node) const { return host(node).moved; }
+    const std::optional<Proposals>& moved(std::string_view node) const { return host(node).moved; }
     /// The same, also where nothing is moved and only a proof is waited for.
-    const std::optional<Motions>& motions(std::string_view node) const {
-        return host(node).motions;
+    const std::optional<Proposals>& proposals(std::string_view node) const {
+        return host(node).proposals;
     }
 
     // What they said, since the start or since forget(). Instants are the world's.
@@ -160,8 +160,8 @@ class Cluster {
         std::vector<bool> overrun;   ///< by path: its queue was full
         std::vector<bool> plugged;   ///< by path
         std::vector<bool> drowning;  ///< by path
-        std::optional<Motions> moved;
-        std::optional<Motions> motions;
+        std::optional<Proposals> moved;
+        std::optional<Proposals> proposals;
         Instant last_wake{};
         int wakes_at_once = 0;
     };

@@ -46,7 +46,7 @@ TEST_SUITE("core: condemnations") {
         for (const char* observer : {"n1", "n2"}) {
             CAPTURE(observer);
             REQUIRE(cluster.moved(observer).has_value());
-            const Motions& moved = *cluster.moved(observer);
+            const Proposals& moved = *cluster.moved(observer);
             REQUIRE(moved.condemn.size() == 1);
             CHECK(moved.condemn[0].member == MemberId(3));
             CHECK(moved.condemn[0].silence >= 3s);
@@ -174,7 +174,7 @@ TEST_SUITE("core: condemnations") {
             CHECK(cluster.moved("n2").has_value() == row.acquits);
             if (!row.acquits) continue;
             REQUIRE(cluster.moved("n1")->acquit.size() == 1);
-            CHECK(cluster.moved("n1")->acquit[0] == AcquitMotion{MemberId(3), entry});
+            CHECK(cluster.moved("n1")->acquit[0] == AcquitProposal{MemberId(3), entry});
             CHECK(cluster.moved("n1")->condemn.empty());
         }
     }
@@ -185,7 +185,7 @@ TEST_SUITE("core: condemnations") {
         cluster.tell_all(condemned(Stage::committed));
         cluster.run(200ms);
         REQUIRE(cluster.moved("n3").has_value());
-        CHECK(cluster.moved("n3")->acquit[0] == AcquitMotion{MemberId(3), entry});
+        CHECK(cluster.moved("n3")->acquit[0] == AcquitProposal{MemberId(3), entry});
         cluster.separate("n3", "n1");
         cluster.separate("n3", "n2");
         cluster.run(1s);
@@ -212,10 +212,10 @@ TEST_SUITE("core: condemnations") {
             cluster.run(4s);
             cluster.tell_all(condemned(row.stage));
             cluster.run(100ms);
-            REQUIRE(cluster.motions("n1").has_value() == row.waits);
+            REQUIRE(cluster.proposals("n1").has_value() == row.waits);
             if (!row.waits) continue;
-            CHECK(cluster.motions("n1")->awaits_proof);
-            const auto& fit = cluster.motions("n1")->fit;
+            CHECK(cluster.proposals("n1")->awaits_proof);
+            const auto& fit = cluster.proposals("n1")->fit;
             REQUIRE(fit.size() == 2);
             CHECK_MESSAGE(fit[0] == MemberId(1), "itself first");
             CHECK_MESSAGE(fit[1] == MemberId(2), "then who is heard; never who is lost");

@@ -103,8 +103,8 @@ class Machine {
         return text(node_.explain(member, now_.now).value());
     }
     Duration remaining() const { return node_.lease().remaining(now_); }
-    FixedVector<ElapsedMotion, members_max> elapsed() const {
-        return moved_ ? moved_->elapsed : FixedVector<ElapsedMotion, members_max>{};
+    FixedVector<ElapsedProposal, members_max> elapsed() const {
+        return moved_ ? moved_->elapsed : FixedVector<ElapsedProposal, members_max>{};
     }
     /// When the newest beat left that somebody has granted.
     Reading granted() const { return granted_; }
@@ -165,8 +165,8 @@ class Machine {
             } else if (const auto* sending = std::get_if<SendBeat>(&action)) {
                 newest_ = sending->beat.sequence;
                 left_ = now_;
-            } else if (const auto* motions = std::get_if<Motions>(&action)) {
-                moved_ = *motions;
+            } else if (const auto* proposals = std::get_if<Proposals>(&action)) {
+                moved_ = *proposals;
             }
         }
     }
@@ -177,7 +177,7 @@ class Machine {
     Sequence newest_;
     Reading left_;
     Reading granted_;
-    std::optional<Motions> moved_;
+    std::optional<Proposals> moved_;
     Node node_;
 };
 

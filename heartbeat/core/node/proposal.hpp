@@ -17,35 +17,35 @@
 namespace inquest {
 
 /// Lost, for as long as `condemn_after` asks.
-struct CondemnMotion {
+struct CondemnProposal {
     MemberId member;
     Duration silence{};    ///< since the last beat that anybody here heard
     Electorate witnesses;  ///< voters that testify to it, ascending
 
-    friend bool operator==(const CondemnMotion&, const CondemnMotion&) = default;
+    friend bool operator==(const CondemnProposal&, const CondemnProposal&) = default;
 };
 
 /// Somebody here hears the condemned incarnation.
-struct AcquitMotion {
+struct AcquitProposal {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
 
-    friend bool operator==(const AcquitMotion&, const AcquitMotion&) = default;
+    friend bool operator==(const AcquitProposal&, const AcquitProposal&) = default;
 };
 
 /// By its terms the condemned incarnation has reset itself by now.
-struct ElapsedMotion {
+struct ElapsedProposal {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
     Duration waited{};               ///< on this node's own stopwatch
 
-    friend bool operator==(const ElapsedMotion&, const ElapsedMotion&) = default;
+    friend bool operator==(const ElapsedProposal&, const ElapsedProposal&) = default;
 };
 
-struct Motions {
-    FixedVector<CondemnMotion, members_max> condemn;
-    FixedVector<AcquitMotion, members_max> acquit;
-    FixedVector<ElapsedMotion, members_max> elapsed;
+struct Proposals {
+    FixedVector<CondemnProposal, members_max> condemn;
+    FixedVector<AcquitProposal, members_max> acquit;
+    FixedVector<ElapsedProposal, members_max> elapsed;
     /// Lost by now, those of `condemn` and others whose time has not come yet, ascending: who
     /// vanishes together may have a common cause.
     FixedVector<MemberId, members_max> lost;
@@ -58,7 +58,7 @@ struct Motions {
         return condemn.empty() && acquit.empty() && elapsed.empty() && !awaits_proof;
     }
 
-    friend bool operator==(const Motions&, const Motions&) = default;
+    friend bool operator==(const Proposals&, const Proposals&) = default;
 };
 
 }  // namespace inquest

@@ -1,4 +1,4 @@
-#include "heartbeat/guests/proposals.hpp"
+#include "heartbeat/guests/definition_proposals.hpp"
 
 #include "heartbeat/guests/vm_findings.hpp"
 #include "tests/unit/core/cluster/guest_states.hpp"
@@ -35,17 +35,17 @@ struct Proposing {
     }
 
     GuestsTold cluster;
-    guests::Proposals proposals{
+    guests::DefinitionProposals proposals{
         {id(3), Incarnation(4), cluster.told.state.member(id(3))->boot_tag}};
-    wire::Proposal snapshot{uuid(1),
-                            1,
-                            wire::domain_digest("<domain/>", {}),
-                            Drift::changing,
-                            "vda",
-                            std::string(2 * xml_part_bytes_max, 'x'),
-                            16,
-                            1,
-                            {{7, 8, false}}};
+    wire::DefinitionProposal snapshot{uuid(1),
+                                      1,
+                                      wire::domain_digest("<domain/>", {}),
+                                      Drift::changing,
+                                      "vda",
+                                      std::string(2 * xml_part_bytes_max, 'x'),
+                                      16,
+                                      1,
+                                      {{7, 8, false}}};
     EntryRefusal last = EntryRefusal::none;
     std::uint64_t entries = 0;
 };

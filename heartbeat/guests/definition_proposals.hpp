@@ -21,21 +21,21 @@ struct LedgerRequests {
     std::function<std::optional<agreement::Handling>(RequestId)> handling;
 };
 
-class Proposals {
+class DefinitionProposals {
  public:
-    explicit Proposals(ThisBoot here) : here_(here) {}
+    explicit DefinitionProposals(ThisBoot here) : here_(here) {}
 
-    void take(const wire::Proposal& proposal);
+    void take(const wire::DefinitionProposal& proposal);
     /// Asks for the next entries that the state does not show yet.
     void press(const ClusterState& state, const LedgerRequests& requests);
 
  private:
     struct Open {
-        wire::Proposal proposal;
+        wire::DefinitionProposal proposal;
         std::optional<RequestId> request;
         bool sends_xml = false;
     };
-    bool stands(const ClusterState& state, const wire::Proposal& proposal);
+    bool stands(const ClusterState& state, const wire::DefinitionProposal& proposal);
     /// False: the proposal is agreed on, outdated or refused.
     bool advance(const ClusterState& state, const LedgerRequests& requests, Open& open);
 

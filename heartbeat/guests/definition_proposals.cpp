@@ -1,29 +1,31 @@
-#include "heartbeat/guests/proposals.hpp"
+#include "heartbeat/guests/definition_proposals.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace inquest::guests {
 
-void Proposals::take(const wire::Proposal& proposal) {
+void DefinitionProposals::take(const wire::DefinitionProposal& proposal) {
     Open& open = open_[proposal.uuid];
     if (open.proposal.xml != proposal.xml) open.sends_xml = false;
     open.proposal = proposal;
 }
 
-void Proposals::press(const ClusterState& state, const LedgerRequests& requests) {
+void DefinitionProposals::press(const ClusterState& state, const LedgerRequests& requests) {
     if (std::exchange(is_pressing_, true)) return;
     for (auto one = open_.begin(); one != open_.end();)
         one = advance(state, requests, one->second) ? std::next(one) : open_.erase(one);
     is_pressing_ = false;
 }
 
-bool Proposals::stands(const ClusterState& state, const wire::Proposal& proposal) {
+bool DefinitionProposals::stands(const ClusterState& state,
+                                 const wire::DefinitionProposal& proposal) {
     const GuardedVm* vm = owned_here(state.vms, proposal.uuid, proposal.epoch, here_);
     return vm != nullptr && state.level >= 1 && digests_.of(*vm) == proposal.domain;
 }
 
-bool Proposals::advance(const ClusterState& state, const LedgerRequests& requests, Open& open) {
+bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequests& requests,
+                                  Open& open) {
     using Stage = agreement::Handling::Stage;
     if (open.request) {
         const auto handling = requests.handling(*open.request);
@@ -31,7 +33,7 @@ bool Proposals::advance(const ClusterState& state, const LedgerRequests& request
         if (!handling || handling->outcome != EntryRefusal::none) return false;
         open.request.reset();
     }
-    const wire::Proposal& said = open.proposal;
+    const wire::DefinitionProposal& said = open.proposal;
     if (!stands(state, said)) return false;
     const GuardedVm& vm = *state.vms.vm(said.uuid);
     const Incarnation boot = vm.owner->incarnation;
