@@ -10,7 +10,7 @@ std::optional<ClusterEntry::Body> owed_of_boot(const ClusterState& state, const 
                                   self.condemnation->wished_by.empty() &&
                                   oneself.guests == Guests::none;
         if (!is_asked_for) return std::nullopt;
-        return Released{oneself.self, self.condemnation->index};
+        return NoVmsDeclared{oneself.self, self.condemnation->index};
     }
     if (!oneself.watchdog || !oneself.durable) return std::nullopt;
     if (self.terms == Terms{*oneself.watchdog, state.timing.lease}) return std::nullopt;

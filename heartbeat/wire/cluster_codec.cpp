@@ -117,7 +117,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.text(condemnation.person, name_bytes_max);
     pack.word(condemnation.withdrawn, two);
     pack.text(condemnation.wished_by, name_bytes_max);
-    pack.word(condemnation.released, two);
+    pack.word(condemnation.hold_lifted, two);
     pack.number(condemnation.attempts);
     pack.optional(condemnation.attempt, [&](auto& attempt) { fields(pack, attempt); });
     if (pack.level() < 1) return;
@@ -399,9 +399,9 @@ void fields(Pack& pack, typename Pack::template Of<SelfFenceElapsed>& elapsed) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Released>& released) {
-    pack.number(released.member);
-    pack.number(released.condemnation);
+void fields(Pack& pack, typename Pack::template Of<NoVmsDeclared>& declared) {
+    pack.number(declared.member);
+    pack.number(declared.condemnation);
 }
 
 template <typename Pack>

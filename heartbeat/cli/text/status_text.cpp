@@ -63,7 +63,7 @@ std::string proof_text(const Json& peer, const Json& stands) {
         return ", off by the word of " + text_of(stands, "person");
     if (receipt == word(Receipt::self_fence_elapsed))
         return ", off: its lease and its watchdog have run out";
-    if (receipt == word(Receipt::released)) return ", and has no guests";
+    if (receipt == word(Receipt::no_vms)) return ", and has no guests";
     const std::string by = text_of(stands, "switched_by");
     if (receipt == word(Receipt::power_off))
         return ", switched off by " + (by.empty() ? "a fence device" : by);

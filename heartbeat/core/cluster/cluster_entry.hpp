@@ -211,11 +211,11 @@ struct SelfFenceElapsed {
 
 /// The condemned node itself says that no guest runs on it; it starts none before it is acquitted
 /// or has begun another incarnation.
-struct Released {
+struct NoVmsDeclared {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
 
-    friend bool operator==(const Released&, const Released&) = default;
+    friend bool operator==(const NoVmsDeclared&, const NoVmsDeclared&) = default;
 };
 
 /// Adds a fence device, or changes the one of that name.
@@ -282,7 +282,7 @@ using Sentence =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
                  Condemned, Acquitted, ConfirmedOff, HoldLifted, TermsSet, SelfFenceElapsed,
-                 Released, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
+                 NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
                  FenceBegun, FenceResultRecorded, WordWithdrawn, XmlPart, VmGuarded, VmUnguarded,
                  VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed, VmDrifted>;
 

@@ -279,7 +279,7 @@ Refusal make(ClusterState& state, const HoldLifted& said) { return lift_hold(sta
 Refusal make(ClusterState& state, const SelfFenceElapsed& said) {
     return self_fence_elapsed(state, said);
 }
-Refusal make(ClusterState& state, const Released& said) { return release(state, said); }
+Refusal make(ClusterState& state, const NoVmsDeclared& said) { return declare_no_vms(state, said); }
 // fence_rules.hpp has those about devices, plans and attempts.
 Refusal make(ClusterState& state, const FenceDeviceSet& said) { return set_device(state, said); }
 Refusal make(ClusterState& state, const FenceDeviceDropped& said) {
@@ -308,7 +308,8 @@ Refusal make(ClusterState& state, const VmDrifted& said) { return note_drift(sta
 
 /// One above what this program reads is never judged: its member takes no part before.
 Refusal make(ClusterState& state, const LevelSet& set) {
-    if (set.release.empty() || set.release.size() > release_bytes_max) return Refusal::malformed;
+    if (set.release.empty() || set.release.size() > release_bytes_max)
+        return Refusal::malformed;
     if (set.level <= state.level || set.level > level_read) return Refusal::old_level;
     state.level = set.level;
     return Refusal::none;
@@ -358,7 +359,7 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
 /// Does it speak of somebody else where only a member itself can know?
 bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* set = std::get_if<TermsSet>(&entry.body)) return set->member != entry.asked_by;
-    if (const auto* said = std::get_if<Released>(&entry.body))
+    if (const auto* said = std::get_if<NoVmsDeclared>(&entry.body))
         return said->member != entry.asked_by;
     if (const auto* said = std::get_if<FenceResultRecorded>(&entry.body))
         return said->by != entry.asked_by;

@@ -99,7 +99,7 @@ struct Condemnation {
     std::string person;          ///< who gave their word, by the system's name for them
     bool withdrawn = false;      ///< such a word was given, and taken back
     std::string wished_by;       ///< the person who wants it switched off; empty: it was silent
-    bool released = false;       ///< by a person: the guard against storms keeps nobody from it
+    bool hold_lifted = false;    ///< by a person: the guard against storms keeps nobody from it
     std::uint16_t attempts = 0;  ///< to switch it off, that have begun
     std::optional<FenceAttempt> attempt;  ///< the last of them; none: it may be acquitted
     /// Storages that devices keep it from, ascending: its VMs on these alone are free.

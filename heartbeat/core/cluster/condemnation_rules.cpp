@@ -53,7 +53,7 @@ Condemnation* standing(AgreedMember* member, std::uint64_t index) {
 /// start elsewhere rests on a device's answer.
 bool has_fenced_itself(const Condemnation& condemnation) {
     const auto& tasks = condemnation.attempt->tasks;
-    return condemnation.receipt == Receipt::released ||
+    return condemnation.receipt == Receipt::no_vms ||
            condemnation.receipt == Receipt::self_fence_elapsed ||
            std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
                return task.part.kind == FencePart::Kind::itself && task.result == FenceStatus::done;
@@ -133,12 +133,12 @@ EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
     const bool by_person = lifted.because == HoldLifted::Because::person;
     const bool rages = storm_rages(state, stands->index, lifted.wall_seconds);
     // Also one that is held by nothing but a storm that broke loose since it was condemned.
-    const bool waits = stands->hold != Hold::none || (by_person && rages && !stands->released);
+    const bool waits = stands->hold != Hold::none || (by_person && rages && !stands->hold_lifted);
     if (!waits) return Refusal::already;
     const bool is_over = stands->hold == Hold::storm && !rages;
     if (!by_person && !is_over) return Refusal::storm;
     stands->hold = Hold::none;
-    stands->released = by_person;
+    stands->hold_lifted = by_person;
     return Refusal::none;
 }
 
@@ -153,13 +153,13 @@ EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& ela
     return note_elapsed(state, *member, *stands) ? Refusal::none : Refusal::already;
 }
 
-EntryRefusal release(ClusterState& state, const Released& released) {
-    Condemnation* stands = standing(state.member(released.member), released.condemnation);
+EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared) {
+    Condemnation* stands = standing(state.member(declared.member), declared.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
     if (stands->receipt != Receipt::none) return Refusal::already;
     // Who is to be switched off is not off because it runs nothing.
     if (!stands->wished_by.empty()) return Refusal::being_fenced;
-    stands->receipt = Receipt::released;
+    stands->receipt = Receipt::no_vms;
     return Refusal::none;
 }
 

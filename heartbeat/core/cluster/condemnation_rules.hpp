@@ -22,6 +22,6 @@ EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted);
 /// hold keeps nobody from it, since nothing is switched off by it.
 EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& elapsed);
 /// Not of who is to be switched off by a person's wish.
-EntryRefusal release(ClusterState& state, const Released& released);
+EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared);
 
 }  // namespace inquest

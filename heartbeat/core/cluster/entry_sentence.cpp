@@ -127,8 +127,8 @@ class Teller {
             "have run out",
             name(elapsed.member), phrase(elapsed.waited));
     }
-    std::string operator()(const Released& released) const {
-        return fmt::format("{} says that it has no guests", name(released.member));
+    std::string operator()(const NoVmsDeclared& declared) const {
+        return fmt::format("{} says that it has no guests", name(declared.member));
     }
     std::string operator()(const FenceDeviceSet& set) const {
         return fmt::format("set fence device {} ({})", set.device.name, set.device.agent);

@@ -175,7 +175,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     if (stands->hold != Hold::none) return Refusal::storm;
     if (begun.number != stands->attempts + 1) return Refusal::no_attempt;
     if (stands->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
-    if (!stands->released && !is_wished && storm_rages(state, stands->index, begun.wall_seconds))
+    if (!stands->hold_lifted && !is_wished && storm_rages(state, stands->index, begun.wall_seconds))
         return Refusal::storm;
     const FencePlan& plan = state.member(begun.member)->fence;
     if (begun.level >= plan.levels.size()) return Refusal::malformed;

@@ -15,7 +15,7 @@ std::string_view proof(Receipt receipt) {
         case Receipt::operators_word: return "a person has given their word that it is off";
         case Receipt::self_fence_elapsed:
             return "its lease and its watchdog have run out: it runs nothing any more";
-        case Receipt::released: return "it has said itself that it has no guests";
+        case Receipt::no_vms: return "it has said itself that it has no guests";
         case Receipt::power_off: return "a fence device has switched it off, and sees it off";
         case Receipt::storage_cut: return "fence devices have cut it off from all storage";
     }

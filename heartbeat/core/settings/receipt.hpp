@@ -13,7 +13,7 @@ enum class Receipt : std::uint8_t {
     none,
     operators_word,      ///< a person has seen that the machine is off
     self_fence_elapsed,  ///< its lease and its watchdog have run out, for certain
-    released,            ///< it says itself that it has no guests
+    no_vms,              ///< it says itself that it has no guests
     power_off,           ///< a fence device has switched it off, and sees it off
     storage_cut,         ///< fence devices keep it from its guests' disks and from every network
 };
@@ -24,7 +24,7 @@ constexpr std::string_view word(Receipt receipt) {
         case Receipt::none: return "none";
         case Receipt::operators_word: return "operator";
         case Receipt::self_fence_elapsed: return "self_fence_elapsed";
-        case Receipt::released: return "released";
+        case Receipt::no_vms: return "released";
         case Receipt::power_off: return "power_off";
         case Receipt::storage_cut: return "storage_cut";
     }

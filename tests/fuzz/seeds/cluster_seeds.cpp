@@ -119,7 +119,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"hold_lifted", HoldLifted{second, 8}},
         {"terms_set", TermsSet{second, Incarnation(2), 1, watchdog()}},
         {"self_fence_elapsed", SelfFenceElapsed{second, 8, 2min}},
-        {"released", Released{second, 8}},
+        {"released", NoVmsDeclared{second, 8}},
         {"fence_device_set", FenceDeviceSet{device()}},
         {"fence_device_dropped", FenceDeviceDropped{"pdu"}},
         {"fence_plan_set", FencePlanSet{second, plan()}},

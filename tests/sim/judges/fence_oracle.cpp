@@ -45,7 +45,7 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
                       [&](const Standing& each) { return each.index == said->condemnation; });
     if (const auto* said = std::get_if<HoldLifted>(&body)) {
         Standing* known = standing(said->condemnation);
-        if (known != nullptr) known->released = said->because == HoldLifted::Because::person;
+        if (known != nullptr) known->hold_lifted = said->because == HoldLifted::Because::person;
     }
     if (const auto* said = std::get_if<FenceBegun>(&body)) {
         Standing* known = standing(said->condemnation);
@@ -96,7 +96,7 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
                                   name(world, work.target)));
     if (known != condemned_.end() && known->is_wished) return;
     const std::uint64_t condemnation = known == condemned_.end() ? 0 : known->index;
-    const bool released = known != condemned_.end() && known->released;
+    const bool hold_lifted = known != condemned_.end() && known->hold_lifted;
     cuts_.push_back({condemnation, world.now()});
     std::vector<std::uint64_t> lately;
     for (const Cut& cut : cuts_) {
@@ -105,7 +105,7 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
             std::find(lately.begin(), lately.end(), cut.condemnation) == lately.end();
         if (counted) lately.push_back(cut.condemnation);
     }
-    if (lately.size() > world.cluster().storm.limit && !released && !clocks_err_)
+    if (lately.size() > world.cluster().storm.limit && !hold_lifted && !clocks_err_)
         broken(world, "fence-storm",
                fmt::format("{} is the {}th to lose its power within the window",
                            name(world, work.target), lately.size()));

@@ -29,7 +29,7 @@ class FenceOracle : public Watcher {
         MemberId member;
         std::uint32_t boot_tag = 0;
         std::uint64_t index = 0;
-        bool released = false;
+        bool hold_lifted = false;
         bool is_wished = false;     ///< by a person: no part of any storm
         std::uint8_t level = 0;     ///< of its last attempt
         std::uint64_t attempt = 0;  ///< the last that has begun; 0: none

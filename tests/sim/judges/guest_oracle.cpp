@@ -50,7 +50,7 @@ void GuestOracle::agreed(const World& world, std::size_t, const agreement::Actio
         condemned_.push_back({said->member, said->incarnation, told->index});
     if (const auto* said = std::get_if<SelfFenceElapsed>(&body))
         judge_receipt(world, said->member, said->condemnation);
-    if (const auto* said = std::get_if<Released>(&body))
+    if (const auto* said = std::get_if<NoVmsDeclared>(&body))
         judge_receipt(world, said->member, said->condemnation);
 }
 

@@ -19,7 +19,7 @@ const std::string& name(const World& world, std::size_t host) {
 std::uint64_t proven_by(const ClusterEntry& entry) {
     if (const auto* said = std::get_if<ConfirmedOff>(&entry.body)) return said->condemnation;
     if (const auto* said = std::get_if<SelfFenceElapsed>(&entry.body)) return said->condemnation;
-    if (const auto* said = std::get_if<Released>(&entry.body)) return said->condemnation;
+    if (const auto* said = std::get_if<NoVmsDeclared>(&entry.body)) return said->condemnation;
     const auto* said = std::get_if<FenceResultRecorded>(&entry.body);
     return said != nullptr && said->result == FenceStatus::done ? said->condemnation : 0;
 }

@@ -171,7 +171,7 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
          Owed::nothing},
         {"said before",
          [](auto& state, auto& self) {
-             condemn(state, Receipt::released);
+             condemn(state, Receipt::no_vms);
              self.guests = Guests::none;
          },
          Owed::nothing},
@@ -192,8 +192,8 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
                        TermsSet{id(2), boot, state.timing_index, *oneself.watchdog}));
                 break;
             case Owed::release:
-                REQUIRE(std::holds_alternative<Released>(*said));
-                CHECK((std::get<Released>(*said) == Released{id(2), 17}));
+                REQUIRE(std::holds_alternative<NoVmsDeclared>(*said));
+                CHECK((std::get<NoVmsDeclared>(*said) == NoVmsDeclared{id(2), 17}));
                 break;
         }
     }
@@ -447,10 +447,10 @@ TEST_CASE("agreement: a coordinator that cannot agree on anything proves nothing
 
 TEST_CASE("agreement: a condemned node without guests is proven by its own word") {
     CondemnedWorld world(std::nullopt);
-    const Released said{world.lost, world.condemnation(world.lost).index};
+    const NoVmsDeclared said{world.lost, world.condemnation(world.lost).index};
     CHECK(world.fate(world.ask(world.lost, said)) == "accepted");
     CHECK(world.soon_told(world.lost, Stage::proven));
-    CHECK(world.known(world.other, world.lost)->receipt == Receipt::released);
+    CHECK(world.known(world.other, world.lost)->receipt == Receipt::no_vms);
     CHECK(world.fate(world.ask(world.lost, said)) == "refused: already");
 }
 

@@ -158,7 +158,7 @@ std::vector<ClusterEntry> one_of_each() {
                  std::uint64_t{1} << 43,
                  {WatchdogKind::shared, Trusted::yes, Duration(15)}});
     add(SelfFenceElapsed{id(14), std::uint64_t{1} << 44, Duration(16)});
-    add(Released{id(15), std::uint64_t{1} << 45});
+    add(NoVmsDeclared{id(15), std::uint64_t{1} << 45});
     add(FenceDeviceSet{largest_device("d")});
     add(FenceDeviceDropped{std::string(fence_name_bytes_max, 'd')});
     add(FencePlanSet{id(16), largest_plan()});
@@ -221,7 +221,7 @@ ClusterState full_state() {
                                              .wall_seconds = -9,
                                              .receipt = static_cast<Receipt>(number % receipts),
                                              .person = std::string(name_bytes_max, 'p'),
-                                             .released = i % 2 == 0,
+                                             .hold_lifted = i % 2 == 0,
                                              .attempts = 65535,
                                              .attempt = largest_attempt()};
     }

@@ -144,7 +144,7 @@ TEST_CASE("condemnation rules: a person's word is taken back, and nothing else i
     CHECK(standing(told, 3)->person.empty());
     CHECK(standing(told, 3)->withdrawn);
     CHECK(word(told.tell(WordWithdrawn{id(3), index, "bob"})) == "no-word");
-    told.accept(Released{id(3), index});
+    told.accept(NoVmsDeclared{id(3), index});
     CHECK_MESSAGE(word(told.tell(WordWithdrawn{id(3), index, "bob"})) == "no-word",
                   "what the node has said itself is not a person's to take back");
     CHECK(sentence(entry(WordWithdrawn{id(3), index, "bob"}), told.state) ==

@@ -229,7 +229,7 @@ TEST_CASE("guest rules: what ends an ownership, and what does not") {
         {"the condemned node says that it has no guests",
          [](GuestsTold& guests) {
              condemn(guests.told);
-             guests.told.accept(Released{id(3), condemnation(guests.told).index});
+             guests.told.accept(NoVmsDeclared{id(3), condemnation(guests.told).index});
          },
          false},
         {"a device has switched it off",
@@ -366,7 +366,7 @@ TEST_CASE("guest rules: a proof outlives the condemnation that it belongs to") {
     guests.accept(given(2, 1));
     condemn(guests.told);
     CHECK(guests.owned());
-    guests.told.accept(Released{id(3), condemnation(guests.told).index});
+    guests.told.accept(NoVmsDeclared{id(3), condemnation(guests.told).index});
     guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 40U});
     CHECK_FALSE(guests.owned());
     CHECK(guests.owned(2));

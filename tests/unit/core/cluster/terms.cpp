@@ -299,7 +299,7 @@ TEST_CASE("receipts: when its own reset proves that a condemned boot runs nothin
          as_it_is, "already"},
         {"it has said itself that it runs nothing", card, Hold::none,
          [](Told& told) {
-             told.accept(Released{id(3), index_of(told)});
+             told.accept(NoVmsDeclared{id(3), index_of(told)});
          },
          as_it_is, "already"},
         {"it has told of no watchdog", std::nullopt, Hold::none, nothing, as_it_is, "no-terms"},
@@ -336,11 +336,11 @@ TEST_CASE("receipts: what a condemned node says of its guests itself") {
     struct Row {
         const char* why;
         void (*before)(Told&);
-        void (*change)(Released&);
+        void (*change)(NoVmsDeclared&);
         std::string_view outcome;
     };
     const auto nothing = [](Told&) {};
-    const auto as_it_is = [](Released&) {};
+    const auto as_it_is = [](NoVmsDeclared&) {};
     const Row rows[] = {
         {"its word is enough, without any terms", nothing, as_it_is, "accepted"},
         {"nobody is condemned",
@@ -348,12 +348,13 @@ TEST_CASE("receipts: what a condemned node says of its guests itself") {
              told.accept(Acquitted{id(3), index_of(told)});
          },
          as_it_is, "no-condemnation"},
-        {"another condemnation", nothing, [](Released& said) { ++said.condemnation; },
+        {"another condemnation", nothing, [](NoVmsDeclared& said) { ++said.condemnation; },
          "no-condemnation"},
-        {"another member", nothing, [](Released& said) { said.member = id(1); }, "no-condemnation"},
+        {"another member", nothing, [](NoVmsDeclared& said) { said.member = id(1); },
+         "no-condemnation"},
         {"said before",
          [](Told& told) {
-             told.accept(Released{id(3), index_of(told)});
+             told.accept(NoVmsDeclared{id(3), index_of(told)});
          },
          as_it_is, "already"},
         {"a person was faster",
@@ -366,11 +367,11 @@ TEST_CASE("receipts: what a condemned node says of its guests itself") {
         CAPTURE(row.why);
         Told told = armed_cluster();
         condemn_third(told, Hold::too_many);
-        Released said{id(3), index_of(told)};
+        NoVmsDeclared said{id(3), index_of(told)};
         row.before(told);
         row.change(said);
         REQUIRE(word(told.tell(said)) == row.outcome);
-        if (row.outcome == "accepted") CHECK(standing(told)->receipt == Receipt::released);
+        if (row.outcome == "accepted") CHECK(standing(told)->receipt == Receipt::no_vms);
     }
 }
 
@@ -388,9 +389,9 @@ TEST_CASE("receipts: whoever is heard again is acquitted, whatever was proven") 
          Receipt::self_fence_elapsed},
         {"by its own word",
          [](Told& told) {
-             told.accept(Released{id(3), index_of(told)});
+             told.accept(NoVmsDeclared{id(3), index_of(told)});
          },
-         Receipt::released},
+         Receipt::no_vms},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -419,7 +420,7 @@ TEST_CASE("sentences: what is said of terms and receipts") {
           "proof)");
     CHECK(sentence(entry(SelfFenceElapsed{id(3), 1, 39600ms}), told.state) ==
           "n3 runs nothing any more: condemned for 39.6s, its lease and its watchdog have run out");
-    CHECK(sentence(entry(Released{id(3), 1}), told.state) == "n3 says that it has no guests");
+    CHECK(sentence(entry(NoVmsDeclared{id(3), 1}), told.state) == "n3 says that it has no guests");
 }
 
 }  // namespace inquest::test

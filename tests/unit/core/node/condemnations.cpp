@@ -232,7 +232,7 @@ TEST_SUITE("core: condemnations") {
         CHECK(word(cluster.verdict("n1", "n3")) == "degraded");
         const NodeReport report = cluster.report("n1");
         CHECK(report.peers.back().reason.starts_with("it is heard, though a fence device"));
-        told.condemned[0].receipt = Receipt::released;
+        told.condemned[0].receipt = Receipt::no_vms;
         cluster.tell_all(told);
         cluster.run(1s);
         CHECK_MESSAGE(word(cluster.verdict("n1", "n3")) == "alive",

@@ -166,7 +166,7 @@ TEST_SUITE("core: self-fence") {
         CHECK_FALSE(left().has_value());
         CHECK(machine.explain("n3").find("its lease and its watchdog have run out") !=
               std::string::npos);
-        proven.receipt = Receipt::released;
+        proven.receipt = Receipt::no_vms;
         machine.tell(condemned(proven));
         CHECK(machine.explain("n3").find("it has said itself that it has no guests") !=
               std::string::npos);
