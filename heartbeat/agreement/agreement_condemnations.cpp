@@ -23,7 +23,8 @@ KnownCondemnation known(const AgreedMember& member, Duration margin) {
                             .index = condemnation.index,
                             .stage = stage_of(condemnation),
                             .receipt = condemnation.receipt};
-    if (proves_itself(member)) known.self_fence_wait = self_fence_wait(*member.terms, margin);
+    if (proves_itself(member))
+        known.self_fence_wait = self_fence_wait(*member.self_fencing, margin);
     return known;
 }
 

@@ -13,8 +13,9 @@ std::optional<ClusterEntry::Body> owed_of_boot(const ClusterState& state, const 
         return NoVmsDeclared{oneself.self, self.condemnation->index};
     }
     if (!oneself.watchdog || !oneself.durable) return std::nullopt;
-    if (self.terms == Terms{*oneself.watchdog, state.timing.lease}) return std::nullopt;
-    return TermsSet{oneself.self, oneself.incarnation, state.timing_index, *oneself.watchdog};
+    if (self.self_fencing == SelfFencing{*oneself.watchdog, state.timing.lease})
+        return std::nullopt;
+    return SelfFencingSet{oneself.self, oneself.incarnation, state.timing_index, *oneself.watchdog};
 }
 
 }  // namespace

@@ -73,14 +73,15 @@ class Comparison {
     void compare_paths() {
         const auto& paths = wanted_.cluster.paths;
         for (std::size_t i = 0; i < paths.size(); ++i) {
-            const AgreedPath terms{.name = paths[i].name,
-                                   .kind = paths[i].kind,
-                                   .fate = paths[i].fate,
-                                   .port = wanted_.ports[i],
-                                   .admin = paths[i].admin};
-            if (i < state_.paths.size() && !same_path(i, terms)) continue;
-            if (i >= state_.paths.size() || state_.paths[i] != terms)
-                result_.changes.emplace_back(PathSet{PathId(static_cast<std::uint8_t>(i)), terms});
+            const AgreedPath settings{.name = paths[i].name,
+                                      .kind = paths[i].kind,
+                                      .fate = paths[i].fate,
+                                      .port = wanted_.ports[i],
+                                      .admin = paths[i].admin};
+            if (i < state_.paths.size() && !same_path(i, settings)) continue;
+            if (i >= state_.paths.size() || state_.paths[i] != settings)
+                result_.changes.emplace_back(
+                    PathSet{PathId(static_cast<std::uint8_t>(i)), settings});
         }
         for (std::size_t i = paths.size(); i < state_.paths.size(); ++i) {
             complain(
@@ -90,9 +91,9 @@ class Comparison {
         }
     }
 
-    bool same_path(std::size_t place, const AgreedPath& terms) {
+    bool same_path(std::size_t place, const AgreedPath& settings) {
         const AgreedPath& agreed = state_.paths[place];
-        if (agreed.name == terms.name && agreed.kind == terms.kind) return true;
+        if (agreed.name == settings.name && agreed.kind == settings.kind) return true;
         complain(fmt::format("path.{}.name", place + 1),
                  fmt::format("path {} is {} ({}), and a path keeps its place, name and kind",
                              place + 1, agreed.name, word(agreed.kind)),
@@ -246,12 +247,12 @@ std::vector<std::string> effects(const ClusterState& state, const Wanted::Change
     if (const auto* set = std::get_if<TimingSet>(&change)) return told(state.timing, set->timing);
     if (!std::holds_alternative<PathSet>(change)) return fence_effects(state, change);
     const PathSet& set = std::get<PathSet>(change);
-    if (set.path.value < state.paths.size()) return told(state.paths[set.path.value], set.terms);
+    if (set.path.value < state.paths.size()) return told(state.paths[set.path.value], set.settings);
     return {fmt::format(
         "path {} ({}, depends on {}{}) is new, and no member has an address "
         "on it yet: only nodes that are invited from now on can use it",
-        set.terms.name, word(set.terms.kind), set.terms.fate,
-        set.terms.kind == PathKind::disk ? "" : fmt::format(", port {}", set.terms.port))};
+        set.settings.name, word(set.settings.kind), set.settings.fate,
+        set.settings.kind == PathKind::disk ? "" : fmt::format(", port {}", set.settings.port))};
 }
 
 }  // namespace inquest::config

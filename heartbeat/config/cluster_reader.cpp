@@ -135,8 +135,8 @@ class ClusterReader {
                                  address.error().remedy);
                 continue;
             }
-            const auto& terms = config_.cluster.paths[path->value];
-            if (const auto problem = misfit(*address, terms.kind)) {
+            const auto& settings = config_.cluster.paths[path->value];
+            if (const auto problem = misfit(*address, settings.kind)) {
                 section.complain(field.value, field.name, problem->what, problem->remedy);
                 continue;
             }

@@ -7,7 +7,7 @@
 #include "heartbeat/config/complaint.hpp"
 #include "heartbeat/config/http_endpoint.hpp"
 #include "heartbeat/core/settings/config.hpp"
-#include "heartbeat/core/settings/terms.hpp"
+#include "heartbeat/core/settings/self_fencing.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // What the deciding thread does for the guests of this node: the supervisor that feeds the
 // watchdog, the guard that runs them, and the lease that both are told of.
 #include "heartbeat/core/cluster/guest_rules.hpp"
-#include "heartbeat/core/cluster/terms_rules.hpp"
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/daemon/control/guest_replies.hpp"
 #include "heartbeat/daemon/deciding.hpp"
 #include "heartbeat/service/clocks.hpp"

@@ -43,27 +43,27 @@ std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUu
     return refused(to_text(*taken), domain::collision_remedy).value();
 }
 
-tl::expected<VmTerms, wire::Complaint> terms_of(const wire::VmGuardChange& change,
-                                                const ClusterState& state,
-                                                const wire::DomainFound& found) {
-    VmTerms terms{.priority = change.priority,
-                  .group = change.group,
-                  .allowed = {},
-                  .on_isolation = change.on_isolation,
-                  .restarts = change.restarts,
-                  .probes = {},
-                  .memory_mib = found.memory_mib,
-                  .vcpus = found.vcpus,
-                  .xml = DomainXml(found.xml)};
-    if (state.level >= 1) terms.disks = found.disks;
+tl::expected<VmSettings, wire::Complaint> terms_of(const wire::VmGuardChange& change,
+                                                   const ClusterState& state,
+                                                   const wire::DomainFound& found) {
+    VmSettings settings{.priority = change.priority,
+                        .group = change.group,
+                        .allowed = {},
+                        .on_isolation = change.on_isolation,
+                        .restarts = change.restarts,
+                        .probes = {},
+                        .memory_mib = found.memory_mib,
+                        .vcpus = found.vcpus,
+                        .xml = DomainXml(found.xml)};
+    if (state.level >= 1) settings.disks = found.disks;
     for (const std::string& node : change.nodes) {
         const auto member = member_of(state, node);
         if (!member) return tl::unexpected(member.error());
-        terms.allowed.push_back(*member);
+        settings.allowed.push_back(*member);
     }
-    std::sort(terms.allowed.begin(), terms.allowed.end());
-    terms.allowed.erase(std::unique(terms.allowed.begin(), terms.allowed.end()),
-                        terms.allowed.end());
+    std::sort(settings.allowed.begin(), settings.allowed.end());
+    settings.allowed.erase(std::unique(settings.allowed.begin(), settings.allowed.end()),
+                           settings.allowed.end());
     for (const std::string& written : change.probes) {
         const auto address = config::parse_address(written);
         if (!address)
@@ -71,9 +71,9 @@ tl::expected<VmTerms, wire::Complaint> terms_of(const wire::VmGuardChange& chang
                            address.error().remedy);
         if (const auto problem = config::misfit(*address, PathKind::udp))
             return refused(problem->what, problem->remedy);
-        terms.probes.push_back(address->text);
+        settings.probes.push_back(address->text);
     }
-    return terms;
+    return settings;
 }
 
 }  // namespace
@@ -93,11 +93,11 @@ GuestAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& s
             fmt::format("{} belongs to {} now, whose XML of it may be newer", change.vm, owner),
             "give the command on " + owner);
     }
-    auto terms = terms_of(change, state, *found);
-    if (!terms) return tl::unexpected(terms.error());
+    auto settings = terms_of(change, state, *found);
+    if (!settings) return tl::unexpected(settings.error());
     if (auto problem = shared_disk(state, found->uuid, found->xml))
         return tl::unexpected(std::move(*problem));
-    VmGuarded wanted{.uuid = found->uuid, .name = change.vm, .terms = std::move(*terms)};
+    VmGuarded wanted{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
     if (found->running) wanted.running = VmGuarded::Running{here.self, here.incarnation};
     auto next = next_to_guard(state.vms, wanted);
     if (auto* part = std::get_if<XmlPart>(&next)) return AskedSentence{std::move(*part), true};

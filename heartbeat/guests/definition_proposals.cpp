@@ -47,7 +47,7 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
             requests.ask(VmDrifted{vm.uuid, here_.self, boot, vm.epoch, said.drift, said.about});
         return true;
     }
-    if (said.xml.empty() || (vm.terms.xml.text() == said.xml && vm.terms.disks == said.disks))
+    if (said.xml.empty() || (vm.settings.xml.text() == said.xml && vm.settings.disks == said.disks))
         return false;
     // The state has room for few texts that arrive: a node sends one at a time, and gives way where
     // others have pushed its text out.

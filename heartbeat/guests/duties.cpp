@@ -45,9 +45,9 @@ const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint
 std::uint64_t DomainDigests::of(const GuardedVm& vm) {
     if (known_.size() > guarded_vms_max) known_.clear();
     Known& known = known_[vm.uuid];
-    const DomainXml& xml = vm.terms.xml;
-    if (known.digest == 0 || known.xml != xml || known.probes != vm.terms.probes)
-        known = {xml, vm.terms.probes, wire::domain_digest(xml.text(), vm.terms.probes)};
+    const DomainXml& xml = vm.settings.xml;
+    if (known.digest == 0 || known.xml != xml || known.probes != vm.settings.probes)
+        known = {xml, vm.settings.probes, wire::domain_digest(xml.text(), vm.settings.probes)};
     return known.digest;
 }
 
@@ -64,7 +64,7 @@ wire::GuestPart part_of(const ClusterState& state, const GuardedVm& vm, const Th
 }
 
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm) {
-    switch (vm.terms.on_isolation) {
+    switch (vm.settings.on_isolation) {
         // A plan that changes while this node is cut off may make its own reset a proof, and this
         // node would not know: only who was told so in writing goes on without a lease.
         case OnIsolation::automatic:
@@ -100,7 +100,7 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DomainDigest
              .to = leaves ? address_of(state, vm.at) : "",
              .since = owner == nullptr ? 0 : vm.owner->index,
              .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
-             .disks = vm.terms.disks});
+             .disks = vm.settings.disks});
     }
     return duty;
 }

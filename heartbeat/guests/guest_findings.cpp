@@ -40,7 +40,7 @@ bool is_lacking(What what) {
 }
 
 bool may_run_at(const GuardedVm& vm, MemberId member) {
-    const std::vector<MemberId>& allowed = vm.terms.allowed;
+    const std::vector<MemberId>& allowed = vm.settings.allowed;
     return allowed.empty() || std::find(allowed.begin(), allowed.end(), member) != allowed.end();
 }
 
@@ -150,7 +150,7 @@ std::vector<GuestFinding> guest_findings(const wire::Fitness& fitness, const Clu
         const GuardedVm* vm = state.vms.vm(fault.vm);
         if (vm == nullptr || (is_lacking(fault.what) && !may_run_at(*vm, self))) continue;
         // A person who names the nodes has looked at their devices.
-        if (fault.what == What::host_device && !vm->terms.allowed.empty()) continue;
+        if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
         causes[{fault.what, fault.about}].push_back(vm->name);
     }
     std::vector<GuestFinding> findings;

@@ -100,7 +100,7 @@ std::string refusal_text(EntryRefusal refusal, const AgreedMember& member) {
         {EntryRefusal::condemned, "is condemned"},
         {EntryRefusal::in_maintenance, "is in maintenance"},
         {EntryRefusal::drifted, "would start it from outdated disks"},
-        {EntryRefusal::no_terms, "has no watchdog open, so it may run no guarded VM"},
+        {EntryRefusal::no_self_fencing, "has no watchdog open, so it may run no guarded VM"},
         {EntryRefusal::unconfirmed,
          "could be proven off by less than a fence device, and this VM would keep running there"},
     };
@@ -122,9 +122,9 @@ std::string objection(const GuestPicture& picture, const GuardedVm& vm,
     const auto host = std::find_if(picture.hosts.begin(), picture.hosts.end(),
                                    [&](const GuestHost& one) { return one.member == member.id; });
     if (host == picture.hosts.end() || !host->room.ready) return "holds no lease";
-    if (host->room.memory_free_mib < vm.terms.memory_mib)
+    if (host->room.memory_free_mib < vm.settings.memory_mib)
         return fmt::format("has {} MiB free, and {} are needed", host->room.memory_free_mib,
-                           vm.terms.memory_mib);
+                           vm.settings.memory_mib);
     return "";
 }
 

@@ -86,7 +86,7 @@ std::vector<VmFinding> findings_of(const ClusterState& state, const GuestView& v
             findings.push_back(of_remark(state, vm, name_of(state, member), remark));
     }
     if (vm.drift.what != VmDrift::What::none) findings.push_back(of_drift(state, vm));
-    if (owned && vm.terms.on_isolation == OnIsolation::keep_running &&
+    if (owned && vm.settings.on_isolation == OnIsolation::keep_running &&
         when_isolated(state, vm) == wire::WhenIsolated::stop) {
         const std::string node = name_of(state, vm.owner->member);
         findings.push_back(

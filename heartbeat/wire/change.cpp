@@ -51,11 +51,11 @@ Json written(const TimingChange& change) {
 Json written(const PathChange& change) {
     return {{"kind", "path"},
             {"place", change.path.value},
-            {"name", change.terms.name},
-            {"path_kind", word(change.terms.kind)},
-            {"fate", change.terms.fate},
-            {"port", change.terms.port},
-            {"off", change.terms.admin == Switched::off}};
+            {"name", change.settings.name},
+            {"path_kind", word(change.settings.kind)},
+            {"fate", change.settings.fate},
+            {"port", change.settings.port},
+            {"off", change.settings.admin == Switched::off}};
 }
 Json written(const ConfirmOffChange& change) {
     return {{"kind", "confirm-off"}, {"node", change.node}, {"person", change.person}};
@@ -173,11 +173,11 @@ void read(Fields& fields, TimingChange& change) {
 }
 void read(Fields& fields, PathChange& change) {
     change.path = PathId(static_cast<std::uint8_t>(fields.number("place", 0, paths_max - 1)));
-    change.terms.name = fields.text("name", name_bytes_max);
-    change.terms.kind = static_cast<PathKind>(fields.choice("path_kind", path_kinds));
-    change.terms.fate = fields.text("fate", name_bytes_max);
-    change.terms.port = static_cast<std::uint16_t>(fields.number("port", 1, 65535));
-    change.terms.admin = fields.flag("off") ? Switched::off : Switched::on;
+    change.settings.name = fields.text("name", name_bytes_max);
+    change.settings.kind = static_cast<PathKind>(fields.choice("path_kind", path_kinds));
+    change.settings.fate = fields.text("fate", name_bytes_max);
+    change.settings.port = static_cast<std::uint16_t>(fields.number("port", 1, 65535));
+    change.settings.admin = fields.flag("off") ? Switched::off : Switched::on;
 }
 
 void read(Fields& fields, ConfirmOffChange& change) {

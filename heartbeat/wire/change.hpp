@@ -81,7 +81,7 @@ struct TimingChange {
 
 struct PathChange {
     PathId path;
-    AgreedPath terms;
+    AgreedPath settings;
 
     friend bool operator==(const PathChange&, const PathChange&) = default;
 };

@@ -144,9 +144,9 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.incarnation);
     pack.number(member.boot_tag);
     addresses(pack, member.addresses);
-    pack.optional(member.terms, [&](auto& terms) {
-        fields(pack, terms.watchdog);
-        pack.length(terms.lease);
+    pack.optional(member.self_fencing, [&](auto& settings) {
+        fields(pack, settings.watchdog);
+        pack.length(settings.lease);
     });
     pack.optional(member.condemnation, [&](auto& condemnation) { fields(pack, condemnation); });
     fields(pack, member.fence);
@@ -220,10 +220,10 @@ bool sound(const Timing& timing) {
            fits(timing.pulse_limit);
 }
 
-bool sound(const Terms& terms) {
-    const Duration reset = terms.watchdog.reset_within;
+bool sound(const SelfFencing& settings) {
+    const Duration reset = settings.watchdog.reset_within;
     return reset > Duration::zero() && reset <= reset_within_max &&
-           terms.lease > Duration::zero() && terms.lease <= wait_max;
+           settings.lease > Duration::zero() && settings.lease <= wait_max;
 }
 
 bool members_in_order(const ClusterState& state) {
@@ -237,7 +237,7 @@ bool members_in_order(const ClusterState& state) {
             !member.condemnation || member.condemnation->incarnation == member.incarnation;
         return ascending(on, [](const PathAddress& address) { return address.path; }) &&
                (on.empty() || on.back().path.value < state.paths.size()) && condemned_now &&
-               (!member.terms || sound(*member.terms));
+               (!member.self_fencing || sound(*member.self_fencing));
     });
 }
 
@@ -247,7 +247,7 @@ bool devices_in_order(const ClusterState& state) {
 
 bool vms_in_order(const GuardedVms& vms) {
     const bool sound = std::all_of(vms.list.begin(), vms.list.end(), [](const GuardedVm& vm) {
-        return vm.terms.xml.has_text() && vm.terms.restarts.window > Duration::zero() &&
+        return vm.settings.xml.has_text() && vm.settings.restarts.window > Duration::zero() &&
                std::all_of(vm.failures.begin(), vm.failures.end(), [](const VmFailure& failure) {
                    return failure.wall_seconds >= 0 && failure.wall_seconds <= wall_seconds_max;
                });
@@ -273,7 +273,7 @@ void fields(Pack& pack, typename Pack::template Of<Founded>& founded) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<PathSet>& set) {
     pack.number(set.path);
-    fields(pack, set.terms);
+    fields(pack, set.settings);
 }
 
 template <typename Pack>
@@ -384,7 +384,7 @@ void fields(Pack& pack, typename Pack::template Of<HoldLifted>& lifted) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<TermsSet>& set) {
+void fields(Pack& pack, typename Pack::template Of<SelfFencingSet>& set) {
     pack.number(set.member);
     pack.number(set.incarnation);
     pack.number(set.timing_index);

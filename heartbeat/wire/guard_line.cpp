@@ -317,12 +317,12 @@ std::uint64_t domain_digest(std::string_view xml, const std::vector<std::string>
 }
 
 DomainPiece piece_of(const GuardedVm& vm, std::uint32_t offset) {
-    const std::string_view xml = vm.terms.xml.text();
+    const std::string_view xml = vm.settings.xml.text();
     const auto bytes = static_cast<std::uint32_t>(xml.size());
     const std::uint32_t from = std::min(offset, bytes);
     return {.uuid = vm.uuid,
-            .domain = domain_digest(xml, vm.terms.probes),
-            .probes = vm.terms.probes,
+            .domain = domain_digest(xml, vm.settings.probes),
+            .probes = vm.settings.probes,
             .xml_bytes = bytes,
             .offset = from,
             .xml = std::string(xml.substr(from, domain_piece_bytes_max))};

@@ -45,26 +45,26 @@ inline void whole(Reader& reader, DomainXml& xml) {
 
 /// All but its XML.
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmTerms>& terms) {
-    pack.number(terms.priority);
-    pack.text(terms.group, name_bytes_max);
-    pack.list(terms.allowed, members_max, [&](auto& member) { pack.number(member); });
-    pack.word(terms.on_isolation, ways_on_isolation);
-    pack.number(terms.restarts.most);
-    pack.length(terms.restarts.window);
-    pack.list(terms.probes, probe_addresses_max,
+void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
+    pack.number(settings.priority);
+    pack.text(settings.group, name_bytes_max);
+    pack.list(settings.allowed, members_max, [&](auto& member) { pack.number(member); });
+    pack.word(settings.on_isolation, ways_on_isolation);
+    pack.number(settings.restarts.most);
+    pack.length(settings.restarts.window);
+    pack.list(settings.probes, probe_addresses_max,
               [&](auto& address) { pack.text(address, address_bytes_max); });
-    pack.number(terms.memory_mib);
-    pack.number(terms.vcpus);
-    if (pack.level() >= 1) disks(pack, terms.disks);
+    pack.number(settings.memory_mib);
+    pack.number(settings.vcpus);
+    if (pack.level() >= 1) disks(pack, settings.disks);
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.fixed(vm.uuid);
     pack.text(vm.name, name_bytes_max);
-    fields(pack, vm.terms);
-    whole(pack, vm.terms.xml);
+    fields(pack, vm.settings);
+    whole(pack, vm.settings.xml);
     pack.word(vm.wanted, two);
     pack.number(vm.at);
     pack.number(vm.home);
@@ -110,8 +110,8 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
     pack.fixed(guarded.uuid);
     pack.text(guarded.name, name_bytes_max);
-    fields(pack, guarded.terms);
-    named(pack, guarded.terms.xml);
+    fields(pack, guarded.settings);
+    named(pack, guarded.settings.xml);
     pack.optional(guarded.running, [&](auto& running) {
         pack.number(running.member);
         pack.number(running.incarnation);

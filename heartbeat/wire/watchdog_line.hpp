@@ -6,7 +6,7 @@
 // follows.
 #pragma once
 
-#include "heartbeat/core/settings/terms.hpp"
+#include "heartbeat/core/settings/self_fencing.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <cstddef>

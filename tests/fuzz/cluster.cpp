@@ -39,9 +39,9 @@ ClusterState three_members() {
     GuardedVm vm;
     vm.uuid = {std::byte{7}};
     vm.name = "web";
-    vm.terms.memory_mib = 1024;
-    vm.terms.vcpus = 2;
-    vm.terms.xml = DomainXml("<domain/>");
+    vm.settings.memory_mib = 1024;
+    vm.settings.vcpus = 2;
+    vm.settings.xml = DomainXml("<domain/>");
     vm.wanted = Wanted::running;
     vm.owner = VmOwner{MemberId(2), Incarnation(2), 4, 7};
     vm.epoch = 3;
@@ -53,7 +53,8 @@ ClusterState three_members() {
 ClusterState one_condemned() {
     ClusterState state = three_members();
     AgreedMember& second = *state.member(MemberId(2));
-    second.terms = Terms{{WatchdogKind::hardware, Trusted::yes, 9s}, state.timing.lease};
+    second.self_fencing =
+        SelfFencing{{WatchdogKind::hardware, Trusted::yes, 9s}, state.timing.lease};
     second.condemnation = {
         .index = 8, .incarnation = second.incarnation, .hold = Hold::too_many, .silence = 3s};
     return state;

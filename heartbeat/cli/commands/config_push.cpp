@@ -117,7 +117,7 @@ class Asked {
 
     wire::Change operator()(const TimingSet& set) const { return wire::TimingChange{set.timing}; }
     wire::Change operator()(const PathSet& set) const {
-        return wire::PathChange{set.path, set.terms};
+        return wire::PathChange{set.path, set.settings};
     }
     wire::Change operator()(const StormGuardSet& set) const {
         return wire::StormGuardChange{set.storm};

@@ -100,7 +100,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
             return {"", "the node is condemned", "see `inquest explain NODE`"};
         case EntryRefusal::old_timing:
             return {"", "timings have changed at the same moment", again};
-        case EntryRefusal::no_terms:
+        case EntryRefusal::no_self_fencing:
             return {"", "nothing says when that node resets itself",
                     "`inquest confirm-off NODE`, when you have seen that it is off"};
         case EntryRefusal::too_soon:

@@ -18,7 +18,7 @@ bool says_more(const Said&) {
 bool says_more(const Invited& said) { return said.member.machine != MachineId{}; }
 bool says_more(const IncarnationBegun& said) { return said.machine != MachineId{}; }
 bool says_more(const FenceDeviceSet& said) { return !said.device.covers.empty(); }
-bool says_more(const VmGuarded& said) { return !said.terms.disks.empty(); }
+bool says_more(const VmGuarded& said) { return !said.settings.disks.empty(); }
 bool says_more(const VmWanted& said) { return said.from_agreed; }
 bool says_more(const VmFailed& said) { return !said.why.empty(); }
 bool says_more(const LevelSet&) { return true; }

@@ -26,7 +26,7 @@ struct Founded {
 /// Adds a path at the end of the list, or changes what may change of one that is there.
 struct PathSet {
     PathId path;
-    AgreedPath terms;
+    AgreedPath settings;
 
     friend bool operator==(const PathSet&, const PathSet&) = default;
 };
@@ -190,13 +190,13 @@ struct HoldLifted {
 
 /// What a boot of a member says of itself: this watchdog is open, and no lease is longer than that
 /// of the timings which entry `timing_index` has set.
-struct TermsSet {
+struct SelfFencingSet {
     MemberId member;
     Incarnation incarnation;
     std::uint64_t timing_index = 0;
     Watchdog watchdog;
 
-    friend bool operator==(const TermsSet&, const TermsSet&) = default;
+    friend bool operator==(const SelfFencingSet&, const SelfFencingSet&) = default;
 };
 
 /// By its terms the condemned incarnation runs nothing any more: the coordinator has known of its
@@ -281,7 +281,7 @@ inline constexpr std::size_t release_bytes_max = 31;
 using Sentence =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
-                 Condemned, Acquitted, ConfirmedOff, HoldLifted, TermsSet, SelfFenceElapsed,
+                 Condemned, Acquitted, ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed,
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
                  FenceBegun, FenceResultRecorded, WordWithdrawn, XmlPart, VmGuarded, VmUnguarded,
                  VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed, VmDrifted>;

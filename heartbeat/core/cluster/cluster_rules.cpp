@@ -5,7 +5,7 @@
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/guest_rules.hpp"
-#include "heartbeat/core/cluster/terms_rules.hpp"
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
@@ -64,16 +64,17 @@ Refusal make(ClusterState& state, const PathSet& set) {
     const std::size_t place = set.path.value;
     if (place > state.paths.size()) return Refusal::no_path;
     if (place >= paths_max) return Refusal::no_room;
-    if (set.terms.port == 0 || !fits(set.terms.name) || !fits(set.terms.fate))
+    if (set.settings.port == 0 || !fits(set.settings.name) || !fits(set.settings.fate))
         return Refusal::malformed;
     if (place == state.paths.size()) {
-        state.paths.push_back(set.terms);
+        state.paths.push_back(set.settings);
         return Refusal::none;
     }
     AgreedPath& path = state.paths[place];
-    if (path == set.terms) return Refusal::already;
-    if (path.name != set.terms.name || path.kind != set.terms.kind) return Refusal::kind_fixed;
-    path = set.terms;
+    if (path == set.settings) return Refusal::already;
+    if (path.name != set.settings.name || path.kind != set.settings.kind)
+        return Refusal::kind_fixed;
+    path = set.settings;
     return Refusal::none;
 }
 
@@ -81,7 +82,8 @@ Refusal make(ClusterState& state, const PathSet& set) {
 bool every_watchdog_keeps(const ClusterState& state, const Timing& timing) {
     if (timing.watchdog >= state.timing.watchdog) return true;
     return std::all_of(state.members.begin(), state.members.end(), [&](const auto& member) {
-        return !member.terms || member.terms->watchdog.reset_within <= timing.watchdog;
+        return !member.self_fencing ||
+               member.self_fencing->watchdog.reset_within <= timing.watchdog;
     });
 }
 
@@ -90,7 +92,7 @@ Refusal make(ClusterState& state, const TimingSet& set) {
     if (!every_watchdog_keeps(state, set.timing)) return Refusal::unsound;
     state.timing = set.timing;
     state.timing_index = state.index;
-    lengthen_terms(state);
+    lengthen_self_fencing(state);
     return Refusal::none;
 }
 
@@ -127,7 +129,7 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (!fits(member.name)) return Refusal::malformed;
     if (state.member(member.name) != nullptr) return Refusal::name_taken;
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
-    if (member.condemnation || member.terms || member.fence != FencePlan{} ||
+    if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
         member.machine != MachineId{})
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
@@ -262,7 +264,7 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     if (!proven) return Refusal::same_kernel;
     keep_proof(state, begun.member);
     member->condemnation.reset();
-    member->terms.reset();
+    member->self_fencing.reset();
     member->incarnation = begun.incarnation;
     member->boot_tag = begun.boot_tag;
     member->machine = begun.machine;
@@ -293,8 +295,10 @@ Refusal make(ClusterState& state, const FenceBegun& said) { return begin_fence(s
 Refusal make(ClusterState& state, const FenceResultRecorded& said) {
     return answer_fence(state, said);
 }
-// terms_rules.hpp has those about terms.
-Refusal make(ClusterState& state, const TermsSet& said) { return set_terms(state, said); }
+// self_fencing_rules.hpp has those about terms.
+Refusal make(ClusterState& state, const SelfFencingSet& said) {
+    return set_self_fencing(state, said);
+}
 // guest_rules.hpp has those about guarded VMs.
 Refusal make(ClusterState& state, const XmlPart& said) { return take_xml(state, said); }
 Refusal make(ClusterState& state, const VmGuarded& said) { return guard(state, said); }
@@ -358,7 +362,8 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
 
 /// Does it speak of somebody else where only a member itself can know?
 bool speaks_for_another(const ClusterEntry& entry) {
-    if (const auto* set = std::get_if<TermsSet>(&entry.body)) return set->member != entry.asked_by;
+    if (const auto* set = std::get_if<SelfFencingSet>(&entry.body))
+        return set->member != entry.asked_by;
     if (const auto* said = std::get_if<NoVmsDeclared>(&entry.body))
         return said->member != entry.asked_by;
     if (const auto* said = std::get_if<FenceResultRecorded>(&entry.body))

@@ -92,7 +92,8 @@ std::uint32_t configuration_hash(const ClusterState& state) {
 }  // namespace
 
 bool proves_itself(const AgreedMember& member) {
-    const bool trusted = member.terms && member.terms->watchdog.trusted == Trusted::yes;
+    const bool trusted =
+        member.self_fencing && member.self_fencing->watchdog.trusted == Trusted::yes;
     return trusted &&
            (member.fence.levels.empty() ||
             std::any_of(member.fence.levels.begin(), member.fence.levels.end(), has_itself));
@@ -129,7 +130,7 @@ std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::same_kernel: return "same-kernel";
         case EntryRefusal::condemned: return "condemned";
         case EntryRefusal::old_timing: return "old-timing";
-        case EntryRefusal::no_terms: return "no-terms";
+        case EntryRefusal::no_self_fencing: return "no-terms";
         case EntryRefusal::too_soon: return "too-soon";
         case EntryRefusal::being_fenced: return "being-fenced";
         case EntryRefusal::no_device: return "no-device";

@@ -12,7 +12,7 @@
 #include "heartbeat/core/settings/grant.hpp"
 #include "heartbeat/core/settings/level.hpp"
 #include "heartbeat/core/settings/receipt.hpp"
-#include "heartbeat/core/settings/terms.hpp"
+#include "heartbeat/core/settings/self_fencing.hpp"
 
 #include <array>
 #include <cstddef>
@@ -123,7 +123,7 @@ struct AgreedMember {
     Incarnation incarnation;             ///< newest that began, or the floor below which none may
     std::uint32_t boot_tag = 0;          ///< of that incarnation; 0: a floor, not a boot
     std::vector<PathAddress> addresses;  ///< ascending by path
-    std::optional<Terms> terms;          ///< of `incarnation`; none: it enforces nothing
+    std::optional<SelfFencing> self_fencing;   ///< of `incarnation`; none: it enforces nothing
     std::optional<Condemnation> condemnation;  ///< of `incarnation`
     FencePlan fence;                           ///< no levels: nothing switches it off
     MachineId machine{};                       ///< of `incarnation`
@@ -194,7 +194,7 @@ enum class EntryRefusal : std::uint8_t {
     same_kernel,       ///< the condemned incarnation may run on in the very boot that begins
     condemned,         ///< what a condemned incarnation has said of itself stays as it is
     old_timing,        ///< it was said under timings that have changed meanwhile
-    no_terms,          ///< nothing says when that incarnation resets itself, or it is not trusted
+    no_self_fencing,   ///< nothing says when that incarnation resets itself, or it is not trusted
     too_soon,          ///< the wait was shorter than its terms ask for
     being_fenced,      ///< a device may be switching it off already
     no_device,         ///< there is no fence device of that name

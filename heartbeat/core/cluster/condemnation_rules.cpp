@@ -147,8 +147,8 @@ EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& ela
     Condemnation* stands = standing(member, elapsed.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
     if (stands->receipt != Receipt::none) return Refusal::already;
-    if (!proves_itself(*member)) return Refusal::no_terms;
-    if (elapsed.waited < self_fence_wait(*member->terms, state.timing.margin))
+    if (!proves_itself(*member)) return Refusal::no_self_fencing;
+    if (elapsed.waited < self_fence_wait(*member->self_fencing, state.timing.margin))
         return Refusal::too_soon;
     return note_elapsed(state, *member, *stands) ? Refusal::none : Refusal::already;
 }

@@ -32,8 +32,8 @@ class Teller {
         return fmt::format("founded the cluster {}", founded.name);
     }
     std::string operator()(const PathSet& set) const {
-        return fmt::format("set path {} (fate {}, port {}{})", set.terms.name, set.terms.fate,
-                           set.terms.port, set.terms.admin == Switched::off ? ", off" : "");
+        return fmt::format("set path {} (fate {}, port {}{})", set.settings.name, set.settings.fate,
+                           set.settings.port, set.settings.admin == Switched::off ? ", off" : "");
     }
     std::string operator()(const TimingSet& set) const {
         return fmt::format(
@@ -115,7 +115,7 @@ class Teller {
                                name(lifted.member));
         return fmt::format("released the condemnation of {} from its hold", name(lifted.member));
     }
-    std::string operator()(const TermsSet& set) const {
+    std::string operator()(const SelfFencingSet& set) const {
         return fmt::format("{} resets itself within {} of its last lease ({} watchdog{})",
                            name(set.member), phrase(set.watchdog.reset_within),
                            word(set.watchdog.kind),

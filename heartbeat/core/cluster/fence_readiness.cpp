@@ -22,8 +22,8 @@ std::optional<bool> would_do(const FencePart& part, const AgreedMember& member,
     switch (part.kind) {
         case Kind::device: return is_ready(part.device, sights);
         case Kind::itself:
-            if (!member.terms) return std::nullopt;
-            return member.terms->watchdog.trusted == Trusted::yes;
+            if (!member.self_fencing) return std::nullopt;
+            return member.self_fencing->watchdog.trusted == Trusted::yes;
         case Kind::operators_word: return false;
     }
     return false;

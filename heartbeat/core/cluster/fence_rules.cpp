@@ -127,7 +127,8 @@ EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set) {
     if (member == nullptr) return Refusal::no_member;
     if (member->fence == set.plan) return Refusal::already;
     // Of a node that has said nothing of a watchdog yet it is not known.
-    const bool is_doubtful = member->terms && member->terms->watchdog.trusted == Trusted::no;
+    const bool is_doubtful =
+        member->self_fencing && member->self_fencing->watchdog.trusted == Trusted::no;
     const auto& levels = set.plan.levels;
     if (is_doubtful && std::any_of(levels.begin(), levels.end(), has_itself))
         return Refusal::not_trusted;

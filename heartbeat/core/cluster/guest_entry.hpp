@@ -34,7 +34,7 @@ struct VmGuarded {
     };
     VmUuid uuid{};
     std::string name;
-    VmTerms terms;
+    VmSettings settings;
     /// That boot owns it from now on. Nothing: it is stopped, and stays so until somebody wants it.
     std::optional<Running> running{};
 

@@ -30,9 +30,9 @@ Place place_of(const ClusterState& state, const GuestHost& host) {
     for (const GuardedVm& vm : state.vms.list) {
         if (!is_owned(state, vm) || vm.owner->member != host.member) continue;
         place.guests.push_back(&vm);
-        place.vcpus -= vm.terms.vcpus;
+        place.vcpus -= vm.settings.vcpus;
         if (vm.owner->index <= host.room.as_of) continue;
-        place.memory_mib -= vm.terms.memory_mib;
+        place.memory_mib -= vm.settings.memory_mib;
         ++place.starting;
     }
     return place;
@@ -50,7 +50,7 @@ std::vector<const GuardedVm*> by_priority(const ClusterState& state) {
     std::vector<const GuardedVm*> all;
     for (const GuardedVm& vm : state.vms.list) all.push_back(&vm);
     std::sort(all.begin(), all.end(), [](const GuardedVm* a, const GuardedVm* b) {
-        return std::tie(b->terms.priority, a->name) < std::tie(a->terms.priority, b->name);
+        return std::tie(b->settings.priority, a->name) < std::tie(a->settings.priority, b->name);
     });
     return all;
 }
@@ -58,9 +58,9 @@ std::vector<const GuardedVm*> by_priority(const ClusterState& state) {
 // ---- Where it fits ------------------------------------------------------------------------------
 
 bool has_one_of_group(const Place& place, const GuardedVm& vm) {
-    return !vm.terms.group.empty() &&
+    return !vm.settings.group.empty() &&
            std::any_of(place.guests.begin(), place.guests.end(), [&](const GuardedVm* other) {
-               return other != &vm && other->terms.group == vm.terms.group;
+               return other != &vm && other->settings.group == vm.settings.group;
            });
 }
 
@@ -71,7 +71,7 @@ GuestHoldup obstacle(const ClusterState& state, const Place& place, const Guarde
     if (std::find(place.strays.begin(), place.strays.end(), vm.uuid) != place.strays.end())
         return GuestHoldup::next;
     if (has_one_of_group(place, vm)) return GuestHoldup::group;
-    if (place.memory_mib < vm.terms.memory_mib) return GuestHoldup::no_memory;
+    if (place.memory_mib < vm.settings.memory_mib) return GuestHoldup::no_memory;
     if (place.starting >= starts_at_once_max) return GuestHoldup::starts_first;
     return GuestHoldup::next;
 }
@@ -86,7 +86,7 @@ bool has_not_started_at(const GuardedVm& vm, MemberId member) {
 bool is_better(const GuardedVm& vm, const Place& a, const Place& b) {
     const auto rank = [&](const Place& place) {
         return std::make_tuple(place.member == vm.at, !has_not_started_at(vm, place.member),
-                               place.vcpus >= vm.terms.vcpus, place.memory_mib);
+                               place.vcpus >= vm.settings.vcpus, place.memory_mib);
     };
     return rank(a) != rank(b) ? rank(a) > rank(b) : a.member < b.member;
 }
@@ -178,8 +178,8 @@ GuestPlan plan_guests(const ClusterState& state, const std::vector<GuestHost>& h
         if (!plan.next)
             plan.next = VmGiven{vm->uuid, place.member, state.member(place.member)->incarnation,
                                 vm->epoch + 1};
-        place.memory_mib -= vm->terms.memory_mib;
-        place.vcpus -= vm->terms.vcpus;
+        place.memory_mib -= vm->settings.memory_mib;
+        place.vcpus -= vm->settings.vcpus;
         ++place.starting;
         place.guests.push_back(vm);
     }
@@ -216,16 +216,16 @@ std::string describe(const ClusterState& state, const WaitingGuest& waiting) {
             case GuestHoldup::given_up:
                 return fmt::format(
                     "has failed more than {} times, and waits for `inquest vm start {}`",
-                    vm.terms.restarts.most, vm.name);
+                    vm.settings.restarts.most, vm.name);
             case GuestHoldup::pausing: return "has failed, and is tried again in a while";
             case GuestHoldup::drifted: return why_drifted(state, vm);
             case GuestHoldup::no_node: return "waits: no node that may run it is there";
             case GuestHoldup::group:
                 return fmt::format("waits: each node that may run it runs another VM of group {}",
-                                   vm.terms.group);
+                                   vm.settings.group);
             case GuestHoldup::no_memory:
                 return fmt::format("waits: no node that may run it has {} MiB free",
-                                   vm.terms.memory_mib);
+                                   vm.settings.memory_mib);
             case GuestHoldup::starts_first: return "waits until others have started";
             case GuestHoldup::next: return "is about to start";
         }
@@ -251,8 +251,8 @@ std::vector<Shortage> capacity(const ClusterState& state, const std::vector<Gues
                 shortage.homeless.push_back(vm->uuid);
                 continue;
             }
-            choice.place->memory_mib -= vm->terms.memory_mib;
-            choice.place->vcpus -= vm->terms.vcpus;
+            choice.place->memory_mib -= vm->settings.memory_mib;
+            choice.place->vcpus -= vm->settings.vcpus;
             choice.place->guests.push_back(vm);
         }
         all.push_back(std::move(shortage));

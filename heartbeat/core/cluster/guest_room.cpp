@@ -15,7 +15,7 @@ GuestRoom room_of(const ClusterState& state, MemberId self, const HypervisorSeen
         const bool is_ours = vm.owner && vm.owner->member == self;
         if (is_ours && !runs && shall_run_at(vm, self)) {
             ++room.starting;
-            promised_mib += vm.terms.memory_mib;
+            promised_mib += vm.settings.memory_mib;
         }
         if (runs && !is_owned(state, vm) && room.strays.size() < strays_max)
             room.strays.push_back(vm.uuid);

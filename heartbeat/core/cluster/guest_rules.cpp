@@ -22,18 +22,18 @@ bool are_in_order(const std::vector<AgreedDisk>& disks) {
            }) == disks.end();
 }
 
-bool well_formed(const VmTerms& terms) {
+bool well_formed(const VmSettings& settings) {
     const bool probes_fit =
-        terms.probes.size() <= probe_addresses_max &&
-        std::all_of(terms.probes.begin(), terms.probes.end(), [](const std::string& address) {
+        settings.probes.size() <= probe_addresses_max &&
+        std::all_of(settings.probes.begin(), settings.probes.end(), [](const std::string& address) {
             return !address.empty() && address.size() <= address_bytes_max;
         });
-    const bool nodes_fit = terms.allowed.size() <= members_max && ascend(terms.allowed);
+    const bool nodes_fit = settings.allowed.size() <= members_max && ascend(settings.allowed);
     const bool limit_fits =
-        terms.restarts.most < vm_failures_max && terms.restarts.window > Duration::zero();
-    return terms.group.size() <= name_bytes_max && probes_fit && nodes_fit && limit_fits &&
-           terms.xml.bytes() > 0 && terms.memory_mib > 0 && terms.vcpus > 0 &&
-           are_in_order(terms.disks);
+        settings.restarts.most < vm_failures_max && settings.restarts.window > Duration::zero();
+    return settings.group.size() <= name_bytes_max && probes_fit && nodes_fit && limit_fits &&
+           settings.xml.bytes() > 0 && settings.memory_mib > 0 && settings.vcpus > 0 &&
+           are_in_order(settings.disks);
 }
 
 // ---- Its disks ----------------------------------------------------------------------------------
@@ -44,11 +44,12 @@ bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
                            const std::vector<AgreedDisk>& disks) {
     const auto collides = [&](const AgreedDisk& own) {
         return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
-            return vm.uuid != uuid && std::any_of(vm.terms.disks.begin(), vm.terms.disks.end(),
-                                                  [&](const AgreedDisk& other) {
-                                                      return other.disk == own.disk &&
-                                                             !(other.shareable && own.shareable);
-                                                  });
+            return vm.uuid != uuid &&
+                   std::any_of(vm.settings.disks.begin(), vm.settings.disks.end(),
+                               [&](const AgreedDisk& other) {
+                                   return other.disk == own.disk &&
+                                          !(other.shareable && own.shareable);
+                               });
         });
     };
     return std::any_of(disks.begin(), disks.end(), collides);
@@ -58,7 +59,7 @@ bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
 
 std::size_t xml_bytes(const GuardedVms& vms) {
     std::size_t bytes = 0;
-    for (const GuardedVm& vm : vms.list) bytes += vm.terms.xml.bytes();
+    for (const GuardedVm& vm : vms.list) bytes += vm.settings.xml.bytes();
     return bytes;
 }
 
@@ -76,7 +77,7 @@ DomainXml known_text(const GuardedVms& vms, const DomainXml& named) {
         if (whole == named) return whole;
     }
     for (const GuardedVm& vm : vms.list) {
-        if (vm.terms.xml == named) return vm.terms.xml;
+        if (vm.settings.xml == named) return vm.settings.xml;
     }
     return {};
 }
@@ -129,7 +130,7 @@ Refusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& runn
 bool lies_on(const std::vector<std::uint64_t>& cut, const GuardedVm& vm) {
     // A VM that has drifted writes other disks than the agreed ones.
     if (vm.drift.what != VmDrift::What::none) return false;
-    const std::vector<AgreedDisk>& disks = vm.terms.disks;
+    const std::vector<AgreedDisk>& disks = vm.settings.disks;
     return !disks.empty() && std::all_of(disks.begin(), disks.end(), [&](const AgreedDisk& disk) {
         return std::binary_search(cut.begin(), cut.end(), disk.storage);
     });
@@ -182,7 +183,7 @@ bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan) {
 
 bool owns_one_that_keeps_running(const ClusterState& state, MemberId member) {
     return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
-        return vm.terms.on_isolation == OnIsolation::keep_running && is_owned(state, vm) &&
+        return vm.settings.on_isolation == OnIsolation::keep_running && is_owned(state, vm) &&
                vm.owner->member == member;
     });
 }
@@ -194,12 +195,12 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
     if (member->boot_tag == 0) return Refusal::old_incarnation;
     if (member->condemnation) return Refusal::condemned;
     if (member->maintenance == Maintenance::on) return Refusal::in_maintenance;
-    const std::vector<MemberId>& allowed = vm.terms.allowed;
+    const std::vector<MemberId>& allowed = vm.settings.allowed;
     const bool listed =
         allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), member->id);
     if (member->role == Role::witness || !listed) return Refusal::not_allowed;
-    if (!member->terms) return Refusal::no_terms;
-    if (vm.terms.on_isolation == OnIsolation::keep_running &&
+    if (!member->self_fencing) return Refusal::no_self_fencing;
+    if (vm.settings.on_isolation == OnIsolation::keep_running &&
         !is_confirmed_by_devices(member->fence))
         return Refusal::unconfirmed;
     const bool can_follow = vm.drift.what == VmDrift::What::none || vm.drift.member == id;
@@ -227,14 +228,14 @@ EntryRefusal take_xml(ClusterState& state, const XmlPart& said) {
 
 EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     GuardedVms& vms = state.vms;
-    if (said.uuid == VmUuid{} || !fits(said.name) || !well_formed(said.terms))
+    if (said.uuid == VmUuid{} || !fits(said.name) || !well_formed(said.settings))
         return Refusal::malformed;
     const GuardedVm* namesake = vms.vm(said.name);
     if (namesake != nullptr && namesake->uuid != said.uuid) return Refusal::vm_name_taken;
-    VmTerms terms = said.terms;
-    terms.xml = known_text(vms, said.terms.xml);
-    if (!terms.xml.has_text()) return Refusal::no_xml;
-    if (is_written_by_another(state, said.uuid, terms.disks)) return Refusal::disk_taken;
+    VmSettings settings = said.settings;
+    settings.xml = known_text(vms, said.settings.xml);
+    if (!settings.xml.has_text()) return Refusal::no_xml;
+    if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
     GuardedVm* vm = vms.vm(said.uuid);
     if (vm == nullptr) {
         if (vms.list.size() >= guarded_vms_max) return Refusal::no_room;
@@ -248,12 +249,13 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     }
     if (vm->name != said.name) return Refusal::uuid_taken;
     const bool adopts = said.running && !is_owned(state, *vm);
-    if (vm->terms == terms && !adopts) return Refusal::already;
-    if (vm->terms.on_isolation != terms.on_isolation && is_owned(state, *vm)) return Refusal::owned;
-    if (vm->terms.disks != terms.disks && vm->terms.xml != terms.xml) vm->drift = {};
-    vm->terms = std::move(terms);
+    if (vm->settings == settings && !adopts) return Refusal::already;
+    if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
+        return Refusal::owned;
+    if (vm->settings.disks != settings.disks && vm->settings.xml != settings.xml) vm->drift = {};
+    vm->settings = std::move(settings);
     if (xml_bytes(vms) > domain_xml_bytes_total_max) return Refusal::no_room;
-    if (const auto come = arriving(vms.arriving, said.terms.xml); come != vms.arriving.end())
+    if (const auto come = arriving(vms.arriving, said.settings.xml); come != vms.arriving.end())
         vms.arriving.erase(come);
     return adopts ? adopt(state, *vm, *said.running) : Refusal::none;
 }
@@ -334,17 +336,17 @@ EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
     if (!is_owners(*vm, said)) return Refusal::not_owner;
     if (state.member(said.member) == nullptr || state.member(said.member)->condemnation)
         return Refusal::condemned;
-    VmTerms terms = vm->terms;
-    terms.memory_mib = said.memory_mib;
-    terms.vcpus = said.vcpus;
-    terms.disks = said.disks;
-    terms.xml = said.xml;
-    if (!well_formed(terms)) return Refusal::malformed;
-    terms.xml = known_text(state.vms, said.xml);
-    if (!terms.xml.has_text()) return Refusal::no_xml;
+    VmSettings settings = vm->settings;
+    settings.memory_mib = said.memory_mib;
+    settings.vcpus = said.vcpus;
+    settings.disks = said.disks;
+    settings.xml = said.xml;
+    if (!well_formed(settings)) return Refusal::malformed;
+    settings.xml = known_text(state.vms, said.xml);
+    if (!settings.xml.has_text()) return Refusal::no_xml;
     if (is_written_by_another(state, said.uuid, said.disks)) return Refusal::disk_taken;
-    if (vm->terms == terms && vm->drift == VmDrift{}) return Refusal::already;
-    vm->terms = std::move(terms);
+    if (vm->settings == settings && vm->drift == VmDrift{}) return Refusal::already;
+    vm->settings = std::move(settings);
     vm->drift = {};
     if (xml_bytes(state.vms) > domain_xml_bytes_total_max) return Refusal::no_room;
     if (const auto come = arriving(state.vms.arriving, said.xml); come != state.vms.arriving.end())
@@ -386,7 +388,7 @@ std::optional<XmlPart> next_part(const GuardedVms& vms, const DomainXml& xml) {
 }  // namespace
 
 std::variant<XmlPart, VmGuarded> next_to_guard(const GuardedVms& vms, const VmGuarded& wanted) {
-    if (auto part = next_part(vms, wanted.terms.xml)) return std::move(*part);
+    if (auto part = next_part(vms, wanted.settings.xml)) return std::move(*part);
     return wanted;
 }
 

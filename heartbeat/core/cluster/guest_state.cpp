@@ -28,14 +28,14 @@ const GuardedVm* GuardedVms::vm(std::string_view called) const {
 std::size_t failures_lately(const GuardedVm& vm) {
     if (vm.failures.empty()) return 0;
     const std::int64_t newest = vm.failures.back().wall_seconds;
-    const std::int64_t window = vm.terms.restarts.window / std::chrono::seconds(1);
+    const std::int64_t window = vm.settings.restarts.window / std::chrono::seconds(1);
     const auto lately = std::count_if(
         vm.failures.begin(), vm.failures.end(),
         [&](const VmFailure& failure) { return newest - failure.wall_seconds <= window; });
     return static_cast<std::size_t>(lately);
 }
 
-bool has_given_up(const GuardedVm& vm) { return failures_lately(vm) > vm.terms.restarts.most; }
+bool has_given_up(const GuardedVm& vm) { return failures_lately(vm) > vm.settings.restarts.most; }
 
 bool shall_run_at(const GuardedVm& vm, MemberId owner) {
     const bool has_not_started =

@@ -67,7 +67,7 @@ struct AgreedDisk {
 };
 
 /// What its operator says of a guarded VM.
-struct VmTerms {
+struct VmSettings {
     std::uint16_t priority = 0;     ///< higher ones are recovered first
     std::string group;              ///< no two of one group on one node; empty: none
     std::vector<MemberId> allowed;  ///< ascending; empty: every node
@@ -80,7 +80,7 @@ struct VmTerms {
     /// Ascending, each once. Empty: not known, so no storage cut frees the VM.
     std::vector<AgreedDisk> disks{};
 
-    friend bool operator==(const VmTerms&, const VmTerms&) = default;
+    friend bool operator==(const VmSettings&, const VmSettings&) = default;
 };
 
 /// The boot that a VM belongs to. Its kernel too, because the next number may be given to the same
@@ -130,7 +130,7 @@ inline constexpr std::size_t drift_bytes_max = 200;
 struct GuardedVm {
     VmUuid uuid{};
     std::string name;
-    VmTerms terms;
+    VmSettings settings;
     Wanted wanted = Wanted::stopped;
     MemberId at = nobody;    ///< where a person wants it next; nobody: wherever it fits
     MemberId home = nobody;  ///< it made room there for maintenance, and goes back afterwards

@@ -244,13 +244,13 @@ void check_takeover(const Knowledge& k, ordered_json& checks) {
     const ClusterState& state = k.belonging.agreeing()->agreement().state();
     std::vector<std::string> waits;
     for (const AgreedMember& member : state.members) {
-        if (!member.terms) continue;
+        if (!member.self_fencing) continue;
         if (!proves_itself(member)) {
             waits.push_back(member.name + " never");
             continue;
         }
         const Duration wait =
-            state.timing.condemn_after + self_fence_wait(*member.terms, state.timing.margin);
+            state.timing.condemn_after + self_fence_wait(*member.self_fencing, state.timing.margin);
         waits.push_back(fmt::format("{} {}", member.name, phrase(wait)));
     }
     if (waits.empty()) return;

@@ -78,7 +78,7 @@ ordered_json storages(const wire::Fitness* fitness, const GuardedVm& vm) {
         const auto lies_there = [digest = digest_of(name)](const AgreedDisk& disk) {
             return disk.storage == digest;
         };
-        if (std::any_of(vm.terms.disks.begin(), vm.terms.disks.end(), lies_there))
+        if (std::any_of(vm.settings.disks.begin(), vm.settings.disks.end(), lies_there))
             names.push_back(name);
     }
     return names;
@@ -88,7 +88,7 @@ ordered_json vm(const guests::GuestPicture& picture, const wire::Fitness* fitnes
                 const GuardedVm& vm) {
     const ClusterState& state = picture.state;
     const guests::GuestStanding standing = guests::standing_of(picture, vm);
-    const VmTerms& terms = vm.terms;
+    const VmSettings& settings = vm.settings;
     return {{"name", vm.name},
             {"uuid", wire::uuid_text(vm.uuid)},
             {"owner", owner(state, vm)},
@@ -98,17 +98,17 @@ ordered_json vm(const guests::GuestPicture& picture, const wire::Fitness* fitnes
             {"storage", standing.storage},
             {"wanted", vm.wanted == Wanted::running ? "running" : "stopped"},
             {"home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home)},
-            {"priority", terms.priority},
-            {"group", terms.group},
-            {"nodes", names_of(state, terms.allowed)},
+            {"priority", settings.priority},
+            {"group", settings.group},
+            {"nodes", names_of(state, settings.allowed)},
             {"fits", names_of(state, guests::fitting_members(picture, vm))},
-            {"on_isolation", guests::word(terms.on_isolation)},
-            {"restarts", terms.restarts.most},
-            {"window_ms", ms(terms.restarts.window)},
-            {"probes", terms.probes},
-            {"memory_mib", terms.memory_mib},
-            {"vcpus", terms.vcpus},
-            {"domain", fmt::format("{:016x}", terms.xml.digest())},
+            {"on_isolation", guests::word(settings.on_isolation)},
+            {"restarts", settings.restarts.most},
+            {"window_ms", ms(settings.restarts.window)},
+            {"probes", settings.probes},
+            {"memory_mib", settings.memory_mib},
+            {"vcpus", settings.vcpus},
+            {"domain", fmt::format("{:016x}", settings.xml.digest())},
             {"storages", storages(fitness, vm)},
             {"findings", findings(picture, vm)},
             {"failures", failures(state, vm)}};
@@ -131,7 +131,7 @@ ordered_json room(const guests::GuestPicture& picture, const AgreedMember& membe
                       {"role", member.role == Role::witness ? "witness" : "voter"}};
     json["ready"] = told != nullptr && told->ready;
     json["trouble"] = told == nullptr ? "it says nothing of its guests" : told->trouble;
-    json["enforces"] = member.terms.has_value();
+    json["enforces"] = member.self_fencing.has_value();
     json["memory_mib"] = told == nullptr ? 0 : told->memory_mib;
     json["memory_free_mib"] = told == nullptr ? 0 : told->memory_free_mib;
     json["vcpus"] = told == nullptr ? 0 : told->vcpus;

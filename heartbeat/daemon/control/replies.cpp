@@ -130,12 +130,12 @@ std::optional<Explanation> last_words_of(const std::string& name, const Knowledg
 ordered_json terms_of(MemberId id, const Knowledge& k) {
     if (!k.belonging.follows_ledger()) return nullptr;
     const AgreedMember* member = k.belonging.agreeing()->agreement().state().member(id);
-    if (member == nullptr || !member->terms) return nullptr;
-    const Terms& terms = *member->terms;
-    return {{"watchdog", word(terms.watchdog.kind)},
-            {"trusted", terms.watchdog.trusted == Trusted::yes},
-            {"reset_within_ms", ms(terms.watchdog.reset_within)},
-            {"lease_ms", ms(terms.lease)}};
+    if (member == nullptr || !member->self_fencing) return nullptr;
+    const SelfFencing& self_fencing = *member->self_fencing;
+    return {{"watchdog", word(self_fencing.watchdog.kind)},
+            {"trusted", self_fencing.watchdog.trusted == Trusted::yes},
+            {"reset_within_ms", ms(self_fencing.watchdog.reset_within)},
+            {"lease_ms", ms(self_fencing.lease)}};
 }
 
 /// When its lease and its watchdog have run out for certain, in whole seconds, a little late.

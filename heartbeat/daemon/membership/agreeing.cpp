@@ -116,8 +116,8 @@ std::vector<bus::Peer> peers_of(const config::HostConfig& config) {
         for (const PathId path : member.paths) {
             const config::Endpoint* own = config.endpoint(config.self, path);
             const config::Endpoint* other = config.endpoint(member.id, path);
-            const PathConfig& terms = config.cluster.paths[path.value];
-            const bool carries = is_ip(terms.kind) && terms.admin == Switched::on;
+            const PathConfig& settings = config.cluster.paths[path.value];
+            const bool carries = is_ip(settings.kind) && settings.admin == Switched::on;
             if (own != nullptr && other != nullptr && carries)
                 peer.lanes.push_back({path, own->address.text, other->address.text});
         }

@@ -117,7 +117,7 @@ class Translator {
     }
 
     Answer operator()(const wire::PathChange& change) const {
-        return AskedChange{PathSet{change.path, change.terms}, {}};
+        return AskedChange{PathSet{change.path, change.settings}, {}};
     }
 
     Answer operator()(const wire::FenceDeviceChange& change) const {
@@ -189,18 +189,18 @@ class Translator {
     }
 
     /// A member that never joined keeps its number, and has this secret from now on.
-    static InvitedAnew anew(MemberId id, AgreedMember terms) {
+    static InvitedAnew anew(MemberId id, AgreedMember settings) {
         return {.member = id,
-                .role = terms.role,
-                .may_vote = terms.may_vote,
-                .invitation = terms.invitation,
-                .addresses = std::move(terms.addresses)};
+                .role = settings.role,
+                .may_vote = settings.may_vote,
+                .invitation = settings.invitation,
+                .addresses = std::move(settings.addresses)};
     }
 
     std::optional<PathId> place_of(const std::string& path) const {
         const auto known =
             std::find_if(state_.paths.begin(), state_.paths.end(),
-                         [&](const AgreedPath& terms) { return terms.name == path; });
+                         [&](const AgreedPath& settings) { return settings.name == path; });
         if (known == state_.paths.end()) return std::nullopt;
         return PathId(static_cast<std::uint8_t>(known - state_.paths.begin()));
     }

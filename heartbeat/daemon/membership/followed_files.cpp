@@ -33,8 +33,8 @@ void FollowedFiles::list_guarded(const ClusterState& state) {
     Digest digest;
     for (const GuardedVm& vm : state.vms.list) {
         digest.add(vm.uuid);
-        digest.add(vm.terms.xml.digest());
-        for (const AgreedDisk& disk : vm.terms.disks) digest.add(disk.disk);
+        digest.add(vm.settings.xml.digest());
+        for (const AgreedDisk& disk : vm.settings.disks) digest.add(disk.disk);
     }
     if (std::exchange(guarded_, digest.value()) == digest.value()) return;
     boost::asio::post(thread_, [this, vms = state.vms] {

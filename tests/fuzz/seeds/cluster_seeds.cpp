@@ -63,15 +63,15 @@ Timing too_long() {
 
 constexpr VmUuid web{std::byte{7}};
 
-VmTerms vm_terms() {
-    VmTerms terms;
-    terms.group = "web";
-    terms.allowed = {MemberId(1), MemberId(2)};
-    terms.probes = {"192.0.2.80"};
-    terms.memory_mib = 1024;
-    terms.vcpus = 2;
-    terms.xml = DomainXml("<domain/>");
-    return terms;
+VmSettings vm_settings() {
+    VmSettings settings;
+    settings.group = "web";
+    settings.allowed = {MemberId(1), MemberId(2)};
+    settings.probes = {"192.0.2.80"};
+    settings.memory_mib = 1024;
+    settings.vcpus = 2;
+    settings.xml = DomainXml("<domain/>");
+    return settings;
 }
 
 /// One that belongs to the second member.
@@ -79,7 +79,7 @@ GuardedVm vm() {
     GuardedVm result;
     result.uuid = web;
     result.name = "web";
-    result.terms = vm_terms();
+    result.settings = vm_settings();
     result.wanted = Wanted::running;
     result.owner = VmOwner{MemberId(2), Incarnation(2), 4, 7};
     result.epoch = 3;
@@ -88,7 +88,7 @@ GuardedVm vm() {
 }
 
 std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
-    const DomainXml xml = DomainXml::named(vm_terms().xml.digest(), vm_terms().xml.bytes());
+    const DomainXml xml = DomainXml::named(vm_settings().xml.digest(), vm_settings().xml.bytes());
     const MemberId second(2);
     const AgreedPath path{.name = "a", .fate = "sw-a", .port = 7740};
     return {
@@ -117,7 +117,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"confirmed_off", ConfirmedOff{second, 8, "root"}},
         {"word_withdrawn", WordWithdrawn{second, 8, "root"}},
         {"hold_lifted", HoldLifted{second, 8}},
-        {"terms_set", TermsSet{second, Incarnation(2), 1, watchdog()}},
+        {"terms_set", SelfFencingSet{second, Incarnation(2), 1, watchdog()}},
         {"self_fence_elapsed", SelfFenceElapsed{second, 8, 2min}},
         {"released", NoVmsDeclared{second, 8}},
         {"fence_device_set", FenceDeviceSet{device()}},
@@ -129,9 +129,9 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
          FenceResultRecorded{second, 8, 9, 0, MemberId(1), FenceStatus::failed, "no route"}},
         {"xml_part", XmlPart{xml, 0, "<domain/>"}},
         {"xml_part_later", XmlPart{xml, 3, "main/>"}},
-        {"vm_guarded", VmGuarded{web, "web", vm_terms(), {}}},
+        {"vm_guarded", VmGuarded{web, "web", vm_settings(), {}}},
         {"vm_guarded_running",
-         VmGuarded{web, "web", vm_terms(), VmGuarded::Running{second, Incarnation(2)}}},
+         VmGuarded{web, "web", vm_settings(), VmGuarded::Running{second, Incarnation(2)}}},
         {"vm_unguarded", VmUnguarded{web, second}},
         {"vm_wanted", VmWanted{web, Wanted::running, MemberId(1)}},
         {"vm_given", VmGiven{web, second, Incarnation(2), 4}},
@@ -153,9 +153,9 @@ ClusterState state() {
     result.paths = {{.name = "a", .fate = "sw-a", .port = 7740}};
     result.timing_index = 1;
     result.members = {member(1), member(3)};
-    result.members[0].terms = Terms{watchdog(), 30s};
+    result.members[0].self_fencing = SelfFencing{watchdog(), 30s};
     result.members[1].incarnation = Incarnation(3);
-    result.members[1].terms = Terms{watchdog(), 30s};
+    result.members[1].self_fencing = SelfFencing{watchdog(), 30s};
     result.members[1].condemnation = {.index = 8,
                                       .incarnation = Incarnation(3),
                                       .silence = 3s,

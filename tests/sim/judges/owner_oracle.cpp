@@ -66,7 +66,7 @@ Nodes OwnerOracle::writers(const World& world, const VmUuid& vm) const {
     Nodes where = world.executing(vm);
     std::erase_if(where, [&](std::size_t place) {
         const auto& cut = world.host(place).guard()->hypervisor().cut();
-        return !cut.empty() && all_lie_on(cut, images_of(state_.vms.vm(vm)->terms.xml.text()));
+        return !cut.empty() && all_lie_on(cut, images_of(state_.vms.vm(vm)->settings.xml.text()));
     });
     return where;
 }
@@ -173,7 +173,7 @@ bool OwnerOracle::is_proven(const GuardedVm& vm) const {
     const VmOwner& owner = *vm.owner;
     return std::any_of(proofs_.begin(), proofs_.end(), [&](const Proof& proof) {
         if (proof.member != owner.member) return false;
-        if (proof.storages && !all_lie_on(*proof.storages, images_of(vm.terms.xml.text())))
+        if (proof.storages && !all_lie_on(*proof.storages, images_of(vm.settings.xml.text())))
             return false;
         return proof.condemnation == 0 ? owner.incarnation <= proof.incarnation
                                        : owner.incarnation == proof.incarnation;

@@ -1,7 +1,7 @@
 // A machine's guard and watchdog, as its daemon deals with them. This is
 // heartbeat/daemon/deciding_guests.cpp in the world.
 #include "heartbeat/core/cluster/guest_rules.hpp"
-#include "heartbeat/core/cluster/terms_rules.hpp"
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "tests/sim/world/guard_line.hpp"
 #include "tests/sim/world/host.hpp"
 

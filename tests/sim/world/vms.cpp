@@ -33,10 +33,10 @@ GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const N
         GuardedVm vm;
         vm.uuid = vm_uuid(number);
         vm.name = vm_name(number);
-        vm.terms.memory_mib = 1024;
-        vm.terms.vcpus = 1;
-        vm.terms.xml = DomainXml(domain_text(vm.uuid, vm.name, first_images(number)));
-        vm.terms.disks = agreed_disks(first_images(number));
+        vm.settings.memory_mib = 1024;
+        vm.settings.vcpus = 1;
+        vm.settings.xml = DomainXml(domain_text(vm.uuid, vm.name, first_images(number)));
+        vm.settings.disks = agreed_disks(first_images(number));
         vm.wanted = Wanted::running;
         const std::size_t place = (number - 1) % machines.members.size();
         const bool is_there = std::find(absent.begin(), absent.end(), place) == absent.end() &&

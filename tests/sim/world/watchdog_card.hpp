@@ -1,7 +1,7 @@
 // A machine's hardware watchdog: it resets the machine when it was not fed for its timeout.
 #pragma once
 
-#include "heartbeat/core/settings/terms.hpp"
+#include "heartbeat/core/settings/self_fencing.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "tests/sim/world/moment.hpp"
 

@@ -18,8 +18,9 @@ class GuestWorld : public ArmedWorld {
     GuestWorld() {
         for (int number = 1; number <= 3; ++number) {
             const Watchdog card{WatchdogKind::hardware, Trusted::yes, 10s};
-            const TermsSet terms{id(number), Incarnation(1), state(number).timing_index, card};
-            REQUIRE(fate(ask(id(number), terms)) == "accepted");
+            const SelfFencingSet settings{id(number), Incarnation(1), state(number).timing_index,
+                                          card};
+            REQUIRE(fate(ask(id(number), settings)) == "accepted");
         }
     }
 
@@ -41,9 +42,9 @@ class GuestWorld : public ArmedWorld {
     /// As whoever is asked for `inquest vm guard` does: one sentence after the other.
     void guard(MemberId asked, const std::string& xml) {
         VmGuarded wanted{web, "web", {}};
-        wanted.terms.memory_mib = 1024;
-        wanted.terms.vcpus = 1;
-        wanted.terms.xml = DomainXml(xml);
+        wanted.settings.memory_mib = 1024;
+        wanted.settings.vcpus = 1;
+        wanted.settings.xml = DomainXml(xml);
         for (bool guarded = false; !guarded;) {
             const auto next = next_to_guard(state(asked.value).vms, wanted);
             guarded = std::holds_alternative<VmGuarded>(next);
@@ -75,7 +76,7 @@ TEST_CASE("agreement: a VM is guarded, with a long XML, and belongs to somebody 
     CHECK(world.guards_until(5s, [&] { return world.owner() != nobody; }));
     world.run(1s);
     for (int number = 1; number <= 3; ++number) {
-        CHECK(world.state(number).vms.vm(web)->terms.xml.text() == xml);
+        CHECK(world.state(number).vms.vm(web)->settings.xml.text() == xml);
         CHECK(world.state(number).vms.arriving.empty());
         CHECK(world.member(number).guest_hosts().size() == 3);
     }

@@ -27,7 +27,7 @@ struct Life {
     std::uint64_t steps = 0;
     std::uint64_t condemned = 0;
     std::uint64_t acquitted = 0;
-    std::uint64_t terms_said = 0;
+    std::uint64_t self_fencing_said = 0;
     std::uint64_t proven = 0;
 };
 
@@ -100,7 +100,7 @@ class Trouble {
             case 4: return world_.heal();
             case 5: return freeze(anybody());
             case 6: return again();
-            case 16: return say_terms(anybody());
+            case 16: return say_self_fencing(anybody());
             case 7:
             case 8: return miss(anybody());
             case 9: return hear(anybody());
@@ -144,7 +144,7 @@ class Trouble {
         world_.start(dies);
     }
     /// What a daemon says of itself as soon as it may (introduction.hpp).
-    void say_terms(MemberId member) {
+    void say_self_fencing(MemberId member) {
         if (!world_.runs(member)) return;
         const Agreement& own = world_.member(member.value);
         Oneself oneself{.self = member};
@@ -297,7 +297,8 @@ class Trouble {
             if (applied.outcome != EntryRefusal::none) continue;
             life_.condemned += std::holds_alternative<Condemned>(applied.entry.body) ? 1 : 0;
             life_.acquitted += std::holds_alternative<Acquitted>(applied.entry.body) ? 1 : 0;
-            life_.terms_said += std::holds_alternative<TermsSet>(applied.entry.body) ? 1 : 0;
+            life_.self_fencing_said +=
+                std::holds_alternative<SelfFencingSet>(applied.entry.body) ? 1 : 0;
             life_.proven += std::holds_alternative<SelfFenceElapsed>(applied.entry.body) ? 1 : 0;
         }
     }
@@ -345,7 +346,7 @@ TEST_CASE("agreement: whatever happens, requests are done once, and afterwards i
         all.shut_out += life.shut_out;
         all.condemned += life.condemned;
         all.acquitted += life.acquitted;
-        all.terms_said += life.terms_said;
+        all.self_fencing_said += life.self_fencing_said;
         all.proven += life.proven;
     }
     if (wanted.one()) return;
@@ -358,7 +359,7 @@ TEST_CASE("agreement: whatever happens, requests are done once, and afterwards i
     CHECK(all.snapshots > 200);
     CHECK(all.condemned > 200);
     CHECK(all.acquitted > 30);
-    CHECK(all.terms_said > 200);
+    CHECK(all.self_fencing_said > 200);
     CHECK(all.proven > 10);
     // Lost just as a key took over, and away during a removal: rare, and known (README).
     CHECK(all.shut_out < wanted.count() / 20);

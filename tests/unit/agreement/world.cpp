@@ -446,11 +446,11 @@ void AgreementWorld::compare_leases(MemberId id) {
     Member& member = members_.at(id);
     const ClusterState& state = member.agreement->state();
     if (!state.founded()) return;
-    if (state.index > terms_index_) {
-        terms_index_ = state.index;
+    if (state.index > self_fencing_index_) {
+        self_fencing_index_ = state.index;
         terms_.clear();
         for (const AgreedMember& agreed : state.members) {
-            if (agreed.terms) terms_[agreed.id] = agreed.terms->lease;
+            if (agreed.self_fencing) terms_[agreed.id] = agreed.self_fencing->lease;
         }
     }
     const LedgerTold told = member.agreement->told();

@@ -45,10 +45,10 @@ TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
     change.probes = {"192.0.2.80"};
     change.priority = 7;
     CHECK(guard_all(told, change, domain(1, "/srv/a", 2 * xml_part_bytes_max)) == 4);
-    const VmTerms& terms = told.vm(1).terms;
-    CHECK(terms.allowed == std::vector<MemberId>{id(1), id(3)});
-    CHECK((terms.priority == 7 && terms.memory_mib == 2048 && terms.vcpus == 2));
-    CHECK(terms.probes == change.probes);
+    const VmSettings& settings = told.vm(1).settings;
+    CHECK(settings.allowed == std::vector<MemberId>{id(1), id(3)});
+    CHECK((settings.priority == 7 && settings.memory_mib == 2048 && settings.vcpus == 2));
+    CHECK(settings.probes == change.probes);
     CHECK(told.vm(1).wanted == Wanted::stopped);
     wire::DomainFound running = domain(2, "/srv/b");
     running.running = true;

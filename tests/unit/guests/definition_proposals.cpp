@@ -56,7 +56,7 @@ TEST_CASE("proposals: the mark goes first, and the definition ends it") {
     node.press(1);
     CHECK(node.cluster.vm(1).drift.what == Drift::changing);
     node.press(10);
-    CHECK(node.cluster.vm(1).terms.xml.text() == node.snapshot.xml);
+    CHECK(node.cluster.vm(1).settings.xml.text() == node.snapshot.xml);
     node.proposals.take(node.snapshot);
     node.press(10);
     CHECK(node.cluster.vm(1).drift.what == Drift::none);
@@ -74,9 +74,9 @@ TEST_CASE("proposals: one of an ownership that has ended is dropped") {
 
 TEST_CASE("proposals: a definition with another VM's disk is asked for once, and the mark stays") {
     Proposing node;
-    VmTerms terms = vm_terms();
-    terms.disks = node.snapshot.disks;
-    node.cluster.accept(guarded(2, terms));
+    VmSettings settings = vm_settings();
+    settings.disks = node.snapshot.disks;
+    node.cluster.accept(guarded(2, settings));
     node.proposals.take(node.snapshot);
     node.press(10);
     CHECK(node.entries == 4);

@@ -112,7 +112,7 @@ TEST_CASE("duties: what a VM is to this boot") {
 
 TEST_CASE("duties: all VMs are named, with their owner and what they are started from") {
     GuestsTold told = with_one();
-    VmTerms paused = vm_terms();
+    VmSettings paused = vm_settings();
     paused.on_isolation = OnIsolation::pause;
     paused.probes = {"192.0.2.80"};
     told.accept(guarded(2, paused));
@@ -153,9 +153,9 @@ TEST_CASE("duties: which guests may go on without a lease") {
     };
     GuestsTold told;
     told.accept(FencePlanSet{id(1), plan({"bmc-n3"})});
-    VmTerms terms = vm_terms();
-    terms.on_isolation = OnIsolation::keep_running;
-    told.accept(guarded(1, terms));
+    VmSettings settings = vm_settings();
+    settings.on_isolation = OnIsolation::keep_running;
+    told.accept(guarded(1, settings));
     told.accept(guarded(2));
     told.accept(given(1, 1));
     told.accept(given(2, 1));

@@ -56,7 +56,7 @@ TEST_CASE("a cause is named once, with those whom it concerns") {
 
 TEST_CASE("what a VM lacks matters only where it may run, and a bad habit everywhere") {
     GuestsTold told;
-    VmTerms elsewhere = vm_terms();
+    VmSettings elsewhere = vm_settings();
     elsewhere.allowed = {id(2), id(3)};
     told.accept(guarded(1, elsewhere));
     CHECK(said_of({{{What::no_file, "/srv/vm1", uuid(1)}}}, told).empty());

@@ -81,18 +81,18 @@ FenceAttempt largest_attempt() {
     return attempt;
 }
 
-VmTerms largest_terms() {
-    VmTerms terms;
-    terms.priority = 65535;
-    terms.group = std::string(name_bytes_max, 'g');
-    for (int i = 1; i <= static_cast<int>(members_max); ++i) terms.allowed.push_back(id(i));
-    terms.on_isolation = OnIsolation::keep_running;
-    terms.restarts = {.most = 15, .window = Duration(20)};
-    terms.probes.assign(probe_addresses_max, std::string(address_bytes_max, 'a'));
-    terms.memory_mib = ~std::uint32_t{0};
-    terms.vcpus = 65535;
-    terms.xml = DomainXml("<domain/>");
-    return terms;
+VmSettings largest_settings() {
+    VmSettings settings;
+    settings.priority = 65535;
+    settings.group = std::string(name_bytes_max, 'g');
+    for (int i = 1; i <= static_cast<int>(members_max); ++i) settings.allowed.push_back(id(i));
+    settings.on_isolation = OnIsolation::keep_running;
+    settings.restarts = {.most = 15, .window = Duration(20)};
+    settings.probes.assign(probe_addresses_max, std::string(address_bytes_max, 'a'));
+    settings.memory_mib = ~std::uint32_t{0};
+    settings.vcpus = 65535;
+    settings.xml = DomainXml("<domain/>");
+    return settings;
 }
 
 std::vector<AgreedDisk> most_disks() {
@@ -109,7 +109,7 @@ GuardedVms guarded_vms() {
         GuardedVm vm;
         vm.uuid = {static_cast<std::byte>(i)};
         vm.name = "vm" + std::to_string(i);
-        vm.terms = largest_terms();
+        vm.settings = largest_settings();
         vm.wanted = Wanted::running;
         vm.at = id(i);
         vm.epoch = 7;
@@ -117,7 +117,7 @@ GuardedVms guarded_vms() {
         vm.failures.assign(vm_failures_max, {VmFailure::What::crashed, id(i), 7, wall_seconds_max});
         vms.list.push_back(vm);
     }
-    vms.list[0].terms.xml = DomainXml(std::string(domain_xml_bytes_max, 'x'));
+    vms.list[0].settings.xml = DomainXml(std::string(domain_xml_bytes_max, 'x'));
     vms.arriving = {{DomainXml::named(1, 2), "x"}, {DomainXml::named(3, 4), "yz"}};
     return vms;
 }
@@ -131,11 +131,11 @@ std::vector<ClusterEntry> one_of_each() {
         all.push_back(entry(std::move(body), 0x1122334455667788));
         all.back().wall_seconds = -5;
     };
-    AgreedPath terms = path("lan-a", "sw-a");
-    terms.kind = PathKind::disk;
-    terms.admin = Switched::off;
+    AgreedPath settings = path("lan-a", "sw-a");
+    settings.kind = PathKind::disk;
+    settings.admin = Switched::off;
     add(Founded{"lab", {std::byte{1}, std::byte{2}}, timing});
-    add(PathSet{path_id(15), terms});
+    add(PathSet{path_id(15), settings});
     add(TimingSet{timing});
     add(Invited{largest_member(65535)});
     add(Joined{id(2), secret_of(9)});
@@ -153,10 +153,10 @@ std::vector<ClusterEntry> one_of_each() {
     add(Acquitted{id(10), std::uint64_t{1} << 40});
     add(ConfirmedOff{id(11), std::uint64_t{1} << 41, std::string(name_bytes_max, 'p')});
     add(HoldLifted{id(12), std::uint64_t{1} << 42});
-    add(TermsSet{id(13),
-                 Incarnation(14),
-                 std::uint64_t{1} << 43,
-                 {WatchdogKind::shared, Trusted::yes, Duration(15)}});
+    add(SelfFencingSet{id(13),
+                       Incarnation(14),
+                       std::uint64_t{1} << 43,
+                       {WatchdogKind::shared, Trusted::yes, Duration(15)}});
     add(SelfFenceElapsed{id(14), std::uint64_t{1} << 44, Duration(16)});
     add(NoVmsDeclared{id(15), std::uint64_t{1} << 45});
     add(FenceDeviceSet{largest_device("d")});
@@ -171,7 +171,7 @@ std::vector<ClusterEntry> one_of_each() {
     add(XmlPart{DomainXml::named(~std::uint64_t{0}, 2000), 1000,
                 std::string(xml_part_bytes_max, '<')});
     const VmUuid vm{std::byte{21}};
-    add(VmGuarded{vm, std::string(name_bytes_max, 'v'), largest_terms(),
+    add(VmGuarded{vm, std::string(name_bytes_max, 'v'), largest_settings(),
                   VmGuarded::Running{id(22), Incarnation(23)}});
     add(VmUnguarded{vm, id(24)});
     add(VmWanted{vm, Wanted::running, id(25)});
@@ -185,7 +185,7 @@ std::vector<ClusterEntry> one_of_each() {
     FenceDevice device = largest_device("d");
     device.covers = {"rbd:vms", "wwn:0x5000c500a1b2c3d4"};
     add(FenceDeviceSet{device});
-    VmTerms with_disks = largest_terms();
+    VmSettings with_disks = largest_settings();
     with_disks.disks = most_disks();
     add(VmGuarded{vm, std::string(name_bytes_max, 'v'), with_disks,
                   VmGuarded::Running{id(22), Incarnation(23)}});
@@ -211,7 +211,8 @@ ClusterState full_state() {
     for (int i = 1; i <= static_cast<int>(members_max); ++i) {
         state.members.push_back(largest_member(i * 2000));
         const auto number = static_cast<std::size_t>(i);
-        state.members.back().terms = Terms{.watchdog = watchdog(number), .lease = Duration(i)};
+        state.members.back().settings =
+            SelfFencing{.watchdog = watchdog(number), .lease = Duration(i)};
         state.members.back().fence = largest_plan();
         state.members.back().condemnation = {.index = 77,
                                              .incarnation = state.members.back().incarnation,
@@ -256,7 +257,7 @@ ClusterState newest_state() {
     }
     for (FenceDevice& device : state.devices) device.covers = {"rbd:vms"};
     for (GuardedVm& vm : state.vms.list) {
-        vm.terms.disks = most_disks();
+        vm.settings.disks = most_disks();
         vm.drift = {VmDrift::What::changing, id(1), std::string(drift_bytes_max, 'd')};
     }
     return state;
@@ -357,13 +358,13 @@ TEST_CASE("cluster codec: what is longer, or out of its words, has no form") {
     CHECK(refused(entry(Founded{std::string(300, 'n'), {}, {}})));
     CHECK(refused(entry(VoteSet{id(1), static_cast<Vote>(2)})));
     CHECK(refused(entry(ArmedSet{static_cast<Armed>(2)})));
-    AgreedPath terms = path("a", "b");
-    terms.kind = static_cast<PathKind>(4);
-    CHECK(refused(entry(PathSet{path_id(0), terms})));
+    AgreedPath settings = path("a", "b");
+    settings.kind = static_cast<PathKind>(4);
+    CHECK(refused(entry(PathSet{path_id(0), settings})));
     AgreedMember member = largest_member(2);
     member.addresses.push_back({path_id(0), "a"});
     CHECK(refused(entry(Invited{member})));
-    TermsSet set{id(1), Incarnation(1), 1, watchdog(0)};
+    SelfFencingSet set{id(1), Incarnation(1), 1, watchdog(0)};
     set.watchdog.kind = static_cast<WatchdogKind>(watchdog_kinds);
     CHECK(refused(entry(set)));
     set.watchdog = {.trusted = static_cast<Trusted>(2)};
@@ -392,7 +393,7 @@ TEST_CASE("cluster codec: a state that no rules can have made is refused") {
     const Row rows[] = {
         {"as it is", [](ClusterState&) {}, true},
         {"a VM twice", [](auto& s) { s.vms.list[1] = s.vms.list[0]; }, false},
-        {"a VM without its XML", [](auto& s) { s.vms.list[0].terms.xml = {}; }, false},
+        {"a VM without its XML", [](auto& s) { s.vms.list[0].settings.xml = {}; }, false},
         {"a failure before all time", [](auto& s) { s.vms.list[0].failures[0].wall_seconds = -1; },
          false},
         {"two members of one id", [](auto& s) { s.members[1].id = s.members[0].id; }, false},
@@ -432,7 +433,7 @@ TEST_CASE("cluster codec: a state that no rules can have made is refused") {
 TEST_CASE("cluster codec: damaged bytes are refused, or have one form") {
     const std::vector<ClusterEntry> entries = one_of_each();
     ClusterState agreed = cluster_of(4).state;
-    agreed.members[2].terms = Terms{watchdog(1), Duration(5)};
+    agreed.members[2].self_fencing = SelfFencing{watchdog(1), Duration(5)};
     agreed.members[3].condemnation = {.index = 7, .witnesses = all_witnesses(), .person = "p"};
     const Bytes state = wire::encode(agreed);
     Random random(1);

@@ -204,17 +204,17 @@ TEST_CASE("a lease ends by whichever clock says so first") {
 TEST_CASE("a domain comes in pieces that fit together") {
     GuardedVm vm;
     vm.uuid = uuid(5);
-    vm.terms.probes = {"192.0.2.7"};
+    vm.settings.probes = {"192.0.2.7"};
     std::string xml;
     for (std::size_t i = 0; i < domain_xml_bytes_max - 7; ++i)
         xml += static_cast<char>('a' + i % 26);
-    vm.terms.xml = DomainXml(xml);
+    vm.settings.xml = DomainXml(xml);
     std::string whole;
     std::size_t pieces = 0;
     while (whole.size() < xml.size()) {
         const DomainPiece piece = piece_of(vm, static_cast<std::uint32_t>(whole.size()));
         REQUIRE_FALSE(piece.xml.empty());
-        CHECK(piece.domain == domain_digest(xml, vm.terms.probes));
+        CHECK(piece.domain == domain_digest(xml, vm.settings.probes));
         whole += piece.xml;
         ++pieces;
     }

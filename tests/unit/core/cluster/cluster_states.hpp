@@ -75,7 +75,7 @@ inline std::vector<ClusterEntry> founding() {
 /// What only a member itself can know is asked by that member.
 inline ClusterEntry asked(ClusterEntry::Body body) {
     ClusterEntry said = entry(std::move(body));
-    if (const auto* set = std::get_if<TermsSet>(&said.body)) said.asked_by = set->member;
+    if (const auto* set = std::get_if<SelfFencingSet>(&said.body)) said.asked_by = set->member;
     if (const auto* own = std::get_if<NoVmsDeclared>(&said.body)) said.asked_by = own->member;
     if (const auto* heard = std::get_if<FenceResultRecorded>(&said.body)) said.asked_by = heard->by;
     if (const auto* gone = std::get_if<VmReleased>(&said.body)) said.asked_by = gone->member;

@@ -59,7 +59,8 @@ TEST_CASE("fence readiness: of the levels, by what was seen") {
         AgreedMember member;
         member.id = id(3);
         for (const char* level : row.levels) member.fence.levels.push_back(*parse_level(level));
-        if (row.watchdog) member.terms = Terms{{WatchdogKind::hardware, *row.watchdog, 9s}, 30s};
+        if (row.watchdog)
+            member.self_fencing = SelfFencing{{WatchdogKind::hardware, *row.watchdog, 9s}, 30s};
         CHECK(word(readiness_of(member, row.sights)) == row.found);
     }
 }

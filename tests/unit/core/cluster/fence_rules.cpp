@@ -269,7 +269,7 @@ TEST_CASE("fence rules: a plan says whether the node's own reset is a proof") {
         for (const char* level : row.levels) made.levels.push_back(*parse_level(level));
         if (!row.levels.empty()) told.accept(FencePlanSet{id(3), made});
         const Watchdog card{WatchdogKind::hardware, Trusted::yes, 9s};
-        told.accept(TermsSet{id(3), Incarnation(4), told.state.timing_index, card});
+        told.accept(SelfFencingSet{id(3), Incarnation(4), told.state.timing_index, card});
         condemn(told);
         CHECK(word(told.tell(SelfFenceElapsed{id(3), condemnation(told).index, 1h})) ==
               row.outcome);
@@ -296,7 +296,7 @@ TEST_CASE("fence rules: no plan rests on a watchdog that is known not to be trus
         Told told = fenced_cluster();
         const Watchdog timer{WatchdogKind::software, row.trusted.value_or(Trusted::no), 9s};
         if (row.trusted)
-            told.accept(TermsSet{id(3), Incarnation(4), told.state.timing_index, timer});
+            told.accept(SelfFencingSet{id(3), Incarnation(4), told.state.timing_index, timer});
         const FencePlan before = told.state.member(id(3))->fence;
         CHECK(word(told.tell(FencePlanSet{id(3), plan({row.level})})) == row.outcome);
         CHECK((told.state.member(id(3))->fence == before) == (row.outcome != "accepted"));
@@ -309,7 +309,7 @@ TEST_CASE("fence rules: a device and the node's own reset, in either order") {
         Told told = fenced_cluster();
         told.accept(FencePlanSet{id(3), plan({"san+self"})});
         const Watchdog card{WatchdogKind::hardware, Trusted::yes, 9s};
-        told.accept(TermsSet{id(3), Incarnation(4), told.state.timing_index, card});
+        told.accept(SelfFencingSet{id(3), Incarnation(4), told.state.timing_index, card});
         condemn(told);
         told.accept(begin(told, 0, {id(1)}));
         const auto elapse = [&] {

@@ -45,9 +45,9 @@ TEST_CASE("guest planning: where one VM goes") {
         std::function<void(GuestsTold&, std::vector<GuestHost>&)> change;
         std::string next;
     };
-    const auto with_terms = [](GuestsTold& guests, auto&& change) {
+    const auto with_self_fencing = [](GuestsTold& guests, auto&& change) {
         VmGuarded said = guarded(1);
-        change(said.terms);
+        change(said.settings);
         guests.accept(said);
     };
     const Row rows[] = {
@@ -64,7 +64,7 @@ TEST_CASE("guest planning: where one VM goes") {
         {"nobody is there", [](GuestsTold&, auto& hosts) { hosts.clear(); }, "vm1 no-node"},
         {"only where it may run",
          [&](GuestsTold& guests, auto&) {
-             with_terms(guests, [](VmTerms& terms) { terms.allowed = {id(3)}; });
+             with_self_fencing(guests, [](VmSettings& settings) { settings.allowed = {id(3)}; });
          },
          "vm1->n3"},
         {"a hypervisor that does not answer",
@@ -191,7 +191,7 @@ TEST_CASE("guest planning: one after the other, by priority, into what is left")
     GuestsTold guests;
     for (const int number : {1, 2, 3}) {
         VmGuarded said = guarded(number);
-        said.terms.priority = static_cast<std::uint16_t>(number);
+        said.settings.priority = static_cast<std::uint16_t>(number);
         guests.accept(said);
     }
     CHECK(next_of(guests, {host(1, 2048)}) == "vm3->n1");
@@ -215,7 +215,7 @@ TEST_CASE("guest planning: two of one group are never together") {
     GuestsTold guests;
     for (const int number : {1, 2}) {
         VmGuarded said = guarded(number);
-        said.terms.group = "db";
+        said.settings.group = "db";
         guests.accept(said);
     }
     guests.accept(given(1, 1));
@@ -231,7 +231,7 @@ TEST_CASE("guest planning: what would not fit after each loss") {
     GuestsTold guests;
     for (const int number : {1, 2, 3}) {
         VmGuarded said = guarded(number);
-        said.terms.priority = static_cast<std::uint16_t>(10 - number);
+        said.settings.priority = static_cast<std::uint16_t>(10 - number);
         guests.accept(said);
     }
     guests.accept(given(1, 1));

@@ -46,36 +46,36 @@ TEST_CASE("guest rules: what is guarded") {
         {"both, and something new",
          [](VmGuarded& said) {
              said = guarded(1);
-             said.terms.priority = 7;
+             said.settings.priority = 7;
          },
          "accepted"},
-        {"no XML", [](VmGuarded& said) { said.terms.xml = DomainXml(""); }, "malformed"},
+        {"no XML", [](VmGuarded& said) { said.settings.xml = DomainXml(""); }, "malformed"},
         {"as much XML as may be",
          [](VmGuarded& said) {
-             said.terms.xml = DomainXml(std::string(domain_xml_bytes_max, 'x'));
+             said.settings.xml = DomainXml(std::string(domain_xml_bytes_max, 'x'));
          },
          "accepted"},
         {"more",
          [](VmGuarded& said) {
-             said.terms.xml = DomainXml(std::string(domain_xml_bytes_max + 1, 'x'));
+             said.settings.xml = DomainXml(std::string(domain_xml_bytes_max + 1, 'x'));
          },
          "malformed"},
-        {"no memory", [](VmGuarded& said) { said.terms.memory_mib = 0; }, "malformed"},
-        {"no CPU", [](VmGuarded& said) { said.terms.vcpus = 0; }, "malformed"},
+        {"no memory", [](VmGuarded& said) { said.settings.memory_mib = 0; }, "malformed"},
+        {"no CPU", [](VmGuarded& said) { said.settings.vcpus = 0; }, "malformed"},
         {"a node twice",
          [](VmGuarded& said) {
-             said.terms.allowed = {id(2), id(2)};
+             said.settings.allowed = {id(2), id(2)};
          },
          "malformed"},
-        {"a group name too long", [](VmGuarded& said) { said.terms.group = std::string(64, 'x'); },
-         "malformed"},
+        {"a group name too long",
+         [](VmGuarded& said) { said.settings.group = std::string(64, 'x'); }, "malformed"},
         {"as many restarts as are remembered",
-         [](VmGuarded& said) { said.terms.restarts.most = vm_failures_max; }, "malformed"},
+         [](VmGuarded& said) { said.settings.restarts.most = vm_failures_max; }, "malformed"},
         {"restarts within no time",
-         [](VmGuarded& said) { said.terms.restarts.window = Duration::zero(); }, "malformed"},
-        {"an empty probe", [](VmGuarded& said) { said.terms.probes = {""}; }, "malformed"},
+         [](VmGuarded& said) { said.settings.restarts.window = Duration::zero(); }, "malformed"},
+        {"an empty probe", [](VmGuarded& said) { said.settings.probes = {""}; }, "malformed"},
         {"too many probes",
-         [](VmGuarded& said) { said.terms.probes.assign(probe_addresses_max + 1, "192.0.2.9"); },
+         [](VmGuarded& said) { said.settings.probes.assign(probe_addresses_max + 1, "192.0.2.9"); },
          "malformed"},
     };
     for (const Row& row : rows) {
@@ -110,7 +110,7 @@ TEST_CASE("guest rules: to whom a VM is given") {
     };
     const auto keep_running = [](GuestsTold& guests) {
         VmGuarded said = guarded(1);
-        said.terms.on_isolation = OnIsolation::keep_running;
+        said.settings.on_isolation = OnIsolation::keep_running;
         guests.accept(said);
     };
     const Row rows[] = {
@@ -142,7 +142,7 @@ TEST_CASE("guest rules: to whom a VM is given") {
         {"a node that it may not run on",
          [](GuestsTold& guests, VmGiven&) {
              VmGuarded said = guarded(1);
-             said.terms.allowed = {id(1), id(2)};
+             said.settings.allowed = {id(1), id(2)};
              guests.accept(said);
          },
          "not-allowed"},
@@ -376,13 +376,13 @@ TEST_CASE("guest rules: a proof outlives the condemnation that it belongs to") {
 TEST_CASE("guest rules: what its owner goes by stays as it is while there is one") {
     GuestsTold guests = owned_by_n3();
     VmGuarded said = guarded(1);
-    said.terms.on_isolation = OnIsolation::pause;
+    said.settings.on_isolation = OnIsolation::pause;
     CHECK(guests.tell(said) == "owned");
-    said.terms.on_isolation = OnIsolation::automatic;
-    said.terms.priority = 9;
+    said.settings.on_isolation = OnIsolation::automatic;
+    said.settings.priority = 9;
     guests.accept(said);
     guests.accept(released(1, 3));
-    said.terms.on_isolation = OnIsolation::pause;
+    said.settings.on_isolation = OnIsolation::pause;
     guests.accept(said);
     CHECK(guests.vm(1).epoch == 1);
 }
@@ -404,8 +404,8 @@ TEST_CASE("guest rules: failures are remembered, the newest, until a person want
 TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
     const std::string text = std::string(xml_part_bytes_max, 'a') + "b";
     VmGuarded said = guarded(1);
-    said.terms.xml = DomainXml(text);
-    const DomainXml whole = DomainXml::named(said.terms.xml.digest(), said.terms.xml.bytes());
+    said.settings.xml = DomainXml(text);
+    const DomainXml whole = DomainXml::named(said.settings.xml.digest(), said.settings.xml.bytes());
     const XmlPart first{whole, 0, text.substr(0, xml_part_bytes_max)};
     const XmlPart second{whole, xml_part_bytes_max, "b"};
     const XmlPart other{DomainXml::named(7, 9), 0, "x"};
@@ -440,7 +440,7 @@ TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
         for (const XmlPart& part : row.before) guests.told.accept(part);
         CHECK(guests.tell(row.last) == row.outcome);
         if (!std::holds_alternative<VmGuarded>(row.last) || row.outcome != "accepted") continue;
-        CHECK(guests.vm(1).terms.xml.text() == text);
+        CHECK(guests.vm(1).settings.xml.text() == text);
         CHECK(guests.vms().arriving.empty());
     }
 }
@@ -592,7 +592,7 @@ TEST_CASE("guest rules: a guest that keeps running holds its node's fence plan")
     GuestsTold guests;
     guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
     VmGuarded said = guarded(1);
-    said.terms.on_isolation = OnIsolation::keep_running;
+    said.settings.on_isolation = OnIsolation::keep_running;
     guests.accept(said);
     guests.accept(given(1, 3));
     CHECK(guests.tell(FencePlanSet{id(3), plan({"bmc-n3", "self"})}) == "unconfirmed");

@@ -11,17 +11,17 @@ namespace inquest::test {
 
 inline VmUuid uuid(int number) { return {static_cast<std::byte>(number)}; }
 
-inline VmTerms vm_terms() {
-    VmTerms terms;
-    terms.memory_mib = 1024;
-    terms.vcpus = 1;
-    terms.xml = DomainXml("<domain/>");
-    return terms;
+inline VmSettings vm_settings() {
+    VmSettings settings;
+    settings.memory_mib = 1024;
+    settings.vcpus = 1;
+    settings.xml = DomainXml("<domain/>");
+    return settings;
 }
 
 /// vm<number>, with these terms.
-inline VmGuarded guarded(int number, VmTerms terms = vm_terms()) {
-    return {uuid(number), "vm" + std::to_string(number), std::move(terms)};
+inline VmGuarded guarded(int number, VmSettings settings = vm_settings()) {
+    return {uuid(number), "vm" + std::to_string(number), std::move(settings)};
 }
 
 inline VmGiven given(int vm, int member, std::uint64_t epoch = 1, std::uint32_t boot = 4) {
@@ -47,7 +47,7 @@ struct GuestsTold {
     }
     void enforce(int number, std::uint32_t boot = 4) {
         const Watchdog card{WatchdogKind::hardware, Trusted::yes, 10s};
-        told.accept(TermsSet{id(number), Incarnation(boot), told.state.timing_index, card});
+        told.accept(SelfFencingSet{id(number), Incarnation(boot), told.state.timing_index, card});
     }
     std::string_view tell(ClusterEntry::Body said) { return word(told.tell(std::move(said))); }
     /// Its XML before it; a new one is wanted running.

@@ -13,11 +13,12 @@ namespace {
 
 /// Guards vm1 with one disk on that storage, and gives it to member 3.
 void run_on(GuestsTold& guests, int vm, const std::vector<const char*>& storages, int member = 3) {
-    VmTerms terms = vm_terms();
+    VmSettings settings = vm_settings();
     for (const char* storage : storages)
-        terms.disks.push_back({digest_of(storage + std::to_string(vm)), digest_of(storage), false});
-    std::sort(terms.disks.begin(), terms.disks.end());
-    guests.accept(guarded(vm, terms));
+        settings.disks.push_back(
+            {digest_of(storage + std::to_string(vm)), digest_of(storage), false});
+    std::sort(settings.disks.begin(), settings.disks.end());
+    guests.accept(guarded(vm, settings));
     guests.accept(given(vm, member));
 }
 
@@ -42,7 +43,7 @@ FenceDevice san_that_covers(std::vector<std::string> storages) {
 
 TEST_CASE("levels: what came with a level is refused below it") {
     GuestsTold guests;
-    VmTerms with_disk = vm_terms();
+    VmSettings with_disk = vm_settings();
     with_disk.disks = {{1, 2, false}};
     CHECK(guests.tell(guarded(1, with_disk)) == "old-level");
     CHECK(guests.tell(IncarnationBegun{id(2), Incarnation(5), 50, MachineId(9)}) == "old-level");
@@ -228,9 +229,9 @@ TEST_CASE("guarded VMs: one written disk belongs to one of them") {
     GuestsTold guests;
     raise_level(guests.told);
     const auto with = [](std::vector<AgreedDisk> disks) {
-        VmTerms terms = vm_terms();
-        terms.disks = std::move(disks);
-        return terms;
+        VmSettings settings = vm_settings();
+        settings.disks = std::move(disks);
+        return settings;
     };
     REQUIRE(guests.tell(guarded(1, with({{5, 1, false}, {9, 1, true}}))) == "accepted");
     CHECK(guests.tell(guarded(2, with({{5, 1, false}}))) == "disk-taken");
@@ -274,8 +275,8 @@ TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
     VmFollowed said = as_it_runs(guests, "<domain>overlay</domain>");
     SUBCASE("taken over") {
         CHECK(follow(guests, said) == "accepted");
-        CHECK(guests.vm(1).terms.xml.text() == "<domain>overlay</domain>");
-        CHECK(guests.vm(1).terms.memory_mib == 2048);
+        CHECK(guests.vm(1).settings.xml.text() == "<domain>overlay</domain>");
+        CHECK(guests.vm(1).settings.memory_mib == 2048);
         CHECK(follow(guests, said) == "already");
     }
     SUBCASE("of an epoch that is over") {
@@ -287,7 +288,7 @@ TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
         CHECK(follow(guests, said) == "condemned");
     }
     SUBCASE("with another VM's disk") {
-        said.disks = guests.vm(2).terms.disks;
+        said.disks = guests.vm(2).settings.disks;
         CHECK(follow(guests, said) == "disk-taken");
     }
 }
@@ -307,9 +308,9 @@ TEST_CASE("guarded VMs: one that others cannot follow starts there alone, or on 
         CHECK(guests.tell(given(1, 1, 2)) == "accepted");
     }
     SUBCASE("a new priority is no such word") {
-        VmTerms terms = guests.vm(1).terms;
-        terms.priority = 9;
-        guests.accept(guarded(1, terms));
+        VmSettings settings = guests.vm(1).settings;
+        settings.priority = 9;
+        guests.accept(guarded(1, settings));
         CHECK(guests.tell(given(1, 1, 2)) == "drifted");
     }
     SUBCASE("others reach them again") {

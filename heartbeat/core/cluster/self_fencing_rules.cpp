@@ -1,10 +1,10 @@
-#include "heartbeat/core/cluster/terms_rules.hpp"
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 
 #include <algorithm>
 
 namespace inquest {
 
-EntryRefusal set_terms(ClusterState& state, const TermsSet& set) {
+EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set) {
     using Refusal = EntryRefusal;
     AgreedMember* member = state.member(set.member);
     if (member == nullptr) return Refusal::no_member;
@@ -15,21 +15,22 @@ EntryRefusal set_terms(ClusterState& state, const TermsSet& set) {
         set.watchdog.reset_within > reset_within_max)
         return Refusal::malformed;
     if (set.timing_index != state.timing_index) return Refusal::old_timing;
-    const Terms terms{set.watchdog, state.timing.lease};
-    if (member->terms == terms) return Refusal::already;
-    member->terms = terms;
+    const SelfFencing self_fencing{set.watchdog, state.timing.lease};
+    if (member->self_fencing == self_fencing) return Refusal::already;
+    member->self_fencing = self_fencing;
     return Refusal::none;
 }
 
 bool enforces(const AgreedMember& member, Incarnation incarnation,
               const std::optional<Watchdog>& open) {
-    return member.incarnation == incarnation && open && member.terms &&
-           member.terms->watchdog == *open;
+    return member.incarnation == incarnation && open && member.self_fencing &&
+           member.self_fencing->watchdog == *open;
 }
 
-void lengthen_terms(ClusterState& state) {
+void lengthen_self_fencing(ClusterState& state) {
     for (AgreedMember& member : state.members) {
-        if (member.terms) member.terms->lease = std::max(member.terms->lease, state.timing.lease);
+        if (member.self_fencing)
+            member.self_fencing->lease = std::max(member.self_fencing->lease, state.timing.lease);
     }
 }
 

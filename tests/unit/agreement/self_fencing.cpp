@@ -59,20 +59,20 @@ class CondemnedWorld : public ArmedWorld {
         leader = coordinator();
         lost = followers()[0];
         other = followers()[1];
-        if (watchdog) say_terms(*watchdog);
+        if (watchdog) say_self_fencing(*watchdog);
         move(leader, missed({lost}));
         REQUIRE(soon_told(lost, Stage::committed));
         run(1s);
     }
 
-    void say_terms(const Watchdog& watchdog) {
+    void say_self_fencing(const Watchdog& watchdog) {
         const std::uint64_t timings = state(leader.value).timing_index;
-        const TermsSet said{lost, Incarnation(1), timings, watchdog};
+        const SelfFencingSet said{lost, Incarnation(1), timings, watchdog};
         REQUIRE(fate(ask(said.member, said)) == "accepted");
     }
     Duration wait() const {
         const ClusterState& agreed = state(leader.value);
-        return self_fence_wait(*agreed.member(lost)->terms, agreed.timing.margin);
+        return self_fence_wait(*agreed.member(lost)->self_fencing, agreed.timing.margin);
     }
     Proposals elapsed(Duration waited) const {
         Proposals proposals;
@@ -104,35 +104,36 @@ TimingSet with_lease(const ClusterState& state, Duration lease) {
 }  // namespace
 
 TEST_CASE("introduction: what a boot says of its watchdog, and of its guests once condemned") {
-    enum class Owed : std::uint8_t { nothing, boot, terms, release };
+    enum class Owed : std::uint8_t { nothing, boot, self_fencing, release };
     struct Row {
         const char* why;
         void (*change)(ClusterState&, Oneself&);
         Owed owed;
     };
     const Row rows[] = {
-        {"its watchdog is open", [](auto&, auto&) {}, Owed::terms},
+        {"its watchdog is open", [](auto&, auto&) {}, Owed::self_fencing},
         {"one that proves nothing", [](auto&, auto& self) { self.watchdog = doubtful; },
-         Owed::terms},
-        {"without guests too", [](auto&, auto& self) { self.guests = Guests::none; }, Owed::terms},
+         Owed::self_fencing},
+        {"without guests too", [](auto&, auto& self) { self.guests = Guests::none; },
+         Owed::self_fencing},
         {"none is open", [](auto&, auto& self) { self.watchdog.reset(); }, Owed::nothing},
         {"a crash could take back what it goes by", [](auto&, auto& self) { self.durable = false; },
          Owed::nothing},
         {"all is known",
          [](auto& state, auto&) {
-             state.member(id(2))->terms = Terms{card, state.timing.lease};
+             state.member(id(2))->self_fencing = SelfFencing{card, state.timing.lease};
          },
          Owed::nothing},
         {"another watchdog is",
          [](auto& state, auto&) {
-             state.member(id(2))->terms = Terms{doubtful, state.timing.lease};
+             state.member(id(2))->self_fencing = SelfFencing{doubtful, state.timing.lease};
          },
-         Owed::terms},
+         Owed::self_fencing},
         {"the lease is shorter by now",
          [](auto& state, auto&) {
-             state.member(id(2))->terms = Terms{card, state.timing.lease + 1ns};
+             state.member(id(2))->self_fencing = SelfFencing{card, state.timing.lease + 1ns};
          },
-         Owed::terms},
+         Owed::self_fencing},
         {"it has not told of its boot yet",
          [](auto&, auto& self) { self.incarnation = Incarnation(4); }, Owed::boot},
         {"the kernel is another one", [](auto&, auto& self) { self.boot_tag = 10; }, Owed::boot},
@@ -186,10 +187,10 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
         switch (row.owed) {
             case Owed::nothing: break;
             case Owed::boot: CHECK(std::holds_alternative<IncarnationBegun>(*said)); break;
-            case Owed::terms:
-                REQUIRE(std::holds_alternative<TermsSet>(*said));
-                CHECK((std::get<TermsSet>(*said) ==
-                       TermsSet{id(2), boot, state.timing_index, *oneself.watchdog}));
+            case Owed::self_fencing:
+                REQUIRE(std::holds_alternative<SelfFencingSet>(*said));
+                CHECK((std::get<SelfFencingSet>(*said) ==
+                       SelfFencingSet{id(2), boot, state.timing_index, *oneself.watchdog}));
                 break;
             case Owed::release:
                 REQUIRE(std::holds_alternative<NoVmsDeclared>(*said));
@@ -329,7 +330,7 @@ TEST_CASE("agreement: nobody waits for what is not committed") {
     ArmedWorld world;
     const MemberId leader = world.coordinator();
     const MemberId lost = world.follower();
-    const TermsSet said{lost, Incarnation(1), world.state(leader.value).timing_index, card};
+    const SelfFencingSet said{lost, Incarnation(1), world.state(leader.value).timing_index, card};
     REQUIRE(world.fate(world.ask(said.member, said)) == "accepted");
     const Proposals proposals = world.missed({lost});
     world.isolate(leader);
@@ -389,7 +390,8 @@ TEST_CASE("agreement: who is held proves itself too") {
     const MemberId leader = world.coordinator();
     const std::vector<MemberId> lost{world.followers()[0], world.followers()[1]};
     for (const MemberId each : lost) {
-        const TermsSet said{each, Incarnation(1), world.state(leader.value).timing_index, card};
+        const SelfFencingSet said{each, Incarnation(1), world.state(leader.value).timing_index,
+                                  card};
         REQUIRE(world.fate(world.ask(said.member, said)) == "accepted");
     }
     world.move(leader, world.missed(lost));

@@ -11,10 +11,10 @@ namespace inquest {
 
 /// Of a member's newest boot, under the timings of now, and not while it is condemned: somebody
 /// may be waiting by what it said before.
-EntryRefusal set_terms(ClusterState& state, const TermsSet& set);
+EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set);
 
 /// A longer lease than its terms say holds as soon as a node learns that it was agreed on.
-void lengthen_terms(ClusterState& state);
+void lengthen_self_fencing(ClusterState& state);
 
 /// May a guest start on this boot of the member, as far as terms go: has it committed what it goes
 /// by, with the very watchdog that is open? Terms alone say nothing: that watchdog may be closed.

@@ -1,6 +1,6 @@
 // Terms: what a boot has committed about itself, the wait that follows from it, and the receipts
 // that rest on it.
-#include "heartbeat/core/settings/terms.hpp"
+#include "heartbeat/core/settings/self_fencing.hpp"
 
 #include "tests/unit/core/cluster/cluster_states.hpp"
 
@@ -29,7 +29,7 @@ Told armed_cluster() {
     return told;
 }
 
-TermsSet said_of(const Told& told, const Watchdog& watchdog = card) {
+SelfFencingSet said_of(const Told& told, const Watchdog& watchdog = card) {
     return {id(3), boot, told.state.timing_index, watchdog};
 }
 
@@ -45,7 +45,9 @@ void set_timing(Told& told, void (*change)(Timing&)) {
     told.accept(TimingSet{timing});
 }
 
-const std::optional<Terms>& terms(const Told& told) { return told.state.member(id(3))->terms; }
+const std::optional<SelfFencing>& self_fencing(const Told& told) {
+    return told.state.member(id(3))->self_fencing;
+}
 
 const Condemnation* standing(const Told& told) {
     const AgreedMember* found = told.state.member(id(3));
@@ -57,7 +59,7 @@ std::uint64_t index_of(const Told& told) {
 }
 
 Duration wait_for_third(const Told& told) {
-    return self_fence_wait(*terms(told), told.state.timing.margin);
+    return self_fence_wait(*self_fencing(told), told.state.timing.margin);
 }
 
 }  // namespace
@@ -89,7 +91,7 @@ TEST_CASE("terms: the wait is as long as two clocks can go apart, and little lon
     for (const Row& row : rows) {
         CAPTURE(row.lease.count());
         CAPTURE(row.reset_within.count());
-        const Terms said{{WatchdogKind::hardware, Trusted::yes, row.reset_within}, row.lease};
+        const SelfFencing said{{WatchdogKind::hardware, Trusted::yes, row.reset_within}, row.lease};
         const Duration wait = self_fence_wait(said, row.margin);
         // In whole nanoseconds, so that nothing is rounded: two hours leave room for the factors.
         const std::int64_t waited = (wait - row.margin).count();
@@ -102,7 +104,7 @@ TEST_CASE("terms: the wait is as long as two clocks can go apart, and little lon
 }
 
 TEST_CASE("terms: the wait by the timings that a cluster begins with") {
-    constexpr Terms said{card, Timing{}.lease};
+    constexpr SelfFencing said{card, Timing{}.lease};
     static_assert(self_fence_wait(said, Timing{}.margin) == 39'579'040us);
     CHECK(self_fence_wait(said, 0ms) == 39'079'040us);
 }
@@ -113,27 +115,28 @@ TEST_CASE("terms: who may say what of which boot") {
     struct Row {
         const char* why;
         void (*before)(Told&);
-        void (*change)(TermsSet&);
+        void (*change)(SelfFencingSet&);
         std::string_view outcome;
     };
     const auto nothing = [](Told&) {};
-    const auto as_it_is = [](TermsSet&) {};
-    const auto card_of_an_hour = [](TermsSet& said) { said.watchdog.reset_within = 1h; };
-    const auto none_at_all = [](TermsSet& said) { said.watchdog.reset_within = 0ns; };
+    const auto as_it_is = [](SelfFencingSet&) {};
+    const auto card_of_an_hour = [](SelfFencingSet& said) { said.watchdog.reset_within = 1h; };
+    const auto none_at_all = [](SelfFencingSet& said) { said.watchdog.reset_within = 0ns; };
     const Row rows[] = {
         {"the newest boot of itself", nothing, as_it_is, "accepted"},
         {"the longest", nothing, card_of_an_hour, "accepted"},
-        {"the shortest", nothing, [](TermsSet& said) { said.watchdog.reset_within = 1ns; },
+        {"the shortest", nothing, [](SelfFencingSet& said) { said.watchdog.reset_within = 1ns; },
          "accepted"},
         {"one that proves nothing", nothing,
-         [](TermsSet& said) { said.watchdog.trusted = Trusted::no; }, "accepted"},
-        {"who is no member", nothing, [](TermsSet& said) { said.member = id(9); }, "no-member"},
-        {"the boot before", nothing, [](TermsSet& said) { said.incarnation = Incarnation(3); },
-         "old-incarnation"},
+         [](SelfFencingSet& said) { said.watchdog.trusted = Trusted::no; }, "accepted"},
+        {"who is no member", nothing, [](SelfFencingSet& said) { said.member = id(9); },
+         "no-member"},
+        {"the boot before", nothing,
+         [](SelfFencingSet& said) { said.incarnation = Incarnation(3); }, "old-incarnation"},
         {"a boot that nobody knows yet", nothing,
-         [](TermsSet& said) { said.incarnation = Incarnation(5); }, "old-incarnation"},
+         [](SelfFencingSet& said) { said.incarnation = Incarnation(5); }, "old-incarnation"},
         {"a floor is no boot", nothing,
-         [](TermsSet& said) {
+         [](SelfFencingSet& said) {
              said.member = id(2);
              said.incarnation = Incarnation{};
          },
@@ -147,29 +150,29 @@ TEST_CASE("terms: who may say what of which boot") {
          },
          as_it_is, "accepted"},
         {"no time at all", nothing, none_at_all, "malformed"},
-        {"less than none", nothing, [](TermsSet& said) { said.watchdog.reset_within = -1ns; },
+        {"less than none", nothing, [](SelfFencingSet& said) { said.watchdog.reset_within = -1ns; },
          "malformed"},
         {"longer than anybody waits", nothing,
-         [](TermsSet& said) { said.watchdog.reset_within = 1h + 1ns; }, "malformed"},
+         [](SelfFencingSet& said) { said.watchdog.reset_within = 1h + 1ns; }, "malformed"},
         {"under the timings of before",
          [](Told& told) { set_timing(told, [](Timing& timing) { timing.lease = 60s; }); },
-         [](TermsSet& said) { said.timing_index = 1; }, "old-timing"},
-        {"under those that are to come", nothing, [](TermsSet& said) { ++said.timing_index; },
+         [](SelfFencingSet& said) { said.timing_index = 1; }, "old-timing"},
+        {"under those that are to come", nothing, [](SelfFencingSet& said) { ++said.timing_index; },
          "old-timing"},
         {"it is known", [](Told& told) { told.accept(said_of(told)); }, as_it_is, "already"},
         {"another watchdog", [](Told& told) { told.accept(said_of(told)); },
-         [](TermsSet& said) { said.watchdog.reset_within = 7s; }, "accepted"},
+         [](SelfFencingSet& said) { said.watchdog.reset_within = 7s; }, "accepted"},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
         Told told = armed_cluster();
         row.before(told);
-        const std::optional<Terms> before = terms(told);
-        TermsSet said = said_of(told);
+        const std::optional<SelfFencing> before = self_fencing(told);
+        SelfFencingSet said = said_of(told);
         row.change(said);
         REQUIRE(word(told.tell(said)) == row.outcome);
         const bool is_accepted = row.outcome == "accepted";
-        CHECK(terms(told) == (is_accepted ? Terms{said.watchdog, 30s} : before));
+        CHECK(self_fencing(told) == (is_accepted ? SelfFencing{said.watchdog, 30s} : before));
     }
 }
 
@@ -185,17 +188,17 @@ TEST_CASE("terms: the timings that an entry has set are known by its index") {
 TEST_CASE("terms: a longer lease is in them at once, a shorter one when it is said again") {
     Told told = armed_cluster();
     told.accept(said_of(told));
-    REQUIRE(terms(told) == Terms{card, 30s});
+    REQUIRE(self_fencing(told) == SelfFencing{card, 30s});
     set_timing(told, [](Timing& timing) { timing.lease = 60s; });
-    CHECK(terms(told) == Terms{card, 60s});
-    CHECK_FALSE(told.state.member(id(1))->terms.has_value());
+    CHECK(self_fencing(told) == SelfFencing{card, 60s});
+    CHECK_FALSE(told.state.member(id(1))->self_fencing.has_value());
 
     set_timing(told, [](Timing& timing) { timing.lease = 10s; });
-    CHECK_MESSAGE((terms(told) == Terms{card, 60s}), "it may not know of that yet");
+    CHECK_MESSAGE((self_fencing(told) == SelfFencing{card, 60s}), "it may not know of that yet");
     set_timing(told, [](Timing& timing) { timing.lease = 20s; });
-    CHECK(terms(told) == Terms{card, 60s});
+    CHECK(self_fencing(told) == SelfFencing{card, 60s});
     told.accept(said_of(told));
-    CHECK(terms(told) == Terms{card, 20s});
+    CHECK(self_fencing(told) == SelfFencing{card, 20s});
     set_timing(told, [](Timing& timing) { timing.margin = 1s; });
     CHECK(word(told.tell(said_of(told))) == "already");
 }
@@ -205,17 +208,17 @@ TEST_CASE("terms: those of a condemned boot grow with the lease, and are never s
     told.accept(said_of(told));
     condemn_third(told);
     set_timing(told, [](Timing& timing) { timing.lease = 60s; });
-    CHECK(terms(told) == Terms{card, 60s});
+    CHECK(self_fencing(told) == SelfFencing{card, 60s});
     set_timing(told, [](Timing& timing) { timing.lease = 10s; });
     CHECK(word(told.tell(said_of(told))) == "condemned");
-    CHECK(terms(told) == Terms{card, 60s});
+    CHECK(self_fencing(told) == SelfFencing{card, 60s});
 }
 
 TEST_CASE("terms: nobody else speaks for a member") {
     Told told = armed_cluster();
-    ClusterEntry terms = asked(said_of(told));
-    terms.asked_by = id(1);
-    CHECK(word(told.tell(terms)) == "malformed");
+    ClusterEntry self_fencing = asked(said_of(told));
+    self_fencing.asked_by = id(1);
+    CHECK(word(told.tell(self_fencing)) == "malformed");
 }
 
 TEST_CASE("terms: timings that an open watchdog cannot keep wait for another boot") {
@@ -236,18 +239,18 @@ TEST_CASE("terms: another boot begins without any") {
     Told told = armed_cluster();
     told.accept(said_of(told));
     CHECK(word(told.tell(IncarnationBegun{id(3), boot, 40U})) == "already");
-    CHECK(terms(told).has_value());
+    CHECK(self_fencing(told).has_value());
     told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
-    CHECK_FALSE(terms(told).has_value());
+    CHECK_FALSE(self_fencing(told).has_value());
     CHECK(word(told.tell(said_of(told))) == "old-incarnation");
 }
 
 TEST_CASE("terms: nobody is invited with any") {
     Told told = cluster_of(2);
     AgreedMember invited = newcomer(3);
-    invited.terms = Terms{card, 30s};
+    invited.self_fencing = SelfFencing{card, 30s};
     CHECK(word(told.tell(Invited{invited})) == "malformed");
-    invited.terms.reset();
+    invited.self_fencing.reset();
     told.accept(Invited{invited});
 }
 
@@ -404,7 +407,7 @@ TEST_CASE("receipts: whoever is heard again is acquitted, whatever was proven") 
         CHECK(word(told.tell(ConfirmedOff{id(3), index_of(told), "bob"})) == "already");
         told.accept(Acquitted{id(3), index_of(told)});
         CHECK(standing(told) == nullptr);
-        CHECK_MESSAGE((terms(told) == Terms{card, 30s}), "it is the same boot");
+        CHECK_MESSAGE((self_fencing(told) == SelfFencing{card, 30s}), "it is the same boot");
         condemn_third(told);
         CHECK_MESSAGE(standing(told)->receipt == Receipt::none, "nothing is left for the next");
     }

@@ -48,11 +48,11 @@ struct Watchdog {
 
 inline constexpr Duration reset_within_max{std::chrono::hours(1)};
 
-struct Terms {
+struct SelfFencing {
     Watchdog watchdog;
     Duration lease{};  ///< no lease of this incarnation is longer
 
-    friend constexpr bool operator==(const Terms&, const Terms&) = default;
+    friend constexpr bool operator==(const SelfFencing&, const SelfFencing&) = default;
 };
 
 /// By so many millionths any two clocks of the members may go apart from true time, each.
@@ -60,9 +60,9 @@ inline constexpr Duration::rep drift_ppm = 1000;
 
 /// From when somebody knows its condemnation to be committed, by their own clock, to when a node
 /// with these terms runs nothing any more, for certain. Pre: both lengths are at most an hour.
-constexpr Duration self_fence_wait(const Terms& terms, Duration margin) {
+constexpr Duration self_fence_wait(const SelfFencing& self_fencing, Duration margin) {
     constexpr Duration::rep million = 1'000'000;
-    const Duration::rep plain = (terms.lease + terms.watchdog.reset_within).count();
+    const Duration::rep plain = (self_fencing.lease + self_fencing.watchdog.reset_within).count();
     const Duration::rep slow = million - drift_ppm;
     return Duration((plain / slow + 1) * (million + drift_ppm)) + margin;
 }
