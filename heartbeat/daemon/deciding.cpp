@@ -98,25 +98,25 @@ Deciding::Deciding(Parts parts)
     control_->open(parts.run / "inquestd.sock", Control::Callers::root);
     // The status page has a process of its own, which may do nothing but look.
     if (config_.http) control_->open(parts.run / "watch.sock", Control::Callers::everybody);
-    belonging_ = std::make_unique<Belonging>(
-        Belonging::Parts{.io = io_,
-                         .identity = parts.identity,
-                         .etc = parts.etc,
-                         .state = parts.state,
-                         .fenced = parts.run / "fenced.sock",
-                         .membership = std::move(parts.belongings.membership),
-                         .agreement = std::move(parts.belongings.agreement),
-                         .config = config_,
-                         .keyring = traffic_.keys(),
-                         .file_differs = parts.belongings.file_differs,
-                         .journal = journal_,
-                         .hooks = hooks(),
-                         .leased = [this] { return has_lease(); }});
+    membership_ = std::make_unique<Membership>(
+        Membership::Parts{.io = io_,
+                          .identity = parts.identity,
+                          .etc = parts.etc,
+                          .state = parts.state,
+                          .fenced = parts.run / "fenced.sock",
+                          .start = std::move(parts.belongings.start),
+                          .agreement = std::move(parts.belongings.agreement),
+                          .config = config_,
+                          .keyring = traffic_.keys(),
+                          .file_differs = parts.belongings.file_differs,
+                          .journal = journal_,
+                          .hooks = hooks(),
+                          .leased = [this] { return has_lease(); }});
     guarding_ = begin_guarding(parts.run);
     traffic_.tell_removed_members(
-        [this](MemberId member) { return belonging_->removed_at(member); });
+        [this](MemberId member) { return membership_->removed_at(member); });
     traffic_.tell_of_strangers([this](MemberId stranger, PathId path, const paths::Endpoint& from) {
-        belonging_->meet(stranger, path, from.address());
+        membership_->meet(stranger, path, from.address());
     });
     reload_ = std::make_unique<Reload>(io_, std::move(parts.etc),
                                        [this](Reload::Files files) { reloaded(std::move(files)); });
@@ -143,7 +143,7 @@ Deciding::Deciding(Parts parts)
 
 Deciding::~Deciding() = default;
 
-Belonging::Hooks Deciding::hooks() {
+Membership::Hooks Deciding::hooks() {
     return {.follow = [this](HostFiles files) { reconfigure(std::move(files)); },
             .ledger_told = [this](const LedgerTold& told) { ledger_told(told); },
             .tell = [this](const Transition& told) { tell(told, read_clocks()); },
@@ -179,7 +179,7 @@ int Deciding::run() {
     wait_for_timer();
     wait_for_supervisor();
     tell_supervisor();
-    belonging_->begin(node_.roster().name(node_.roster().self()));
+    membership_->begin(node_.roster().name(node_.roster().self()));
     guests_told();
     arm();
     journal_.notify("READY=1\nSTATUS=observing");
@@ -207,7 +207,7 @@ void Deciding::wake() {
     links_->tend(clocks.now);
     traffic_.mend(clocks.now, node_, actions_);
     traffic_.drain(clocks, node_, actions_);
-    if (const auto warning = traffic_.take_warning(); warning && belonging_->is_news(*warning))
+    if (const auto warning = traffic_.take_warning(); warning && membership_->is_news(*warning))
         node_.step(clocks.now, CondemnedTold{warning->index}, actions_);
     for (const Traffic::DeviceNews& news : traffic_.watch_devices(clocks.now, node_, actions_))
         tell_local_half(news.path, news.good, news.reason);
@@ -230,15 +230,14 @@ void Deciding::wake() {
     pat_systemd(clocks.now);
     control_->serve_waiting();
     if (const auto dismissal = traffic_.take_dismissal())
-        belonging_->dismissed(dismissal->sender, dismissal->index);
+        membership_->dismissed(dismissal->sender, dismissal->index);
     if (leaving_ && clocks.now >= ends_at_) io_.stop();
 }
 
 /// For how long the disk and the VM guard have not answered.
 PulseWaits Deciding::owed(Instant now) const {
-    const Agreeing* const agreeing = belonging_->agreeing();
-    return {agreeing == nullptr ? Duration::zero() : agreeing->disk_owes(now),
-            guarding_->owes(now)};
+    const AgreementRunner* const runner = membership_->runner();
+    return {runner == nullptr ? Duration::zero() : runner->disk_owes(now), guarding_->owes(now)};
 }
 
 void Deciding::carry_out(const Clocks& clocks) {
@@ -257,7 +256,7 @@ void Deciding::carry_out(const Clocks& clocks) {
     // What the members make of it may ask the core something, which has actions of its own.
     const Proposals proposals = std::get<Proposals>(*moved);
     actions_.clear();
-    belonging_->move(proposals);
+    membership_->move(proposals);
 }
 
 void Deciding::tell(const Transition& transition, const Clocks& clocks) {
@@ -265,10 +264,10 @@ void Deciding::tell(const Transition& transition, const Clocks& clocks) {
     journal_.say(level_of(transition), transition);
     Happening happening{transition, wall_of(transition.when, clocks)};
     if (control_->has_followers()) control_->tell(event_message(happening));
-    if (!config_.notify.empty() && belonging_ && is_alert(transition) &&
+    if (!config_.notify.empty() && membership_ && is_alert(transition) &&
         !history_.holds_back(transition))
-        belonging_->notify(config_.notify,
-                           alert_environment(transition, wall_time(transition.when, clocks)));
+        membership_->notify(config_.notify,
+                            alert_environment(transition, wall_time(transition.when, clocks)));
     diary_->note(std::move(happening));
     if (flaps) tell(*flaps, clocks);
     if (transition.kind == Transition::Kind::last_words) return;
@@ -343,7 +342,7 @@ void Deciding::wait_for_signal() {
 
 void Deciding::reloaded(Reload::Files files) {
     if (leaving_ || silent_) return;
-    if (belonging_->follows_ledger()) {
+    if (membership_->follows_ledger()) {
         journal_.say(Level::warning,
                      "not reloaded: this node follows what the cluster has agreed: change it with "
                      "`inquest config push`");
@@ -443,7 +442,7 @@ Knowledge Deciding::knowledge() const {
             journal_.dropped(),
             diary_health_,
             read_clocks(),
-            *belonging_,
+            *membership_,
             enforcing_,
             *links_,
             history_,
@@ -468,7 +467,7 @@ std::string Deciding::reply(const wire::Request& request) {
         case wire::Verb::token:
         case wire::Verb::state_text:
         case wire::Verb::backup:
-        case wire::Verb::recover: return belonging_->reply(request, node_);
+        case wire::Verb::recover: return membership_->reply(request, node_);
         case wire::Verb::events: break;
     }
     return "{}";

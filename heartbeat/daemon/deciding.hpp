@@ -15,7 +15,7 @@
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
-#include "heartbeat/daemon/membership/belonging.hpp"
+#include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
@@ -82,13 +82,13 @@ class Deciding {
     void hear_supervisor();
     void guests_told();
     std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
-    void tell_findings(const Agreeing& agreeing, const Clocks& clocks);
+    void tell_findings(const AgreementRunner& runner, const Clocks& clocks);
     void tell_storage(const Clocks& clocks);
     std::string guard_said(const std::optional<wire::Presence>& presence);
     bool has_lease() const;
     wire::LeaseTold lease_told() const;
     void ledger_told(const LedgerTold& told);
-    Belonging::Hooks hooks();
+    Membership::Hooks hooks();
     Knowledge knowledge() const;
     std::string reply(const wire::Request& request);
     std::string find_domain(const std::string& name);
@@ -115,7 +115,7 @@ class Deciding {
     std::unique_ptr<boost::asio::posix::stream_descriptor> supervisor_ready_;
     std::unique_ptr<Control> control_;
     std::unique_ptr<Reload> reload_;
-    std::unique_ptr<Belonging> belonging_;
+    std::unique_ptr<Membership> membership_;
     std::unique_ptr<Guarding> guarding_;
     Armed armed_ = Armed::no;            ///< as the ledger told last
     bool guests_outlive_lease_ = false;  ///< as the guard told last

@@ -43,13 +43,13 @@ void Deciding::hear_supervisor() {
 /// What runs here, and what watches it, as far as it is known.
 void Deciding::guests_told() {
     node_.step(read_clocks().now, GuestsTold{enforcing_.guests(), guests_outlive_lease_}, actions_);
-    belonging_->show(enforcing_.watchdog(), enforcing_.guests());
+    membership_->show(enforcing_.watchdog(), enforcing_.guests());
     arm();
 }
 
-void Deciding::tell_findings(const Agreeing& agreeing, const Clocks& clocks) {
+void Deciding::tell_findings(const AgreementRunner& runner, const Clocks& clocks) {
     for (const guests::FindingWatch::Change& change :
-         findings_.follow(agreeing.agreement().state(), agreeing.guest_view(), clocks.now)) {
+         findings_.follow(runner.agreement().state(), runner.guest_view(), clocks.now)) {
         const bool over = change.text.empty();
         tell({.kind = Transition::Kind::vm,
               .when = clocks.now,
@@ -66,12 +66,12 @@ void Deciding::tell_findings(const Agreeing& agreeing, const Clocks& clocks) {
 
 /// A node whose guests' disks do not answer is degraded, whoever hears it well.
 void Deciding::tell_storage(const Clocks& clocks) {
-    const Agreeing* agreeing = belonging_->agreeing();
-    if (agreeing == nullptr || clocks.now < storage_due_) return;
+    const AgreementRunner* runner = membership_->runner();
+    if (runner == nullptr || clocks.now < storage_due_) return;
     storage_due_ = clocks.now + 1s;
-    tell_findings(*agreeing, clocks);
+    tell_findings(*runner, clocks);
     const auto changes =
-        storage_.follow(agreeing->agreement().state(), agreeing->guest_view(), clocks.now);
+        storage_.follow(runner->agreement().state(), runner->guest_view(), clocks.now);
     for (const guests::StorageWatch::Change& change : changes) {
         const auto place = node_.roster().place(change.node);
         const Verdict heard = place ? node_.pronounced(*place) : Verdict::unknown;
@@ -95,26 +95,25 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
         io_, run / "guard.sock", journal_,
         guests::ThisBoot{identity_.self, identity_.incarnation, identity_.boot_tag},
         config_.cluster.timing.lease,
-        Guarding::Hooks{.agreed = [this]() -> const ClusterState* {
-                            if (!belonging_->follows_ledger() || belonging_->removed())
-                                return nullptr;
-                            const agreement::Agreement& agreement =
-                                belonging_->agreeing()->agreement();
-                            return agreement.is_caught_up() ? &agreement.state() : nullptr;
-                        },
-                        .lease = [this] { return lease_told(); },
-                        .failures_heard =
-                            [this] {
-                                const Agreeing* agreeing = belonging_->agreeing();
-                                return agreeing == nullptr ? 0 : agreeing->failures_heard();
-                            },
-                        .said = [this](const auto& presence) { return guard_said(presence); },
-                        .proposed = [this](const auto& proposal) { belonging_->propose(proposal); },
-                        .heard =
-                            [this] {
-                                return belonging_->agreeing()->guest_view().news_for(
-                                    identity_.self, read_clocks().now);
-                            }});
+        Guarding::Hooks{
+            .agreed = [this]() -> const ClusterState* {
+                if (!membership_->follows_ledger() || membership_->removed()) return nullptr;
+                const agreement::Agreement& agreement = membership_->runner()->agreement();
+                return agreement.is_caught_up() ? &agreement.state() : nullptr;
+            },
+            .lease = [this] { return lease_told(); },
+            .failures_heard =
+                [this] {
+                    const AgreementRunner* runner = membership_->runner();
+                    return runner == nullptr ? 0 : runner->failures_heard();
+                },
+            .said = [this](const auto& presence) { return guard_said(presence); },
+            .proposed = [this](const auto& proposal) { membership_->propose(proposal); },
+            .heard =
+                [this] {
+                    return membership_->runner()->guest_view().news_for(identity_.self,
+                                                                        read_clocks().now);
+                }});
 }
 
 /// Why this guard cannot be relied on; empty: it can.
@@ -125,15 +124,15 @@ std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) 
         problem = enforcing_.guard_says(presence->guests);
     else
         enforcing_.guard_left();
-    const Agreeing* agreeing = belonging_->agreeing();
+    const AgreementRunner* runner = membership_->runner();
     const bool outlive =
-        presence && agreeing != nullptr &&
-        guests::all_outlive_lease(agreeing->agreement().state(), *presence,
+        presence && runner != nullptr &&
+        guests::all_outlive_lease(runner->agreement().state(), *presence,
                                   {identity_.self, identity_.incarnation, identity_.boot_tag});
     const bool is_news = enforcing_.guests() != before || outlive != guests_outlive_lease_;
     guests_outlive_lease_ = outlive;
     if (is_news) guests_told();
-    belonging_->take(problem ? std::nullopt : presence, lease_told().left > Duration::zero());
+    membership_->take(problem ? std::nullopt : presence, lease_told().left > Duration::zero());
     return problem.value_or("");
 }
 
@@ -146,10 +145,10 @@ bool Deciding::has_lease() const {
 /// lease runs out.
 wire::LeaseTold Deciding::lease_told() const {
     wire::LeaseTold told{.read = read_clocks().reading()};
-    const Agreeing* agreeing = belonging_->agreeing();
-    if (agreeing == nullptr || belonging_->removed() || leaving_ || agreeing->awaits_storage())
+    const AgreementRunner* runner = membership_->runner();
+    if (runner == nullptr || membership_->removed() || leaving_ || runner->awaits_storage())
         return told;
-    const AgreedMember* self = agreeing->agreement().state().member(identity_.self);
+    const AgreedMember* self = runner->agreement().state().member(identity_.self);
     if (self != nullptr && enforces(*self, identity_.incarnation, enforcing_.watchdog()))
         told.left = std::min(node_.lease().remaining(told.read), wire::lease_told_max);
     return told;
@@ -184,8 +183,8 @@ std::string Deciding::override_veto(const std::string& name, const std::string& 
         return wire::to_text(wire::ErrorReply{
             {name + " is not started", std::move(why), std::move(remedy)}, wire::Exit::failed});
     };
-    const Agreeing* agreeing = belonging_->agreeing();
-    const ClusterState* state = agreeing == nullptr ? nullptr : &agreeing->agreement().state();
+    const AgreementRunner* runner = membership_->runner();
+    const ClusterState* state = runner == nullptr ? nullptr : &runner->agreement().state();
     const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(std::string_view(name));
     if (vm == nullptr || !is_owned(*state, *vm))
         return refused("no node owns it", "see `inquest explain " + name + "`");

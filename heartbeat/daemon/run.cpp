@@ -4,7 +4,7 @@
 #include "heartbeat/daemon/host/boot_file.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
-#include "heartbeat/daemon/membership/belonging.hpp"
+#include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/endings/boot_id.hpp"
 #include "heartbeat/machine/folder.hpp"
 #include "heartbeat/machine/reading.hpp"

@@ -9,7 +9,7 @@
 #include "heartbeat/threads/handover.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
 #include "heartbeat/wire/disk_slot.hpp"
-#include "heartbeat/wire/disk_word.hpp"
+#include "heartbeat/wire/poison_pill.hpp"
 
 #include <array>
 #include <atomic>
@@ -69,7 +69,7 @@ inline constexpr std::size_t disk_queue_datagrams = 128;
 /// What is to stand in the block in which the member of this slot is told something.
 struct DiskSaying {
     std::uint16_t slot = 0;
-    std::array<std::byte, wire::disk_word_bytes> word{};
+    std::array<std::byte, wire::poison_pill_bytes> word{};
 
     friend bool operator==(const DiskSaying&, const DiskSaying&) = default;
 };

@@ -236,7 +236,7 @@ class DiskThread {
         if (!is_ours_ || begun_ - heard_ < 4 * Duration(line_->interval.load())) return true;
         heard_ = begun_;
         const Doing doing(*line_, DiskTask::reading);
-        const auto place = wire::disk_word_block(line_->options.slot) * wire::disk_block_bytes;
+        const auto place = wire::poison_pill_block(line_->options.slot) * wire::disk_block_bytes;
         const ssize_t got =
             ::pread(device_.get(), word_.get(), wire::disk_block_bytes, static_cast<off_t>(place));
         if (got != static_cast<ssize_t>(wire::disk_block_bytes))
@@ -245,8 +245,8 @@ class DiskThread {
         if (*word_ == std::byte{0} || to == nullptr) return true;
         to->arrived = begun_;
         to->slot = line_->options.slot;
-        to->length = wire::disk_word_bytes;
-        std::copy_n(word_.get(), wire::disk_word_bytes, to->bytes.begin());
+        to->length = wire::poison_pill_bytes;
+        std::copy_n(word_.get(), wire::poison_pill_bytes, to->bytes.begin());
         line_->was_read.put();
         return true;
     }
@@ -291,7 +291,7 @@ class DiskThread {
             std::fill_n(word_.get(), wire::disk_block_bytes, std::byte{0});
             if (saying != nullptr) std::copy(saying->word.begin(), saying->word.end(), word_.get());
             const Doing doing(*line_, DiskTask::writing);
-            const auto place = wire::disk_word_block(slot) * wire::disk_block_bytes;
+            const auto place = wire::poison_pill_block(slot) * wire::disk_block_bytes;
             const ssize_t put = ::pwrite(device_.get(), word_.get(), wire::disk_block_bytes,
                                          static_cast<off_t>(place));
             if (put != static_cast<ssize_t>(wire::disk_block_bytes))

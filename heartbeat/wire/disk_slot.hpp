@@ -5,7 +5,7 @@
 //
 //   block        0  header, written once by `inquest disk init`
 //   block   1..64  slot 1..64: the beats of the member that has the slot
-//   block 65..128  what is said to the member of slot 1..64 (disk_word.hpp)
+//   block 65..128  what is said to the member of slot 1..64 (poison_pill.hpp)
 //
 // A member's slot is its address on the path, agreed on like an IP address: all compute it alike,
 // no two have the same, and it may be given to another member once its owner was removed. Beats
@@ -53,7 +53,9 @@ namespace inquest::wire {
 inline constexpr std::size_t disk_block_bytes = 4096;
 inline constexpr std::uint16_t disk_slots = 64;
 /// The block in which something is said to the member of that slot.
-constexpr std::size_t disk_word_block(std::uint16_t slot) { return std::size_t{disk_slots} + slot; }
+constexpr std::size_t poison_pill_block(std::uint16_t slot) {
+    return std::size_t{disk_slots} + slot;
+}
 /// A disk has to have at least so many bytes.
 inline constexpr std::size_t disk_bytes = (1 + 2 * std::size_t{disk_slots}) * disk_block_bytes;
 static_assert(disk_slots >= members_max);

@@ -4,8 +4,8 @@
 // or MAC made right again: no mutation finds one by itself.
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/wire/disk_slot.hpp"
-#include "heartbeat/wire/disk_word.hpp"
 #include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/poison_pill.hpp"
 #include "heartbeat/wire/seal.hpp"
 #include "tests/fuzz/fuzz_keyring.hpp"
 
@@ -44,7 +44,7 @@ void try_slot(const Block& block) {
 }
 
 void try_word(const Block& block, const Keyring& keyring) {
-    const auto said = decode_disk_word(block, keyring);
+    const auto said = decode_poison_pill(block, keyring);
     if (!said) return;
     Block again;
     INQUEST_ASSERT(encode(*said, keyring, again));

@@ -26,7 +26,7 @@ constexpr Detector::Limits disk_limits(const Timing& timing) {
 
 /// So long a word that stands on a disk must stand before its reader acts on it: time enough to be
 /// heard there, acquitted, and for the word to be taken away.
-constexpr Duration disk_word_patience(const Timing& timing) {
+constexpr Duration poison_pill_patience(const Timing& timing) {
     return 3 * disk_limits(timing).limit;
 }
 

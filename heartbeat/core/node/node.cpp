@@ -50,7 +50,7 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
     if (const Duration stall = gate_.woke(now, promised_); stall > Duration::zero()) {
         stalled(stall, now, out);
     }
-    bide(now);
+    update_patience(now);
     tell_fitness(now, out);
     judge_paths(now, out);
     write_own_view(now);

@@ -131,7 +131,7 @@ class Node {
     // Configuration.
     Peer meet(const ClusterConfig& cluster, std::size_t place, Instant now) const;
     void follow_members(const ClusterConfig& cluster, const Places& before, Instant now);
-    void bide(Instant now);
+    void update_patience(Instant now);
     bool awaited(const PeerEvidence& evidence, Instant now) const;
     Duration pace(Instant now) const;
 
@@ -168,7 +168,7 @@ class Node {
     Verdict by_ledger(std::size_t place, Verdict verdict) const;
     bool is_frozen(std::size_t place, Instant now) const;
     void note_proofs(Instant now);
-    bool belies_a_device(std::size_t place) const;
+    bool contradicts_fence_device(std::size_t place) const;
     Incarnation heard_as(std::size_t place) const;
     bool is_heard_itself(Instant now) const;
     void move_proposals(Instant now, Actions& out) const;

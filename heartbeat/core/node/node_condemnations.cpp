@@ -47,7 +47,8 @@ Verdict Node::by_ledger(std::size_t place, Verdict verdict) const {
         verdict == Verdict::lost || verdict == Verdict::suspect || verdict == Verdict::unknown;
     if (stage == Stage::proven && missed) return Verdict::fenced;
     if (stage == Stage::held && verdict == Verdict::lost) return Verdict::held;
-    return verdict == Verdict::alive && belies_a_device(place) ? Verdict::degraded : verdict;
+    return verdict == Verdict::alive && contradicts_fence_device(place) ? Verdict::degraded
+                                                                        : verdict;
 }
 
 void Node::note_proofs(Instant now) {
@@ -63,7 +64,7 @@ void Node::note_proofs(Instant now) {
 /// another reason is acquitted; of a device that said what is not so people must know. Who beat
 /// until its power went is heard for a moment longer: a path's limit here, and one more in what
 /// others say.
-bool Node::belies_a_device(std::size_t place) const {
+bool Node::contradicts_fence_device(std::size_t place) const {
     const KnownCondemnation* known = condemnation(place);
     if (known == nullptr || known->stage != KnownCondemnation::Stage::proven) return false;
     const bool by_device =
@@ -185,7 +186,7 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
                                 phrase(*known.self_fence_wait), phrase(*left));
     }
     // Nothing else ends it: a beat of this boot was to be impossible.
-    if (belies_a_device(place))
+    if (contradicts_fence_device(place))
         leaf.would_have_changed_it.push_back(
             fmt::format("a reboot of {}: its next boot is a member as before{}", name,
                         known.receipt == Receipt::power_off ? "; see to the device first" : ""));

@@ -24,7 +24,7 @@ void Node::on(const Reconfigured& reconfigured, Instant now, Actions&) {
     follow_members(cluster, before, now);
     fit_lease();
     schedule_.follow(pace(now), roster_.path_count(), now);
-    bide(now);
+    update_patience(now);
     write_own_view(now);
     // Findings name members by their places, and those have moved.
     for (std::size_t place = 0; place < peers_.size(); ++place) {
@@ -49,7 +49,7 @@ void Node::follow_members(const ClusterConfig& cluster, const Places& before, In
 
 /// Patience and pace as long as somebody who was heard lately has not followed. Both end only when
 /// all beats on their way have come: views and relayed beats are as old as patience allows.
-void Node::bide(Instant now) {
+void Node::update_patience(Instant now) {
     Patience wanted{timing_.path_limit, timing_.condemn_after};
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         const PeerEvidence& evidence = peers_[place].evidence;

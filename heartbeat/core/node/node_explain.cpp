@@ -118,11 +118,11 @@ std::string Node::verdict_reason(std::size_t place, Instant now) const {
         case Verdict::isolated:
         case Verdict::alive:
             if (has_twin(place)) return two_machines;
-            return belies_a_device(place) ? why_still_fenced(*condemnation(place)) : "";
+            return contradicts_fence_device(place) ? why_still_fenced(*condemnation(place)) : "";
         case Verdict::left: return "it said goodbye";
         case Verdict::degraded: {
             if (has_twin(place)) return two_machines;
-            if (belies_a_device(place)) return why_still_fenced(*condemnation(place));
+            if (contradicts_fence_device(place)) return why_still_fenced(*condemnation(place));
             if (finding.restarting) return "daemon-restart: its daemon has died, it runs on";
             std::string text = faults(place, now);
             if (!text.empty()) return text;

@@ -84,8 +84,8 @@ std::string listed(const std::vector<std::string>& names) {
 /// One line for each path that the bus goes over: to whom it does not get through, and where its
 /// longest ordinary messages need more than one datagram.
 void check_bus(const Knowledge& k, ordered_json& checks) {
-    if (k.belonging.agreeing() == nullptr || k.belonging.removed()) return;
-    const auto links = k.belonging.agreeing()->links();
+    if (k.membership.runner() == nullptr || k.membership.removed()) return;
+    const auto links = k.membership.runner()->links();
     for (std::size_t i = 0; i < k.config.cluster.paths.size(); ++i) {
         std::vector<std::string> up, down, narrow;
         for (const bus::LinkState& link : links) {
@@ -224,11 +224,11 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
 
 /// New rules wait for members that do not know them; only the coordinator is told who that is.
 void check_releases(const Knowledge& k, ordered_json& checks) {
-    const Agreeing* agreeing = k.belonging.agreeing();
-    if (agreeing == nullptr || k.belonging.removed()) return;
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr || k.membership.removed()) return;
     std::vector<std::string> older;
-    for (const MemberId member : agreeing->agreement().hold_level())
-        older.push_back(agreeing->agreement().state().member(member)->name);
+    for (const MemberId member : runner->agreement().hold_level())
+        older.push_back(runner->agreement().state().member(member)->name);
     if (older.empty()) return;
     checks.push_back(
         check("releases", "warning",
@@ -240,8 +240,8 @@ void check_releases(const Knowledge& k, ordered_json& checks) {
 
 /// How long it takes until a node that nobody hears has certainly reset itself.
 void check_takeover(const Knowledge& k, ordered_json& checks) {
-    if (!k.belonging.follows_ledger() || k.belonging.removed()) return;
-    const ClusterState& state = k.belonging.agreeing()->agreement().state();
+    if (!k.membership.follows_ledger() || k.membership.removed()) return;
+    const ClusterState& state = k.membership.runner()->agreement().state();
     std::vector<std::string> waits;
     for (const AgreedMember& member : state.members) {
         if (!member.self_fencing) continue;
@@ -271,10 +271,10 @@ ordered_json check_events(const Diary::Health& diary) {
 }
 
 void check_fences(const Knowledge& k, ordered_json& checks) {
-    const Agreeing* agreeing = k.belonging.agreeing();
-    if (agreeing == nullptr || agreeing->fenceability().empty()) return;
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr || runner->fenceability().empty()) return;
     std::size_t ready = 0;
-    for (const Fenceability& one : agreeing->fenceability()) {
+    for (const Fenceability& one : runner->fenceability()) {
         ready += one.ready.value_or(false) ? 1 : 0;
         if (!one.ready || *one.ready) continue;
         checks.push_back(check("fencing", "warning",
@@ -282,7 +282,7 @@ void check_fences(const Knowledge& k, ordered_json& checks) {
                                            one.device.name, one.node, one.why),
                                "see docs/fencing.md; `inquest fence status` asks for all"));
     }
-    if (ready == agreeing->fenceability().size())
+    if (ready == runner->fenceability().size())
         checks.push_back(
             check("fencing", "ok",
                   fmt::format("all {} fence devices that this node may ask are ready", ready), ""));
@@ -323,18 +323,18 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
 
 /// Nothing where no VM is guarded, and where nobody could run one.
 void check_guard(const Knowledge& k, ordered_json& checks) {
-    const Agreeing* agreeing = k.belonging.agreeing();
-    if (agreeing == nullptr) return;
-    const ClusterState& state = agreeing->agreement().state();
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return;
+    const ClusterState& state = runner->agreement().state();
     const MemberId self = k.node.roster().id(k.node.roster().self());
     const AgreedMember* member = state.member(self);
     for (const GuardedVm& vm : state.vms.list) {
         for (const guests::VmFinding& finding :
-             guests::findings_of(state, agreeing->guest_view(), vm, k.clocks.now))
+             guests::findings_of(state, runner->guest_view(), vm, k.clocks.now))
             checks.push_back(check("vm " + vm.name, "warning", finding.what, finding.remedy));
     }
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
-    const guests::GuestView::Room* room = agreeing->guest_view().room(self, k.clocks.now);
+    const guests::GuestView::Room* room = runner->guest_view().room(self, k.clocks.now);
     if (room == nullptr || !room->ready) {
         checks.push_back(check("guard", "warning",
                                room == nullptr ? "inquest-guardd does not run" : room->trouble,
@@ -348,7 +348,7 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
                            ""));
     check_fitness(k, state, self, checks);
     for (const GuardedVm& vm : state.vms.list) {
-        const wire::GuestSeen* seen = agreeing->guest_view().guest(self, vm.uuid, k.clocks.now);
+        const wire::GuestSeen* seen = runner->guest_view().guest(self, vm.uuid, k.clocks.now);
         if (seen != nullptr) check_guest(vm, *seen, checks);
     }
 }
@@ -362,8 +362,8 @@ std::string doctor_reply(const Knowledge& k) {
         checks.push_back(check(privilege.name, privilege.granted ? "ok" : "warning", privilege.what,
                                privilege.remedy));
     }
-    if (k.belonging.removed()) {
-        checks.push_back(check("member", "failed", k.belonging.word(),
+    if (k.membership.removed()) {
+        checks.push_back(check("member", "failed", k.membership.word(),
                                "`inquest reset-node` makes it a bare node, which can be invited "
                                "anew"));
         return dump({{"checks", std::move(checks)}, {"refused", ordered_json::object()}});
@@ -392,7 +392,7 @@ std::string doctor_reply(const Knowledge& k) {
                                "journald or the terminal is too slow"));
     }
     const std::map<std::string, std::uint64_t> refused = refused_beats(k);
-    check_refused(refused, k.belonging.follows_ledger(), checks);
+    check_refused(refused, k.membership.follows_ledger(), checks);
     check_lease(report.lease, report.name, checks);
     check_watchdog(k, report.watchdog, checks);
     check_takeover(k, checks);
@@ -406,8 +406,8 @@ std::string doctor_reply(const Knowledge& k) {
                                "see who does not hear whom: `inquest status --matrix`"));
     }
     ordered_json bus = nullptr;
-    if (const Agreeing* agreeing = k.belonging.agreeing()) {
-        const bus::Counters counters = agreeing->counters();
+    if (const AgreementRunner* runner = k.membership.runner()) {
+        const bus::Counters counters = runner->counters();
         for (const BusFinding& finding : bus_findings(counters))
             checks.push_back(check(finding.name, "warning", finding.what, finding.remedy));
         bus = bus_counters(counters);

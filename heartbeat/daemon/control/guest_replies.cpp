@@ -18,14 +18,14 @@ ordered_json ms(Duration length) {
 }
 
 const ClusterState* agreed(const Knowledge& k) {
-    const bool follows = k.belonging.follows_ledger() && !k.belonging.removed();
-    return follows ? &k.belonging.agreeing()->agreement().state() : nullptr;
+    const bool follows = k.membership.follows_ledger() && !k.membership.removed();
+    return follows ? &k.membership.runner()->agreement().state() : nullptr;
 }
 
 /// Pre: there is a ledger.
 guests::GuestPicture picture(const ClusterState& state, const Knowledge& k) {
-    const Agreeing& agreeing = *k.belonging.agreeing();
-    return guests::picture_of(state, agreeing.guest_view(), agreeing.agreement().guest_hosts(),
+    const AgreementRunner& runner = *k.membership.runner();
+    return guests::picture_of(state, runner.guest_view(), runner.agreement().guest_hosts(),
                               k.clocks.now, k.clocks.realtime / std::chrono::seconds(1));
 }
 

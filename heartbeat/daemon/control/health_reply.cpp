@@ -39,12 +39,12 @@ ordered_json round_trips(const NodeReport& report, const Knowledge& k) {
 }
 
 ordered_json ledger(const Knowledge& k) {
-    const Agreeing* const agreeing = k.belonging.agreeing();
-    if (agreeing == nullptr) return nullptr;
-    const agreement::Agreement& agreement = agreeing->agreement();
+    const AgreementRunner* const runner = k.membership.runner();
+    if (runner == nullptr) return nullptr;
+    const agreement::Agreement& agreement = runner->agreement();
     return {{"term", agreement.ledger().term().value},
             {"applied", agreement.state().index},
-            {"writes", histogram(agreeing->write_times())}};
+            {"writes", histogram(runner->write_times())}};
 }
 
 }  // namespace

@@ -155,9 +155,9 @@ std::vector<Finding> link_findings(const Knowledge& k) {
         found.push_back(std::move(finding));
     check_fates(k, found);
     check_history(k, found);
-    if (const Agreeing* agreeing = k.belonging.agreeing())
+    if (const AgreementRunner* runner = k.membership.runner())
         for (Finding& finding :
-             fence_network_findings(agreeing->agreement().state(), k.links.table(), paths))
+             fence_network_findings(runner->agreement().state(), k.links.table(), paths))
             found.push_back(std::move(finding));
     return found;
 }

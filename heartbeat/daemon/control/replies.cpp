@@ -64,8 +64,8 @@ ordered_json quality(const PathReport& path) {
 
 /// By what was agreed; without a ledger there is none.
 bool in_maintenance(MemberId id, const Knowledge& k) {
-    if (!k.belonging.follows_ledger()) return false;
-    const AgreedMember* member = k.belonging.agreeing()->agreement().state().member(id);
+    if (!k.membership.follows_ledger()) return false;
+    const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
     return member != nullptr && member->maintenance == Maintenance::on;
 }
 
@@ -81,8 +81,8 @@ ordered_json names_of(const Electorate& voters, const Knowledge& k) {
 
 /// By what was agreed; null where no condemnation of it stands.
 ordered_json condemned(MemberId id, const Knowledge& k) {
-    if (!k.belonging.follows_ledger()) return nullptr;
-    const AgreedMember* member = k.belonging.agreeing()->agreement().state().member(id);
+    if (!k.membership.follows_ledger()) return nullptr;
+    const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
     if (member == nullptr || !member->condemnation) return nullptr;
     const Condemnation& stands = *member->condemnation;
     const std::chrono::seconds since_1970(stands.wall_seconds);
@@ -92,17 +92,17 @@ ordered_json condemned(MemberId id, const Knowledge& k) {
             {"silence_ms", ms(stands.silence)},
             {"witnesses", names_of(stands.witnesses, k)},
             {"held", stands.hold != Hold::none},
-            {"fencing", fence_headline(k.belonging.agreeing()->agreement().state(), *member)},
+            {"fencing", fence_headline(k.membership.runner()->agreement().state(), *member)},
             {"receipt", stands.receipt == Receipt::none ? "" : word(stands.receipt)},
             {"person", stands.person},
             {"wished_by", stands.wished_by},
-            {"switched_by", switched_by(k.belonging.agreeing()->agreement().state(), *member)}};
+            {"switched_by", switched_by(k.membership.runner()->agreement().state(), *member)}};
 }
 
 /// What is being done to switch the member off; nothing where nothing is.
 std::optional<Explanation> fence_of(const std::string& name, const Knowledge& k) {
-    if (!k.belonging.follows_ledger()) return std::nullopt;
-    const ClusterState& state = k.belonging.agreeing()->agreement().state();
+    if (!k.membership.follows_ledger()) return std::nullopt;
+    const ClusterState& state = k.membership.runner()->agreement().state();
     const AgreedMember* member = state.member(std::string_view(name));
     return member == nullptr ? std::nullopt : explain_fence(state, *member);
 }
@@ -128,8 +128,8 @@ std::optional<Explanation> last_words_of(const std::string& name, const Knowledg
 
 /// What the member has committed about itself; null: it enforces nothing.
 ordered_json terms_of(MemberId id, const Knowledge& k) {
-    if (!k.belonging.follows_ledger()) return nullptr;
-    const AgreedMember* member = k.belonging.agreeing()->agreement().state().member(id);
+    if (!k.membership.follows_ledger()) return nullptr;
+    const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
     if (member == nullptr || !member->self_fencing) return nullptr;
     const SelfFencing& self_fencing = *member->self_fencing;
     return {{"watchdog", word(self_fencing.watchdog.kind)},
@@ -155,10 +155,10 @@ struct Pronounced {
 
 Pronounced pronounced(Verdict heard, const std::string& reason, MemberId id, const Knowledge& k) {
     const bool is_heard = heard == Verdict::alive || heard == Verdict::degraded;
-    const Agreeing* agreeing = k.belonging.agreeing();
-    if (!is_heard || agreeing == nullptr) return {word(heard), reason, ""};
-    const std::string storage = guests::storage_trouble(agreeing->agreement().state(),
-                                                        agreeing->guest_view(), id, k.clocks.now);
+    const AgreementRunner* runner = k.membership.runner();
+    if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
+    const std::string storage = guests::storage_trouble(runner->agreement().state(),
+                                                        runner->guest_view(), id, k.clocks.now);
     if (storage.empty()) return {word(heard), reason, ""};
     return {word(Verdict::degraded), reason.empty() ? storage : storage + "; " + reason, storage};
 }
@@ -275,21 +275,21 @@ std::string no_such_node(const std::string& name, const Knowledge& k) {
 
 /// Whoever leads the ledger, as far as this node knows.
 ordered_json coordinator(const Knowledge& k) {
-    if (!k.belonging.follows_ledger() || k.belonging.removed()) return nullptr;
-    const agreement::Agreement& agreement = k.belonging.agreeing()->agreement();
+    if (!k.membership.follows_ledger() || k.membership.removed()) return nullptr;
+    const agreement::Agreement& agreement = k.membership.runner()->agreement();
     const AgreedMember* member = agreement.state().member(agreement.coordinator());
     return member == nullptr ? ordered_json(nullptr) : ordered_json(member->name);
 }
 
 bool armed(const Knowledge& k) {
-    return k.belonging.follows_ledger() &&
-           k.belonging.agreeing()->agreement().state().armed == Armed::yes;
+    return k.membership.follows_ledger() &&
+           k.membership.runner()->agreement().state().armed == Armed::yes;
 }
 
 /// The last time that a lost majority was given up: nothing where that never was.
 ordered_json recovered(const Knowledge& k) {
-    if (!k.belonging.follows_ledger() || k.belonging.removed()) return nullptr;
-    const ClusterState& state = k.belonging.agreeing()->agreement().state();
+    if (!k.membership.follows_ledger() || k.membership.removed()) return nullptr;
+    const ClusterState& state = k.membership.runner()->agreement().state();
     if (state.recoveries.empty()) return nullptr;
     const Recovery& last = state.recoveries.back();
     const AgreedMember* survivor = state.member(last.survivor);
@@ -307,8 +307,8 @@ ordered_json recovered(const Knowledge& k) {
 }
 
 std::string trouble(const Knowledge& k) {
-    if (!k.belonging.word().empty()) return k.belonging.word();
-    return k.belonging.follows_ledger() ? k.belonging.agreeing()->trouble() : "";
+    if (!k.membership.word().empty()) return k.membership.word();
+    return k.membership.follows_ledger() ? k.membership.runner()->trouble() : "";
 }
 
 /// What the bus says of that path; null where it goes another way, or there is no bus.
@@ -348,10 +348,10 @@ ordered_json watchdog(const WatchdogReport& report, const Knowledge& k) {
 /// told.
 ordered_json fence(const Knowledge& k) {
     ordered_json all = ordered_json::array();
-    const Agreeing* agreeing = k.belonging.agreeing();
-    if (agreeing == nullptr) return all;
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return all;
     const std::string& here = k.node.roster().name(k.node.roster().self());
-    for (const Fenceability& one : agreeing->fenceability()) {
+    for (const Fenceability& one : runner->fenceability()) {
         ordered_json entry{{"node", one.node}, {"device", one.device.name}, {"from", here}};
         entry["ready"] = one.ready ? ordered_json(*one.ready) : ordered_json();
         entry["why"] = one.why;
@@ -359,8 +359,8 @@ ordered_json fence(const Knowledge& k) {
         entry["since"] = one.ready ? ordered_json(wall_time(one.since, k.clocks)) : ordered_json();
         all.push_back(std::move(entry));
     }
-    const ClusterState& state = agreeing->agreement().state();
-    for (const FenceView::Told& one : agreeing->fence_view().told()) {
+    const ClusterState& state = runner->agreement().state();
+    for (const FenceView::Told& one : runner->fence_view().told()) {
         const AgreedMember* target = state.member(one.target);
         const AgreedMember* by = state.member(one.by);
         if (target == nullptr || by == nullptr) continue;
@@ -378,11 +378,11 @@ ordered_json fence(const Knowledge& k) {
 /// Of each node: would its levels switch it off, by what all members have lately seen?
 ordered_json fenceable(const Knowledge& k) {
     ordered_json all = ordered_json::array();
-    const Agreeing* agreeing = k.belonging.agreeing();
-    if (agreeing == nullptr) return all;
-    for (const AgreedMember& member : agreeing->agreement().state().members)
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return all;
+    for (const AgreedMember& member : runner->agreement().state().members)
         all.push_back(
-            {{"node", member.name}, {"state", word(agreeing->fence_view().readiness(member.id))}});
+            {{"node", member.name}, {"state", word(runner->fence_view().readiness(member.id))}});
     return all;
 }
 
@@ -404,8 +404,8 @@ std::string status_reply(const Knowledge& k) {
                  {"armed", armed(k)},
                  {"maintenance", in_maintenance(k.node.roster().id(k.node.roster().self()), k)},
                  {"condemned", condemned(k.node.roster().id(k.node.roster().self()), k)},
-                 {"ledger", k.belonging.follows_ledger()},
-                 {"removed", k.belonging.removed()},
+                 {"ledger", k.membership.follows_ledger()},
+                 {"removed", k.membership.removed()},
                  {"recovered", recovered(k)},
                  {"trouble", trouble(k)},
                  {"isolated", report.isolated},
@@ -425,8 +425,8 @@ std::string status_reply(const Knowledge& k) {
 
 std::string paths_reply(const Knowledge& k) {
     const NodeReport report = k.node.report(k.clocks.now);
-    const Agreeing* agreeing = k.belonging.agreeing();
-    const auto links = agreeing == nullptr ? std::vector<bus::LinkState>() : agreeing->links();
+    const AgreementRunner* runner = k.membership.runner();
+    const auto links = runner == nullptr ? std::vector<bus::LinkState>() : runner->links();
     ordered_json paths = ordered_json::array();
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
         const Port& port = k.traffic.port(i);
@@ -477,8 +477,8 @@ std::string paths_reply(const Knowledge& k) {
 }
 
 std::string explain_reply(const Knowledge& k, const std::string& node) {
-    if (k.belonging.removed())
-        return wire::to_text(wire::ErrorReply{{"this node judges nobody", k.belonging.word(),
+    if (k.membership.removed())
+        return wire::to_text(wire::ErrorReply{{"this node judges nobody", k.membership.word(),
                                                "`inquest reset-node` makes it a bare node"},
                                               wire::Exit::failed});
     const NodeReport report = k.node.report(k.clocks.now);

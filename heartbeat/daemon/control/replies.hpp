@@ -6,7 +6,7 @@
 #include "heartbeat/daemon/events/diary.hpp"
 #include "heartbeat/daemon/events/happening.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
-#include "heartbeat/daemon/membership/belonging.hpp"
+#include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
@@ -35,7 +35,7 @@ struct Knowledge {
     std::uint64_t log_dropped = 0;
     const Diary::Health& diary;
     Clocks clocks;
-    const Belonging& belonging;
+    const Membership& membership;
     const Enforcing& enforcing;
     const Links& links;
     const PathHistory& history;

@@ -105,12 +105,12 @@ bool is_restoring(const std::optional<Begin>& begin) {
     return begin && std::holds_alternative<BeginRestoring>(*begin);
 }
 
-tl::expected<Membership, std::string> open(const fs::path& state, const config::HostConfig& here) {
+tl::expected<LedgerStart, std::string> open(const fs::path& state, const config::HostConfig& here) {
     auto opened = store::Database::open(ledger_file(state), {here.cluster.name, here.self}, {});
     if (!opened) return tl::unexpected(opened.error().line);
-    Membership membership{.mode = Membership::Mode::ledger};
-    membership.opened.emplace(std::move(*opened));
-    return membership;
+    LedgerStart start{.mode = LedgerStart::Mode::ledger};
+    start.opened.emplace(std::move(*opened));
+    return start;
 }
 
 }  // namespace
@@ -164,23 +164,23 @@ ledger::Restored founding(const config::HostConfig& here, const ClusterUuid& uui
     return restored;
 }
 
-tl::expected<Membership, std::string> begin_membership(const fs::path& state,
-                                                       const config::HostConfig& here,
-                                                       std::string_view keys,
-                                                       std::int64_t wall_seconds) {
+tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
+                                                        const config::HostConfig& here,
+                                                        std::string_view keys,
+                                                        std::int64_t wall_seconds) {
     const auto removed = files::read_own_file(removed_file(state), small_file_max);
     if (!removed) return tl::unexpected(removed.error());
-    if (*removed) return Membership{.mode = Membership::Mode::removed, .word = **removed};
+    if (*removed) return LedgerStart{.mode = LedgerStart::Mode::removed, .word = **removed};
 
     const auto begin = read_begin(state);
     if (!begin) return tl::unexpected(begin.error());
     const bool is_member = fs::exists(member_file(state));
     const bool has_ledger = fs::exists(ledger_file(state));
-    if (!*begin && !is_member && !has_ledger) return Membership{};
+    if (!*begin && !is_member && !has_ledger) return LedgerStart{};
     if (!has_ledger) {
         if (is_member && !is_restoring(*begin)) {
-            return Membership{
-                .mode = Membership::Mode::ledger_lost,
+            return LedgerStart{
+                .mode = LedgerStart::Mode::ledger_lost,
                 .word = fmt::format("{} is gone, and with it what this node has acknowledged: it "
                                     "gives no vote: remove it on another node, reset it and "
                                     "invite it anew; if all others are lost, see `inquest "
@@ -196,19 +196,19 @@ tl::expected<Membership, std::string> begin_membership(const fs::path& state,
                 files::write_own_file(member_file(state), text, files::Readers::everybody))
             return tl::unexpected(*problem);
     }
-    auto membership = open(state, here);
-    if (membership && is_restoring(*begin)) {
-        const auto restored = whole_state(here.self, membership->opened->restored);
-        membership->generation_began = restored.has_value();
-        membership->word = restored ? recovery_sentence(*restored) : "";
+    auto start = open(state, here);
+    if (start && is_restoring(*begin)) {
+        const auto restored = whole_state(here.self, start->opened->restored);
+        start->generation_began = restored.has_value();
+        start->word = restored ? recovery_sentence(*restored) : "";
     }
-    if (membership && *begin) {
+    if (start && *begin) {
         if (const auto* joining = std::get_if<BeginJoining>(&**begin))
-            membership->secret = joining->secret;
+            start->secret = joining->secret;
         else
             end_beginning(state);
     }
-    return membership;
+    return start;
 }
 
 void end_beginning(const fs::path& state) { files::remove_own_file(begin_file(state)); }

@@ -46,7 +46,7 @@ ledger::Restored founding(const config::HostConfig& here, const ClusterUuid& uui
                           std::string_view keys, std::int64_t wall_seconds);
 
 /// This node's ledger as the start finds it.
-struct Membership {
+struct LedgerStart {
     enum class Mode : std::uint8_t {
         files_only,  ///< there is no ledger and there shall be none: members are those of the files
         ledger,
@@ -63,10 +63,10 @@ struct Membership {
 };
 
 /// Looks, and begins what is to be begun. Error: one line for a person; nothing may start.
-tl::expected<Membership, std::string> begin_membership(const std::filesystem::path& state,
-                                                       const config::HostConfig& here,
-                                                       std::string_view keys,
-                                                       std::int64_t wall_seconds);
+tl::expected<LedgerStart, std::string> begin_membership(const std::filesystem::path& state,
+                                                        const config::HostConfig& here,
+                                                        std::string_view keys,
+                                                        std::int64_t wall_seconds);
 
 /// The invitation was accepted, or the founding is done: nothing is to be begun any more.
 void end_beginning(const std::filesystem::path& state);

@@ -22,12 +22,12 @@ using Knowledge = LedgerKnowledge;
 
 std::string hex(std::uint64_t number) { return fmt::format("{:016x}", number); }
 
-std::string_view word(Membership::Mode mode) {
+std::string_view word(LedgerStart::Mode mode) {
     switch (mode) {
-        case Membership::Mode::files_only: return "static";
-        case Membership::Mode::ledger: return "ledger";
-        case Membership::Mode::ledger_lost: return "ledger-lost";
-        case Membership::Mode::removed: return "removed";
+        case LedgerStart::Mode::files_only: return "static";
+        case LedgerStart::Mode::ledger: return "ledger";
+        case LedgerStart::Mode::ledger_lost: return "ledger-lost";
+        case LedgerStart::Mode::removed: return "removed";
     }
     return "?";
 }
@@ -37,19 +37,19 @@ std::string_view word(AgreedMember::Standing standing) {
 }
 
 std::string standing_of(const Knowledge& k) {
-    if (k.mode == Membership::Mode::removed) return "removed";
-    if (k.agreeing == nullptr) return "none";
-    const AgreedMember* self = k.agreeing->agreement().state().member(k.self);
+    if (k.mode == LedgerStart::Mode::removed) return "removed";
+    if (k.runner == nullptr) return "none";
+    const AgreedMember* self = k.runner->agreement().state().member(k.self);
     return self == nullptr ? "none" : std::string(word(self->standing));
 }
 
 ordered_json member(const AgreedMember& member, const Knowledge& k) {
     ordered_json addresses = ordered_json::object();
-    const ClusterState& state = k.agreeing->agreement().state();
+    const ClusterState& state = k.runner->agreement().state();
     for (const PathAddress& address : member.addresses)
         addresses[state.paths[address.path.value].name] = address.address;
     const auto applied = member.id == k.self ? std::optional(state.index)
-                                             : k.agreeing->agreement().applied_by(member.id);
+                                             : k.runner->agreement().applied_by(member.id);
     return {{"id", member.id.value},
             {"name", member.name},
             {"role", member.role == Role::witness ? "witness" : "voter"},
@@ -65,7 +65,7 @@ ordered_json member(const AgreedMember& member, const Knowledge& k) {
 
 ordered_json members(const Knowledge& k) {
     ordered_json all = ordered_json::array();
-    for (const AgreedMember& one : k.agreeing->agreement().state().members)
+    for (const AgreedMember& one : k.runner->agreement().state().members)
         all.push_back(member(one, k));
     return all;
 }
@@ -135,8 +135,8 @@ ordered_json recovery(const Knowledge& k) {
 
 ordered_json links(const Knowledge& k) {
     ordered_json all = ordered_json::array();
-    const ClusterState& state = k.agreeing->agreement().state();
-    for (const bus::LinkState& link : k.agreeing->links()) {
+    const ClusterState& state = k.runner->agreement().state();
+    for (const bus::LinkState& link : k.runner->links()) {
         const AgreedMember* peer = state.member(link.peer);
         const bool known = link.path.value < state.paths.size();
         all.push_back(
@@ -159,7 +159,7 @@ struct Votes {
 
 Votes votes(const Knowledge& k) {
     Votes votes;
-    for (const AgreedMember& member : k.agreeing->agreement().state().members) {
+    for (const AgreedMember& member : k.runner->agreement().state().members) {
         if (member.votes == Vote::no) continue;
         ++votes.all;
         if (reached(k, member))
@@ -172,7 +172,7 @@ Votes votes(const Knowledge& k) {
 
 ordered_json key_waits_for(const Knowledge& k) {
     ordered_json names = ordered_json::array();
-    const agreement::Agreement& agreement = k.agreeing->agreement();
+    const agreement::Agreement& agreement = k.runner->agreement();
     const ClusterState& state = agreement.state();
     if (state.key_waiting == KeyNumber{}) return names;
     for (const AgreedMember& member : state.members) {
@@ -218,15 +218,15 @@ std::string ledger_reply(const Knowledge& k) {
                           {"node", k.name},
                           {"member", k.self.value},
                           {"standing", standing_of(k)},
-                          {"removed", k.mode == Membership::Mode::removed},
+                          {"removed", k.mode == LedgerStart::Mode::removed},
                           {"file_differs", k.file_differs}};
-    if (k.agreeing == nullptr) return dump(reply);
-    const agreement::Agreement& agreement = k.agreeing->agreement();
+    if (k.runner == nullptr) return dump(reply);
+    const agreement::Agreement& agreement = k.runner->agreement();
     const ClusterState& state = agreement.state();
     const AgreedMember* coordinator = state.member(agreement.coordinator());
     const Votes count = votes(k);
-    reply["trouble"] = k.agreeing->trouble();
-    reply["refused_by_cluster"] = word(k.agreeing->refused_invitation());
+    reply["trouble"] = k.runner->trouble();
+    reply["refused_by_cluster"] = word(k.runner->refused_invitation());
     reply["cluster"] = state.name;
     reply["uuid"] = wire::hex(state.uuid);
     reply["generation"] = state.generation;
@@ -271,7 +271,7 @@ std::string blocker(const Knowledge& k, agreement::Holdup holdup) {
                                count.all, votes_needed(std::max(count.all, 1)), silent);
         case agreement::Holdup::no_answer: {
             const AgreedMember* leader =
-                k.agreeing->agreement().state().member(k.agreeing->agreement().coordinator());
+                k.runner->agreement().state().member(k.runner->agreement().coordinator());
             return fmt::format("an answer of the coordinator {}",
                                leader == nullptr ? "" : leader->name);
         }
@@ -295,7 +295,7 @@ std::string blocker(const Knowledge& k, agreement::Holdup holdup) {
 }
 
 std::string handling_reply(const Knowledge& k, RequestId request) {
-    const auto handling = k.agreeing->agreement().handling(request);
+    const auto handling = k.runner->agreement().handling(request);
     if (!handling) return dump({{"stage", "unknown"}});
     ordered_json reply = {{"stage", word(handling->stage)},
                           {"holdup", agreement::word(handling->holdup)},
@@ -310,7 +310,7 @@ std::string handling_reply(const Knowledge& k, RequestId request) {
 
 std::string token_reply(const Knowledge& k, const std::string& node, const wire::Secret& secret,
                         std::int64_t expires_seconds) {
-    const ClusterState& state = k.agreeing->agreement().state();
+    const ClusterState& state = k.runner->agreement().state();
     const AgreedMember* member = state.member(node);
     if (member == nullptr)
         return error_reply("no token", "there is no node " + node, "invite it first");
@@ -326,11 +326,11 @@ std::string token_reply(const Knowledge& k, const std::string& node, const wire:
 }
 
 std::string state_text_reply(const Knowledge& k) {
-    return dump({{"cluster_toml", config::render(k.agreeing->agreement().state())}});
+    return dump({{"cluster_toml", config::render(k.runner->agreement().state())}});
 }
 
 std::string backup_reply(const Knowledge& k, const std::string& made) {
-    const agreement::Agreement& agreement = k.agreeing->agreement();
+    const agreement::Agreement& agreement = k.runner->agreement();
     const wire::LedgerBackup backup{.node = k.name,
                                     .term = agreement.ledger().term().value,
                                     .made = made,
@@ -345,16 +345,16 @@ std::string backup_reply(const Knowledge& k, const std::string& made) {
 
 std::string no_ledger_reply(const Knowledge& k) {
     switch (k.mode) {
-        case Membership::Mode::files_only:
+        case LedgerStart::Mode::files_only:
             return error_reply("this node has no ledger", "its members are those of cluster.toml",
                                "found a cluster with `inquest init`, or join one with `inquest "
                                "join`");
-        case Membership::Mode::ledger_lost:
+        case LedgerStart::Mode::ledger_lost:
             return error_reply("this node has lost its ledger", k.word, "");
-        case Membership::Mode::removed:
+        case LedgerStart::Mode::removed:
             return error_reply("this node was removed from its cluster", k.word,
                                "`inquest reset-node` makes it a bare node again");
-        case Membership::Mode::ledger: break;
+        case LedgerStart::Mode::ledger: break;
     }
     return error_reply("the ledger is not there yet", "inquestd is starting", "ask again");
 }

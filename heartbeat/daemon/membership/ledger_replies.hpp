@@ -3,7 +3,7 @@
 
 #include "heartbeat/bus/carrier.hpp"
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/daemon/membership/agreeing.hpp"
+#include "heartbeat/daemon/membership/agreement_runner.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/wire/change.hpp"
 
@@ -14,11 +14,11 @@ namespace inquest::daemon {
 
 /// All that these answers are made of. `agreeing` is nullptr where there is no ledger.
 struct LedgerKnowledge {
-    Membership::Mode mode = Membership::Mode::files_only;
+    LedgerStart::Mode mode = LedgerStart::Mode::files_only;
     std::string word;  ///< why there is none
     MemberId self;
     std::string name;
-    const Agreeing* agreeing = nullptr;
+    const AgreementRunner* runner = nullptr;
     const Node* node = nullptr;
     Instant since;  ///< when this run began to listen
     Instant now;

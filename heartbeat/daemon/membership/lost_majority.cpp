@@ -35,7 +35,7 @@ std::optional<Obstacle> coordinator_obstacle(const agreement::Agreement& agreeme
 
 std::optional<Obstacle> heard_obstacle(const Knowledge& k) {
     std::string heard;
-    for (const AgreedMember& member : k.agreeing->agreement().state().members) {
+    for (const AgreedMember& member : k.runner->agreement().state().members) {
         if (member.id != k.self && reached(k, member))
             heard += (heard.empty() ? "" : ", ") + member.name;
     }
@@ -48,7 +48,7 @@ std::optional<Obstacle> heard_obstacle(const Knowledge& k) {
 }
 
 std::optional<Obstacle> listening_obstacle(const Knowledge& k) {
-    const Duration needed = listening_factor * k.agreeing->agreement().state().timing.condemn_after;
+    const Duration needed = listening_factor * k.runner->agreement().state().timing.condemn_after;
     const Duration listened = k.now - k.since;
     if (listened >= needed) return std::nullopt;
     return Obstacle{Kind::passes,
@@ -60,7 +60,7 @@ std::optional<Obstacle> listening_obstacle(const Knowledge& k) {
 }  // namespace
 
 std::optional<Obstacle> obstacle_to_recovery(const Knowledge& k) {
-    const agreement::Agreement& agreement = k.agreeing->agreement();
+    const agreement::Agreement& agreement = k.runner->agreement();
     if (auto obstacle = obstacle_here(agreement.state().member(k.self))) return obstacle;
     if (auto obstacle = coordinator_obstacle(agreement, k.self)) return obstacle;
     if (auto obstacle = heard_obstacle(k)) return obstacle;
@@ -68,7 +68,7 @@ std::optional<Obstacle> obstacle_to_recovery(const Knowledge& k) {
 }
 
 std::optional<Obstacle> obstacle_to(const wire::RecoveryOrder& order, const Knowledge& k) {
-    const agreement::Agreement& agreement = k.agreeing->agreement();
+    const agreement::Agreement& agreement = k.runner->agreement();
     const ClusterState& state = agreement.state();
     if (order.cluster != state.name)
         return Obstacle{Kind::stays, "this node is of the cluster " + state.name,

@@ -230,7 +230,7 @@ void Traffic::say_on_disks() {
     for (Port& port : ports_) {
         if (!port.disk) continue;
         paths::DiskSayings sayings;
-        for (const wire::DiskWord& word : condemned_) {
+        for (const wire::PoisonPill& word : condemned_) {
             const auto slot =
                 std::find_if(port.slots.begin(), port.slots.end(),
                              [&](const auto& known) { return known.first == word.condemned; });
@@ -246,10 +246,10 @@ void Traffic::say_on_disks() {
 
 /// Is it something that a disk says to this node?
 bool Traffic::take_word(std::span<const std::byte> datagram) {
-    if (datagram.size() != wire::disk_word_bytes) return false;
+    if (datagram.size() != wire::poison_pill_bytes) return false;
     alignas(8) std::array<std::byte, wire::disk_block_bytes> block{};
     std::copy(datagram.begin(), datagram.end(), block.begin());
-    const auto word = wire::decode_disk_word(block, keyring_);
+    const auto word = wire::decode_poison_pill(block, keyring_);
     if (!word || word->condemned != self_) return false;
     warning_ = *word;
     return true;

@@ -9,9 +9,9 @@
 #include "heartbeat/paths/disk.hpp"
 #include "heartbeat/paths/socket_path.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
-#include "heartbeat/wire/disk_word.hpp"
 #include "heartbeat/wire/dismissal.hpp"
 #include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/poison_pill.hpp"
 #include "heartbeat/wire/pulse.hpp"
 #include "netmon/rtnetlink.hpp"
 #include "rdma/card_path.hpp"
@@ -80,7 +80,7 @@ class Traffic {
     /// Who is condemned is told so on the disks, for as long as that stands.
     void tell_condemned(const LedgerTold& told);
     /// What a disk has said to this node since the last call: that it is condemned.
-    std::optional<wire::DiskWord> take_warning() { return std::exchange(warning_, {}); }
+    std::optional<wire::PoisonPill> take_warning() { return std::exchange(warning_, {}); }
 
     /// Opens every path. A socket that is somebody else's, or forbidden, ends the start (Failure);
     /// an interface or address that is not there today leaves the path blind.
@@ -141,8 +141,8 @@ class Traffic {
     Met met_;
     Instant stranger_answered_{};
     std::optional<wire::Dismissal> dismissal_;
-    std::optional<wire::DiskWord> warning_;
-    std::vector<wire::DiskWord> condemned_;  ///< what is said of others on the disks
+    std::optional<wire::PoisonPill> warning_;
+    std::vector<wire::PoisonPill> condemned_;  ///< what is said of others on the disks
     wire::Keyring keyring_;
     std::vector<Port> ports_;
     Beat beat_;  ///< decoded into again and again

@@ -93,8 +93,8 @@ void Host::start_daemon(Moment now) {
     open_guard_line(now);
     told_ = {};
     audience_ = members();
-    company_ = {};
-    company_.follow(members(), started);
+    bus_peers_ = {};
+    bus_peers_.follow(members(), started);
     farewell_until_ = end_of_time;
     emptied_ = started;
     for (Link& link : links_) link.told_good = link.told_broken = false;
@@ -175,7 +175,7 @@ bool Host::follow(Moment now, Actions& out) {
     papers_.cluster = std::move(agreed);
     farewell_until_ = now + farewell_intervals * papers_.cluster.timing.beat_interval;
     const Instant local = clock_.since_boot(now);
-    company_.follow(members(), local);
+    bus_peers_.follow(members(), local);
     for (const MemberId member : members()) audience_.push_back(member);
     std::sort(audience_.begin(), audience_.end());
     audience_.erase(std::unique(audience_.begin(), audience_.end()), audience_.end());
@@ -323,7 +323,7 @@ void Host::drain(Moment now, const Heard& heard, Actions& out) {
                 const BeatHeard event{*beat, id, arrival(waiting.stamp, clocks, emptied_), retired};
                 heard(event, waiting.arrived);
                 if (beat->via == nobody && !knows(beat->sender))
-                    company_.meet(beat->sender, scribe_.agreement(), clocks.now);
+                    bus_peers_.meet(beat->sender, scribe_.agreement(), clocks.now);
                 node_->step(clocks.now, event, out);
             }
             post_->done(waiting.letter);

@@ -7,7 +7,7 @@
 // guests and the watchdog behind them are the machine's (host_guests.cpp).
 #pragma once
 
-#include "heartbeat/agreement/company.hpp"
+#include "heartbeat/agreement/bus_peers.hpp"
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/node/node.hpp"
@@ -147,8 +147,8 @@ class Host {
     /// Is this a member of its configuration?
     bool knows(MemberId member) const;
     /// Is this one of those that its bus reaches?
-    bool reaches(MemberId member) const { return company_.has(member); }
-    void let_go(Moment now) { company_.let_go(scribe_.ledger(), clock_.since_boot(now)); }
+    bool reaches(MemberId member) const { return bus_peers_.has(member); }
+    void let_go(Moment now) { bus_peers_.let_go(scribe_.ledger(), clock_.since_boot(now)); }
     /// Members that it follows as such, and those that have gone so lately that it beats to them
     /// still: by that they learn it. Ascending.
     const std::vector<MemberId>& audience(Moment now);
@@ -255,7 +255,7 @@ class Host {
     Scribe scribe_;
     std::vector<KeyHandle> keys_of_;  ///< what its papers say; the first signs
     std::vector<MemberId> audience_;
-    agreement::Company company_;
+    agreement::BusPeers bus_peers_;
     Moment farewell_until_ = end_of_time;  ///< then the audience is shorter
     std::vector<Link> links_;              ///< [path]
     Moment paused_until_{};

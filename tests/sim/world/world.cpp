@@ -451,8 +451,8 @@ void World::look_at_shared_disks(std::size_t place) {
         const PathId path(static_cast<std::uint8_t>(i));
         if (setup_.cluster.paths[i].kind != PathKind::disk) continue;
         if (!network_.passes(place, place, path)) continue;
-        disk_words_.write(place, host.run(), path, host.told());
-        for (const DiskWord& word : disk_words_.all()) {
+        poison_pills_.write(place, host.run(), path, host.told());
+        for (const PoisonPill& word : poison_pills_.all()) {
             const bool reads = word.disk == path && network_.passes(word.writer, place, path);
             if (reads && word.condemned == host.self())
                 host.be_warned(now_, word.incarnation, word.index, actions_);

@@ -7,7 +7,6 @@
 #include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/bus.hpp"
 #include "tests/sim/world/clients.hpp"
-#include "tests/sim/world/disk_words.hpp"
 #include "tests/sim/world/errand.hpp"
 #include "tests/sim/world/event_queue.hpp"
 #include "tests/sim/world/fence_yard.hpp"
@@ -15,6 +14,7 @@
 #include "tests/sim/world/keys.hpp"
 #include "tests/sim/world/moment.hpp"
 #include "tests/sim/world/network.hpp"
+#include "tests/sim/world/poison_pills.hpp"
 #include "tests/sim/world/post.hpp"
 #include "tests/sim/world/timeline.hpp"
 #include "tests/sim/world/watcher.hpp"
@@ -213,7 +213,7 @@ class World {
     std::vector<FormerMachine> formers_;
     std::size_t images_made_ = 0;
     FenceYard fences_;
-    DiskWords disk_words_;
+    PoisonPills poison_pills_;
     std::vector<bool> stays_off_;  ///< [place]: a fence device took its power
     std::vector<Errand> errands_;
     bool errands_due_ = false;

@@ -1,6 +1,6 @@
 // Agreements at work. Each has an alarm of its own beside its node's: what the bus brings is read
-// at once, and a node judges no sooner for it. This is heartbeat/daemon/membership/agreeing.cpp
-// with the world's bus, disk and time.
+// at once, and a node judges no sooner for it. This is
+// heartbeat/daemon/membership/agreement_runner.cpp with the world's bus, disk and time.
 #include "heartbeat/agreement/introduction.hpp"
 #include "tests/sim/world/world.hpp"
 

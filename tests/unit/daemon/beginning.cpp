@@ -103,7 +103,7 @@ TEST_CASE("a node without a word of a ledger has none, and makes none") {
     const store::StoreFolder folder;
     const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
     REQUIRE(found.has_value());
-    CHECK(found->mode == Membership::Mode::files_only);
+    CHECK(found->mode == LedgerStart::Mode::files_only);
     CHECK_FALSE(std::filesystem::exists(folder.path() / "ledger.db"));
 }
 
@@ -115,7 +115,7 @@ TEST_CASE("a founding is begun once, and goes on where it was killed") {
         CAPTURE(run);
         const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
         REQUIRE(found.has_value());
-        CHECK(found->mode == Membership::Mode::ledger);
+        CHECK(found->mode == LedgerStart::Mode::ledger);
         CHECK(found->opened.has_value());
         CHECK_FALSE(std::filesystem::exists(begin));
     }
@@ -146,7 +146,7 @@ TEST_CASE("a member that lost its ledger begins no new one") {
         std::filesystem::remove(folder.path() / part);
     const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
     REQUIRE(found.has_value());
-    CHECK(found->mode == Membership::Mode::ledger_lost);
+    CHECK(found->mode == LedgerStart::Mode::ledger_lost);
     CHECK_FALSE(found->word.empty());
 }
 
@@ -155,7 +155,7 @@ TEST_CASE("a node that was removed stays so until it is reset") {
     mark_removed(folder.path(), "entry 42 has removed this node");
     const auto found = begin_membership(folder.path(), here(), keys_file, some_time);
     REQUIRE(found.has_value());
-    CHECK(found->mode == Membership::Mode::removed);
+    CHECK(found->mode == LedgerStart::Mode::removed);
     CHECK(found->word == "entry 42 has removed this node");
 }
 

@@ -255,7 +255,7 @@ struct RestoringNode {
     void put(const char* file, const std::string& text) const {
         REQUIRE_FALSE(files::write_own_file(folder.path() / file, text, files::Readers::owner));
     }
-    tl::expected<Membership, std::string> start() const {
+    tl::expected<LedgerStart, std::string> start() const {
         return begin_membership(folder.path(), here(), keys_file, 1);
     }
     store::StoreFolder folder;
@@ -271,7 +271,7 @@ TEST_SUITE("daemon: restoring") {
         const RestoringNode node(backed_up);
         const auto found = node.start();
         REQUIRE(found.has_value());
-        CHECK(found->mode == Membership::Mode::ledger);
+        CHECK(found->mode == LedgerStart::Mode::ledger);
         CHECK(found->generation_began);
         CHECK(found->word.find("generation 2 began with n1 alone") == 0);
         REQUIRE(found->opened.has_value());

@@ -1,8 +1,8 @@
 // The blocks of a shared disk: one form each, and nothing is believed that was read half-written.
 #include "heartbeat/wire/disk_slot.hpp"
 
-#include "heartbeat/wire/disk_word.hpp"
 #include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/poison_pill.hpp"
 #include "heartbeat/wire/seal.hpp"
 #include "tests/unit/wire/beats.hpp"
 
@@ -237,16 +237,16 @@ TEST_SUITE("wire.disk_slot") {
 }
 
 TEST_SUITE("wire.disk_word") {
-    const DiskWord said{MemberId(1), MemberId(3), Incarnation(4), 77};
+    const PoisonPill said{MemberId(1), MemberId(3), Incarnation(4), 77};
 
     TEST_CASE("a word comes through as it was said, and to nobody without the key") {
         const Keyring keyring = test_keyring();
         Block block;
         REQUIRE(encode(said, keyring, block));
-        CHECK(decode_disk_word(block, keyring) == said);
-        CHECK_FALSE(decode_disk_word(block, test_keyring({{1, 0x22}})));
-        CHECK_FALSE(decode_disk_word(block, test_keyring({plain_key}, "other")));
-        CHECK_FALSE(decode_disk_word(block, test_keyring({{2, 0x11}})));
+        CHECK(decode_poison_pill(block, keyring) == said);
+        CHECK_FALSE(decode_poison_pill(block, test_keyring({{1, 0x22}})));
+        CHECK_FALSE(decode_poison_pill(block, test_keyring({plain_key}, "other")));
+        CHECK_FALSE(decode_poison_pill(block, test_keyring({{2, 0x11}})));
     }
 
     TEST_CASE("what no member can have said is not written") {
@@ -267,12 +267,12 @@ TEST_SUITE("wire.disk_word") {
             Block changed = block;
             changed[bit / 8] ^= static_cast<std::byte>(1U << (bit % 8));
             CAPTURE(bit);
-            CHECK_FALSE(decode_disk_word(changed, keyring));
+            CHECK_FALSE(decode_poison_pill(changed, keyring));
         }
         block[4095] = std::byte{1};
-        CHECK_FALSE(decode_disk_word(block, keyring));
+        CHECK_FALSE(decode_poison_pill(block, keyring));
         block.fill(std::byte{0});
-        CHECK_FALSE(decode_disk_word(block, keyring));
+        CHECK_FALSE(decode_poison_pill(block, keyring));
     }
 }
 

@@ -32,21 +32,21 @@
 namespace inquest::wire {
 
 /// Behind these a block with a word is all 0.
-inline constexpr std::size_t disk_word_bytes = 48;
+inline constexpr std::size_t poison_pill_bytes = 48;
 
-struct DiskWord {
+struct PoisonPill {
     MemberId sender;
     MemberId condemned;
     Incarnation incarnation;
     std::uint64_t index = 0;
 
-    friend bool operator==(const DiskWord&, const DiskWord&) = default;
+    friend bool operator==(const PoisonPill&, const PoisonPill&) = default;
 };
 
 /// Signed with the key that signs. False where no member can say that: nothing was written then.
-bool encode(const DiskWord& said, const Keyring& keyring, DiskBlockBytes to);
+bool encode(const PoisonPill& said, const Keyring& keyring, DiskBlockBytes to);
 
 /// Nothing where it is no authentic word of this cluster in its one form.
-std::optional<DiskWord> decode_disk_word(DiskBlock block, const Keyring& keyring);
+std::optional<PoisonPill> decode_poison_pill(DiskBlock block, const Keyring& keyring);
 
 }  // namespace inquest::wire

@@ -10,12 +10,12 @@
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
-#include "heartbeat/daemon/membership/agreeing.hpp"
+#include "heartbeat/daemon/membership/agreement_runner.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/daemon/membership/followed_files.hpp"
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
-#include "heartbeat/wire/disk_word.hpp"
 #include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/poison_pill.hpp"
 
 #include <boost/asio/io_context.hpp>
 
@@ -30,7 +30,7 @@ namespace inquest::daemon {
 
 /// What a start finds, before the loop begins.
 struct Belongings {
-    Membership membership;
+    LedgerStart start;
     std::optional<agreement::Agreement> agreement;  ///< where there is a ledger
     HostFiles files;                                ///< as agreed, where anything was
     bool file_differs = false;                      ///< cluster.toml says otherwise
@@ -41,7 +41,7 @@ struct Belongings {
 Belongings gather(const Identity& identity, const std::filesystem::path& etc,
                   const std::filesystem::path& state, HostFiles files);
 
-class Belonging {
+class Membership {
  public:
     /// What the deciding thread does on its word.
     struct Hooks {
@@ -62,7 +62,7 @@ class Belonging {
         std::filesystem::path etc;
         std::filesystem::path state;
         std::filesystem::path fenced;  ///< the socket of inquest-fenced
-        Membership membership;
+        LedgerStart start;
         std::optional<agreement::Agreement> agreement;
         const config::HostConfig& config;
         const wire::Keyring& keyring;
@@ -73,13 +73,13 @@ class Belonging {
     };
 
     /// Starts the bus where there is a ledger. Throws Failure.
-    explicit Belonging(Parts parts);
+    explicit Membership(Parts parts);
 
     /// From now on the loop calls it.
     void begin(const std::string& name);
     /// Files may not be followed where the ledger says who the members are.
-    bool follows_ledger() const { return agreeing_ != nullptr; }
-    bool removed() const { return mode_ == Membership::Mode::removed; }
+    bool follows_ledger() const { return runner_ != nullptr; }
+    bool removed() const { return mode_ == LedgerStart::Mode::removed; }
     /// A member whose beats were refused because it was removed, and the entry that did it; nothing
     /// where this node knows of no such member.
     std::optional<std::uint64_t> removed_at(MemberId member) const;
@@ -94,20 +94,20 @@ class Belonging {
 
     /// Does a disk say of this very boot what the ledger here has not come to? Where it has, it
     /// knows better: also that the condemnation stands no more.
-    bool is_news(const wire::DiskWord& warning) const;
+    bool is_news(const wire::PoisonPill& warning) const;
 
-    const Agreeing* agreeing() const { return agreeing_.get(); }
+    const AgreementRunner* runner() const { return runner_.get(); }
     /// What this node's guard says; nothing: there is none. `leased`: guests may run here.
     void take(const std::optional<wire::Presence>& presence, bool leased) {
-        if (agreeing_ && !removed()) agreeing_->take(presence, leased);
+        if (runner_ && !removed()) runner_->take(presence, leased);
     }
     void propose(const wire::DefinitionProposal& proposal) {
-        if (agreeing_ && !removed()) agreeing_->propose(proposal);
+        if (runner_ && !removed()) runner_->propose(proposal);
     }
     /// Has inquest-fenced run a program that is told of an alert, where there is a ledger: without
     /// one there are no fence devices, and nobody need run it.
     void notify(const std::string& program, std::vector<FenceOption> environment) {
-        if (agreeing_) agreeing_->notify(program, std::move(environment));
+        if (runner_) runner_->notify(program, std::move(environment));
     }
     /// Why this node takes no part, for a person; empty where it does.
     const std::string& word() const { return word_; }
@@ -125,12 +125,12 @@ class Belonging {
     boost::asio::io_context& io_;
     Identity identity_;
     std::filesystem::path state_;
-    Membership::Mode mode_;
+    LedgerStart::Mode mode_;
     std::string word_;
     Journal& journal_;
     Hooks hooks_;
     FollowedFiles files_;
-    std::unique_ptr<Agreeing> agreeing_;
+    std::unique_ptr<AgreementRunner> runner_;
     std::string name_;
     bool file_differs_ = false;
     std::string recovery_;  ///< to be told when the loop begins

@@ -1,4 +1,4 @@
-#include "heartbeat/agreement/company.hpp"
+#include "heartbeat/agreement/bus_peers.hpp"
 
 #include <algorithm>
 
@@ -19,7 +19,7 @@ constexpr std::size_t passing_max = members_max;
 
 }  // namespace
 
-void Company::follow(std::vector<MemberId> members, Instant now) {
+void BusPeers::follow(std::vector<MemberId> members, Instant now) {
     for (const MemberId member : members_) {
         if (!contains(members, member)) passing_.push_back({member, now + linger});
     }
@@ -29,7 +29,7 @@ void Company::follow(std::vector<MemberId> members, Instant now) {
 
 /// An id that was given before is a member's, or that of one who was removed. While somebody leads,
 /// the log comes from there, and the newcomer with it.
-bool Company::meet(MemberId stranger, const Agreement& agreement, Instant now) {
+bool BusPeers::meet(MemberId stranger, const Agreement& agreement, Instant now) {
     if (stranger <= agreement.state().newest_id || contains(members_, stranger)) return false;
     const auto met = std::find_if(passing_.begin(), passing_.end(),
                                   [&](const Passing& who) { return who.member == stranger; });
@@ -42,14 +42,14 @@ bool Company::meet(MemberId stranger, const Agreement& agreement, Instant now) {
     return true;
 }
 
-bool Company::let_go(const ledger::Ledger& ledger, Instant now) {
+bool BusPeers::let_go(const ledger::Ledger& ledger, Instant now) {
     for (Passing& who : passing_) {
         if (ledger.takes_part(who.member)) who.until = now + linger;
     }
     return std::erase_if(passing_, [&](const Passing& who) { return now >= who.until; }) > 0;
 }
 
-bool Company::has(MemberId member) const {
+bool BusPeers::has(MemberId member) const {
     return contains(members_, member) ||
            std::any_of(passing_.begin(), passing_.end(),
                        [&](const Passing& who) { return who.member == member; });

@@ -10,7 +10,7 @@
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/agreement/company.hpp"
+#include "heartbeat/agreement/bus_peers.hpp"
 #include "heartbeat/base/time_histogram.hpp"
 #include "heartbeat/bus/knet.hpp"
 #include "heartbeat/config/host_config.hpp"
@@ -60,7 +60,7 @@ struct Followers {
     std::function<void()> disk_news;
 };
 
-class Agreeing final : private bus::Sink {
+class AgreementRunner final : private bus::Sink {
  public:
     struct Parts {
         boost::asio::io_context& io;
@@ -77,11 +77,11 @@ class Agreeing final : private bus::Sink {
     };
 
     /// Starts the bus and the store's thread; takes about 0.3 s. Throws Failure.
-    explicit Agreeing(Parts parts);
+    explicit AgreementRunner(Parts parts);
     /// Makes durable what was asked for; takes about a second.
-    ~Agreeing() override;
-    Agreeing(const Agreeing&) = delete;
-    Agreeing& operator=(const Agreeing&) = delete;
+    ~AgreementRunner() override;
+    AgreementRunner(const AgreementRunner&) = delete;
+    AgreementRunner& operator=(const AgreementRunner&) = delete;
 
     /// From now on the loop calls it. `name` is this node's.
     void begin(const std::string& name);
@@ -168,7 +168,7 @@ class Agreeing final : private bus::Sink {
     void carry(const agreement::DropFence& drop) { fencing_.drop(drop.id); }
 
     void know(const config::HostConfig& config);
-    void reach_company();
+    void reach_bus_peers();
     void show_oneself();
     void tell_fence();
     void followed();
@@ -193,7 +193,7 @@ class Agreeing final : private bus::Sink {
     agreement::Actions actions_;
     std::unique_ptr<bus::KnetBus> bus_;
     std::vector<bus::Peer> peers_;  ///< of the bus, those who are leaving or were met last
-    agreement::Company company_;
+    agreement::BusPeers bus_peers_;
     std::unique_ptr<store::LedgerWriter> writer_;
     boost::asio::posix::stream_descriptor bus_ready_;
     BootTimer timer_;

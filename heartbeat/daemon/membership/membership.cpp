@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/membership/belonging.hpp"
+#include "heartbeat/daemon/membership/membership.hpp"
 
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/digest.hpp"
@@ -99,13 +99,13 @@ bool was_removed(const ClusterState& state, MemberId self) {
 
 void carry_out_recovery(const std::filesystem::path& state, const Identity& identity,
                         Belongings& found) {
-    Membership& membership = found.membership;
-    auto recovered = recover(state, identity, found.files.config, std::move(*membership.opened));
+    LedgerStart& start = found.start;
+    auto recovered = recover(state, identity, found.files.config, std::move(*start.opened));
     if (!recovered) throw service::Failure(recovered.error());
-    membership.opened.emplace(std::move(recovered->opened));
+    start.opened.emplace(std::move(recovered->opened));
     if (recovered->word.empty()) return;
-    membership.generation_began = recovered->began;
-    membership.word = recovered->word;
+    start.generation_began = recovered->began;
+    start.word = recovered->word;
 }
 
 }  // namespace
@@ -115,22 +115,22 @@ Belongings gather(const Identity& identity, const std::filesystem::path& etc,
     auto keys = config::read_keys(etc);
     if (!keys) throw service::Failure(to_string(keys.error()));
     const KeysText wiped(*keys);
-    auto membership = begin_membership(state, files.config, *keys, wall_seconds());
-    if (!membership) throw service::Failure(membership.error());
-    Belongings found{std::move(*membership), std::nullopt, std::move(files)};
-    if (!found.membership.opened) return found;
+    auto start = begin_membership(state, files.config, *keys, wall_seconds());
+    if (!start) throw service::Failure(start.error());
+    Belongings found{std::move(*start), std::nullopt, std::move(files)};
+    if (!found.start.opened) return found;
 
     carry_out_recovery(state, identity, found);
     found.agreement = opened(identity, found.files.config.cluster.timing, wire::agreed_keys(*keys),
-                             std::move(found.membership.opened->restored));
+                             std::move(found.start.opened->restored));
     const ClusterState& agreed = found.agreement->state();
     if (was_removed(agreed, identity.self)) {
-        found.membership.mode = Membership::Mode::removed;
-        found.membership.word = "a committed change has removed this node from the cluster";
+        found.start.mode = LedgerStart::Mode::removed;
+        found.start.word = "a committed change has removed this node from the cluster";
         found.agreement.reset();
     } else if (is_member(agreed, identity.self)) {
         // The keys of the file are those of the generation before.
-        const auto keyring = found.membership.generation_began
+        const auto keyring = found.start.generation_began
                                  ? agreed.keys
                                  : with_those_of_file(found.agreement->keys(), *keys);
         HostFiles followed = as_agreed(agreed, found.files.config, keyring);
@@ -140,12 +140,12 @@ Belongings gather(const Identity& identity, const std::filesystem::path& etc,
     return found;
 }
 
-Belonging::Belonging(Parts parts)
+Membership::Membership(Parts parts)
     : io_(parts.io),
       identity_(parts.identity),
       state_(parts.state),
-      mode_(parts.membership.mode),
-      word_(parts.membership.mode == Membership::Mode::ledger ? "" : parts.membership.word),
+      mode_(parts.start.mode),
+      word_(parts.start.mode == LedgerStart::Mode::ledger ? "" : parts.start.word),
       journal_(parts.journal),
       hooks_(std::move(parts.hooks)),
       files_(parts.etc, parts.state,
@@ -155,17 +155,17 @@ Belonging::Belonging(Parts parts)
                  });
              }),
       file_differs_(parts.file_differs),
-      recovery_(parts.membership.mode == Membership::Mode::ledger ? parts.membership.word : ""),
-      generation_began_(parts.membership.generation_began) {
+      recovery_(parts.start.mode == LedgerStart::Mode::ledger ? parts.start.word : ""),
+      generation_began_(parts.start.generation_began) {
     if (!parts.agreement) return;
-    agreeing_ = std::make_unique<Agreeing>(Agreeing::Parts{
+    runner_ = std::make_unique<AgreementRunner>(AgreementRunner::Parts{
         .io = parts.io,
         .identity = parts.identity,
         .here = parts.config,
         .keyring = parts.keyring,
         .agreement = std::move(*parts.agreement),
-        .database = std::move(parts.membership.opened->database),
-        .secret = parts.membership.secret,
+        .database = std::move(parts.start.opened->database),
+        .secret = parts.start.secret,
         .fenced = parts.fenced,
         .journal = parts.journal,
         .followers = {.followed = [this](const ClusterState& state) { followed(state); },
@@ -180,23 +180,23 @@ Belonging::Belonging(Parts parts)
                           },
                       .disk_news = [this] { hooks_.agreed(); }},
         .leased = std::move(parts.leased)});
-    keys_ = agreeing_->agreement().keys();
+    keys_ = runner_->agreement().keys();
 }
 
-void Belonging::begin(const std::string& name) {
+void Membership::begin(const std::string& name) {
     name_ = name;
     since_ = read_clocks().now;
-    if (agreeing_ != nullptr && !recovery_.empty()) tell_recovery();
+    if (runner_ != nullptr && !recovery_.empty()) tell_recovery();
     switch (mode_) {
-        case Membership::Mode::files_only: break;
-        case Membership::Mode::ledger: agreeing_->begin(name); break;
-        case Membership::Mode::ledger_lost: journal_.say(Level::error, word_); break;
-        case Membership::Mode::removed: be_removed(word_); break;
+        case LedgerStart::Mode::files_only: break;
+        case LedgerStart::Mode::ledger: runner_->begin(name); break;
+        case LedgerStart::Mode::ledger_lost: journal_.say(Level::error, word_); break;
+        case LedgerStart::Mode::removed: be_removed(word_); break;
     }
 }
 
 /// A node that begins a generation alone is no quiet matter.
-void Belonging::tell_recovery() {
+void Membership::tell_recovery() {
     journal_.say(Level::error, recovery_);
     hooks_.tell({.kind = Transition::Kind::agreed,
                  .when = since_,
@@ -205,19 +205,19 @@ void Belonging::tell_recovery() {
                  .to = generation_began_ ? "accepted" : "given-up",
                  .reason = recovery_});
     if (!generation_began_) return;
-    const agreement::Agreement& agreement = agreeing_->agreement();
+    const agreement::Agreement& agreement = runner_->agreement();
     files_.write(agreement.state(), agreement.keys());
     files_.end_recovery();
     file_differs_ = false;
 }
 
 /// The files are written anew at every change of what they say, and only then.
-void Belonging::followed(const ClusterState& state) {
+void Membership::followed(const ClusterState& state) {
     hooks_.agreed();
     if (!is_member(state, identity_.self)) return;
-    if (agreeing_->agreement().is_caught_up()) files_.list_guarded(state);
+    if (runner_->agreement().is_caught_up()) files_.list_guarded(state);
     const config::HostConfig& before = hooks_.config();
-    const std::vector<AgreedKey> keys = agreeing_->agreement().keys();
+    const std::vector<AgreedKey> keys = runner_->agreement().keys();
     HostFiles files = as_agreed(state, before, keys);
     const bool same_cluster = files.config.cluster == before.cluster &&
                               config::digest(files.config) == config::digest(before);
@@ -226,13 +226,13 @@ void Belonging::followed(const ClusterState& state) {
     if (same_cluster && same_keys) return;
     files_.write(state, keys);
     file_differs_ = false;
-    agreeing_->follow(files.config, files.keyring);
+    runner_->follow(files.config, files.keyring);
     hooks_.follow(std::move(files));
 }
 
-void Belonging::be_removed(const std::string& word) {
-    if (mode_ != Membership::Mode::removed) mark_removed(state_, word);
-    mode_ = Membership::Mode::removed;
+void Membership::be_removed(const std::string& word) {
+    if (mode_ != LedgerStart::Mode::removed) mark_removed(state_, word);
+    mode_ = LedgerStart::Mode::removed;
     word_ = word;
     journal_.say(Level::error,
                  word + ": it takes no part any more: `inquest reset-node` makes it a bare node");
@@ -240,35 +240,35 @@ void Belonging::be_removed(const std::string& word) {
     hooks_.fall_silent();
 }
 
-void Belonging::move(const Proposals& proposals) {
-    if (agreeing_ != nullptr && !removed()) agreeing_->move(proposals);
+void Membership::move(const Proposals& proposals) {
+    if (runner_ != nullptr && !removed()) runner_->move(proposals);
 }
 
-void Belonging::show(const std::optional<Watchdog>& watchdog, Guests guests) {
-    if (agreeing_ != nullptr && !removed()) agreeing_->show(watchdog, guests);
+void Membership::show(const std::optional<Watchdog>& watchdog, Guests guests) {
+    if (runner_ != nullptr && !removed()) runner_->show(watchdog, guests);
 }
 
-bool Belonging::is_news(const wire::DiskWord& warning) const {
-    return agreeing_ && warning.incarnation == identity_.incarnation &&
-           warning.index > agreeing_->agreement().state().index;
+bool Membership::is_news(const wire::PoisonPill& warning) const {
+    return runner_ && warning.incarnation == identity_.incarnation &&
+           warning.index > runner_->agreement().state().index;
 }
 
-std::optional<std::uint64_t> Belonging::removed_at(MemberId member) const {
-    if (agreeing_ == nullptr) return std::nullopt;
-    const Tombstone* gone = agreeing_->agreement().state().tombstone(member);
+std::optional<std::uint64_t> Membership::removed_at(MemberId member) const {
+    if (runner_ == nullptr) return std::nullopt;
+    const Tombstone* gone = runner_->agreement().state().tombstone(member);
     if (gone == nullptr) return std::nullopt;
     return gone->index;
 }
 
-void Belonging::meet(MemberId stranger, PathId path, const std::string& address) {
-    if (agreeing_ == nullptr || removed()) return;
+void Membership::meet(MemberId stranger, PathId path, const std::string& address) {
+    if (runner_ == nullptr || removed()) return;
     const config::HostConfig& here = hooks_.config();
     const config::Endpoint* own = here.endpoint(here.self, path);
     if (own == nullptr || !is_ip(here.cluster.paths[path.value].kind)) return;
-    agreeing_->meet(stranger, {path, own->address.text, address});
+    runner_->meet(stranger, {path, own->address.text, address});
 }
 
-void Belonging::dismissed(MemberId by, std::uint64_t index) {
+void Membership::dismissed(MemberId by, std::uint64_t index) {
     if (removed()) return;
     const std::vector<MemberConfig>& members = hooks_.config().cluster.members;
     const auto known = std::find_if(members.begin(), members.end(),
@@ -280,22 +280,22 @@ void Belonging::dismissed(MemberId by, std::uint64_t index) {
 
 // ---- What is asked ------------------------------------------------------------------------------
 
-LedgerKnowledge Belonging::knowledge(const Node& node) const {
+LedgerKnowledge Membership::knowledge(const Node& node) const {
     return {.mode = mode_,
             .word = word_,
             .self = identity_.self,
             .name = name_,
-            .agreeing = removed() ? nullptr : agreeing_.get(),
+            .runner = removed() ? nullptr : runner_.get(),
             .node = &node,
             .since = since_,
             .now = read_clocks().now,
             .file_differs = file_differs_};
 }
 
-std::string Belonging::reply(const wire::Request& request, const Node& node) {
+std::string Membership::reply(const wire::Request& request, const Node& node) {
     const LedgerKnowledge known = knowledge(node);
     if (request.verb == wire::Verb::ledger) return ledger_reply(known);
-    if (known.agreeing == nullptr) return no_ledger_reply(known);
+    if (known.runner == nullptr) return no_ledger_reply(known);
     if (request.verb == wire::Verb::ask) return ask(request);
     if (request.verb == wire::Verb::handling) return handling_reply(known, request.request);
     if (request.verb == wire::Verb::token)
@@ -308,7 +308,7 @@ std::string Belonging::reply(const wire::Request& request, const Node& node) {
 
 /// What is confirmed is carried out by the next start, which begins with what is on the disk and
 /// nothing else; so this run ends at once, before it can vote or follow any more.
-std::string Belonging::recover(const wire::RecoveryOrder& order, const LedgerKnowledge& known) {
+std::string Membership::recover(const wire::RecoveryOrder& order, const LedgerKnowledge& known) {
     constexpr const char* what = "no new generation begins";
     const auto refused = [&](std::string why, std::string remedy) {
         return wire::to_text(
@@ -316,7 +316,7 @@ std::string Belonging::recover(const wire::RecoveryOrder& order, const LedgerKno
     };
     if (const auto obstacle = obstacle_to(order, known))
         return refused(obstacle->why, obstacle->remedy);
-    const ledger::Ledger& ledger = agreeing_->agreement().ledger();
+    const ledger::Ledger& ledger = runner_->agreement().ledger();
     const ConfirmedRecovery confirmed{.generation = order.generation + 1,
                                       .term = ledger.term(),
                                       .vote = ledger.vote(),
@@ -337,8 +337,8 @@ std::string Belonging::recover(const wire::RecoveryOrder& order, const LedgerKno
 }
 
 /// Only of one who is a member by its own ledger: whoever has none yet knows nothing to change.
-std::string Belonging::ask(const wire::Request& request) {
-    const ClusterState& state = agreeing_->agreement().state();
+std::string Membership::ask(const wire::Request& request) {
+    const ClusterState& state = runner_->agreement().state();
     const AgreedMember* self = state.member(identity_.self);
     if (self == nullptr || self->standing != AgreedMember::Standing::joined)
         return wire::to_text(
@@ -349,7 +349,7 @@ std::string Belonging::ask(const wire::Request& request) {
     const AskedHere here{{identity_.self, identity_.incarnation, identity_.boot_tag},
                          guarded == nullptr ? nullptr : hooks_.domain(guarded->vm)};
     // What runs would be its own from that moment, and nothing of its own runs before that.
-    if (here.found != nullptr && here.found->running && agreeing_->awaits_storage())
+    if (here.found != nullptr && here.found->running && runner_->awaits_storage())
         return wire::to_text(wire::ErrorReply{
             {guarded->vm + " is not guarded",
              "it runs, and this node's storage may be cut off still",
@@ -367,7 +367,7 @@ std::string Belonging::ask(const wire::Request& request) {
     if (sentence->secret) reply["secret"] = wire::hex(*sentence->secret);
     if (sentence->more) reply["more"] = true;
     const Duration time = request.within.value_or(request_time);
-    reply["request"] = wire::to_text(agreeing_->ask(std::move(sentence->body), time));
+    reply["request"] = wire::to_text(runner_->ask(std::move(sentence->body), time));
     return reply.dump();
 }
 

@@ -12,7 +12,7 @@
 
 namespace inquest::sim {
 
-struct DiskWord {
+struct PoisonPill {
     PathId disk;
     MemberId condemned;
     Incarnation incarnation;
@@ -20,22 +20,22 @@ struct DiskWord {
     std::size_t writer = 0;  ///< the machine that wrote it last
     std::uint32_t run = 0;   ///< and which run of its daemon
 
-    friend bool operator==(const DiskWord&, const DiskWord&) = default;
+    friend bool operator==(const PoisonPill&, const PoisonPill&) = default;
 };
 
-class DiskWords {
+class PoisonPills {
  public:
     /// That machine has the disk, and its ledger says this: it writes what is new to it, and takes
     /// away what it has written and what stands no more. What it wrote in another run it has
     /// forgotten.
     void write(std::size_t writer, std::uint32_t run, PathId disk, const LedgerTold& told);
-    const std::vector<DiskWord>& all() const { return words_; }
+    const std::vector<PoisonPill>& all() const { return words_; }
 
  private:
-    bool has_written(const DiskWord& word) const;
+    bool has_written(const PoisonPill& word) const;
 
-    std::vector<DiskWord> words_;    ///< one for each member on each disk
-    std::vector<DiskWord> written_;  ///< what each machine knows to have written
+    std::vector<PoisonPill> words_;    ///< one for each member on each disk
+    std::vector<PoisonPill> written_;  ///< what each machine knows to have written
 };
 
 }  // namespace inquest::sim

@@ -20,7 +20,7 @@
 
 namespace inquest::agreement {
 
-class Company {
+class BusPeers {
  public:
     /// The members from now on. Whoever is none any more is leaving.
     void follow(std::vector<MemberId> members, Instant now);

@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/membership/agreeing.hpp"
+#include "heartbeat/daemon/membership/agreement_runner.hpp"
 
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
@@ -54,7 +54,7 @@ agreement::Settings settings_of(const Identity& identity, const Timing& timing) 
     return settings;
 }
 
-std::unique_ptr<bus::KnetBus> started(const Agreeing::Parts& parts) {
+std::unique_ptr<bus::KnetBus> started(const AgreementRunner::Parts& parts) {
     auto bus =
         bus::KnetBus::start({.self = parts.identity.self, .timing = parts.here.cluster.timing},
                             parts.keyring, peers_of(parts.here));
@@ -126,7 +126,7 @@ std::vector<bus::Peer> peers_of(const config::HostConfig& config) {
     return peers;
 }
 
-Agreeing::Agreeing(Parts parts)
+AgreementRunner::AgreementRunner(Parts parts)
     : io_(parts.io),
       identity_(parts.identity),
       journal_(parts.journal),
@@ -165,9 +165,9 @@ Agreeing::Agreeing(Parts parts)
         });
 }
 
-Agreeing::~Agreeing() = default;
+AgreementRunner::~AgreementRunner() = default;
 
-void Agreeing::begin(const std::string& name) {
+void AgreementRunner::begin(const std::string& name) {
     name_ = name;
     // The replay of the log at the start may have met a later release's entry.
     if (const auto& release = agreement_.outdated()) carry(agreement::Outdated{*release});
@@ -179,14 +179,14 @@ void Agreeing::begin(const std::string& name) {
     wake();
 }
 
-void Agreeing::follow(const config::HostConfig& config, const wire::Keyring& keyring) {
+void AgreementRunner::follow(const config::HostConfig& config, const wire::Keyring& keyring) {
     if (const auto problem = bus_->set_keys(keyring)) journal_.say(Level::error, *problem);
     know(config);
-    reach_company();
+    reach_bus_peers();
 }
 
 /// Those who are none of the peers any more keep their place behind them.
-void Agreeing::know(const config::HostConfig& config) {
+void AgreementRunner::know(const config::HostConfig& config) {
     std::vector<bus::Peer> peers = peers_of(config);
     const auto is_known = [&](const bus::Peer& peer) {
         return std::any_of(peers.begin(), peers.end(),
@@ -197,19 +197,19 @@ void Agreeing::know(const config::HostConfig& config) {
                  [&](const bus::Peer& peer) { return !is_known(peer); });
     std::vector<MemberId> members;
     for (const bus::Peer& peer : peers) members.push_back(peer.id);
-    company_.follow(std::move(members), read_clocks().now);
+    bus_peers_.follow(std::move(members), read_clocks().now);
     peers.insert(peers.end(), gone.begin(), gone.end());
     peers_ = std::move(peers);
 }
 
-void Agreeing::reach_company() {
-    std::erase_if(peers_, [&](const bus::Peer& peer) { return !company_.has(peer.id); });
+void AgreementRunner::reach_bus_peers() {
+    std::erase_if(peers_, [&](const bus::Peer& peer) { return !bus_peers_.has(peer.id); });
     for (const std::string& problem : bus_->set_peers(peers_))
         journal_.say(Level::warning, problem);
 }
 
-void Agreeing::meet(MemberId stranger, const bus::Lane& lane) {
-    if (!company_.meet(stranger, agreement_, read_clocks().now)) return;
+void AgreementRunner::meet(MemberId stranger, const bus::Lane& lane) {
+    if (!bus_peers_.meet(stranger, agreement_, read_clocks().now)) return;
     auto peer = std::find_if(peers_.begin(), peers_.end(),
                              [&](const bus::Peer& known) { return known.id == stranger; });
     if (peer == peers_.end()) {
@@ -224,10 +224,10 @@ void Agreeing::meet(MemberId stranger, const bus::Lane& lane) {
                     [&](const bus::Lane& known) { return known.path == lane.path; });
     if (is_known) return;
     peer->lanes.push_back(lane);
-    reach_company();
+    reach_bus_peers();
 }
 
-RequestId Agreeing::ask(ClusterEntry::Body body, Duration time) {
+RequestId AgreementRunner::ask(ClusterEntry::Body body, Duration time) {
     ClusterEntry entry{
         .request = RequestId(drawn()), .asked_by = identity_.self, .wall_seconds = wall_seconds()};
     entry.body = std::move(body);
@@ -237,7 +237,7 @@ RequestId Agreeing::ask(ClusterEntry::Body body, Duration time) {
 
 // ---- The loop -----------------------------------------------------------------------------------
 
-void Agreeing::wait_for_bus() {
+void AgreementRunner::wait_for_bus() {
     bus_ready_.async_wait(asio::posix::descriptor_base::wait_read,
                           [this](boost::system::error_code error) {
                               if (error) return;
@@ -246,15 +246,15 @@ void Agreeing::wait_for_bus() {
                           });
 }
 
-void Agreeing::wake() {
+void AgreementRunner::wake() {
     bus_->receive(*this);
     step(agreement::Wake{wall_seconds()});
-    if (company_.let_go(agreement_.ledger(), read_clocks().now)) reach_company();
+    if (bus_peers_.let_go(agreement_.ledger(), read_clocks().now)) reach_bus_peers();
     show_oneself();
     tell_fence();
 }
 
-void Agreeing::step(const agreement::Event& event) {
+void AgreementRunner::step(const agreement::Event& event) {
     agreement_.step(read_clocks().now, event, actions_);
     tell_core();
     carry_out();
@@ -262,7 +262,7 @@ void Agreeing::step(const agreement::Event& event) {
 }
 
 /// Before an acknowledgement leaves: from then on others may count on it.
-void Agreeing::tell_core() {
+void AgreementRunner::tell_core() {
     const LedgerTold told = agreement_.told();
     if (told == ledger_told_) return;
     ledger_told_ = told;
@@ -270,28 +270,28 @@ void Agreeing::tell_core() {
 }
 
 /// An action may lead to another step, which has actions of its own.
-void Agreeing::carry_out() {
+void AgreementRunner::carry_out() {
     agreement::Actions actions;
     actions.swap(actions_);
     for (agreement::Action& action : actions)
         std::visit([this](auto& asked) { carry(asked); }, action);
 }
 
-void Agreeing::arm() { timer_.set(agreement_.next_deadline()); }
+void AgreementRunner::arm() { timer_.set(agreement_.next_deadline()); }
 
-void Agreeing::heard(const bus::Message& message) {
+void AgreementRunner::heard(const bus::Message& message) {
     if (message.kind == bus::Kind::probe) return;
     if (message.kind == bus::Kind::sight) return take_sight(message);
     if (message.kind == bus::Kind::guests) return take_guests(message);
     step(agreement::Heard{message.sender, channel_of(message.kind), message.body});
 }
 
-void Agreeing::said(const bus::LogLine& line) {
+void AgreementRunner::said(const bus::LogLine& line) {
     if (const auto text = bus_log_.pass(line.text, read_clocks().now))
         journal_.say(level_of(line.severity), "bus: " + *text);
 }
 
-void Agreeing::take_answer(const store::Answer& answer) {
+void AgreementRunner::take_answer(const store::Answer& answer) {
     if (const auto* persisted = std::get_if<ledger::Persisted>(&answer)) {
         const Instant now = read_clocks().now;
         write_times_.add(disk_owes(now));
@@ -304,7 +304,7 @@ void Agreeing::take_answer(const store::Answer& answer) {
     tell_space(std::get<store::SpaceTold>(answer).space);
 }
 
-void Agreeing::tell_space(store::Space space) {
+void AgreementRunner::tell_space(store::Space space) {
     using Space = agreement::SpaceTold::Space;
     const bool low = space == store::Space::low;
     step(agreement::SpaceTold{low ? Space::low : Space::enough});
@@ -317,14 +317,14 @@ void Agreeing::tell_space(store::Space space) {
     followers_.tell(told);
 }
 
-std::string Agreeing::trouble() const {
+std::string AgreementRunner::trouble() const {
     if (space_ == store::Space::low) return no_room;
     return trouble_.empty() ? not_accepted_ : trouble_;
 }
 
 // ---- What comes of it ---------------------------------------------------------------------------
 
-void Agreeing::carry(ledger::Persist& persist) {
+void AgreementRunner::carry(ledger::Persist& persist) {
     if (written_ == asked_) owed_since_ = read_clocks().now;
     asked_ = persist.number;
     if (writer_->submit(std::move(persist))) return;
@@ -333,11 +333,11 @@ void Agreeing::carry(ledger::Persist& persist) {
         "start inquestd again");
 }
 
-void Agreeing::carry(const agreement::SendMessage& message) {
+void AgreementRunner::carry(const agreement::SendMessage& message) {
     bus_->send(message.to, kind_of(message.channel), message.body);
 }
 
-void Agreeing::carry(const agreement::Applied& applied) {
+void AgreementRunner::carry(const agreement::Applied& applied) {
     Transition told = transition(Transition::Kind::agreed);
     told.peer = name_of(applied.entry.asked_by);
     told.to = word(applied.outcome);
@@ -353,7 +353,7 @@ void Agreeing::carry(const agreement::Applied& applied) {
 }
 
 /// What is to cut this boot off from its storage.
-void Agreeing::heed_attempts(const agreement::Applied& applied) {
+void AgreementRunner::heed_attempts(const agreement::Applied& applied) {
     const auto* condemned = std::get_if<Condemned>(&applied.entry.body);
     if (condemned != nullptr && condemned->member == identity_.self &&
         condemned->incarnation == identity_.incarnation)
@@ -363,10 +363,10 @@ void Agreeing::heed_attempts(const agreement::Applied& applied) {
         unfencing_.attempted(applied.index);
 }
 
-void Agreeing::carry(const agreement::StateReplaced&) { followed(); }
-void Agreeing::carry(const agreement::KeysChanged&) { followed(); }
+void AgreementRunner::carry(const agreement::StateReplaced&) { followed(); }
+void AgreementRunner::carry(const agreement::KeysChanged&) { followed(); }
 
-void Agreeing::followed() {
+void AgreementRunner::followed() {
     probes_.follow(agreement_.state(), read_clocks().now);
     cuts_.follow(agreement_.state(), read_clocks().now);
     view_.follow(agreement_.state());
@@ -376,7 +376,7 @@ void Agreeing::followed() {
     followers_.followed(agreement_.state());
 }
 
-void Agreeing::carry(const agreement::Answered& answered) {
+void AgreementRunner::carry(const agreement::Answered& answered) {
     using Stage = agreement::Handling::Stage;
     const EntryRefusal outcome = answered.handling.outcome;
     const bool done = answered.handling.stage == Stage::handled && outcome == EntryRefusal::none;
@@ -417,7 +417,7 @@ void Agreeing::carry(const agreement::Answered& answered) {
 
 /// This node has moved to other hardware, and its guests may run on the old one still: the others
 /// accept this boot when that one is proven off.
-void Agreeing::wait_for_former_machine(bool waits) {
+void AgreementRunner::wait_for_former_machine(bool waits) {
     if (!waits) return not_accepted_.clear();
     count_again_ = read_clocks().now + boot_told_again;
     if (!not_accepted_.empty()) return;
@@ -429,7 +429,7 @@ void Agreeing::wait_for_former_machine(bool waits) {
     journal_.say(Level::warning, not_accepted_);
 }
 
-void Agreeing::carry(const agreement::CoordinatorChanged& changed) {
+void AgreementRunner::carry(const agreement::CoordinatorChanged& changed) {
     Transition told = transition(Transition::Kind::coordinator);
     const auto shown = [&](MemberId member) {
         return member == nobody ? std::string("none") : name_of(member);
@@ -442,7 +442,7 @@ void Agreeing::carry(const agreement::CoordinatorChanged& changed) {
     followers_.tell(told);
 }
 
-void Agreeing::carry(const agreement::FenceRequest& order) {
+void AgreementRunner::carry(const agreement::FenceRequest& order) {
     const auto answered = [this](const agreement::FenceResult& reply) {
         step(reply);
         tell_fence();
@@ -450,11 +450,11 @@ void Agreeing::carry(const agreement::FenceRequest& order) {
     if (!cuts_.repeat(order, answered)) fencing_.ask(order);
 }
 
-void Agreeing::carry(const agreement::Dismissed&) {
+void AgreementRunner::carry(const agreement::Dismissed&) {
     followers_.removed("a committed change has removed this node from the cluster");
 }
 
-void Agreeing::carry(const agreement::Diverged& diverged) {
+void AgreementRunner::carry(const agreement::Diverged& diverged) {
     trouble_ = fmt::format(
         "what {} has agreed on differs from what this node has, at entry {}: one "
         "of the two disks or programs is wrong",
@@ -462,7 +462,7 @@ void Agreeing::carry(const agreement::Diverged& diverged) {
     journal_.say(Level::error, trouble_);
 }
 
-void Agreeing::carry(const agreement::Unreadable& unreadable) {
+void AgreementRunner::carry(const agreement::Unreadable& unreadable) {
     followers_.failed(
         fmt::format("entry {} of the ledger is not understood: a later version of "
                     "inquestd wrote it: install that version here too",
@@ -470,7 +470,7 @@ void Agreeing::carry(const agreement::Unreadable& unreadable) {
 }
 
 /// Its guests run on, and its watchdog is fed, for as long as the others grant it a lease.
-void Agreeing::carry(const agreement::Outdated& outdated) {
+void AgreementRunner::carry(const agreement::Outdated& outdated) {
     trouble_ = fmt::format(
         "the cluster runs Inquest {} or later, and this node an older one: it takes no part until "
         "it is upgraded (its guests run on): install the release that the other nodes run, then "
@@ -481,7 +481,7 @@ void Agreeing::carry(const agreement::Outdated& outdated) {
 
 /// What this node owes to the others as soon as they can hear it: the secret of its invitation, and
 /// which boot this is.
-void Agreeing::show_oneself() {
+void AgreementRunner::show_oneself() {
     if (agreement_.coordinator() == nobody || !trouble_.empty()) return;
     const AgreedMember* self = agreement_.state().member(identity_.self);
     const bool joined = self != nullptr && self->standing == AgreedMember::Standing::joined;
@@ -505,7 +505,7 @@ void Agreeing::show_oneself() {
 }
 
 /// What a device has answered, as long as the state does not show it.
-void Agreeing::tell_fence() {
+void AgreementRunner::tell_fence() {
     if (telling_fence_ || agreement_.coordinator() == nobody) return;
     if (auto owed = agreement_.owed_answer())
         telling_fence_ = ask(std::move(*owed), own_request_time);
@@ -515,7 +515,7 @@ void Agreeing::tell_fence() {
 
 /// The others hear of it once, and again after the next probe: what is lost on the way is not sent
 /// again.
-void Agreeing::pass_on(const Fenceability& seen) {
+void AgreementRunner::pass_on(const Fenceability& seen) {
     const Instant now = read_clocks().now;
     const wire::Bytes body = wire::encode(wire::FenceSight{.device = seen.device.name,
                                                            .target = seen.target,
@@ -530,7 +530,7 @@ void Agreeing::pass_on(const Fenceability& seen) {
 }
 
 /// VMs that the node had may run elsewhere by now, on the disks that it could write again.
-void Agreeing::tell_lifted(const StandingCut& cut, const std::string& why) {
+void AgreementRunner::tell_lifted(const StandingCut& cut, const std::string& why) {
     Transition told = transition(Transition::Kind::fencing);
     told.peer = cut.node;
     told.from = "cut";
@@ -544,14 +544,14 @@ void Agreeing::tell_lifted(const StandingCut& cut, const std::string& why) {
     followers_.tell(told);
 }
 
-void Agreeing::take_sight(const bus::Message& message) {
+void AgreementRunner::take_sight(const bus::Message& message) {
     const auto sight = wire::decode_fence_sight(message.body);
     if (!sight) return;
     view_.take(message.sender, *sight, agreement_.state(), read_clocks().now);
     judge_fencing();
 }
 
-void Agreeing::judge_fencing() {
+void AgreementRunner::judge_fencing() {
     const auto changes = view_.judge(agreement_.state(), probes_.all(), read_clocks().now);
     for (const FenceView::Change& change : changes) {
         Transition told = transition(Transition::Kind::fencing);
@@ -564,7 +564,7 @@ void Agreeing::judge_fencing() {
 }
 
 /// Whoever is condemned hears of it from the coordinator, and has no lease soon after.
-void Agreeing::see_to_storage() {
+void AgreementRunner::see_to_storage() {
     unfencing_.consider(
         {.state = agreement_.state(),
          .in_touch = agreement_.coordinator() != nobody && agreement_.is_caught_up() && leased_(),
@@ -575,7 +575,7 @@ void Agreeing::see_to_storage() {
 // ---- How the guests fare ------------------------------------------------------------------------
 
 /// A node that does not reach its disks is no place for a VM, however well its hypervisor is.
-void Agreeing::take(std::optional<wire::Presence> presence, bool leased) {
+void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) {
     if (presence && presence->trouble.empty()) presence->trouble = unfencing_.trouble();
     step(guests::hypervisor_seen(presence, leased));
     reports_.take(presence);
@@ -583,14 +583,14 @@ void Agreeing::take(std::optional<wire::Presence> presence, bool leased) {
     tell_guests(presence ? presence->news : wire::DiskNews());
 }
 
-void Agreeing::propose(const wire::DefinitionProposal& proposal) {
+void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {
     reports_.propose(proposal);
     reports_.press(agreement_.state());
 }
 
 /// The others hear of it at once, and again with what the guard says a second later: what is lost
 /// on the way is not sent again.
-void Agreeing::tell_guests(const wire::DiskNews& news) {
+void AgreementRunner::tell_guests(const wire::DiskNews& news) {
     const wire::GuestSight sight = reports_.sight();
     guest_view_.take(identity_.self, sight, read_clocks().now);
     guest_view_.take_news(identity_.self, news, read_clocks().now);
@@ -603,7 +603,7 @@ void Agreeing::tell_guests(const wire::DiskNews& news) {
     }
 }
 
-void Agreeing::take_guests(const bus::Message& message) {
+void AgreementRunner::take_guests(const bus::Message& message) {
     const auto sight = wire::decode_guest_sight(message.body);
     if (sight) guest_view_.take(message.sender, *sight, read_clocks().now);
     const auto news = wire::decode_disk_news(message.body);
@@ -611,13 +611,13 @@ void Agreeing::take_guests(const bus::Message& message) {
         followers_.disk_news();
 }
 
-std::string Agreeing::name_of(MemberId member) const {
+std::string AgreementRunner::name_of(MemberId member) const {
     if (const AgreedMember* known = agreement_.state().member(member)) return known->name;
     if (const Tombstone* gone = agreement_.state().tombstone(member)) return gone->name;
     return fmt::format("member-{}", member.value);
 }
 
-Transition Agreeing::transition(Transition::Kind kind) const {
+Transition AgreementRunner::transition(Transition::Kind kind) const {
     return {.kind = kind, .when = read_clocks().now, .observer = name_, .peer = name_};
 }
 
