@@ -163,7 +163,7 @@ void Agreement::on(const Heard& heard, Instant now, Actions& out) {
             if (!request) break;
             if (const auto* report = std::get_if<Report>(&*request))
                 return take_report(heard.from, *report, now, out);
-            if (const auto* room = std::get_if<GuestRoom>(&*request))
+            if (const auto* room = std::get_if<VmRoom>(&*request))
                 return take_room(heard.from, *room, now);
             if (const auto* told = std::get_if<LevelTold>(&*request)) {
                 if (coordinates() && state_.member(heard.from) != nullptr)

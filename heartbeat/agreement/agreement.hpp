@@ -19,7 +19,7 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/core/cluster/guest_planning.hpp"
+#include "heartbeat/core/cluster/vm_planning.hpp"
 #include "heartbeat/core/node/ledger_told.hpp"
 #include "heartbeat/core/node/proposal.hpp"
 #include "heartbeat/ledger/ledger.hpp"
@@ -214,7 +214,7 @@ class Agreement {
     /// for like anything else.
     std::optional<FenceResultRecorded> owed_answer() const;
     /// The members that may have room for VMs, this one included, and what they have told of it.
-    std::vector<GuestHost> guest_hosts() const;
+    std::vector<VmHost> vm_hosts() const;
     /// The keys to run with, the first of which signs: those of the state. After a start the state
     /// may be older than what this node has told the coordinator, because of which others may sign
     /// with a key already. So until it has come as far as the log did at the start, these are the
@@ -310,10 +310,10 @@ class Agreement {
     void order_devices(Actions& out);
 
     // Guests.
-    std::optional<VmGiven> owed_guest(Instant now) const;
+    std::optional<VmGiven> owed_vm(Instant now) const;
     bool answers(MemberId member) const;
     void tell_room(Instant now, Actions& out);
-    void take_room(MemberId from, const GuestRoom& room, Instant now);
+    void take_room(MemberId from, const VmRoom& room, Instant now);
 
     // Reports.
     void report(Instant now, Actions& out);
@@ -389,7 +389,7 @@ class Agreement {
     Instant hypervisor_seen_{};
     Instant room_due_{};
     struct ToldRoom {
-        GuestRoom room;
+        VmRoom room;
         Instant when{};
     };
     std::map<MemberId, ToldRoom> rooms_;

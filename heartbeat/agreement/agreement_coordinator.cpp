@@ -39,7 +39,7 @@ std::vector<ClusterEntry::Body> Agreement::owed(Instant now) const {
     if (state_.key_waiting != KeyNumber{} && everybody_follows(keys_changed_at_, now))
         all.emplace_back(KeyTakesOver{state_.key_waiting});
     if (auto level = owed_level(now)) all.emplace_back(std::move(*level));
-    if (const auto given = owed_guest(now)) all.emplace_back(*given);
+    if (const auto given = owed_vm(now)) all.emplace_back(*given);
     return all;
 }
 

@@ -8,7 +8,7 @@ std::optional<ClusterEntry::Body> owed_of_boot(const ClusterState& state, const 
     if (self.condemnation) {
         const bool is_asked_for = self.condemnation->receipt == Receipt::none &&
                                   self.condemnation->wished_by.empty() &&
-                                  oneself.guests == Guests::none;
+                                  oneself.guests == RunningVms::none;
         if (!is_asked_for) return std::nullopt;
         return NoVmsDeclared{oneself.self, self.condemnation->index};
     }

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/core/node/guests.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -18,7 +18,7 @@ struct Oneself {
     std::uint32_t boot_tag = 0;
     std::optional<SecretDigest> invitation;  ///< of the secret that it was given, until it joined
     std::optional<Watchdog> watchdog{};      ///< that is open, for the rest of this boot
-    Guests guests = Guests::unknown;
+    RunningVms guests = RunningVms::unknown;
     /// All that it has applied is on its disk. What it says of its lease must hold after any crash.
     bool durable = false;
     MachineId machine{};  ///< that this node's state folder belongs to

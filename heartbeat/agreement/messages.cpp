@@ -20,7 +20,7 @@ void fields(Pack& pack, typename Pack::template Of<Report>& report) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<GuestRoom>& room) {
+void fields(Pack& pack, typename Pack::template Of<VmRoom>& room) {
     pack.number(room.as_of);
     pack.word(room.ready, 2);
     pack.number(room.memory_free_mib);
@@ -75,7 +75,7 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* report = std::get_if<Report>(&request)) {
         writer.number(a_report);
         fields(writer, *report);
-    } else if (const auto* room = std::get_if<GuestRoom>(&request)) {
+    } else if (const auto* room = std::get_if<VmRoom>(&request)) {
         writer.number(a_room);
         fields(writer, *room);
     } else {
@@ -88,7 +88,7 @@ wire::Bytes encode(const Request& request) {
 std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     const std::uint8_t kind = kind_of(bytes);
     if (kind == a_report) return decode_as<Report, Request>(bytes.subspan(2));
-    if (kind == a_room) return decode_as<GuestRoom, Request>(bytes.subspan(2));
+    if (kind == a_room) return decode_as<VmRoom, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelTold, Request>(bytes.subspan(2));
     if (kind != an_entry) return std::nullopt;
     const auto entry = wire::decode_entry(bytes.subspan(2));

@@ -4,7 +4,7 @@
 
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/core/cluster/guest_room.hpp"
+#include "heartbeat/core/cluster/vm_room.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <cstdint>
@@ -34,7 +34,7 @@ struct LevelTold {
 };
 
 /// A member asks, or reports; its room it tells to all, since any of them may have to decide next.
-using Request = std::variant<ClusterEntry, Report, GuestRoom, LevelTold>;
+using Request = std::variant<ClusterEntry, Report, VmRoom, LevelTold>;
 
 /// The coordinator's word on a request that is not handled: it would be refused, or waits.
 struct Reply {

@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/deciding.hpp"
 
 #include "heartbeat/config/following.hpp"
-#include "heartbeat/daemon/control/guest_replies.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
+#include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/events/alert.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
@@ -63,13 +63,13 @@ Level level_of(const Transition& transition) {
 }  // namespace
 
 Deciding::Deciding(Parts parts)
-    : config_(std::move(parts.belongings.files.config)),
+    : config_(std::move(parts.membership.files.config)),
       identity_(parts.identity),
       journal_(parts.journal),
       supervisor_(std::move(parts.supervisor)),
       enforcing_({supervisor_, parts.journal, parts.state, parts.boot_id}),
       io_(1),
-      traffic_(config_, std::move(parts.belongings.files.keyring)),
+      traffic_(config_, std::move(parts.membership.files.keyring)),
       node_(config_.cluster, parts.identity, read_clocks().now),
       history_(config_.cluster, node_.roster().name(node_.roster().self())),
       timer_(io_, boottime_timer()),
@@ -104,11 +104,11 @@ Deciding::Deciding(Parts parts)
                           .etc = parts.etc,
                           .state = parts.state,
                           .fenced = parts.run / "fenced.sock",
-                          .start = std::move(parts.belongings.start),
-                          .agreement = std::move(parts.belongings.agreement),
+                          .start = std::move(parts.membership.start),
+                          .agreement = std::move(parts.membership.agreement),
                           .config = config_,
                           .keyring = traffic_.keys(),
-                          .file_differs = parts.belongings.file_differs,
+                          .file_differs = parts.membership.file_differs,
                           .journal = journal_,
                           .hooks = hooks(),
                           .leased = [this] { return has_lease(); }});
@@ -180,7 +180,7 @@ int Deciding::run() {
     wait_for_supervisor();
     tell_supervisor();
     membership_->begin(node_.roster().name(node_.roster().self()));
-    guests_told();
+    vms_told();
     arm();
     journal_.notify("READY=1\nSTATUS=observing");
     io_.run();

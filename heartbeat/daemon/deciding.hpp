@@ -42,7 +42,7 @@ namespace inquest::daemon {
 class Deciding {
  public:
     struct Parts {
-        Belongings belongings;
+        MembershipStart membership;
         Identity identity;
         std::filesystem::path etc;  ///< where the files are read again
         std::filesystem::path run;  ///< the folder of the control socket; lives as long as a boot
@@ -80,7 +80,7 @@ class Deciding {
     void tell_supervisor();
     void wait_for_supervisor();
     void hear_supervisor();
-    void guests_told();
+    void vms_told();
     std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
     void tell_findings(const AgreementRunner& runner, const Clocks& clocks);
     void tell_storage(const Clocks& clocks);
@@ -117,8 +117,8 @@ class Deciding {
     std::unique_ptr<Reload> reload_;
     std::unique_ptr<Membership> membership_;
     std::unique_ptr<Guarding> guarding_;
-    Armed armed_ = Armed::no;            ///< as the ledger told last
-    bool guests_outlive_lease_ = false;  ///< as the guard told last
+    Armed armed_ = Armed::no;         ///< as the ledger told last
+    bool vms_outlive_lease_ = false;  ///< as the guard told last
     guests::FindingWatch findings_;
     guests::StorageWatch storage_;
     Instant storage_due_{};  ///< looked at again then

@@ -1,7 +1,7 @@
 // The disks that belong to guarded VMs by the ledger, for libvirt's hook and `inquest vm guard`.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "vmguard/domain/claims.hpp"
 
 namespace inquest::guests {

@@ -51,8 +51,8 @@ std::uint64_t DomainDigests::of(const GuardedVm& vm) {
     return known.digest;
 }
 
-wire::GuestPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
-    using Part = wire::GuestPart;
+wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
+    using Part = wire::VmPart;
     if (!is_owned(state, vm)) return Part::unowned;
     if (!is_this_kernels(*vm.owner, here))
         return is_wanted_at(vm, here.self) ? Part::arrive : Part::foreign;
@@ -87,8 +87,8 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DomainDigest
                     .follows = state.level >= 1};
     for (const GuardedVm& vm : state.vms.list) {
         const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
-        const wire::GuestPart part = part_of(state, vm, here);
-        const bool leaves = part == wire::GuestPart::leave;
+        const wire::VmPart part = part_of(state, vm, here);
+        const bool leaves = part == wire::VmPart::leave;
         duty.vms.push_back(
             {.uuid = vm.uuid,
              .name = vm.name,
@@ -111,7 +111,7 @@ HypervisorSeen hypervisor_seen(const std::optional<wire::Presence>& presence, bo
                         .memory_free_mib = presence->memory_free_mib,
                         .vcpus = presence->vcpus,
                         .running = {}};
-    for (const wire::GuestSeen& vm : presence->vms) {
+    for (const wire::VmSeen& vm : presence->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }
     return seen;
@@ -119,7 +119,7 @@ HypervisorSeen hypervisor_seen(const std::optional<wire::Presence>& presence, bo
 
 bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence,
                        const ThisBoot& here) {
-    if (presence.guests != Guests::some || presence.vms.size() >= guarded_vms_max) return false;
+    if (presence.guests != RunningVms::some || presence.vms.size() >= guarded_vms_max) return false;
     // Of guests that are not named nothing is known.
     const bool names_any = std::any_of(presence.vms.begin(), presence.vms.end(),
                                        [](const auto& seen) { return wire::may_run(seen.state); });
@@ -132,15 +132,15 @@ bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence
            });
 }
 
-std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::GuestSeen& seen,
+std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmSeen& seen,
                                      const ThisBoot& here) {
-    if (seen.state != wire::GuestState::gone) return std::nullopt;
+    if (seen.state != wire::VmState::gone) return std::nullopt;
     const GuardedVm* vm = owned_here(vms, seen.uuid, seen.epoch, here);
     if (vm == nullptr) return std::nullopt;
     return VmReleased{vm->uuid, vm->owner->member, vm->owner->incarnation, vm->epoch};
 }
 
-std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::GuestFailure& failure,
+std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
                                    const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);
     if (vm == nullptr) return std::nullopt;

@@ -10,8 +10,8 @@
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/guest_room.hpp"
-#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/cluster/vm_room.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <cstdint>
@@ -48,7 +48,7 @@ const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint
                             const ThisBoot& here);
 
 /// What a VM is to this boot.
-wire::GuestPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here);
+wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here);
 
 /// What becomes of it on this node when the lease ends.
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
@@ -64,10 +64,10 @@ bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence
                        const ThisBoot& here);
 
 /// The ownership that has ended by this report, if it was this machine's and stands still.
-std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::GuestSeen& seen,
+std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmSeen& seen,
                                      const ThisBoot& here);
 /// The same of a guest that did not start or did not last; nothing where that is agreed on already.
-std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::GuestFailure& failure,
+std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
                                    const ThisBoot& here);
 
 }  // namespace inquest::guests

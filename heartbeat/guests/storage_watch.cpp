@@ -6,12 +6,11 @@ namespace inquest::guests {
 namespace {
 
 /// "disk vda of web does not answer", and how many more; empty: nobody complains there.
-std::string complaint(const ClusterState& state, const GuestView& view, MemberId member,
-                      Instant now) {
+std::string complaint(const ClusterState& state, const VmView& view, MemberId member, Instant now) {
     std::string first;
     std::size_t others = 0;
     for (const GuardedVm& vm : state.vms.list) {
-        const wire::GuestSeen* seen = view.guest(member, vm.uuid, now);
+        const wire::VmSeen* seen = view.guest(member, vm.uuid, now);
         if (seen == nullptr || seen->storage.empty()) continue;
         if (first.empty())
             first = fmt::format("disk {} of {}", seen->storage, vm.name);
@@ -24,8 +23,8 @@ std::string complaint(const ClusterState& state, const GuestView& view, MemberId
 }
 
 /// Another member that has the same trouble; nullptr: none has.
-const AgreedMember* fellow_sufferer(const ClusterState& state, const GuestView& view,
-                                    MemberId member, Instant now) {
+const AgreedMember* fellow_sufferer(const ClusterState& state, const VmView& view, MemberId member,
+                                    Instant now) {
     for (const AgreedMember& other : state.members) {
         if (other.id != member && !complaint(state, view, other.id, now).empty()) return &other;
     }
@@ -34,7 +33,7 @@ const AgreedMember* fellow_sufferer(const ClusterState& state, const GuestView& 
 
 }  // namespace
 
-std::string storage_trouble(const ClusterState& state, const GuestView& view, MemberId id,
+std::string storage_trouble(const ClusterState& state, const VmView& view, MemberId id,
                             Instant now) {
     const AgreedMember* member = state.member(id);
     const std::string silent = complaint(state, view, id, now);
@@ -46,7 +45,7 @@ std::string storage_trouble(const ClusterState& state, const GuestView& view, Me
 }
 
 std::vector<StorageWatch::Change> StorageWatch::follow(const ClusterState& state,
-                                                       const GuestView& view, Instant now) {
+                                                       const VmView& view, Instant now) {
     std::vector<Change> changes;
     std::erase_if(troubled_, [&](MemberId id) { return state.member(id) == nullptr; });
     for (const AgreedMember& member : state.members) {

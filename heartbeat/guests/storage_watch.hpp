@@ -6,7 +6,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/guests/guest_view.hpp"
+#include "heartbeat/guests/vm_view.hpp"
 
 #include <set>
 #include <string>
@@ -15,7 +15,7 @@
 namespace inquest::guests {
 
 /// "storage: ...", with what to do; empty: all disks there answer, as far as anybody knows.
-std::string storage_trouble(const ClusterState& state, const GuestView& view, MemberId member,
+std::string storage_trouble(const ClusterState& state, const VmView& view, MemberId member,
                             Instant now);
 
 /// Has each change told once.
@@ -25,7 +25,7 @@ class StorageWatch {
         std::string node;
         std::string trouble;  ///< empty: it is over
     };
-    std::vector<Change> follow(const ClusterState& state, const GuestView& view, Instant now);
+    std::vector<Change> follow(const ClusterState& state, const VmView& view, Instant now);
 
  private:
     std::set<MemberId> troubled_;  ///< as told last

@@ -7,7 +7,7 @@
 namespace inquest::guests {
 namespace {
 
-using What = wire::GuestRemark::What;
+using What = wire::VmRemark::What;
 
 std::string name_of(const ClusterState& state, MemberId member) {
     const AgreedMember* known = state.member(member);
@@ -31,7 +31,7 @@ VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
 }
 
 VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::string& node,
-                    const wire::GuestRemark& remark) {
+                    const wire::VmRemark& remark) {
     const std::string& about = remark.about;
     switch (remark.what) {
         case What::second_writer:
@@ -77,7 +77,7 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
 
 }  // namespace
 
-std::vector<VmFinding> findings_of(const ClusterState& state, const GuestView& view,
+std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view,
                                    const GuardedVm& vm, Instant now) {
     std::vector<VmFinding> findings;
     const bool owned = is_owned(state, vm);
@@ -99,7 +99,7 @@ std::vector<VmFinding> findings_of(const ClusterState& state, const GuestView& v
 }
 
 std::vector<FindingWatch::Change> FindingWatch::follow(const ClusterState& state,
-                                                       const GuestView& view, Instant now) {
+                                                       const VmView& view, Instant now) {
     std::vector<Change> changes;
     std::set<Key> ended = std::exchange(standing_, {});
     for (const GuardedVm& vm : state.vms.list) {

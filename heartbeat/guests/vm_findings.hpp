@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/guests/guest_view.hpp"
+#include "heartbeat/guests/vm_view.hpp"
 
 #include <set>
 #include <string>
@@ -21,7 +21,7 @@ struct VmFinding {
     bool alerts = true;  ///< false: it comes and goes on an ordinary day
 };
 
-std::vector<VmFinding> findings_of(const ClusterState& state, const GuestView& view,
+std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view,
                                    const GuardedVm& vm, Instant now);
 
 /// Reports once when a finding that alerts begins, and once when it ends.
@@ -33,7 +33,7 @@ class FindingWatch {
         std::string_view kind;
         std::string text;  ///< empty: it has ended
     };
-    std::vector<Change> follow(const ClusterState& state, const GuestView& view, Instant now);
+    std::vector<Change> follow(const ClusterState& state, const VmView& view, Instant now);
 
  private:
     using Key = std::tuple<std::string, std::string, std::string_view>;

@@ -28,7 +28,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <tl/expected.hpp>
 

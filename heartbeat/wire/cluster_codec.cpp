@@ -1,6 +1,6 @@
 #include "heartbeat/wire/cluster_codec.hpp"
 
-#include "heartbeat/wire/guest_fields.hpp"
+#include "heartbeat/wire/vm_fields.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -220,10 +220,10 @@ bool sound(const Timing& timing) {
            fits(timing.pulse_limit);
 }
 
-bool sound(const SelfFencing& settings) {
-    const Duration reset = settings.watchdog.reset_within;
+bool sound(const SelfFencing& fencing) {
+    const Duration reset = fencing.watchdog.reset_within;
     return reset > Duration::zero() && reset <= reset_within_max &&
-           settings.lease > Duration::zero() && settings.lease <= wait_max;
+           fencing.lease > Duration::zero() && fencing.lease <= wait_max;
 }
 
 bool members_in_order(const ClusterState& state) {

@@ -1,10 +1,10 @@
 // The news that guards exchange about disks and definitions. It travels from a guard to its
-// inquestd (guard_line.hpp), and from there to all members (guest_sight.hpp).
+// inquestd (guard_line.hpp), and from there to all members (vm_sight.hpp).
 //
 // A guard repeats each item every second for as long as it holds.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/packing.hpp"
 
@@ -17,8 +17,8 @@ namespace inquest::wire {
 
 inline constexpr std::size_t disk_questions_max = 32;
 inline constexpr std::size_t disk_source_bytes_max = 1000;
-inline constexpr std::size_t guest_remarks_max = 64;
-inline constexpr std::size_t guest_remark_bytes_max = 250;
+inline constexpr std::size_t vm_remarks_max = 64;
+inline constexpr std::size_t vm_remark_bytes_max = 250;
 
 /// Does this name lead to the same disk on another node?
 struct DiskQuestion {
@@ -36,7 +36,7 @@ struct DiskQuestion {
 };
 
 /// A guard's finding about one VM on its node.
-struct GuestRemark {
+struct VmRemark {
     enum class What : std::uint8_t {
         second_writer,  ///< another domain writes one of its disks
         edited,         ///< it is stopped and was edited here: it should start here
@@ -50,14 +50,14 @@ struct GuestRemark {
     What what = What::second_writer;
     std::string about;
 
-    friend bool operator==(const GuestRemark&, const GuestRemark&) = default;
+    friend bool operator==(const VmRemark&, const VmRemark&) = default;
 };
-inline constexpr std::size_t guest_remark_kinds = 7;
+inline constexpr std::size_t vm_remark_kinds = 7;
 
 struct DiskNews {
     std::vector<DiskQuestion> questions;
     std::vector<std::uint64_t> reached;  ///< keys of the questions whose answer is yes
-    std::vector<GuestRemark> remarks;
+    std::vector<VmRemark> remarks;
 
     friend bool operator==(const DiskNews&, const DiskNews&) = default;
 };
@@ -69,10 +69,10 @@ void news(Pack& pack, typename Pack::template Of<DiskNews>& all) {
         pack.number(question.disk);
     });
     pack.list(all.reached, disk_questions_max, [&](auto& key) { pack.number(key); });
-    pack.list(all.remarks, guest_remarks_max, [&](auto& remark) {
+    pack.list(all.remarks, vm_remarks_max, [&](auto& remark) {
         pack.fixed(remark.vm);
-        pack.word(remark.what, guest_remark_kinds);
-        pack.text(remark.about, guest_remark_bytes_max);
+        pack.word(remark.what, vm_remark_kinds);
+        pack.text(remark.about, vm_remark_bytes_max);
     });
 }
 

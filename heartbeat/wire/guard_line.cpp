@@ -45,9 +45,9 @@ constexpr std::size_t failure_bytes_max(std::uint8_t level) {
     return level < 1 ? guard_why_bytes_max : vm_failure_why_bytes_max;
 }
 
-template <typename Guest>
-bool ascend(const std::vector<Guest>& vms) {
-    return std::adjacent_find(vms.begin(), vms.end(), [](const Guest& a, const Guest& b) {
+template <typename LocalVm>
+bool ascend(const std::vector<LocalVm>& vms) {
+    return std::adjacent_find(vms.begin(), vms.end(), [](const LocalVm& a, const LocalVm& b) {
                return a.uuid >= b.uuid;
            }) == vms.end();
 }
@@ -69,12 +69,12 @@ void fields(Pack& pack, typename Pack::template Of<LeaseTold>& lease) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<GuestDuty>& vm) {
+void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
     pack.fixed(vm.uuid);
     pack.text(vm.name, name_bytes_max);
     pack.text(vm.owner, name_bytes_max);
     pack.number(vm.epoch);
-    pack.word(vm.part, guest_parts);
+    pack.word(vm.part, vm_parts);
     pack.word(vm.when_isolated, ways_when_isolated);
     pack.word(vm.vetoes, vetoes);
     pack.number(vm.domain);
@@ -120,16 +120,16 @@ void fields(Pack& pack, typename Pack::template Of<DomainWanted>& wanted) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<GuestSeen>& vm) {
+void fields(Pack& pack, typename Pack::template Of<VmSeen>& vm) {
     pack.fixed(vm.uuid);
     pack.number(vm.epoch);
-    pack.word(vm.state, guest_states);
+    pack.word(vm.state, vm_states);
     pack.text(vm.why, guard_why_bytes_max);
     pack.text(vm.storage, guard_storage_bytes_max);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<GuestFailure>& failure) {
+void fields(Pack& pack, typename Pack::template Of<VmFailureSeen>& failure) {
     pack.number(failure.number);
     pack.fixed(failure.uuid);
     pack.number(failure.epoch);
@@ -147,7 +147,7 @@ void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
     pack.number(presence.memory_free_mib);
     pack.number(presence.vcpus);
     pack.list(presence.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
-    pack.list(presence.failures, guest_failures_told_max,
+    pack.list(presence.failures, vm_failures_told_max,
               [&](auto& failure) { fields(pack, failure); });
     pack.must(ascend(presence.vms));
     if (pack.level() >= 1) news(pack, presence.news);
@@ -182,15 +182,15 @@ void fields(Pack& pack, typename Pack::template Of<DomainFound>& found) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<GuestFault>& fault) {
-    pack.word(fault.what, guest_faults);
-    pack.text(fault.about, guest_fault_bytes_max);
+void fields(Pack& pack, typename Pack::template Of<VmFault>& fault) {
+    pack.word(fault.what, vm_faults);
+    pack.text(fault.about, vm_fault_bytes_max);
     pack.fixed(fault.vm);
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Fitness>& fitness) {
-    pack.list(fitness.faults, guest_faults_told_max, [&](auto& fault) { fields(pack, fault); });
+    pack.list(fitness.faults, vm_faults_told_max, [&](auto& fault) { fields(pack, fault); });
     if (pack.level() < 1) return;
     pack.list(fitness.storages, storages_told_max,
               [&](auto& name) { pack.text(name, storage_name_bytes_max); });
@@ -230,15 +230,15 @@ Body fitting(const Body& body, std::uint8_t) {
 
 Presence fitting(Presence presence, std::uint8_t level) {
     fit(presence.trouble, guard_why_bytes_max);
-    for (GuestSeen& vm : presence.vms) {
+    for (VmSeen& vm : presence.vms) {
         fit(vm.why, guard_why_bytes_max);
         fit(vm.storage, guard_storage_bytes_max);
     }
-    shorten(presence.failures, guest_failures_told_max);
-    for (GuestFailure& failure : presence.failures) fit(failure.why, failure_bytes_max(level));
+    shorten(presence.failures, vm_failures_told_max);
+    for (VmFailureSeen& failure : presence.failures) fit(failure.why, failure_bytes_max(level));
     shorten(presence.news.questions, disk_questions_max);
-    shorten(presence.news.remarks, guest_remarks_max);
-    for (GuestRemark& remark : presence.news.remarks) fit(remark.about, guest_remark_bytes_max);
+    shorten(presence.news.remarks, vm_remarks_max);
+    for (VmRemark& remark : presence.news.remarks) fit(remark.about, vm_remark_bytes_max);
     return presence;
 }
 
@@ -249,11 +249,11 @@ DomainFound fitting(DomainFound found, std::uint8_t) {
 }
 
 Fitness fitting(Fitness fitness, std::uint8_t level) {
-    std::erase_if(fitness.faults, [&](const GuestFault& fault) {
-        return level < 1 && static_cast<std::size_t>(fault.what) >= guest_faults_of_level_0;
+    std::erase_if(fitness.faults, [&](const VmFault& fault) {
+        return level < 1 && static_cast<std::size_t>(fault.what) >= vm_faults_of_level_0;
     });
-    shorten(fitness.faults, guest_faults_told_max);
-    for (GuestFault& fault : fitness.faults) fit(fault.about, guest_fault_bytes_max);
+    shorten(fitness.faults, vm_faults_told_max);
+    for (VmFault& fault : fitness.faults) fit(fault.about, vm_fault_bytes_max);
     fit(fitness.storages, storages_told_max, storage_name_bytes_max);
     return fitness;
 }
@@ -291,16 +291,16 @@ bool reads_as(std::span<const std::byte> bytes, std::optional<Message>& message)
 
 }  // namespace
 
-std::string_view word(GuestState state) {
+std::string_view word(VmState state) {
     switch (state) {
-        case GuestState::absent: return "absent";
-        case GuestState::starting: return "starting";
-        case GuestState::running: return "running";
-        case GuestState::paused: return "paused";
-        case GuestState::stopping: return "stopping";
-        case GuestState::gone: return "gone";
-        case GuestState::failed: return "failed";
-        case GuestState::vetoed: return "vetoed";
+        case VmState::absent: return "absent";
+        case VmState::starting: return "starting";
+        case VmState::running: return "running";
+        case VmState::paused: return "paused";
+        case VmState::stopping: return "stopping";
+        case VmState::gone: return "gone";
+        case VmState::failed: return "failed";
+        case VmState::vetoed: return "vetoed";
     }
     return "?";
 }

@@ -21,8 +21,8 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/cluster/guest_state.hpp"
-#include "heartbeat/core/node/guests.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/disk_news.hpp"
 #include "heartbeat/wire/packing.hpp"
 
@@ -46,12 +46,12 @@ inline constexpr std::size_t guard_storage_bytes_max = 60;
 inline constexpr std::size_t domain_piece_bytes_max = std::size_t{32} * 1024;
 inline constexpr std::size_t domain_problems_max = 16;
 inline constexpr std::size_t domain_problem_bytes_max = 250;
-inline constexpr std::size_t guest_failures_told_max = 32;
+inline constexpr std::size_t vm_failures_told_max = 32;
 /// No lease is longer.
 inline constexpr Duration lease_told_max = std::chrono::hours(1);
 
 /// What a guarded VM is to this node, as far as its ledger knows.
-enum class GuestPart : std::uint8_t {
+enum class VmPart : std::uint8_t {
     run,      ///< this boot owns it, and it shall run
     stop,     ///< it shall end here, for good under this epoch. Also one that an older number of
               ///< this same kernel owned: its guest may run still, and only this node can say it is
@@ -63,7 +63,7 @@ enum class GuestPart : std::uint8_t {
               ///< can be, else ended as with `stop`
     arrive,   ///< another boot owns it, and it shall go on here: it may come in, and not run yet
 };
-inline constexpr std::size_t guest_parts = 6;
+inline constexpr std::size_t vm_parts = 6;
 
 /// What becomes of it when the lease ends. No `automatic`: inquestd has settled what that means.
 enum class WhenIsolated : std::uint8_t { stop, pause, keep_running };
@@ -75,12 +75,12 @@ enum class Vetoes : std::uint8_t {
     overridden,  ///< a person said so, for this epoch
 };
 
-struct GuestDuty {
+struct VmDuty {
     VmUuid uuid{};
     std::string name;
     std::string owner;        ///< the name of the node that owns it; empty: nobody
     std::uint64_t epoch = 0;  ///< of the ownership; 0 where nobody ever owned it
-    GuestPart part = GuestPart::foreign;
+    VmPart part = VmPart::foreign;
     WhenIsolated when_isolated = WhenIsolated::stop;
     Vetoes vetoes = Vetoes::heeded;
     std::uint64_t domain = 0;  ///< domain_digest of what it is started from
@@ -91,7 +91,7 @@ struct GuestDuty {
     VmDrift::What drift = VmDrift::What::none;  ///< as agreed, if it has drifted on this node
     std::vector<AgreedDisk> disks{};            ///< as agreed
 
-    friend bool operator==(const GuestDuty&, const GuestDuty&) = default;
+    friend bool operator==(const VmDuty&, const VmDuty&) = default;
 };
 
 /// A lease as it was when both clocks were read: each program reads the same clocks of the kernel,
@@ -114,9 +114,9 @@ struct Duty {
     Incarnation incarnation;
     LeaseTold lease;
     bool condemned = false;            ///< this boot: it starts nothing any more
-    std::uint32_t failures_heard = 0;  ///< the highest number of a GuestFailure that is dealt with,
-                                       ///< since this guard connected
-    std::vector<GuestDuty> vms;        ///< every guarded VM of the cluster, ascending by uuid
+    std::uint32_t failures_heard = 0;  ///< the highest number of a VmFailureSeen that is dealt
+                                       ///< with, since this guard connected
+    std::vector<VmDuty> vms;           ///< every guarded VM of the cluster, ascending by uuid
     bool follows = false;              ///< the cluster's level lets definitions follow their VMs
     DiskNews heard{};                  ///< questions and answers of the other nodes' guards
 
@@ -144,7 +144,7 @@ struct DomainWanted {
 
 using GuardOrder = std::variant<Duty, DomainPiece, DomainWanted>;
 
-enum class GuestState : std::uint8_t {
+enum class VmState : std::uint8_t {
     absent,    ///< it does not run here, and nothing hinders it yet
     starting,  ///< it may run by now
     running,
@@ -155,28 +155,28 @@ enum class GuestState : std::uint8_t {
     failed,  ///< it could not be started, or has crashed; tried again here until the Duty says stop
     vetoed,  ///< it gives signs of life elsewhere
 };
-inline constexpr std::size_t guest_states = 8;
+inline constexpr std::size_t vm_states = 8;
 
-std::string_view word(GuestState state);
+std::string_view word(VmState state);
 
 /// Does it count as running to a watchdog?
-constexpr bool may_run(GuestState state) {
-    return state == GuestState::starting || state == GuestState::running ||
-           state == GuestState::paused || state == GuestState::stopping;
+constexpr bool may_run(VmState state) {
+    return state == VmState::starting || state == VmState::running || state == VmState::paused ||
+           state == VmState::stopping;
 }
 
-struct GuestSeen {
+struct VmSeen {
     VmUuid uuid{};
     std::uint64_t epoch = 0;  ///< that it runs or ended under; 0: it runs and this node owns it not
-    GuestState state = GuestState::absent;
+    VmState state = VmState::absent;
     std::string why;      ///< for a person; cut to guard_why_bytes_max
     std::string storage;  ///< which disk no longer answers; empty: nothing is known to be wrong
 
-    friend bool operator==(const GuestSeen&, const GuestSeen&) = default;
+    friend bool operator==(const VmSeen&, const VmSeen&) = default;
 };
 
 /// To be committed as VmFailed, once; told until a Duty has heard its number.
-struct GuestFailure {
+struct VmFailureSeen {
     std::uint32_t number = 0;  ///< from 1, rising for as long as this guard runs
     VmUuid uuid{};
     std::uint64_t epoch = 0;
@@ -184,17 +184,18 @@ struct GuestFailure {
     std::int64_t wall_seconds = 0;  ///< since 1970
     std::string why;
 
-    friend bool operator==(const GuestFailure&, const GuestFailure&) = default;
+    friend bool operator==(const VmFailureSeen&, const VmFailureSeen&) = default;
 };
 
 struct Presence {
-    Guests guests = Guests::unknown;  ///< for the watchdog; unknown while the hypervisor is silent
-    std::string trouble;              ///< why the hypervisor cannot be reached; empty: it can
-    std::uint32_t memory_mib = 0;     ///< of this machine; 0: not known
+    RunningVms guests =
+        RunningVms::unknown;       ///< for the watchdog; unknown while the hypervisor is silent
+    std::string trouble;           ///< why the hypervisor cannot be reached; empty: it can
+    std::uint32_t memory_mib = 0;  ///< of this machine; 0: not known
     std::uint32_t memory_free_mib = 0;
-    std::uint16_t vcpus = 0;             ///< processors of this machine
-    std::vector<GuestSeen> vms;          ///< ascending by uuid; those that a Duty named or that run
-    std::vector<GuestFailure> failures;  ///< ascending by number
+    std::uint16_t vcpus = 0;  ///< processors of this machine
+    std::vector<VmSeen> vms;  ///< ascending by uuid; those that a Duty named or that run
+    std::vector<VmFailureSeen> failures;  ///< ascending by number
     DiskNews news{};
 
     friend bool operator==(const Presence&, const Presence&) = default;
@@ -231,7 +232,7 @@ struct DomainFound {
 };
 
 /// What would keep a guarded VM from running on this node, or harm it here.
-struct GuestFault {
+struct VmFault {
     enum class What : std::uint8_t {
         no_network,          ///< libvirt knows none of that name
         idle_network,        ///< it is not started
@@ -258,18 +259,18 @@ struct GuestFault {
     std::string about;  ///< cut to guest_fault_bytes_max
     VmUuid vm{};
 
-    friend auto operator<=>(const GuestFault&, const GuestFault&) = default;
+    friend auto operator<=>(const VmFault&, const VmFault&) = default;
 };
-inline constexpr std::size_t guest_faults = 20;
-inline constexpr std::size_t guest_faults_of_level_0 = 14;
+inline constexpr std::size_t vm_faults = 20;
+inline constexpr std::size_t vm_faults_of_level_0 = 14;
 inline constexpr std::size_t storages_told_max = 512;
 inline constexpr std::size_t storage_name_bytes_max = 127;
-inline constexpr std::size_t guest_faults_told_max = 128;
-inline constexpr std::size_t guest_fault_bytes_max = 200;
+inline constexpr std::size_t vm_faults_told_max = 128;
+inline constexpr std::size_t vm_fault_bytes_max = 200;
 
 /// The hypervisor was asked of every VM that the last Duty named, and has answered.
 struct Fitness {
-    std::vector<GuestFault> faults;
+    std::vector<VmFault> faults;
     std::vector<std::string> storages{};  ///< the names of those that the VMs' disks lie on
 
     friend bool operator==(const Fitness&, const Fitness&) = default;

@@ -1,7 +1,7 @@
 // A disk by what it is, whatever a domain calls it. vmguard/storage finds that out on a node.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "vmguard/domain/disks.hpp"
 
 #include <cstdint>

@@ -18,7 +18,7 @@
 namespace inquest::vmguard {
 namespace {
 
-using What = wire::GuestFault::What;
+using What = wire::VmFault::What;
 
 /// Before and after the first `/`.
 std::pair<std::string, std::string> halves(const std::string& name) {
@@ -67,7 +67,7 @@ What device_fault(const std::string& name) {
     return is_missing ? What::no_device : What::host_device;
 }
 
-void examine_disks(const Examined& vm, std::vector<wire::GuestFault>& faults,
+void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
                    std::set<std::string>& storages) {
     for (const domain::Disk& disk : domain::disks_of(vm.xml)) {
         if (!disk.is_written()) continue;
@@ -105,7 +105,7 @@ std::optional<What> fault_of(virConnectPtr connection, const Need& need) {
 }
 
 /// What QEMU refuses of it, of whatever VM.
-std::optional<wire::GuestFault> fault_of(virConnectPtr connection, const Machine& machine) {
+std::optional<wire::VmFault> fault_of(virConnectPtr connection, const Machine& machine) {
     const auto said = [](const std::string& text) { return text.empty() ? nullptr : text.c_str(); };
     const char* const emulator = said(machine.emulator);
     const char* const architecture = said(machine.architecture);
@@ -114,14 +114,14 @@ std::optional<wire::GuestFault> fault_of(virConnectPtr connection, const Machine
     const std::unique_ptr<char, decltype(&std::free)> capabilities(
         virConnectGetDomainCapabilities(connection, emulator, architecture, type, driver, 0),
         std::free);
-    if (!capabilities) return wire::GuestFault{What::no_machine, libvirt_trouble()};
+    if (!capabilities) return wire::VmFault{What::no_machine, libvirt_trouble()};
     if (machine.processor.empty() || is_offered(machine.processor, capabilities.get()))
         return std::nullopt;
     const int compared = virConnectCompareHypervisorCPU(connection, emulator, architecture, type,
                                                         driver, machine.processor.c_str(),
                                                         VIR_CONNECT_COMPARE_CPU_FAIL_INCOMPATIBLE);
     if (compared >= 0) return std::nullopt;
-    return wire::GuestFault{What::no_processor, virGetLastErrorMessage()};
+    return wire::VmFault{What::no_processor, virGetLastErrorMessage()};
 }
 
 }  // namespace
@@ -129,12 +129,12 @@ std::optional<wire::GuestFault> fault_of(virConnectPtr connection, const Machine
 ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
                                    const std::filesystem::path& state) {
     // Many VMs need the same.
-    std::map<Machine, std::optional<wire::GuestFault>> machines;
+    std::map<Machine, std::optional<wire::VmFault>> machines;
     std::map<Need, std::optional<What>> things;
-    std::vector<wire::GuestFault> faults;
+    std::vector<wire::VmFault> faults;
     std::set<std::string> storages;
     for (const Examined& vm : vms) {
-        if (faults.size() >= wire::guest_faults_told_max) break;
+        if (faults.size() >= wire::vm_faults_told_max) break;
         const Needs needs = needs_of(vm.xml);
         const auto [machine, is_new_machine] = machines.try_emplace(needs.machine);
         if (is_new_machine) machine->second = fault_of(connection.get(), needs.machine);
@@ -148,7 +148,7 @@ ExaminedFaults libvirt_examination(const Connection& connection, const std::vect
         examine_disks(vm, faults, storages);
         if (std::string missing = FirmwareState(state, vm.xml).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
-        for (wire::GuestFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
+        for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
     }
     if (virConnectIsAlive(connection.get()) != 1) return std::nullopt;
     return wire::Fitness{std::move(faults), {storages.begin(), storages.end()}};

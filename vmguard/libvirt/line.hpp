@@ -6,7 +6,7 @@
 // nobody: it comes back with libvirtd, or ends with this process.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <functional>
 #include <libvirt/libvirt.h>

@@ -1,7 +1,7 @@
 #include "vmguard/rules/definition.hpp"
 
 #include "vmguard/rules/domain_xml.hpp"
-#include "vmguard/rules/guest.hpp"
+#include "vmguard/rules/local_vm.hpp"
 
 #include <fmt/format.h>
 
@@ -11,9 +11,9 @@ namespace inquest::vmguard {
 namespace {
 
 using domain::Disk;
-using wire::GuestPart;
+using wire::VmPart;
 
-bool is_drifted(const wire::GuestDuty& duty) { return duty.drift != VmDrift::What::none; }
+bool is_drifted(const wire::VmDuty& duty) { return duty.drift != VmDrift::What::none; }
 
 /// The rules of definition.hpp, applied to one sighting.
 class Tracker {
@@ -53,7 +53,7 @@ class Tracker {
         // The ledger may still name this node's last boot as the owner.
         const bool was_ours = it_.since != 0 && it_.since == duty_.since;
         if ((was_ours || is_drifted(duty_)) && it_.rests_on == duty_.domain) return true;
-        return (ours_ || duty_.part == GuestPart::unowned) && it_.rests_on == duty_.domain;
+        return (ours_ || duty_.part == VmPart::unowned) && it_.rests_on == duty_.domain;
     }
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.
@@ -162,7 +162,7 @@ class Tracker {
     }
 
     Definition& it_;
-    const wire::GuestDuty& duty_;
+    const wire::VmDuty& duty_;
     const std::string& agreed_;
     const DomainSeen& domain_;
     bool ours_;
@@ -175,7 +175,7 @@ void track(Definition& definition, const Sighting& sighting) {
     Tracker(definition, sighting).look();
 }
 
-void note_written(Definition& definition, const wire::GuestDuty& duty, const std::string& defined) {
+void note_written(Definition& definition, const wire::VmDuty& duty, const std::string& defined) {
     definition.seen = defined;
     definition.pending.clear();
     definition.stray_edit = false;

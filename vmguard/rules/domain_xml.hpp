@@ -5,7 +5,7 @@
 // it is guarded is added, and the cache of a disk where nothing is said about it.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/hypervisor.hpp"

@@ -11,7 +11,7 @@ namespace inquest::vmguard {
 namespace {
 
 using Drift = VmDrift::What;
-using Remark = wire::GuestRemark::What;
+using Remark = wire::VmRemark::What;
 
 constexpr Duration repeated_after = std::chrono::milliseconds(900);
 /// In one step: they share a socket with the guard's other reports.
@@ -19,7 +19,7 @@ constexpr std::size_t proposals_max = 8;
 constexpr const char* being_agreed = "the cluster is agreeing on its new definition";
 
 /// A start changes libvirt's definition itself.
-bool can_be_tracked(const Guest& guest) {
+bool can_be_tracked(const LocalVm& guest) {
     return guest.has_text() && guest.is_known() && !guest.behind && !guest.is_in_hand(Deed::start);
 }
 
@@ -36,7 +36,7 @@ std::set<domain::Source> sources_of(const std::vector<domain::Disk>& disks) {
 
 }  // namespace
 
-void Follower::step(Guest& guest, const Step& step) {
+void Follower::step(LocalVm& guest, const Step& step) {
     guest.holds = {};
     if (!step.duty.follows) changed_ = step.now;
     if (!can_be_tracked(guest)) {
@@ -61,7 +61,7 @@ void Follower::forget(const VmUuid& uuid, Tasks& tasks) {
     *this = {};
 }
 
-void Follower::written(const Guest& guest, const std::string& defined) {
+void Follower::written(const LocalVm& guest, const std::string& defined) {
     note_written(definition_, *guest.duty, defined);
     look_.duty.reset();
 }
@@ -71,11 +71,11 @@ void Follower::saved(const std::string& trouble) {
     save_trouble_ = trouble;
 }
 
-const std::string& Follower::xml(const Guest& guest) const {
+const std::string& Follower::xml(const LocalVm& guest) const {
     return definition_.unagreed ? definition_.current : guest.text.xml;
 }
 
-Order Follower::start(const Guest& guest) const {
+Order Follower::start(const LocalVm& guest) const {
     // An edit of a disk that was made before a migration is no longer known as one.
     const bool names_other_disks = definition_.rests_on == guest.duty->domain &&
                                    !differing_disks(look_.domain.defined, xml(guest)).empty();
@@ -87,7 +87,7 @@ Order Follower::start(const Guest& guest) const {
             .disks = look_.moved.empty() ? guest.duty->disks : std::vector<AgreedDisk>()};
 }
 
-void Follower::look_at(const Guest& guest, const Step& step) {
+void Follower::look_at(const LocalVm& guest, const Step& step) {
     const DomainSeen none;
     const DomainSeen& domain = guest.domain ? *guest.domain : none;
     if (look_.duty == guest.duty && look_.domain == domain) return;
@@ -131,14 +131,14 @@ bool Follower::is_reached(const Step& step) const {
 }
 
 /// A node that has not started the VM yet may find other disks under the agreed names.
-std::vector<AgreedDisk> Follower::disks_to_agree(const Guest& guest, const Step& step) const {
+std::vector<AgreedDisk> Follower::disks_to_agree(const LocalVm& guest, const Step& step) const {
     auto found = domain::agreed_disks(look_.disks, step.identities.at(step.now));
     if (!look_.moved.empty() || (guest.is_active() && !found.empty())) return found;
     return guest.duty->disks;
 }
 
-wire::DefinitionProposal Follower::proposal(const Guest& guest, const Step& step) const {
-    const wire::GuestDuty& duty = *guest.duty;
+wire::DefinitionProposal Follower::proposal(const LocalVm& guest, const Step& step) const {
+    const wire::VmDuty& duty = *guest.duty;
     wire::DefinitionProposal next{.uuid = guest.uuid, .epoch = duty.epoch, .domain = duty.domain};
     // An agreed definition ends the mark, so none is proposed while a block job may pivot.
     if (!look_.jobs.empty() || definition_.unsure) {
@@ -164,7 +164,7 @@ wire::DefinitionProposal Follower::proposal(const Guest& guest, const Step& step
     return next;
 }
 
-void Follower::propose(Guest& guest, const Step& step) {
+void Follower::propose(LocalVm& guest, const Step& step) {
     const wire::DefinitionProposal next = proposal(guest, step);
     const Drift agreed = guest.duty->drift;
     const bool is_owed = next.drift != agreed || !next.xml.empty();
@@ -185,7 +185,7 @@ void Follower::propose(Guest& guest, const Step& step) {
 
 /// Each second while the VM runs, and once more after its end. A VM that migrates takes its state
 /// along.
-void Follower::save_firmware(const Guest& guest, const Step& step) {
+void Follower::save_firmware(const LocalVm& guest, const Step& step) {
     const bool runs = look_.domain.is == DomainSeen::Is::running;
     if (runs) ran_ = step.now;
     const bool has_ended = look_.domain.is == DomainSeen::Is::off && ran_ >= save_begun_ &&
@@ -197,14 +197,14 @@ void Follower::save_firmware(const Guest& guest, const Step& step) {
     is_saving_ = true;
 }
 
-void Follower::remark(const Guest& guest, const Step& step) const {
+void Follower::remark(const LocalVm& guest, const Step& step) const {
     const auto say = [&](Remark what, std::string about) {
         step.news.remarks.push_back({guest.uuid, what, std::move(about)});
     };
-    const wire::GuestDuty& duty = *guest.duty;
+    const wire::VmDuty& duty = *guest.duty;
     if (!look_.duty) return;
     if (definition_.stray_edit) say(Remark::stray_edit, "");
-    if (duty.part == wire::GuestPart::unowned && definition_.unagreed && duty.drift == Drift::none)
+    if (duty.part == wire::VmPart::unowned && definition_.unagreed && duty.drift == Drift::none)
         say(Remark::edited, "");
     if (!is_ours(duty)) return;
     const bool is_overdue = !step.duty.follows || step.now >= after(changed_, agreement_patience);

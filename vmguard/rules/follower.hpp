@@ -8,8 +8,8 @@
 #pragma once
 
 #include "vmguard/rules/definition.hpp"
-#include "vmguard/rules/guest.hpp"
 #include "vmguard/rules/identities.hpp"
+#include "vmguard/rules/local_vm.hpp"
 #include "vmguard/rules/tasks.hpp"
 
 #include <chrono>
@@ -38,15 +38,15 @@ class Follower {
     explicit Follower(Definition before) : definition_(before), stored_(std::move(before)) {}
 
     /// Sets the guest's `holds` too. Pre: it has a duty.
-    void step(Guest& guest, const Step& step);
+    void step(LocalVm& guest, const Step& step);
     /// The VM is guarded no more.
     void forget(const VmUuid& uuid, Tasks& tasks);
-    void written(const Guest& guest, const std::string& defined);
+    void written(const LocalVm& guest, const std::string& defined);
     /// `trouble`: why the firmware state is not saved; empty: it is.
     void saved(const std::string& trouble);
 
     /// A start of the VM as it is; its XML is not checked yet.
-    Order start(const Guest& guest) const;
+    Order start(const LocalVm& guest) const;
     /// The disks that it is started from or runs on.
     const std::vector<domain::Disk>& disks() const { return look_.disks; }
     const std::vector<domain::Disk>& agreed_disks() const { return look_.agreed_disks; }
@@ -55,7 +55,7 @@ class Follower {
  private:
     /// The results of parsing, which is done again only when the duty or the domain has changed.
     struct Look {
-        std::optional<wire::GuestDuty> duty;
+        std::optional<wire::VmDuty> duty;
         DomainSeen domain;
         std::vector<domain::Disk> disks;
         std::vector<domain::Disk> agreed_disks;
@@ -65,14 +65,14 @@ class Follower {
         bool has_firmware_state = false;
     };
 
-    const std::string& xml(const Guest& guest) const;
-    void look_at(const Guest& guest, const Step& step);
+    const std::string& xml(const LocalVm& guest) const;
+    void look_at(const LocalVm& guest, const Step& step);
     bool is_reached(const Step& step) const;
-    std::vector<AgreedDisk> disks_to_agree(const Guest& guest, const Step& step) const;
-    wire::DefinitionProposal proposal(const Guest& guest, const Step& step) const;
-    void propose(Guest& guest, const Step& step);
-    void save_firmware(const Guest& guest, const Step& step);
-    void remark(const Guest& guest, const Step& step) const;
+    std::vector<AgreedDisk> disks_to_agree(const LocalVm& guest, const Step& step) const;
+    wire::DefinitionProposal proposal(const LocalVm& guest, const Step& step) const;
+    void propose(LocalVm& guest, const Step& step);
+    void save_firmware(const LocalVm& guest, const Step& step);
+    void remark(const LocalVm& guest, const Step& step) const;
 
     Definition definition_;
     Definition stored_;

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/domain/identity.hpp"
 

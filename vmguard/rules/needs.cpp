@@ -12,7 +12,7 @@ namespace inquest::vmguard {
 namespace {
 
 using Kind = Need::Kind;
-using What = wire::GuestFault::What;
+using What = wire::VmFault::What;
 
 /// Once, however many cards are on one bridge.
 void add(std::vector<Need>& things, Kind kind, std::string name) {
@@ -153,8 +153,8 @@ std::vector<FirmwareFile> firmware_files(std::string_view xml) {
     return files;
 }
 
-std::vector<wire::GuestFault> habits_of(const Examined& vm) {
-    std::vector<wire::GuestFault> habits;
+std::vector<wire::VmFault> habits_of(const Examined& vm) {
+    std::vector<wire::VmFault> habits;
     if (!vm.is_defined) return habits;
     if (vm.autostart) habits.push_back({What::starts_itself, "", vm.uuid});
     const XmlDocument read(vm.xml);

@@ -61,7 +61,7 @@ struct FirmwareFile {
 std::vector<FirmwareFile> firmware_files(std::string_view xml);
 
 /// What libvirt would do with it here by itself, where it has it.
-std::vector<wire::GuestFault> habits_of(const Examined& vm);
+std::vector<wire::VmFault> habits_of(const Examined& vm);
 
 /// Does QEMU offer this processor as it is? What it offers only in part has to be compared feature
 /// by feature, which says no to some that are offered. `capabilities` are libvirt's of a domain.

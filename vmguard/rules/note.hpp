@@ -9,7 +9,7 @@
 // The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 
 #include <cstdint>
@@ -29,7 +29,7 @@ enum class Noted : std::uint8_t {
 inline constexpr std::size_t noted_words = 4;
 
 struct Note {
-    std::uint64_t since = 0;  ///< GuestDuty::since
+    std::uint64_t since = 0;  ///< VmDuty::since
     Noted what = Noted::begun;
 
     friend constexpr bool operator==(const Note&, const Note&) = default;

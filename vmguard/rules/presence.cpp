@@ -7,18 +7,18 @@ namespace inquest::vmguard {
 namespace {
 
 /// What a node owns, and what runs though it owns it not.
-bool is_worth_telling(const Guest& guest) {
+bool is_worth_telling(const LocalVm& guest) {
     return (guest.duty && is_ours(*guest.duty)) || (guest.is_guarded() && guest.is_active());
 }
 
 /// Between two tries it runs for a moment, and its disks are as they were.
-std::string silent_storage(const Guest& guest, Instant now) {
+std::string silent_storage(const LocalVm& guest, Instant now) {
     const bool is_stuck = guest.domain && guest.domain->is == DomainSeen::Is::stuck;
     const bool is_tried = guest.is_active() && now < after(guest.stuck, storage_settles);
     return is_stuck || is_tried ? guest.storage : "";
 }
 
-wire::GuestSeen told(const Guest& guest, const Judgement& judgement, Instant now) {
+wire::VmSeen told(const LocalVm& guest, const Judgement& judgement, Instant now) {
     const bool is_owned = guest.duty && !guest.behind && is_ours(*guest.duty);
     return {.uuid = guest.uuid,
             .epoch = is_owned ? guest.duty->epoch : 0,
@@ -31,19 +31,19 @@ wire::GuestSeen told(const Guest& guest, const Judgement& judgement, Instant now
 
 wire::Presence Reconciler::presence(const Clocks& now) const {
     const Ground ground = this->ground(now);
-    wire::Presence presence{.guests = Guests::none,
+    wire::Presence presence{.guests = RunningVms::none,
                             .trouble = ground.in_touch ? "" : listing_.trouble,
                             .memory_mib = listing_.memory_mib,
                             .memory_free_mib = listing_.memory_free_mib,
                             .vcpus = listing_.vcpus};
     for (const auto& [uuid, care] : cares_) {
-        if (care.guest.is_guarded() && care.guest.may_run()) presence.guests = Guests::some;
+        if (care.guest.is_guarded() && care.guest.may_run()) presence.guests = RunningVms::some;
         const bool has_room = presence.vms.size() < guarded_vms_max;
         if (has_room && is_worth_telling(care.guest))
             presence.vms.push_back(told(care.guest, judge(care.guest, ground), now.now));
     }
     // Before the first Duty nobody knows which domains are guarded.
-    if (!ground.in_touch || !duty_) presence.guests = Guests::unknown;
+    if (!ground.in_touch || !duty_) presence.guests = RunningVms::unknown;
     if (!ground.in_touch && presence.trouble.empty())
         presence.trouble = "the hypervisor has not answered yet";
     presence.failures = failures_;

@@ -37,7 +37,7 @@ Duration retry_after(std::uint32_t failures) {
 bool changes_what_runs(Deed deed) { return deed != Deed::secure && deed != Deed::unmark; }
 
 /// What follows from its success, until the next listing says so.
-void believe(Guest& guest, Deed deed) {
+void believe(LocalVm& guest, Deed deed) {
     using Is = DomainSeen::Is;
     if (deed == Deed::start)
         guest.domain = {.uuid = guest.uuid, .name = guest.name, .is = Is::running, .marked = true};
@@ -57,7 +57,7 @@ std::string quoted(const std::string& why) {
 Reconciler::Reconciler(const Notes& before, Duration shutdown_grace, const Definitions& definitions)
     : shutdown_grace_(shutdown_grace), notes_(before), wanted_(before) {
     for (const auto& [uuid, note] : before) {
-        Guest& guest = care(uuid).guest;
+        LocalVm& guest = care(uuid).guest;
         guest.note = note;
         guest.lives = note.what == Noted::begun;
     }
@@ -66,7 +66,7 @@ Reconciler::Reconciler(const Notes& before, Duration shutdown_grace, const Defin
 
 Reconciler::Care& Reconciler::care(const VmUuid& uuid) {
     const auto [place, is_new] = cares_.try_emplace(uuid);
-    Guest& guest = place->second.guest;
+    LocalVm& guest = place->second.guest;
     if (!is_new) return place->second;
     guest.uuid = uuid;
     guest.seen = in_touch_.value_or(Instant());
@@ -92,22 +92,22 @@ void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
     duty_ = duty;
     for (auto& [uuid, care] : cares_) {
         const bool is_named =
-            std::binary_search(duty.vms.begin(), duty.vms.end(), wire::GuestDuty{.uuid = uuid},
+            std::binary_search(duty.vms.begin(), duty.vms.end(), wire::VmDuty{.uuid = uuid},
                                [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
         if (is_named || !care.guest.duty) continue;
         care.guest.duty.reset();
         care.forgotten = now.now;
     }
-    for (const wire::GuestDuty& vm : duty.vms) assign(vm, now);
-    std::erase_if(failures_, [&](const wire::GuestFailure& failure) {
+    for (const wire::VmDuty& vm : duty.vms) assign(vm, now);
+    std::erase_if(failures_, [&](const wire::VmFailureSeen& failure) {
         return failure.number <= duty.failures_heard;
     });
     next_ = now.now;
 }
 
-void Reconciler::assign(const wire::GuestDuty& duty, const Clocks& now) {
+void Reconciler::assign(const wire::VmDuty& duty, const Clocks& now) {
     Care& care = this->care(duty.uuid);
-    Guest& guest = care.guest;
+    LocalVm& guest = care.guest;
     care.forgotten.reset();
     guest.behind = guest.note && duty.since > 0 && guest.note->since > duty.since;
     const bool is_new = !guest.duty || guest.duty->since != duty.since;
@@ -122,14 +122,14 @@ void Reconciler::assign(const wire::GuestDuty& duty, const Clocks& now) {
         const auto& handover = guest.domain ? guest.domain->handover : std::nullopt;
         if (handover && !handover->complete) guest.doubted = now.now;
     }
-    const bool shall_run = duty.part == wire::GuestPart::run;
+    const bool shall_run = duty.part == wire::VmPart::run;
     const bool goes_elsewhere = guest.duty && guest.duty->to != duty.to;
     if (is_new || shall_run) guest.shutdown_begun.reset();
     if (shall_run || goes_elsewhere) {
         guest.stays = false;
         guest.move_again.reset();
     }
-    if (duty.part == wire::GuestPart::arrive && (is_new || guest.duty->part != duty.part))
+    if (duty.part == wire::VmPart::arrive && (is_new || guest.duty->part != duty.part))
         care.asked = false;
     guest.name = duty.name;
     guest.duty = duty;
@@ -163,7 +163,7 @@ void Reconciler::see(const Listing& listing, const Clocks& now) {
         if (domain.marked && is_active(domain.is)) care(domain.uuid);
     }
     for (auto& [uuid, care] : cares_) {
-        Guest& guest = care.guest;
+        LocalVm& guest = care.guest;
         if (listing.asked <= guest.doubted) continue;
         guest.seen = listing.asked;
         guest.domain.reset();
@@ -181,7 +181,7 @@ void Reconciler::see(const Listing& listing, const Clocks& now) {
 
 /// It ran, and ended by itself?
 void Reconciler::observe(Care& care, const Clocks& now) {
-    Guest& guest = care.guest;
+    LocalVm& guest = care.guest;
     if (guest.is_active()) {
         guest.lives = guest.lives || !guest.is_in_hand(Deed::destroy);
         guest.strayed = false;
@@ -190,28 +190,28 @@ void Reconciler::observe(Care& care, const Clocks& now) {
         return;
     }
     if (guest.is_in_hand(Deed::start) || !std::exchange(guest.lives, false)) return;
-    const bool shall_run = guest.duty && guest.duty->part == wire::GuestPart::run;
+    const bool shall_run = guest.duty && guest.duty->part == wire::VmPart::run;
     const bool migrated = guest.domain && guest.domain->is == DomainSeen::Is::migrated;
     guest.strayed = migrated && !(guest.note && guest.note->what == Noted::leaving);
     if (shall_run && !migrated) fail(care, VmFailure::What::crashed, "it ended by itself", now);
 }
 
 void Reconciler::fail(Care& care, VmFailure::What what, const std::string& why, const Clocks& now) {
-    Guest& guest = care.guest;
+    LocalVm& guest = care.guest;
     ++care.failures_in_a_row;
     care.failed = now.now;
     guest.failure = cause_in(why, wire::guard_why_bytes_max);
     guest.retry_at = after(now.now, retry_after(care.failures_in_a_row));
     if (!guest.duty) return;
     const auto wall = std::chrono::duration_cast<std::chrono::seconds>(now.realtime).count();
-    if (failures_.size() >= wire::guest_failures_told_max) failures_.erase(failures_.begin());
+    if (failures_.size() >= wire::vm_failures_told_max) failures_.erase(failures_.begin());
     failures_.push_back({++last_failure_, guest.uuid, guest.duty->epoch, what, wall, why});
 }
 
 void Reconciler::done(const Outcome& outcome, const Clocks& now) {
     next_ = now.now;
     Care& care = this->care(outcome.uuid);
-    Guest& guest = care.guest;
+    LocalVm& guest = care.guest;
     guest.in_hand[static_cast<std::size_t>(outcome.deed)] = false;
     if (changes_what_runs(outcome.deed)) guest.doubted = now.now;
     if (guest.duty && !outcome.defined.empty()) care.follower.written(guest, outcome.defined);
@@ -257,7 +257,7 @@ void Reconciler::noted(const std::string& trouble, const Clocks& now) {
 }
 
 void Reconciler::probed(const VmUuid& uuid, const std::string& life, const Clocks& now) {
-    Guest& guest = care(uuid).guest;
+    LocalVm& guest = care(uuid).guest;
     guest.probing = false;
     guest.probed = now.now;
     guest.life_elsewhere = life;
@@ -291,7 +291,7 @@ Tasks Reconciler::step(const Clocks& now) {
 }
 
 void Reconciler::fetch(Care& care, const Clocks& now, Tasks& tasks) {
-    const Guest& guest = care.guest;
+    const LocalVm& guest = care.guest;
     if (now.now < after(care.fetched, ask_again)) return;
     const bool goes_on = guest.text.domain == guest.duty->domain;
     const std::size_t offset = goes_on ? guest.text.xml.size() : 0;
@@ -314,7 +314,7 @@ void Reconciler::fetch_ahead(const Clocks& now, Tasks& tasks) {
 std::optional<std::vector<Examined>> Reconciler::to_examine() const {
     std::vector<Examined> vms;
     for (const auto& [uuid, care] : cares_) {
-        const Guest& guest = care.guest;
+        const LocalVm& guest = care.guest;
         if (!guest.duty) continue;
         if (!guest.has_text() || !guest.was_listed()) return std::nullopt;
         const bool is_secured = guest.domain && guest.domain->marked;
@@ -329,7 +329,7 @@ std::optional<std::vector<Examined>> Reconciler::to_examine() const {
 
 void Reconciler::carry_out(Care& care, const Judgement& judgement, const Clocks& now,
                            Tasks& tasks) {
-    Guest& guest = care.guest;
+    LocalVm& guest = care.guest;
     const std::uint64_t noted = guest.note ? guest.note->since : 0;
     if (judgement.note && judgement.note->since >= noted &&
         !guest.is_ending(judgement.note->since)) {
@@ -346,7 +346,7 @@ void Reconciler::carry_out(Care& care, const Judgement& judgement, const Clocks&
 }
 
 void Reconciler::order(Care& care, Deed deed, const Clocks& now, Tasks& tasks) {
-    Guest& guest = care.guest;
+    LocalVm& guest = care.guest;
     if (guest.is_in_hand(deed) || now.now < after(care.refused, ask_again)) return;
     Order order{.deed = deed, .uuid = guest.uuid};
     if (deed == Deed::start) {
@@ -387,7 +387,7 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
     switch (question.operation) {
         case HookQuestion::Operation::migrate:
             if (found != cares_.end() && found->second.guest.duty &&
-                found->second.guest.duty->part == wire::GuestPart::arrive) {
+                found->second.guest.duty->part == wire::VmPart::arrive) {
                 found->second.asked = true;
                 return "";
             }
@@ -405,7 +405,7 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
     // libvirt asks twice for a guest that migrates in: `migrate`, then `prepare`. `virsh start`
     // asks only the second.
     const auto& duty = found->second.guest.duty;
-    const bool arrives = duty && duty->part == wire::GuestPart::arrive;
+    const bool arrives = duty && duty->part == wire::VmPart::arrive;
     const bool was_announced = std::exchange(found->second.asked, !arrives);
     if (arrives && !was_announced) return duty->owner + " owns it";
     return refusal_to_start(found->second.guest, ground(now));

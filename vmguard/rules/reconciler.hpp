@@ -1,12 +1,12 @@
 // Sees to it that the guarded VMs of this node are what they shall be: takes what is heard and
-// seen, and says what is to be done next. Pure: no clock, no socket, no libvirt; guest.hpp has the
-// rule for one VM.
+// seen, and says what is to be done next. Pure: no clock, no socket, no libvirt; local_vm.hpp has
+// the rule for one VM.
 #pragma once
 
 #include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/rules/follower.hpp"
-#include "vmguard/rules/guest.hpp"
+#include "vmguard/rules/local_vm.hpp"
 #include "vmguard/rules/offer.hpp"
 #include "vmguard/rules/tasks.hpp"
 
@@ -65,9 +65,9 @@ class Reconciler {
 
  private:
     struct Care {
-        Guest guest;
+        LocalVm guest;
         Follower follower;
-        wire::GuestState told = wire::GuestState::absent;  ///< in the log
+        wire::VmState told = wire::VmState::absent;  ///< in the log
         std::string why;
         std::uint32_t failures_in_a_row = 0;
         Instant failed;   ///< last
@@ -79,7 +79,7 @@ class Reconciler {
 
     Care& care(const VmUuid& uuid);
     Ground ground(const Clocks& now) const;
-    void assign(const wire::GuestDuty& duty, const Clocks& now);
+    void assign(const wire::VmDuty& duty, const Clocks& now);
     void fail(Care& care, VmFailure::What what, const std::string& why, const Clocks& now);
     void observe(Care& care, const Clocks& now);
     void carry_out(Care& care, const Judgement& judgement, const Clocks& now, Tasks& tasks);
@@ -103,13 +103,13 @@ class Reconciler {
     std::optional<Notes> writing_;
     Instant write_at_;  ///< not before
     std::string write_trouble_;
-    std::vector<wire::GuestFailure> failures_;  ///< not heard yet
+    std::vector<wire::VmFailureSeen> failures_;  ///< not heard yet
     std::uint32_t last_failure_ = 0;
     Instant next_;
     Identities identities_;
     std::optional<domain::Claims> claims_;
     Instant claimed_at_;
-    std::vector<wire::GuestRemark> second_writers_;
+    std::vector<wire::VmRemark> second_writers_;
     wire::DiskNews news_;  ///< of the last step
 };
 

@@ -38,7 +38,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
         claim_disks(now, tasks);
         find_second_writers(now);
     }
-    for (const wire::GuestRemark& remark : second_writers_)
+    for (const wire::VmRemark& remark : second_writers_)
         care(remark.vm).guest.holds.second_writer = remark.about;
     news_.remarks.insert(news_.remarks.begin(), second_writers_.begin(), second_writers_.end());
     for (const wire::DiskQuestion& question : duty_->heard.questions) {
@@ -79,7 +79,7 @@ void Reconciler::find_second_writers(Instant now) {
                                              domain::disks_of(other.live), identities_.at(now));
         if (found)
             second_writers_.push_back(
-                {*parse_uuid(found->claim.uuid), wire::GuestRemark::What::second_writer,
+                {*parse_uuid(found->claim.uuid), wire::VmRemark::What::second_writer,
                  fmt::format("the domain {} writes to its disk ({})", other.name, found->source)});
     }
 }
@@ -89,7 +89,7 @@ std::optional<Offer> Reconciler::offer(Candidate candidate, Instant asked) const
     if (listing_.asked < asked) return std::nullopt;
     Offer offer;
     for (const auto& [uuid, care] : cares_) {
-        const Guest& guest = care.guest;
+        const LocalVm& guest = care.guest;
         if (!guest.duty || !guest.domain || guest.domain->name != candidate.name) continue;
         if (!guest.has_text()) return std::nullopt;
         candidate.xml = offered(care.follower.definition(), guest.text.xml, candidate.xml);

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/client/command_line.hpp"
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <tl/expected.hpp>
 

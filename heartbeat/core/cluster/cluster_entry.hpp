@@ -5,7 +5,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/guest_entry.hpp"
+#include "heartbeat/core/cluster/vm_entry.hpp"
 
 #include <cstdint>
 #include <string>

@@ -4,8 +4,8 @@
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
-#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
@@ -299,7 +299,7 @@ Refusal make(ClusterState& state, const FenceResultRecorded& said) {
 Refusal make(ClusterState& state, const SelfFencingSet& said) {
     return set_self_fencing(state, said);
 }
-// guest_rules.hpp has those about guarded VMs.
+// vm_rules.hpp has those about guarded VMs.
 Refusal make(ClusterState& state, const XmlPart& said) { return take_xml(state, said); }
 Refusal make(ClusterState& state, const VmGuarded& said) { return guard(state, said); }
 Refusal make(ClusterState& state, const VmUnguarded& said) { return unguard(state, said); }

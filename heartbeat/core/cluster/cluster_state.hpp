@@ -7,7 +7,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/core/settings/grant.hpp"
 #include "heartbeat/core/settings/level.hpp"

@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
-#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 //
 // A state is copied at each entry, and all XML of a cluster is megabytes: so copies share one text,
 // which nobody changes. An entry has no room for a text either: it names one that came before, in
-// parts (guest_entry.hpp).
+// parts (vm_entry.hpp).
 #pragma once
 
 #include <cstddef>

@@ -1,8 +1,8 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/core/cluster/guest_rules.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/core/detector/pulse_watch.hpp"
-#include "heartbeat/core/node/guests.hpp"
 #include "heartbeat/core/node/ledger_told.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/core/settings/config.hpp"
 
 #include <cstdint>
@@ -80,8 +80,8 @@ struct ConnectionClosed {
 };
 
 /// Whether guarded VMs run here, from whoever knows; until then it is unknown.
-struct GuestsTold {
-    Guests guests = Guests::unknown;
+struct VmsTold {
+    RunningVms guests = RunningVms::unknown;
     /// Every one of them may go on without a lease: only a device's word proves this node off.
     bool outlive_lease = false;
 };
@@ -92,8 +92,8 @@ struct CondemnedTold {
     std::uint64_t condemnation = 0;  ///< its index
 };
 
-using Event = std::variant<BeatHeard, LocalHalfBroken, LocalHalfGood, Overrun, Wake, Leave,
-                           Reconfigured, LedgerTold, WatchdogOpened, GuestsTold, CondemnedTold,
-                           PulseSeen, ConnectionClosed>;
+using Event =
+    std::variant<BeatHeard, LocalHalfBroken, LocalHalfGood, Overrun, Wake, Leave, Reconfigured,
+                 LedgerTold, WatchdogOpened, VmsTold, CondemnedTold, PulseSeen, ConnectionClosed>;
 
 }  // namespace inquest

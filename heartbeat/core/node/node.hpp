@@ -78,7 +78,7 @@ class Node {
     const Roster& roster() const { return roster_; }
     /// This node's right to run guarded VMs, as of its last wake.
     const Lease& lease() const { return lease_; }
-    Guests guests() const { return guests_; }
+    RunningVms guests() const { return guests_; }
     /// Both clocks at its last wake.
     Reading latest_reading() const { return {woke_, raw_}; }
     /// What its supervisor says should it die; nothing once it leaves on purpose.
@@ -123,7 +123,7 @@ class Node {
     void on(const Reconfigured& reconfigured, Instant now, Actions& out);
     void on(const LedgerTold& told, Instant now, Actions& out);
     void on(const WatchdogOpened& opened, Instant now, Actions& out);
-    void on(const GuestsTold& told, Instant now, Actions& out);
+    void on(const VmsTold& told, Instant now, Actions& out);
     void on(const CondemnedTold& told, Instant now, Actions& out);
     void on(const PulseSeen& seen, Instant now, Actions& out);
     void on(const ConnectionClosed& closed, Instant now, Actions& out);
@@ -243,8 +243,8 @@ class Node {
     Warning warning_;
     Stopwatches stopwatches_;
     std::optional<OpenWatchdog> watchdog_;
-    Guests guests_ = Guests::unknown;
-    bool guests_outlive_lease_ = false;
+    RunningVms guests_ = RunningVms::unknown;
+    bool vms_outlive_lease_ = false;
     Duration raw_{};  ///< the bare oscillator at the last wake
     Instant woke_;    ///< when that was
     std::vector<LocalHalf> halves_;

@@ -14,15 +14,15 @@ void Node::on(const WatchdogOpened& opened, Instant now, Actions&) {
     promised_ = std::min(promised_, now);
 }
 
-void Node::on(const GuestsTold& told, Instant now, Actions&) {
+void Node::on(const VmsTold& told, Instant now, Actions&) {
     guests_ = told.guests;
-    guests_outlive_lease_ = told.guests == Guests::some && told.outlive_lease;
+    vms_outlive_lease_ = told.guests == RunningVms::some && told.outlive_lease;
     promised_ = std::min(promised_, now);
 }
 
 /// A lease allows it, whatever runs here; without one, only that nothing does that needs one.
 bool Node::may_feed(Instant now) const {
-    return guests_ == Guests::none || guests_outlive_lease_ ||
+    return guests_ == RunningVms::none || vms_outlive_lease_ ||
            lease_.remaining(reading(now)) > Duration::zero();
 }
 

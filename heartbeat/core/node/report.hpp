@@ -7,7 +7,7 @@
 #include "heartbeat/core/detector/path_state.hpp"
 #include "heartbeat/core/detector/spread.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
-#include "heartbeat/core/node/guests.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -90,7 +90,7 @@ struct WatchdogReport {
     Duration reset_within{};  ///< of the last feed that a lease allowed
     bool fed = false;
     std::optional<Duration> starved_for;
-    Guests guests = Guests::unknown;
+    RunningVms guests = RunningVms::unknown;
 };
 
 struct NodeReport {

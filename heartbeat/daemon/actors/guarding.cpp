@@ -124,7 +124,7 @@ void Guarding::tell_duty() {
     duty.lease = lease;
     duty.heard = hooks_.heard();
     duty.failures_heard = hooks_.failures_heard();
-    for (wire::GuestDuty& vm : duty.vms) {
+    for (wire::VmDuty& vm : duty.vms) {
         const auto word = overridden_.find(vm.uuid);
         if (word != overridden_.end() && word->second == vm.epoch)
             vm.vetoes = wire::Vetoes::overridden;

@@ -3,10 +3,10 @@
 // it.
 //
 //   what is agreed, this boot, its lease ──> Duty ──> guard
-//   guard ──> Presence ──> the watchdog, and the others (guest_reports.hpp)
+//   guard ──> Presence ──> the watchdog, and the others (vm_reports.hpp)
 #pragma once
 
-#include "heartbeat/core/node/guests.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/daemon/actors/guard_socket.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"

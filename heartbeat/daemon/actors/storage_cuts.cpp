@@ -135,9 +135,10 @@ void StorageCuts::hold_starts(const Surroundings& now) {
     if (all_lifted())
         holds_starts_ = false;
     else if (holds_starts_)
-        holds_starts_ = now.guests != Guests::some;
+        holds_starts_ = now.guests != RunningVms::some;
     else
-        holds_starts_ = now.guests == Guests::none && !owns_any_in(now.state, self_, incarnation_);
+        holds_starts_ =
+            now.guests == RunningVms::none && !owns_any_in(now.state, self_, incarnation_);
 }
 
 void StorageCuts::answered(const std::string& device, bool done, const std::string& why,

@@ -14,7 +14,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/node/guests.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
 
 #include <cstdint>
 #include <map>
@@ -32,7 +32,7 @@ class StorageCuts {
         /// This boot is granted a lease, and follows a coordinator: it would know of a
         /// condemnation.
         bool in_touch = false;
-        Guests guests = Guests::unknown;  ///< that run here
+        RunningVms guests = RunningVms::unknown;  ///< that run here
         Instant now{};
     };
     struct Turn {

@@ -5,7 +5,7 @@
 #include "heartbeat/daemon/control/link_replies.hpp"
 #include "heartbeat/daemon/control/replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
-#include "heartbeat/guests/guest_findings.hpp"
+#include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
 
 #include <fmt/format.h>
@@ -289,12 +289,12 @@ void check_fences(const Knowledge& k, ordered_json& checks) {
 }
 
 /// Where a guest's fault is one of this node, or would keep it from being started.
-void check_guest(const GuardedVm& vm, const wire::GuestSeen& seen, ordered_json& checks) {
+void check_vm(const GuardedVm& vm, const wire::VmSeen& seen, ordered_json& checks) {
     const std::string name = "vm " + vm.name;
     if (!seen.storage.empty())
         checks.push_back(check(name, "failed", "its storage does not answer: " + seen.storage,
                                "mend the way to its storage, or move it: `inquest vm move`"));
-    else if (seen.state == wire::GuestState::vetoed || seen.state == wire::GuestState::failed)
+    else if (seen.state == wire::VmState::vetoed || seen.state == wire::VmState::failed)
         checks.push_back(check(name, "warning",
                                fmt::format("{}: {}", wire::word(seen.state), seen.why),
                                "see `inquest explain " + vm.name + "`"));
@@ -313,9 +313,9 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
                                "and the storage of their disks answer on this node"));
         return;
     }
-    const std::vector<guests::GuestFinding> findings =
-        guests::guest_findings(*k.fitness, state, self);
-    for (const guests::GuestFinding& finding : findings)
+    const std::vector<guests::HostFinding> findings =
+        guests::host_findings(*k.fitness, state, self);
+    for (const guests::HostFinding& finding : findings)
         checks.push_back(check(name, "warning", finding.what, finding.remedy));
     if (findings.empty())
         checks.push_back(check(name, "ok", "this node has what they need to run here", ""));
@@ -330,11 +330,11 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
     const AgreedMember* member = state.member(self);
     for (const GuardedVm& vm : state.vms.list) {
         for (const guests::VmFinding& finding :
-             guests::findings_of(state, runner->guest_view(), vm, k.clocks.now))
+             guests::findings_of(state, runner->vm_view(), vm, k.clocks.now))
             checks.push_back(check("vm " + vm.name, "warning", finding.what, finding.remedy));
     }
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
-    const guests::GuestView::Room* room = runner->guest_view().room(self, k.clocks.now);
+    const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
     if (room == nullptr || !room->ready) {
         checks.push_back(check("guard", "warning",
                                room == nullptr ? "inquest-guardd does not run" : room->trouble,
@@ -348,8 +348,8 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
                            ""));
     check_fitness(k, state, self, checks);
     for (const GuardedVm& vm : state.vms.list) {
-        const wire::GuestSeen* seen = runner->guest_view().guest(self, vm.uuid, k.clocks.now);
-        if (seen != nullptr) check_guest(vm, *seen, checks);
+        const wire::VmSeen* seen = runner->vm_view().guest(self, vm.uuid, k.clocks.now);
+        if (seen != nullptr) check_vm(vm, *seen, checks);
     }
 }
 

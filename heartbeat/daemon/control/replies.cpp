@@ -4,9 +4,9 @@
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
-#include "heartbeat/daemon/control/guest_replies.hpp"
 #include "heartbeat/daemon/control/history_replies.hpp"
 #include "heartbeat/daemon/control/link_replies.hpp"
+#include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
@@ -127,7 +127,7 @@ std::optional<Explanation> last_words_of(const std::string& name, const Knowledg
 }
 
 /// What the member has committed about itself; null: it enforces nothing.
-ordered_json terms_of(MemberId id, const Knowledge& k) {
+ordered_json self_fencing_of(MemberId id, const Knowledge& k) {
     if (!k.membership.follows_ledger()) return nullptr;
     const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
     if (member == nullptr || !member->self_fencing) return nullptr;
@@ -157,8 +157,8 @@ Pronounced pronounced(Verdict heard, const std::string& reason, MemberId id, con
     const bool is_heard = heard == Verdict::alive || heard == Verdict::degraded;
     const AgreementRunner* runner = k.membership.runner();
     if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
-    const std::string storage = guests::storage_trouble(runner->agreement().state(),
-                                                        runner->guest_view(), id, k.clocks.now);
+    const std::string storage =
+        guests::storage_trouble(runner->agreement().state(), runner->vm_view(), id, k.clocks.now);
     if (storage.empty()) return {word(heard), reason, ""};
     return {word(Verdict::degraded), reason.empty() ? storage : storage + "; " + reason, storage};
 }
@@ -173,7 +173,7 @@ ordered_json peer(const PeerReport& report, const Knowledge& k) {
             {"role", member.role == Role::witness ? "witness" : "voter"},
             {"standing", member.joined ? "joined" : "invited"},
             {"maintenance", in_maintenance(member.id, k)},
-            {"terms", terms_of(member.id, k)},
+            {"terms", self_fencing_of(member.id, k)},
             {"condemned", condemned(member.id, k)},
             {"self_fence_left_ms", ms(report.self_fence_left)},
             {"safe_at", safe_at(report.self_fence_left, k)},
@@ -414,7 +414,7 @@ std::string status_reply(const Knowledge& k) {
                  {"lease", lease(report.lease)},
                  {"guests", word(report.watchdog.guests)},
                  {"watchdog", watchdog(report.watchdog, k)},
-                 {"terms", terms_of(k.node.roster().id(k.node.roster().self()), k)},
+                 {"terms", self_fencing_of(k.node.roster().id(k.node.roster().self()), k)},
                  {"peers", std::move(peers)},
                  {"flapping", flapping(k)},
                  {"matrix", matrix(report, k)},
@@ -485,7 +485,7 @@ std::string explain_reply(const Knowledge& k, const std::string& node) {
     const std::string& name = node == "self" ? report.name : node;
     auto explanation = k.node.explain(name, k.clocks.now);
     if (!explanation) {
-        const auto guest = explained_guest(k, name);
+        const auto guest = explained_vm(k, name);
         if (!guest) return no_such_node(node, k);
         ordered_json json{{"vm", name}, {"state", guest->state}, {"observer", report.name}};
         json.update(tree(guest->explanation, k));

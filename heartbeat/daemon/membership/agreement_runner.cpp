@@ -282,7 +282,7 @@ void AgreementRunner::arm() { timer_.set(agreement_.next_deadline()); }
 void AgreementRunner::heard(const bus::Message& message) {
     if (message.kind == bus::Kind::probe) return;
     if (message.kind == bus::Kind::sight) return take_sight(message);
-    if (message.kind == bus::Kind::guests) return take_guests(message);
+    if (message.kind == bus::Kind::guests) return take_vms(message);
     step(agreement::Heard{message.sender, channel_of(message.kind), message.body});
 }
 
@@ -370,7 +370,7 @@ void AgreementRunner::followed() {
     probes_.follow(agreement_.state(), read_clocks().now);
     cuts_.follow(agreement_.state(), read_clocks().now);
     view_.follow(agreement_.state());
-    guest_view_.follow(agreement_.state());
+    vm_view_.follow(agreement_.state());
     see_to_storage();
     reports_.press(agreement_.state());
     followers_.followed(agreement_.state());
@@ -580,7 +580,7 @@ void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) 
     step(guests::hypervisor_seen(presence, leased));
     reports_.take(presence);
     reports_.press(agreement_.state());
-    tell_guests(presence ? presence->news : wire::DiskNews());
+    tell_vms(presence ? presence->news : wire::DiskNews());
 }
 
 void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {
@@ -590,10 +590,10 @@ void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {
 
 /// The others hear of it at once, and again with what the guard says a second later: what is lost
 /// on the way is not sent again.
-void AgreementRunner::tell_guests(const wire::DiskNews& news) {
-    const wire::GuestSight sight = reports_.sight();
-    guest_view_.take(identity_.self, sight, read_clocks().now);
-    guest_view_.take_news(identity_.self, news, read_clocks().now);
+void AgreementRunner::tell_vms(const wire::DiskNews& news) {
+    const wire::VmSight sight = reports_.sight();
+    vm_view_.take(identity_.self, sight, read_clocks().now);
+    vm_view_.take_news(identity_.self, news, read_clocks().now);
     std::vector<wire::Bytes> bodies = wire::encode(sight);
     for (wire::Bytes& body : wire::encode(news)) bodies.push_back(std::move(body));
     for (const wire::Bytes& body : bodies) {
@@ -603,11 +603,11 @@ void AgreementRunner::tell_guests(const wire::DiskNews& news) {
     }
 }
 
-void AgreementRunner::take_guests(const bus::Message& message) {
-    const auto sight = wire::decode_guest_sight(message.body);
-    if (sight) guest_view_.take(message.sender, *sight, read_clocks().now);
+void AgreementRunner::take_vms(const bus::Message& message) {
+    const auto sight = wire::decode_vm_sight(message.body);
+    if (sight) vm_view_.take(message.sender, *sight, read_clocks().now);
     const auto news = wire::decode_disk_news(message.body);
-    if (news && guest_view_.take_news(message.sender, *news, read_clocks().now))
+    if (news && vm_view_.take_news(message.sender, *news, read_clocks().now))
         followers_.disk_news();
 }
 

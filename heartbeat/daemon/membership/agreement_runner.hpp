@@ -24,8 +24,8 @@
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/log_limit.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
-#include "heartbeat/guests/guest_reports.hpp"
-#include "heartbeat/guests/guest_view.hpp"
+#include "heartbeat/guests/vm_reports.hpp"
+#include "heartbeat/guests/vm_view.hpp"
 #include "heartbeat/store/ledger_writer.hpp"
 #include "heartbeat/wire/keys.hpp"
 
@@ -100,7 +100,7 @@ class AgreementRunner final : private bus::Sink {
     void move(const Proposals& proposals) { step(proposals); }
 
     /// What this node says of itself, as soon as the others can hear it.
-    void show(const std::optional<Watchdog>& watchdog, Guests guests) {
+    void show(const std::optional<Watchdog>& watchdog, RunningVms guests) {
         watchdog_ = watchdog;
         guests_ = guests;
         see_to_storage();
@@ -126,7 +126,7 @@ class AgreementRunner final : private bus::Sink {
     /// And what the other members have told of theirs.
     const FenceView& fence_view() const { return view_; }
     /// How the guarded VMs fare, as every member tells it.
-    const guests::GuestView& guest_view() const { return guest_view_; }
+    const guests::VmView& vm_view() const { return vm_view_; }
     bus::Counters counters() const { return bus_->counters(); }
     /// For how long the disk of the ledger has not answered; zero: it owes nothing.
     Duration disk_owes(Instant now) const {
@@ -177,8 +177,8 @@ class AgreementRunner final : private bus::Sink {
     void judge_fencing();
     void see_to_storage();
     void heed_attempts(const agreement::Applied& applied);
-    void tell_guests(const wire::DiskNews& news);
-    void take_guests(const bus::Message& message);
+    void tell_vms(const wire::DiskNews& news);
+    void take_vms(const bus::Message& message);
     void take_answer(const store::Answer& answer);
     void tell_space(store::Space space);
     std::string name_of(MemberId member) const;
@@ -199,7 +199,7 @@ class AgreementRunner final : private bus::Sink {
     BootTimer timer_;
     std::string name_;
     std::optional<Watchdog> watchdog_;
-    Guests guests_ = Guests::unknown;
+    RunningVms guests_ = RunningVms::unknown;
     std::optional<RequestId> showing_;        ///< the request by which this node joins
     std::optional<RequestId> counting_;       ///< the request that tells of its boot
     std::optional<RequestId> telling_fence_;  ///< the request that tells of a fence device
@@ -208,8 +208,8 @@ class AgreementRunner final : private bus::Sink {
     FenceProbes probes_;
     StandingCuts cuts_;
     FenceView view_;
-    guests::GuestReports reports_;
-    guests::GuestView guest_view_;
+    guests::VmReports reports_;
+    guests::VmView vm_view_;
     MemberId coordinator_;                       ///< as told last
     LedgerTold ledger_told_;                     ///< as told last
     store::Space space_ = store::Space::enough;  ///< as told last

@@ -183,7 +183,7 @@ class Translator {
     }
 
  private:
-    static Answer answer(guests::GuestAnswer sentence) {
+    static Answer answer(guests::VmAnswer sentence) {
         if (!sentence) return tl::unexpected(std::move(sentence.error()));
         return AskedChange{std::move(sentence->body), {}, sentence->more};
     }

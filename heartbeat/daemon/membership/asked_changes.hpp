@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/guests/asked_guests.hpp"
+#include "heartbeat/guests/asked_vms.hpp"
 #include "heartbeat/wire/change.hpp"
 #include "heartbeat/wire/join_token.hpp"
 #include "heartbeat/wire/local.hpp"

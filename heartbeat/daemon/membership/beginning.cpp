@@ -24,7 +24,7 @@ fs::path ledger_file(const fs::path& state) { return state / "ledger.db"; }
 
 // ---- The founding -------------------------------------------------------------------------------
 
-AgreedPath terms_of(const config::HostConfig& here, std::size_t place) {
+AgreedPath settings_of(const config::HostConfig& here, std::size_t place) {
     const PathConfig& path = here.cluster.paths[place];
     return {.name = path.name,
             .kind = path.kind,
@@ -54,7 +54,7 @@ std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
     bodies.emplace_back(Founded{here.cluster.name, uuid, here.cluster.timing});
     for (std::size_t place = 0; place < here.cluster.paths.size(); ++place)
         bodies.emplace_back(
-            PathSet{PathId(static_cast<std::uint8_t>(place)), terms_of(here, place)});
+            PathSet{PathId(static_cast<std::uint8_t>(place)), settings_of(here, place)});
     if (here.cluster.storm != StormGuard{}) bodies.emplace_back(StormGuardSet{here.cluster.storm});
     bodies.emplace_back(Invited{founder(here)});
     for (const AgreedKey& key : wire::agreed_keys(keys)) bodies.emplace_back(KeyAdded{key});

@@ -98,7 +98,7 @@ bool was_removed(const ClusterState& state, MemberId self) {
 }
 
 void carry_out_recovery(const std::filesystem::path& state, const Identity& identity,
-                        Belongings& found) {
+                        MembershipStart& found) {
     LedgerStart& start = found.start;
     auto recovered = recover(state, identity, found.files.config, std::move(*start.opened));
     if (!recovered) throw service::Failure(recovered.error());
@@ -110,14 +110,14 @@ void carry_out_recovery(const std::filesystem::path& state, const Identity& iden
 
 }  // namespace
 
-Belongings gather(const Identity& identity, const std::filesystem::path& etc,
-                  const std::filesystem::path& state, HostFiles files) {
+MembershipStart gather(const Identity& identity, const std::filesystem::path& etc,
+                       const std::filesystem::path& state, HostFiles files) {
     auto keys = config::read_keys(etc);
     if (!keys) throw service::Failure(to_string(keys.error()));
     const KeysText wiped(*keys);
     auto start = begin_membership(state, files.config, *keys, wall_seconds());
     if (!start) throw service::Failure(start.error());
-    Belongings found{std::move(*start), std::nullopt, std::move(files)};
+    MembershipStart found{std::move(*start), std::nullopt, std::move(files)};
     if (!found.start.opened) return found;
 
     carry_out_recovery(state, identity, found);
@@ -244,7 +244,7 @@ void Membership::move(const Proposals& proposals) {
     if (runner_ != nullptr && !removed()) runner_->move(proposals);
 }
 
-void Membership::show(const std::optional<Watchdog>& watchdog, Guests guests) {
+void Membership::show(const std::optional<Watchdog>& watchdog, RunningVms guests) {
     if (runner_ != nullptr && !removed()) runner_->show(watchdog, guests);
 }
 

@@ -29,7 +29,7 @@
 namespace inquest::daemon {
 
 /// What a start finds, before the loop begins.
-struct Belongings {
+struct MembershipStart {
     LedgerStart start;
     std::optional<agreement::Agreement> agreement;  ///< where there is a ledger
     HostFiles files;                                ///< as agreed, where anything was
@@ -38,8 +38,8 @@ struct Belongings {
 
 /// Opens the ledger where there is one, and turns what was agreed into what the node runs with.
 /// Throws Failure.
-Belongings gather(const Identity& identity, const std::filesystem::path& etc,
-                  const std::filesystem::path& state, HostFiles files);
+MembershipStart gather(const Identity& identity, const std::filesystem::path& etc,
+                       const std::filesystem::path& state, HostFiles files);
 
 class Membership {
  public:
@@ -88,7 +88,7 @@ class Membership {
     /// What this node's core would have the members decide.
     void move(const Proposals& proposals);
     /// What this node has to say of itself: its watchdog, once it is open, and its guests.
-    void show(const std::optional<Watchdog>& watchdog, Guests guests);
+    void show(const std::optional<Watchdog>& watchdog, RunningVms guests);
     /// Another member says that this one was removed.
     void dismissed(MemberId by, std::uint64_t index);
 

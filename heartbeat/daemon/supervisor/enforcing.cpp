@@ -31,7 +31,7 @@ Enforcing::Enforcing(const Parts& parts)
       watchdog_mark_(parts.state / "watchdog.boot", parts.boot_id),
       guard_mark_(parts.state / "guard.boot", parts.boot_id),
       guard_was_here_(guard_mark_.is_set()),
-      guests_(guard_was_here_ ? Guests::unknown : Guests::none) {}
+      guests_(guard_was_here_ ? RunningVms::unknown : RunningVms::none) {}
 
 void Enforcing::consider(const Node& node, const config::HostConfig& config, Armed armed,
                          Instant now) {
@@ -69,7 +69,7 @@ std::optional<WatchdogOpened> Enforcing::take_news() {
     ::fcntl(fd_.get(), F_SETFL, ::fcntl(fd_.get(), F_GETFL) | O_NONBLOCK);
     accept(std::get<wire::WatchdogIsOpen>(news->told));
     if (!leaving_) return WatchdogOpened{feed_interval(timeout_), watchdog_->reset_within};
-    if (guests_ == Guests::none) close();
+    if (guests_ == RunningVms::none) close();
     return std::nullopt;
 }
 
@@ -127,10 +127,10 @@ void Enforcing::feed() {
 
 /// The mark is there before anybody relies on this guard: the first word of a boot waits for a
 /// disk.
-std::optional<std::string> Enforcing::guard_says(Guests guests) {
+std::optional<std::string> Enforcing::guard_says(RunningVms guests) {
     if (!guard_was_here_) {
         if (auto problem = guard_mark_.set()) {
-            guests_ = Guests::unknown;
+            guests_ = RunningVms::unknown;
             return problem;
         }
         guard_was_here_ = true;
@@ -143,7 +143,7 @@ std::optional<std::string> Enforcing::guard_says(Guests guests) {
 void Enforcing::leave() {
     leaving_ = true;
     if (!watchdog_) return;
-    if (guests_ == Guests::none) return close();
+    if (guests_ == RunningVms::none) return close();
     journal_.say(Level::error,
                  fmt::format("guarded VMs may run here (guests: {}): the watchdog stays armed, and "
                              "resets this machine within {}",

@@ -10,8 +10,8 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/node/guests.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/daemon/host/boot_mark.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
@@ -39,12 +39,12 @@ class Enforcing {
     std::optional<WatchdogOpened> take_news();
     void feed();
     /// A guard says what runs, or has gone. Error: why that cannot be noted; then it is not known.
-    std::optional<std::string> guard_says(Guests guests);
-    void guard_left() { guests_ = Guests::unknown; }
+    std::optional<std::string> guard_says(RunningVms guests);
+    void guard_left() { guests_ = RunningVms::unknown; }
     /// The daemon leaves, or takes no part any more: a watchdog that nobody needs is switched off.
     void leave();
 
-    Guests guests() const { return guests_; }
+    RunningVms guests() const { return guests_; }
     /// What this boot says of itself to the others; nothing while no watchdog is open.
     const std::optional<Watchdog>& watchdog() const { return watchdog_; }
     /// "iTCO_wdt, 4 s"; empty while none is open.
@@ -65,7 +65,7 @@ class Enforcing {
     BootMark watchdog_mark_;
     BootMark guard_mark_;
     bool guard_was_here_;  ///< in this boot; the mark says so
-    Guests guests_;
+    RunningVms guests_;
     Descriptor fd_;
     std::optional<watchdog::Feeder> feeder_;  ///< of a driver that blocks
     std::optional<Watchdog> watchdog_;

@@ -26,10 +26,10 @@ bool write_all(const std::filesystem::path& folder) {
     const VmUuid mail{std::byte{2}};
     Duty duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
     duty.lease = {{at(100s), 99s}, 5s};
-    duty.vms = {{.uuid = web, .name = "web", .owner = "n1", .epoch = 4, .part = GuestPart::run},
+    duty.vms = {{.uuid = web, .name = "web", .owner = "n1", .epoch = 4, .part = VmPart::run},
                 {.uuid = mail, .name = "mail", .owner = "n2", .epoch = 2}};
-    Presence presence{.guests = Guests::some, .memory_mib = 64'000, .vcpus = 16};
-    presence.vms = {{web, 4, GuestState::paused, "no lease", "paused at an I/O error"}};
+    Presence presence{.guests = RunningVms::some, .memory_mib = 64'000, .vcpus = 16};
+    presence.vms = {{web, 4, VmState::paused, "no lease", "paused at an I/O error"}};
     presence.failures = {{1, web, 4, VmFailure::What::crashed, 1'790'000'000, "it ended"}};
     const DomainFound found{.name = "web", .problems = {"disk vda"}, .uuid = web, .xml_bytes = 0};
     return write(folder / "duty", encode(GuardOrder(duty))) &&

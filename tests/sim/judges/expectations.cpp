@@ -1,6 +1,6 @@
 #include "tests/sim/judges/expectations.hpp"
 
-#include "tests/sim/judges/guest_state.hpp"
+#include "tests/sim/judges/vm_state.hpp"
 #include "tests/sim/story/question_reader.hpp"
 #include "tests/sim/story/verbs.hpp"
 #include "tests/sim/world/vms.hpp"
@@ -103,10 +103,10 @@ void Expectations::note(Said said) {
 }
 
 void Expectations::happened(const World& world, const Event& event) {
-    if (world.vms() > 0) look_at_guests(world);
+    if (world.vms() > 0) look_at_vms(world);
     for (const std::size_t vm : event.vms) {
-        if (event.verb == Verb::expect) expect_guest(world, event, vm);
-        if (event.verb == Verb::never) never_guest(world, event, vm);
+        if (event.verb == Verb::expect) expect_vm(world, event, vm);
+        if (event.verb == Verb::never) never_vm(world, event, vm);
     }
     for (const std::size_t node : event.nodes) {
         if (event.verb == Verb::expect) expect(world, event, node);
@@ -163,37 +163,37 @@ void Expectations::never_said(const World& world, const Event& event, std::size_
 
 // ---- What guests do, whoever says what of it ----------------------------------------------------
 
-void Expectations::hypervisor_worked(const World& world, std::size_t) { look_at_guests(world); }
+void Expectations::hypervisor_worked(const World& world, std::size_t) { look_at_vms(world); }
 
-void Expectations::look_at_guests(const World& world) {
+void Expectations::look_at_vms(const World& world) {
     for (std::size_t vm = 1; vm <= world.vms(); ++vm) {
         const Nodes where = world.executing(vm_uuid(vm));
         const bool has_run = std::any_of(done_.begin(), done_.end(),
                                          [&](const Done& done) { return done.vm == vm; });
-        if (where.empty() && has_run) note_guest(world, vm, std::string(guest_words[1]));
-        if (!where.empty()) note_guest(world, vm, std::string(guest_words[0]));
+        if (where.empty() && has_run) note_vm(world, vm, std::string(vm_words[1]));
+        if (!where.empty()) note_vm(world, vm, std::string(vm_words[0]));
         for (const std::size_t place : where)
-            note_guest(world, vm, fmt::format("{}@{}", guest_words[0], name(world, place)));
+            note_vm(world, vm, fmt::format("{}@{}", vm_words[0], name(world, place)));
     }
 }
 
-void Expectations::note_guest(const World& world, std::size_t vm, std::string word) {
+void Expectations::note_vm(const World& world, std::size_t vm, std::string word) {
     const bool known = std::any_of(done_.begin(), done_.end(), [&](const Done& done) {
         return done.vm == vm && done.word == word;
     });
     if (!known) done_.push_back({vm, std::move(word), world.now()});
 }
 
-void Expectations::expect_guest(const World& world, const Event& event, std::size_t vm) {
+void Expectations::expect_vm(const World& world, const Event& event, std::size_t vm) {
     if (vm > world.vms())
         return violate(world, event, "expect", fmt::format("there is no {}", vm_name(vm)));
-    const std::string is = guest_state(world, vm);
-    if (is == event.word || (event.word == guest_words[0] && is.starts_with(event.word))) return;
+    const std::string is = vm_state(world, vm);
+    if (is == event.word || (event.word == vm_words[0] && is.starts_with(event.word))) return;
     violate(world, event, "expect",
             fmt::format("{} is {}, expected {}", vm_name(vm), is, event.word));
 }
 
-void Expectations::never_guest(const World& world, const Event& event, std::size_t vm) {
+void Expectations::never_vm(const World& world, const Event& event, std::size_t vm) {
     for (const Done& done : done_) {
         if (done.vm != vm || done.word != event.word) continue;
         violate(world, event, "never",

@@ -35,10 +35,10 @@ class Expectations : public Watcher {
     void violate(const World& world, const Event& event, std::string rule, std::string what);
 
     // Of guests.
-    void look_at_guests(const World& world);
-    void note_guest(const World& world, std::size_t vm, std::string word);
-    void expect_guest(const World& world, const Event& event, std::size_t vm);
-    void never_guest(const World& world, const Event& event, std::size_t vm);
+    void look_at_vms(const World& world);
+    void note_vm(const World& world, std::size_t vm, std::string word);
+    void expect_vm(const World& world, const Event& event, std::size_t vm);
+    void never_vm(const World& world, const Event& event, std::size_t vm);
 
     struct Done {
         std::size_t vm;

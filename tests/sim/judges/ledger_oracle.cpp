@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/ledger_codec.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/world/world.hpp"

@@ -1,7 +1,7 @@
 // What is owed at the end, where all faults have been over for long enough: the running are well to
 // each other, and of the gone all say the same.
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/core/cluster/guest_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "tests/sim/judges/membership.hpp"
@@ -32,9 +32,9 @@ Duration settling(const Timing& timing) {
 
 /// Until a guest runs again: who asks for something of its own asks anew after half a minute, and
 /// nothing that a VM needs waits for longer.
-constexpr Duration guests_within = 32s;
+constexpr Duration vms_within = 32s;
 /// From what is agreed until the guest runs; a guard may have to come first.
-constexpr Duration guest_starts_within = 8s;
+constexpr Duration vm_starts_within = 8s;
 
 bool is_well(const World& world, const Facts& facts) {
     for (std::size_t a = 0; a < world.size(); ++a) {
@@ -87,7 +87,7 @@ void Oracle::Memory::judge_end(const World& world) {
     }
     if (!has_quorum(together, world.host(*best).node().roster().voters())) return;
     const ClusterState& state = world.host(*best).scribe().agreement().state();
-    if (calm >= settling(timing) + guests_within) judge_guests(world, state, running);
+    if (calm >= settling(timing) + vms_within) judge_vms(world, state, running);
     for (std::size_t peer = 0; peer < world.size(); ++peer) {
         const AgreedMember* member = state.member(name(peer));
         const bool here = std::find(running.begin(), running.end(), peer) != running.end();
@@ -143,9 +143,9 @@ void Oracle::Memory::judge_lease(const World& world, std::size_t host,
 
 /// A VM that shall run waits only for a proof that its owner, which is gone, does not run it any
 /// more, or for a node that may own it.
-void Oracle::Memory::judge_guests(const World& world, const ClusterState& state,
-                                  const std::vector<std::size_t>& running) {
-    if (state.armed == Armed::no || world.now() - agreed_last < guest_starts_within) return;
+void Oracle::Memory::judge_vms(const World& world, const ClusterState& state,
+                               const std::vector<std::size_t>& running) {
+    if (state.armed == Armed::no || world.now() - agreed_last < vm_starts_within) return;
     const auto sees_to_its_own = [&](MemberId member) {
         const auto place = world.place(member);
         const AgreedMember* owner = state.member(member);
@@ -170,8 +170,7 @@ void Oracle::Memory::judge_guests(const World& world, const ClusterState& state,
         const bool has_a_place = std::any_of(running.begin(), running.end(),
                                              [&](std::size_t host) { return could_own(vm, host); });
         if (has_a_place)
-            broken(world, Rule::guests_run_again,
-                   fmt::format("{} runs nowhere, and could", vm.name));
+            broken(world, Rule::vms_run_again, fmt::format("{} runs nowhere, and could", vm.name));
     }
 }
 

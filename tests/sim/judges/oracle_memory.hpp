@@ -14,9 +14,9 @@ enum class Rule : std::uint8_t {
     one_owner,
     no_start_without_proof,
     no_fence_without_condemnation,
-    no_guests_without_lease,
+    no_vms_without_lease,
     heard_is_not_condemned,
-    guests_run_again,
+    vms_run_again,
     ownership_ends_by_proof,
     no_false_loss,
     quorum,
@@ -70,8 +70,8 @@ struct Oracle::Memory {
     void judge_running(const World& world, std::size_t host,
                        const std::vector<std::size_t>& running);
     void judge_lease(const World& world, std::size_t host, const std::vector<std::size_t>& running);
-    void judge_guests(const World& world, const ClusterState& state,
-                      const std::vector<std::size_t>& running);
+    void judge_vms(const World& world, const ClusterState& state,
+                   const std::vector<std::size_t>& running);
     bool newest_word_is_goodbye(const World& world, std::size_t peer,
                                 const std::vector<std::size_t>& running) const;
     void judge_gone(const World& world, std::size_t peer, const std::vector<std::size_t>& running);

@@ -3,13 +3,13 @@
 #include "tests/sim/judges/disk_oracle.hpp"
 #include "tests/sim/judges/expectations.hpp"
 #include "tests/sim/judges/fence_oracle.hpp"
-#include "tests/sim/judges/guest_oracle.hpp"
-#include "tests/sim/judges/guest_state.hpp"
 #include "tests/sim/judges/invariants.hpp"
 #include "tests/sim/judges/lease_oracle.hpp"
 #include "tests/sim/judges/ledger_oracle.hpp"
 #include "tests/sim/judges/log.hpp"
 #include "tests/sim/judges/owner_oracle.hpp"
+#include "tests/sim/judges/vm_oracle.hpp"
+#include "tests/sim/judges/vm_state.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
@@ -34,7 +34,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     Oracle oracle(scenario.cluster);
     LedgerOracle ledgers(authentication);
     LeaseOracle leases(scenario.cluster.members.size());
-    GuestOracle guests;
+    VmOracle guests;
     FenceOracle fences;
     OwnerOracle owners;
     DiskOracle disks;
@@ -66,7 +66,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     }
     for (const auto* breaches : {&owners.breaches(), &disks.breaches()})
         outcome.breaches.insert(outcome.breaches.end(), breaches->begin(), breaches->end());
-    for (std::size_t vm = 1; vm <= world.vms(); ++vm) outcome.vms.push_back(guest_state(world, vm));
+    for (std::size_t vm = 1; vm <= world.vms(); ++vm) outcome.vms.push_back(vm_state(world, vm));
     outcome.acknowledged = ledgers.acknowledged();
     std::stable_sort(outcome.violations.begin(), outcome.violations.end(),
                      [](const Violation& a, const Violation& b) { return a.when < b.when; });

@@ -46,11 +46,11 @@ class Arguments {
                 if (has(1)) node_device();
                 break;
             case Shape::vms:
-                if (has(1)) read_guests(rest_, names_, event_);
+                if (has(1)) read_vms(rest_, names_, event_);
                 break;
             case Shape::vms_node:
                 if (!has(2)) break;
-                read_guests(rest_.first(rest_.size() - 1), names_, event_);
+                read_vms(rest_.first(rest_.size() - 1), names_, event_);
                 names_.nodes(rest_.last(1), event_.nodes);
                 break;
             case Shape::vms_storage:
@@ -120,7 +120,7 @@ class Arguments {
         event_.word = rest_.back();
         if (event_.word != "shared" && event_.word != "local")
             return names_.note(shown(rest_.back()) + " is neither shared nor local", form());
-        read_guests(rest_.first(rest_.size() - 1), names_, event_);
+        read_vms(rest_.first(rest_.size() - 1), names_, event_);
     }
 
     /// Two sides with an arrow, a path and the value are five words.

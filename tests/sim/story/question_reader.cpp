@@ -22,13 +22,13 @@ Names::List words_there_are() {
 
 constexpr std::string_view running_at = "running@";
 
-bool is_of_guests(std::string_view word) {
-    return std::find(guest_words.begin(), guest_words.end(), word) != guest_words.end() ||
+bool is_of_vms(std::string_view word) {
+    return std::find(vm_words.begin(), vm_words.end(), word) != vm_words.end() ||
            word.starts_with(running_at);
 }
 
 /// `vm1`, and no node has taken that name.
-bool is_guest(std::string_view name, const Names& names) {
+bool is_vm(std::string_view name, const Names& names) {
     return name.size() > 2 && name.starts_with("vm") &&
            name.find_first_not_of("0123456789", 2) == std::string_view::npos && !names.node(name);
 }
@@ -44,14 +44,14 @@ class Question {
     void read(Words words) {
         word(words.back());
         words = words.first(words.size() - 1);
-        if (is_of_guests(event_.word)) return read_guests(words, names_, event_);
+        if (is_of_vms(event_.word)) return read_vms(words, names_, event_);
         std::vector<std::string_view> nodes(words.begin(), words.end());
         if (!observer(nodes.front())) return;
         for (const std::string_view node : nodes) {
             if (node.find(':') != std::string_view::npos)
                 return names_.note("the observer of " + shown(node) + " stands too late",
                                    "write it once, in front of the first node");
-            if (is_guest(node, names_.names()))
+            if (is_vm(node, names_.names()))
                 return names_.note(shown(node) + " is a VM, and no node says anything of it",
                                    "ask whether it is `running`, `stopped` or `running@NODE`");
         }
@@ -60,7 +60,7 @@ class Question {
 
  private:
     /// `running@n2`: there must be such a node.
-    void guest_word(std::string_view word) {
+    void vm_word(std::string_view word) {
         event_.word = word;
         if (!word.starts_with(running_at)) return;
         const std::string_view node = word.substr(running_at.size());
@@ -70,7 +70,7 @@ class Question {
 
     void word(std::string_view word) {
         const Names::List known = words_there_are();
-        if (is_of_guests(word)) return guest_word(word);
+        if (is_of_vms(word)) return vm_word(word);
         if (std::find(known.begin(), known.end(), word) == known.end())
             return names_.note("no word " + shown(word), config::suggestion(word, known));
         const bool agreed = std::find(membership_words.begin(), membership_words.end(), word) !=
@@ -119,9 +119,9 @@ class Question {
 
 }  // namespace
 
-void read_guests(Words words, NameReader& names, Event& event) {
+void read_vms(Words words, NameReader& names, Event& event) {
     for (const std::string_view word : words) {
-        if (!is_guest(word, names.names()) || word.size() > std::string_view("vm1000").size())
+        if (!is_vm(word, names.names()) || word.size() > std::string_view("vm1000").size())
             return names.note(shown(word) + " is no VM", "VMs are called vm1, vm2 and so on");
         std::size_t number = 0;
         for (const char digit : word.substr(2))

@@ -27,10 +27,10 @@ inline constexpr std::array<std::string_view, 2> words_of_records{"would-have-fa
                                                                   "calls-for-condemnation"};
 
 /// What a guarded VM does, wherever it is; `running@n2` names the node.
-inline constexpr std::array<std::string_view, 2> guest_words{"running", "stopped"};
+inline constexpr std::array<std::string_view, 2> vm_words{"running", "stopped"};
 
 /// `vm1` and the like, each once.
-void read_guests(Words words, NameReader& names, Event& event);
+void read_vms(Words words, NameReader& names, Event& event);
 
 /// Fills in nodes or VMs, observer and word of `event`, whose verb is set. Pre: two words or more.
 void read_question(Words words, NameReader& names, Event& event);

@@ -6,8 +6,8 @@
 #include "tests/sim/swarm/draw_disk.hpp"
 #include "tests/sim/swarm/draw_faults.hpp"
 #include "tests/sim/swarm/draw_fences.hpp"
-#include "tests/sim/swarm/draw_guests.hpp"
 #include "tests/sim/swarm/draw_life.hpp"
+#include "tests/sim/swarm/draw_vms.hpp"
 #include "tests/sim/swarm/draw_wanted.hpp"
 
 #include <fmt/format.h>
@@ -16,7 +16,7 @@ namespace inquest::sim {
 namespace {
 
 constexpr std::uint64_t life_salt = 0x6c69666521212121;
-constexpr std::uint64_t guests_salt = 0x6775657374732121;
+constexpr std::uint64_t vms_salt = 0x6775657374732121;
 constexpr std::uint64_t fences_salt = 0x66656e6365732121;
 constexpr std::uint64_t wishes_salt = 0x7769736865732121;
 constexpr std::uint64_t wanted_salt = 0x77616e7465642121;
@@ -37,8 +37,8 @@ Scenario draw(std::uint64_t seed, const Drawing& drawing) {
     // By dice of its own, so that faults are the same whether members come and go or not.
     Dice life(seed ^ life_salt);
     draw_life(life, scenario, drawing.length);
-    Dice guests(seed ^ guests_salt);
-    draw_guests(guests, scenario, drawing.length);
+    Dice guests(seed ^ vms_salt);
+    draw_vms(guests, scenario, drawing.length);
     Dice fences(seed ^ fences_salt);
     draw_fences(fences, scenario, drawing.length);
     Dice wishes(seed ^ wishes_salt);

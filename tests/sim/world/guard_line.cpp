@@ -7,7 +7,7 @@ namespace inquest::sim {
 
 using namespace std::chrono_literals;
 
-GuardLine::GuardLine(guests::ThisBoot here, guests::GuestReports::Requests requests,
+GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests,
                      Instant silent_until)
     : here_(here), reports_(here, std::move(requests)), silent_until_(silent_until) {}
 

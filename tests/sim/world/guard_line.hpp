@@ -4,8 +4,8 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/guests/duties.hpp"
-#include "heartbeat/guests/guest_reports.hpp"
-#include "heartbeat/guests/guest_view.hpp"
+#include "heartbeat/guests/vm_reports.hpp"
+#include "heartbeat/guests/vm_view.hpp"
 #include "tests/sim/world/guard.hpp"
 
 #include <cstdint>
@@ -16,7 +16,7 @@ namespace inquest::sim {
 class GuardLine {
  public:
     /// Until `silent_until` the guard may hold a lease from an earlier run of the daemon.
-    GuardLine(guests::ThisBoot here, guests::GuestReports::Requests requests, Instant silent_until);
+    GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests, Instant silent_until);
 
     /// Reads the guard's reports, and sends it a duty if one is due.
     void exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
@@ -36,8 +36,8 @@ class GuardLine {
                    const wire::LeaseTold& lease);
 
     guests::ThisBoot here_;
-    guests::GuestReports reports_;
-    guests::GuestView view_;
+    guests::VmReports reports_;
+    guests::VmView view_;
     guests::DomainDigests digests_;
     std::optional<wire::Presence> presence_;
     std::optional<HypervisorSeen> news_;

@@ -66,7 +66,7 @@ void Host::power_on(Moment now) {
 void Host::power_off() {
     end_daemon();
     supervisor_ = {};
-    end_guests();
+    end_vms();
     power_ = Power::off;
 }
 
@@ -122,7 +122,7 @@ void Host::lose_disk() {
 void Host::reset() {
     end_daemon(Scribe::Ending::in_peace);
     supervisor_ = {};
-    end_guests();
+    end_vms();
     stored_ = {.incarnation = Incarnation(power_ == Power::on ? 1 : 0), .session = {}};
     papers_ = {};
     take_up_keys();
@@ -306,7 +306,7 @@ void Host::wake(Moment now, const Heard& heard, Actions& out) {
     asked_for_ = node_->next_deadline();
     read_links(now, out);
     drain(now, heard, out);
-    tend_guests(now, out);
+    tend_vms(now, out);
     node_->step(clock_.since_boot(now), Wake{clock_.raw(now)}, out);
     ++turns_;
 }

@@ -4,7 +4,7 @@
 // drain before every judgement, arrival stamps by the clock of day, overruns, the goodbye. Beside
 // it stands the agreement (scribe.hpp) with its disk, and what was agreed becomes the configuration
 // that the core follows. When the daemon dies its supervisor speaks (core/node/supervisor.hpp). The
-// guests and the watchdog behind them are the machine's (host_guests.cpp).
+// guests and the watchdog behind them are the machine's (host_vms.cpp).
 #pragma once
 
 #include "heartbeat/agreement/bus_peers.hpp"
@@ -123,7 +123,7 @@ class Host {
     /// When its watchdog resets it, unless it is fed; end_of_time: it has none open.
     Moment resets_at() const { return card_.fires_at(); }
     /// Are there guests that execute, or would when it goes on?
-    bool runs_guests() const;
+    bool runs_vms() const;
     /// Does that VM execute here now?
     bool executes(const VmUuid& vm, Moment now) const;
     /// nullptr on a witness, and in a world without VMs.
@@ -221,10 +221,10 @@ class Host {
     void drain(Moment now, const Heard& heard, Actions& out);
     void empty_sockets();
 
-    // host_guests.cpp
+    // host_vms.cpp
     void open_guard_line(Moment now);
-    void tend_guests(Moment now, Actions& out);
-    void end_guests();
+    void tend_vms(Moment now, Actions& out);
+    void end_vms();
     void open_watchdog(Moment now, const ClusterState& state, Actions& out);
     void close_watchdog_if_idle();
     void lift_storage_cut(const ClusterState& state, const AgreedMember& self);

@@ -3,7 +3,7 @@
 // All machines mount two shared storages, `san` and `nas`. Each also has a local folder.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <string>
 #include <string_view>

@@ -2,7 +2,7 @@
 // and so on in turn. Every host has room for all of them.
 #pragma once
 
-#include "heartbeat/core/cluster/guest_state.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "tests/sim/world/timeline.hpp"
 

@@ -435,7 +435,7 @@ void World::wake(std::size_t place) {
         },
         actions_);
     carry_out(place);
-    if (host.is_member()) tell_of_guests(place);
+    if (host.is_member()) tell_of_vms(place);
     if (!host.is_member()) return;
     for (Watcher* watcher : watchers_) watcher->woke(*this, place);
     if (now_ >= host.leaves_at())

@@ -161,8 +161,8 @@ class World {
     void answer_fence(std::uint32_t work);
     void tell_fence(std::size_t host);
 
-    // Guarded VMs (world_guests.cpp).
-    void tell_of_guests(std::size_t host);
+    // Guarded VMs (world_vms.cpp).
+    void tell_of_vms(std::size_t host);
     void tell_of_hypervisor(std::size_t host);
     void spread_disk_news(std::size_t from);
     void arm_guard(std::size_t host);

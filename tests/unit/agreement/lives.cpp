@@ -153,7 +153,7 @@ class Trouble {
             oneself.boot_tag = self->boot_tag;
         }
         oneself.watchdog = Watchdog{WatchdogKind::hardware, Trusted::yes, 5s};
-        oneself.guests = draw(2) == 0 ? Guests::none : Guests::some;
+        oneself.guests = draw(2) == 0 ? RunningVms::none : RunningVms::some;
         oneself.durable = own.is_durable();
         const auto owed = introduction(own.state(), oneself);
         if (owed && !std::holds_alternative<IncarnationBegun>(*owed)) world_.ask(member, *owed, 5s);

@@ -41,7 +41,7 @@ Oneself second() {
             .incarnation = boot,
             .boot_tag = boot_tag,
             .watchdog = card,
-            .guests = Guests::some,
+            .guests = RunningVms::some,
             .durable = true};
 }
 
@@ -114,7 +114,7 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
         {"its watchdog is open", [](auto&, auto&) {}, Owed::self_fencing},
         {"one that proves nothing", [](auto&, auto& self) { self.watchdog = doubtful; },
          Owed::self_fencing},
-        {"without guests too", [](auto&, auto& self) { self.guests = Guests::none; },
+        {"without guests too", [](auto&, auto& self) { self.guests = RunningVms::none; },
          Owed::self_fencing},
         {"none is open", [](auto&, auto& self) { self.watchdog.reset(); }, Owed::nothing},
         {"a crash could take back what it goes by", [](auto&, auto& self) { self.durable = false; },
@@ -141,19 +141,19 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
         {"condemned, and nobody has said whether any run",
          [](auto& state, auto& self) {
              condemn(state);
-             self.guests = Guests::unknown;
+             self.guests = RunningVms::unknown;
          },
          Owed::nothing},
         {"condemned, without guests",
          [](auto& state, auto& self) {
              condemn(state);
-             self.guests = Guests::none;
+             self.guests = RunningVms::none;
          },
          Owed::release},
         {"neither watchdog nor disk matter to that",
          [](auto& state, auto& self) {
              condemn(state);
-             self.guests = Guests::none;
+             self.guests = RunningVms::none;
              self.watchdog.reset();
              self.durable = false;
          },
@@ -161,19 +161,19 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
         {"a person has given their word",
          [](auto& state, auto& self) {
              condemn(state, Receipt::operators_word);
-             self.guests = Guests::none;
+             self.guests = RunningVms::none;
          },
          Owed::nothing},
         {"its time has run out",
          [](auto& state, auto& self) {
              condemn(state, Receipt::self_fence_elapsed);
-             self.guests = Guests::none;
+             self.guests = RunningVms::none;
          },
          Owed::nothing},
         {"said before",
          [](auto& state, auto& self) {
              condemn(state, Receipt::no_vms);
-             self.guests = Guests::none;
+             self.guests = RunningVms::none;
          },
          Owed::nothing},
     };
@@ -223,7 +223,7 @@ TEST_CASE("introduction: what is owed is accepted, and then it is owed no more")
     told.accept(said);
     told.accept(with_lease(told.state, 5s));
     CHECK_FALSE(introduction(told.state, oneself).has_value());
-    oneself.guests = Guests::none;
+    oneself.guests = RunningVms::none;
     tell();
     CHECK_FALSE(introduction(told.state, oneself).has_value());
     told.accept(Acquitted{id(2), told.state.member(id(2))->condemnation->index});

@@ -448,9 +448,9 @@ void AgreementWorld::compare_leases(MemberId id) {
     if (!state.founded()) return;
     if (state.index > self_fencing_index_) {
         self_fencing_index_ = state.index;
-        terms_.clear();
+        leases_.clear();
         for (const AgreedMember& agreed : state.members) {
-            if (agreed.self_fencing) terms_[agreed.id] = agreed.self_fencing->lease;
+            if (agreed.self_fencing) leases_[agreed.id] = agreed.self_fencing->lease;
         }
     }
     const LedgerTold told = member.agreement->told();
@@ -459,7 +459,7 @@ void AgreementWorld::compare_leases(MemberId id) {
                                        [&](const auto& known) { return known.member == id; });
     if (condemned) lease = std::min(lease, member.lease.value_or(lease));
     member.lease = lease;
-    for (const auto& [said, most] : terms_) {
+    for (const auto& [said, most] : leases_) {
         const auto found = members_.find(said);
         if (found == members_.end() || found->second.agreement == nullptr) continue;
         if (found->second.lease.value_or(most) > most)

@@ -201,7 +201,7 @@ class AgreementWorld {
     std::map<std::uint64_t, std::uint64_t> hashes_;  ///< by index
     std::map<RequestId, HandledRequest> handled_;    ///< as first seen on any member
     std::map<MemberId, Condemnation> condemned_;     ///< those that stand, as first seen on any
-    std::map<MemberId, Duration> terms_;    ///< their leases, by the newest state that anybody has
+    std::map<MemberId, Duration> leases_;   ///< their leases, by the newest state that anybody has
     std::uint64_t self_fencing_index_ = 0;  ///< of that state
     std::uint64_t told_of_ = 0;             ///< the newest entry that changed those
     std::string fault_;

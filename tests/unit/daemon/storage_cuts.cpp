@@ -2,7 +2,7 @@
 // for them meanwhile.
 #include "heartbeat/daemon/actors/storage_cuts.hpp"
 
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -21,11 +21,11 @@ const Instant start = Instant{} + 1h;
 /// Member 3 is cut off by a switch of its storage network, and switched off by a BMC; it looks
 /// after its own cuts. `boot` is the one that asks.
 struct Node {
-    GuestsTold told;
+    VmsTold told;
     StorageCuts cuts;
     Instant now = start;
     bool in_touch = true;
-    Guests guests = Guests::none;
+    RunningVms guests = RunningVms::none;
 
     explicit Node(std::uint32_t boot = 4, const std::string& lifted_before = "")
         : cuts(id(3), Incarnation(boot), lifted_before) {
@@ -86,9 +86,9 @@ TEST_CASE("storage cuts: who may have them lifted") {
          },
          "", false},
         {"guests run here: a late answer would lift the next cut",
-         [](Node& node) { node.guests = Guests::some; }, "", false},
-        {"nobody knows yet what runs here", [](Node& node) { node.guests = Guests::unknown; }, "",
-         false},
+         [](Node& node) { node.guests = RunningVms::some; }, "", false},
+        {"nobody knows yet what runs here", [](Node& node) { node.guests = RunningVms::unknown; },
+         "", false},
         {"a VM of this boot is to start: its guard may have been told to",
          [](Node& node) {
              node.told.accept(guarded(1));
@@ -155,7 +155,7 @@ TEST_CASE("storage cuts: whoever is condemned meanwhile does not wait for the an
 TEST_CASE("storage cuts: what an attempt has cut is lifted when no guest runs") {
     Node node;
     node.let_in();
-    node.guests = Guests::some;
+    node.guests = RunningVms::some;
     half_cut(node.told.told);
     CHECK(node.look().empty());
     acquit(node.told.told);
@@ -165,9 +165,9 @@ TEST_CASE("storage cuts: what an attempt has cut is lifted when no guest runs") 
     CHECK_FALSE(node.cuts.holds_starts());
 
     Node next(4, node.cuts.lifted());
-    next.guests = Guests::some;
+    next.guests = RunningVms::some;
     CHECK_MESSAGE(next.look().empty(), "the next run in this boot knows it too");
-    next.guests = Guests::none;
+    next.guests = RunningVms::none;
     CHECK(next.look() == "+san");
     CHECK(next.cuts.holds_starts());
 }

@@ -1,6 +1,6 @@
 // What an administrator asks for about a guarded VM, as the sentence that comes next.
-#include "heartbeat/guests/asked_guests.hpp"
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "heartbeat/guests/asked_vms.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -27,9 +27,9 @@ wire::DomainFound domain(int vm, const std::string& disk, std::size_t padding = 
 wire::VmGuardChange change_of(int vm) { return {.vm = "vm" + std::to_string(vm)}; }
 
 /// As a person's command does it: asks until nothing more is to be said. Result: how often.
-int guard_all(GuestsTold& told, const wire::VmGuardChange& change, const wire::DomainFound& found) {
+int guard_all(VmsTold& told, const wire::VmGuardChange& change, const wire::DomainFound& found) {
     for (int sentences = 1;; ++sentences) {
-        const GuestAnswer next = sentence_of(change, told.told.state, n1, &found);
+        const VmAnswer next = sentence_of(change, told.told.state, n1, &found);
         REQUIRE(next.has_value());
         REQUIRE(told.tell(next->body) == "accepted");
         if (!next->more) return sentences;
@@ -39,7 +39,7 @@ int guard_all(GuestsTold& told, const wire::VmGuardChange& change, const wire::D
 }  // namespace
 
 TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
-    GuestsTold told;
+    VmsTold told;
     wire::VmGuardChange change = change_of(1);
     change.nodes = {"n3", "n1", "n3"};
     change.probes = {"192.0.2.80"};
@@ -60,22 +60,22 @@ TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
 TEST_CASE("asked guests: what cannot be guarded is said before anything is asked for") {
     struct Row {
         const char* why;
-        std::function<void(GuestsTold&, wire::VmGuardChange&, wire::DomainFound&)> spoils;
+        std::function<void(VmsTold&, wire::VmGuardChange&, wire::DomainFound&)> spoils;
         const char* expect;
     };
     const Row rows[] = {
-        {"nobody has shown it",
-         [](GuestsTold&, auto&, wire::DomainFound& found) { found.uuid = {}; }, "has not shown"},
-        {"it has a fault",
-         [](GuestsTold&, auto&, wire::DomainFound& found) { found.problems = {"no disk"}; },
+        {"nobody has shown it", [](VmsTold&, auto&, wire::DomainFound& found) { found.uuid = {}; },
          "has not shown"},
-        {"no such node", [](GuestsTold&, auto& change, auto&) { change.nodes = {"n9"}; }, "n9"},
-        {"no address", [](GuestsTold&, auto& change, auto&) { change.probes = {"web"}; }, "web"},
+        {"it has a fault",
+         [](VmsTold&, auto&, wire::DomainFound& found) { found.problems = {"no disk"}; },
+         "has not shown"},
+        {"no such node", [](VmsTold&, auto& change, auto&) { change.nodes = {"n9"}; }, "n9"},
+        {"no address", [](VmsTold&, auto& change, auto&) { change.probes = {"web"}; }, "web"},
         {"another guarded VM has its disk",
-         [](GuestsTold& told, auto&, auto&) { guard_all(told, change_of(2), domain(2, "/srv/a")); },
+         [](VmsTold& told, auto&, auto&) { guard_all(told, change_of(2), domain(2, "/srv/a")); },
          "vm2 writes to the same disk"},
         {"it runs on another node, which may know better",
-         [](GuestsTold& told, auto&, wire::DomainFound& found) {
+         [](VmsTold& told, auto&, wire::DomainFound& found) {
              guard_all(told, change_of(1), found);
              told.accept(VmWanted{uuid(1), Wanted::running});
              told.accept(given(1, 2));
@@ -84,22 +84,22 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        GuestsTold told;
+        VmsTold told;
         wire::VmGuardChange change = change_of(1);
         wire::DomainFound found = domain(1, "/srv/a");
         row.spoils(told, change, found);
-        const GuestAnswer answer = sentence_of(change, told.told.state, n1, &found);
+        const VmAnswer answer = sentence_of(change, told.told.state, n1, &found);
         REQUIRE_FALSE(answer.has_value());
         CAPTURE(answer.error().why);
         CHECK(answer.error().why.find(row.expect) != std::string::npos);
         CHECK_FALSE(answer.error().remedy.empty());
     }
-    const GuestsTold told;
+    const VmsTold told;
     CHECK_FALSE(sentence_of(change_of(1), told.told.state, n1, nullptr).has_value());
 }
 
 TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one") {
-    GuestsTold told;
+    VmsTold told;
     told.accept(guarded(1));
     const wire::VmUnguardChange change{"vm1"};
     const auto said = [&] { return sentence_of(change, told.told.state, n1); };
@@ -115,7 +115,7 @@ TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one
 }
 
 TEST_CASE("asked guests: what is wanted, and where") {
-    GuestsTold told;
+    VmsTold told;
     told.accept(guarded(1));
     const auto said = [&](const char* vm, const char* node) {
         return sentence_of(wire::VmWantChange{vm, Wanted::running, node}, told.told.state);

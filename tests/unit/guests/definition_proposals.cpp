@@ -1,7 +1,7 @@
 #include "heartbeat/guests/definition_proposals.hpp"
 
 #include "heartbeat/guests/vm_findings.hpp"
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -34,7 +34,7 @@ struct Proposing {
         for (int i = 0; i < turns; ++i) proposals.press(cluster.told.state, requests);
     }
 
-    GuestsTold cluster;
+    VmsTold cluster;
     guests::DefinitionProposals proposals{
         {id(3), Incarnation(4), cluster.told.state.member(id(3))->boot_tag}};
     wire::DefinitionProposal snapshot{uuid(1),
@@ -98,10 +98,10 @@ TEST_CASE("findings: a backup alerts no person, and a disk that one node reaches
 
 TEST_CASE("disk news: a question goes to the other guards, and its answer back") {
     const wire::DiskQuestion question{"file /srv/top", 7};
-    guests::GuestView view;
+    guests::VmView view;
     const auto tell = [&](int member, const wire::DiskNews& news) {
         const wire::Bytes body = wire::encode(news).at(0);
-        CHECK_FALSE(wire::decode_guest_sight(body));
+        CHECK_FALSE(wire::decode_vm_sight(body));
         return view.take_news(id(member), wire::decode_disk_news(body).value(), at(1s));
     };
     CHECK(tell(3, {.questions = {question}}));

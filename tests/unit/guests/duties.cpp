@@ -1,7 +1,7 @@
 // What a guard is told to see to, and what of its reports the others must agree on.
 #include "heartbeat/guests/duties.hpp"
 
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -15,18 +15,18 @@ using namespace inquest::test;
 constexpr std::uint32_t kernel = 40;  ///< under which every member of these clusters runs
 const ThisBoot n1{id(1), Incarnation(4), kernel};
 
-GuestsTold with_one() {
-    GuestsTold told;
+VmsTold with_one() {
+    VmsTold told;
     told.accept(guarded(1));
     return told;
 }
 
-std::string_view word(wire::GuestPart part) {
+std::string_view word(wire::VmPart part) {
     constexpr std::string_view words[] = {"run", "stop", "foreign", "unowned", "leave", "arrive"};
     return words[static_cast<std::size_t>(part)];
 }
 
-wire::GuestSeen seen(wire::GuestState state, std::uint64_t epoch = 1) {
+wire::VmSeen seen(wire::VmState state, std::uint64_t epoch = 1) {
     return {.uuid = uuid(1), .epoch = epoch, .state = state, .why = "", .storage = ""};
 }
 
@@ -35,68 +35,68 @@ wire::GuestSeen seen(wire::GuestState state, std::uint64_t epoch = 1) {
 TEST_CASE("duties: what a VM is to this boot") {
     struct Row {
         const char* why;
-        std::function<void(GuestsTold&)> happens;
+        std::function<void(VmsTold&)> happens;
         ThisBoot here;
         std::string_view part;
     };
     const Row rows[] = {
-        {"nobody has it", [](GuestsTold&) {}, n1, "unowned"},
-        {"this boot has it", [](GuestsTold& told) { told.accept(given(1, 1)); }, n1, "run"},
-        {"another node has it", [](GuestsTold& told) { told.accept(given(1, 2)); }, n1, "foreign"},
+        {"nobody has it", [](VmsTold&) {}, n1, "unowned"},
+        {"this boot has it", [](VmsTold& told) { told.accept(given(1, 1)); }, n1, "run"},
+        {"another node has it", [](VmsTold& told) { told.accept(given(1, 2)); }, n1, "foreign"},
         {"it shall be stopped",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 1));
              told.accept(VmWanted{uuid(1), Wanted::stopped});
          },
          n1, "stop"},
         {"it is wanted elsewhere",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 1));
              told.accept(VmWanted{uuid(1), Wanted::running, id(2)});
          },
          n1, "leave"},
         {"it is wanted here, and not given up yet",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 2));
              told.accept(VmWanted{uuid(1), Wanted::running, id(1)});
          },
          n1, "arrive"},
         {"that member has died since: it runs on here",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 1));
              told.accept(VmWanted{uuid(1), Wanted::running, id(3)});
              condemn(told.told);
          },
          n1, "run"},
         {"it could not be started here: another node may do better",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 1));
              told.accept(failed(1, 1, 1000));
          },
          n1, "stop"},
         {"it crashed here: it is started here first",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 1));
              told.accept(failed(1, 1, 1000, VmFailure::What::crashed));
          },
          n1, "run"},
         {"an older number of this very kernel had it: its guest may run still",
-         [](GuestsTold& told) { told.accept(given(1, 1)); },
+         [](VmsTold& told) { told.accept(given(1, 1)); },
          {id(1), Incarnation(5), kernel},
          "stop"},
         {"another kernel of this machine had it: its guest is gone with that",
-         [](GuestsTold& told) { told.accept(given(1, 1)); },
+         [](VmsTold& told) { told.accept(given(1, 1)); },
          {id(1), Incarnation(5), kernel + 1},
          "foreign"},
         {"and that is agreed on",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 1));
              told.accept(IncarnationBegun{id(1), Incarnation(5), kernel + 1});
          },
          {id(1), Incarnation(5), kernel + 1},
          "unowned"},
         {"it is released",
-         [](GuestsTold& told) {
+         [](VmsTold& told) {
              told.accept(given(1, 1));
              told.accept(released(1, 1));
          },
@@ -104,14 +104,14 @@ TEST_CASE("duties: what a VM is to this boot") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        GuestsTold told = with_one();
+        VmsTold told = with_one();
         row.happens(told);
         CHECK(word(part_of(told.told.state, told.vm(1), row.here)) == row.part);
     }
 }
 
 TEST_CASE("duties: all VMs are named, with their owner and what they are started from") {
-    GuestsTold told = with_one();
+    VmsTold told = with_one();
     VmSettings paused = vm_settings();
     paused.on_isolation = OnIsolation::pause;
     paused.probes = {"192.0.2.80"};
@@ -136,22 +136,22 @@ TEST_CASE("duties: all VMs are named, with their owner and what they are started
 TEST_CASE("duties: which guests may go on without a lease") {
     struct Row {
         const char* why;
-        Guests guests;
-        std::vector<wire::GuestSeen> vms;
+        RunningVms guests;
+        std::vector<wire::VmSeen> vms;
         bool outlive;
     };
-    const wire::GuestSeen keeps = seen(wire::GuestState::running);
-    wire::GuestSeen other = keeps;
+    const wire::VmSeen keeps = seen(wire::VmState::running);
+    wire::VmSeen other = keeps;
     other.uuid = uuid(2);
     const Row rows[] = {
-        {"one that keeps running", Guests::some, {keeps}, true},
-        {"and one that is to be stopped", Guests::some, {keeps, other}, false},
-        {"one that nobody names", Guests::some, {}, false},
-        {"none runs", Guests::none, {}, false},
-        {"nobody knows", Guests::unknown, {keeps}, false},
-        {"under another ownership", Guests::some, {seen(wire::GuestState::running, 2)}, false},
+        {"one that keeps running", RunningVms::some, {keeps}, true},
+        {"and one that is to be stopped", RunningVms::some, {keeps, other}, false},
+        {"one that nobody names", RunningVms::some, {}, false},
+        {"none runs", RunningVms::none, {}, false},
+        {"nobody knows", RunningVms::unknown, {keeps}, false},
+        {"under another ownership", RunningVms::some, {seen(wire::VmState::running, 2)}, false},
     };
-    GuestsTold told;
+    VmsTold told;
     told.accept(FencePlanSet{id(1), plan({"bmc-n3"})});
     VmSettings settings = vm_settings();
     settings.on_isolation = OnIsolation::keep_running;
@@ -166,11 +166,12 @@ TEST_CASE("duties: which guests may go on without a lease") {
     }
     // A storage cut leaves the power on.
     told.told.state.member(id(1))->fence = plan({"san"});
-    CHECK_FALSE(all_outlive_lease(told.told.state, {.guests = Guests::some, .vms = {keeps}}, n1));
+    CHECK_FALSE(
+        all_outlive_lease(told.told.state, {.guests = RunningVms::some, .vms = {keeps}}, n1));
 }
 
 TEST_CASE("duties: a condemned boot is told so") {
-    GuestsTold told = with_one();
+    VmsTold told = with_one();
     condemn(told.told, 3);
     DomainDigests digests;
     CHECK(duty_of(told.told.state, {id(3), Incarnation(4), kernel}, digests).condemned);
@@ -180,31 +181,28 @@ TEST_CASE("duties: a condemned boot is told so") {
 TEST_CASE("duties: what has ended is released by whoever owned it under this kernel") {
     struct Row {
         const char* why;
-        wire::GuestSeen seen;
+        wire::VmSeen seen;
         ThisBoot here;
         bool owed;
     };
     const Row rows[] = {
-        {"it is gone", seen(wire::GuestState::gone), n1, true},
-        {"it runs", seen(wire::GuestState::running), n1, false},
-        {"it failed, and may be tried again", seen(wire::GuestState::failed), n1, false},
-        {"that ownership is over", seen(wire::GuestState::gone, 2), n1, false},
-        {"another node owns it",
-         seen(wire::GuestState::gone),
-         {id(2), Incarnation(4), kernel},
-         false},
+        {"it is gone", seen(wire::VmState::gone), n1, true},
+        {"it runs", seen(wire::VmState::running), n1, false},
+        {"it failed, and may be tried again", seen(wire::VmState::failed), n1, false},
+        {"that ownership is over", seen(wire::VmState::gone, 2), n1, false},
+        {"another node owns it", seen(wire::VmState::gone), {id(2), Incarnation(4), kernel}, false},
         {"an older number owned it",
-         seen(wire::GuestState::gone),
+         seen(wire::VmState::gone),
          {id(1), Incarnation(5), kernel},
          true},
         {"another kernel owned it",
-         seen(wire::GuestState::gone),
+         seen(wire::VmState::gone),
          {id(1), Incarnation(5), kernel + 1},
          false},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        GuestsTold told = with_one();
+        VmsTold told = with_one();
         told.accept(given(1, 1));
         const auto release = release_of(told.vms(), row.seen, row.here);
         CHECK(release.has_value() == row.owed);
@@ -213,14 +211,14 @@ TEST_CASE("duties: what has ended is released by whoever owned it under this ker
 }
 
 TEST_CASE("duties: a failure is told of the ownership that stands") {
-    GuestsTold told = with_one();
+    VmsTold told = with_one();
     told.accept(given(1, 1));
-    wire::GuestFailure failure{.number = 1,
-                               .uuid = uuid(1),
-                               .epoch = 1,
-                               .what = VmFailure::What::crashed,
-                               .wall_seconds = 1000,
-                               .why = "panic"};
+    wire::VmFailureSeen failure{.number = 1,
+                                .uuid = uuid(1),
+                                .epoch = 1,
+                                .what = VmFailure::What::crashed,
+                                .wall_seconds = 1000,
+                                .why = "panic"};
     CHECK(failure_of(told.vms(), failure, n1) == failed(1, 1, 1000, VmFailure::What::crashed));
     told.accept(failed(1, 1, 1000, VmFailure::What::crashed));
     CHECK_MESSAGE(!failure_of(told.vms(), failure, n1), "a daemon that restarts tells it no twice");

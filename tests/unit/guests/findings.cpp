@@ -1,6 +1,6 @@
 // What `inquest doctor` says of VMs that could not run on this node, or would be harmed.
-#include "heartbeat/guests/guest_findings.hpp"
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "heartbeat/guests/host_findings.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -10,17 +10,17 @@ namespace inquest::guests {
 namespace {
 
 using namespace inquest::test;
-using What = wire::GuestFault::What;
+using What = wire::VmFault::What;
 
-GuestsTold with_vms(int count) {
-    GuestsTold told;
+VmsTold with_vms(int count) {
+    VmsTold told;
     for (int number = 1; number <= count; ++number) told.accept(guarded(number));
     return told;
 }
 
-std::string said_of(const wire::Fitness& fitness, const GuestsTold& told) {
+std::string said_of(const wire::Fitness& fitness, const VmsTold& told) {
     std::string text;
-    for (const GuestFinding& finding : guest_findings(fitness, told.told.state, id(1)))
+    for (const HostFinding& finding : host_findings(fitness, told.told.state, id(1)))
         text += finding.what + "\n";
     return text;
 }
@@ -28,10 +28,10 @@ std::string said_of(const wire::Fitness& fitness, const GuestsTold& told) {
 TEST_CASE("a cause is named once, with those whom it concerns") {
     struct Row {
         const char* why;
-        std::vector<wire::GuestFault> faults;
+        std::vector<wire::VmFault> faults;
         const char* said;
     };
-    const auto without = [](int vm) { return wire::GuestFault{What::no_network, "dmz", uuid(vm)}; };
+    const auto without = [](int vm) { return wire::VmFault{What::no_network, "dmz", uuid(vm)}; };
     const Row rows[] = {
         {"all is well", {}, ""},
         {"one", {without(1)}, "vm1 cannot run here: libvirt has no network dmz on this node\n"},
@@ -47,7 +47,7 @@ TEST_CASE("a cause is named once, with those whom it concerns") {
          "vm1 cannot run here: this node has no bridge or card br0\n"},
         {"unguarded meanwhile", {without(9)}, ""},
     };
-    const GuestsTold told = with_vms(5);
+    const VmsTold told = with_vms(5);
     for (const Row& row : rows) {
         CAPTURE(row.why);
         CHECK(said_of({row.faults}, told) == row.said);
@@ -55,7 +55,7 @@ TEST_CASE("a cause is named once, with those whom it concerns") {
 }
 
 TEST_CASE("what a VM lacks matters only where it may run, and a bad habit everywhere") {
-    GuestsTold told;
+    VmsTold told;
     VmSettings elsewhere = vm_settings();
     elsewhere.allowed = {id(2), id(3)};
     told.accept(guarded(1, elsewhere));
@@ -65,11 +65,11 @@ TEST_CASE("what a VM lacks matters only where it may run, and a bad habit everyw
 }
 
 TEST_CASE("every fault has a sentence and a remedy") {
-    const GuestsTold told = with_vms(1);
-    for (std::size_t i = 0; i < wire::guest_faults; ++i) {
+    const VmsTold told = with_vms(1);
+    for (std::size_t i = 0; i < wire::vm_faults; ++i) {
         CAPTURE(i);
         const wire::Fitness fitness{{{static_cast<What>(i), "it", uuid(1)}}};
-        const auto findings = guest_findings(fitness, told.told.state, id(1));
+        const auto findings = host_findings(fitness, told.told.state, id(1));
         REQUIRE(findings.size() == 1);
         CHECK(findings[0].what.starts_with("vm1"));
         CHECK_FALSE(findings[0].remedy.empty());

@@ -1,7 +1,7 @@
 // Nodes whose guests' disks do not answer: what is said of them, and when.
 #include "heartbeat/guests/storage_watch.hpp"
 
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -17,19 +17,19 @@ const Instant start = Instant{} + 1h;
 
 /// Two VMs of three members, each of whom says which disks fail it: of `vm1`, of `vm2`.
 struct Scene {
-    GuestsTold told;
-    GuestView view;
+    VmsTold told;
+    VmView view;
 
     Scene() {
         told.accept(guarded(1));
         told.accept(guarded(2));
     }
     void tell(int number, const std::string& first, const std::string& second = "") {
-        wire::GuestSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
+        wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
         for (const auto& [vm, storage] : {std::pair(1, first), std::pair(2, second)})
             sight.vms.push_back({.uuid = uuid(vm),
                                  .epoch = 1,
-                                 .state = wire::GuestState::paused,
+                                 .state = wire::VmState::paused,
                                  .why = "",
                                  .storage = storage});
         view.take(id(number), sight, start);

@@ -1,6 +1,6 @@
 // How a guarded VM stands, from what is agreed and what the members say of their guests.
-#include "heartbeat/guests/guest_story.hpp"
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "heartbeat/guests/vm_story.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -15,22 +15,22 @@ using namespace inquest::test;
 const Instant start = Instant{} + 1h;
 
 struct Scene {
-    GuestsTold told;
-    GuestView view;
+    VmsTold told;
+    VmView view;
 
     Scene() {
         told.accept(guarded(1));
         for (int number = 1; number <= 3; ++number) tell(number);
     }
-    std::vector<GuestHost> hosts;
+    std::vector<VmHost> hosts;
 
-    void tell(int number, std::vector<wire::GuestSeen> vms = {}, std::uint32_t free_mib = 4096,
+    void tell(int number, std::vector<wire::VmSeen> vms = {}, std::uint32_t free_mib = 4096,
               const char* trouble = "") {
-        const GuestRoom room{.as_of = told.told.state.index,
-                             .ready = std::string_view(trouble).empty(),
-                             .memory_free_mib = free_mib,
-                             .vcpus = 4};
-        std::erase_if(hosts, [&](const GuestHost& host) { return host.member == id(number); });
+        const VmRoom room{.as_of = told.told.state.index,
+                          .ready = std::string_view(trouble).empty(),
+                          .memory_free_mib = free_mib,
+                          .vcpus = 4};
+        std::erase_if(hosts, [&](const VmHost& host) { return host.member == id(number); });
         hosts.push_back({id(number), room, 0s});
         view.take(id(number),
                   {.incarnation = Incarnation(4),
@@ -42,19 +42,19 @@ struct Scene {
                    .vms = std::move(vms)},
                   start);
     }
-    GuestPicture picture(Duration later) const {
+    VmPicture picture(Duration later) const {
         return picture_of(told.told.state, view, hosts, start + later, 1000);
     }
 };
 
-wire::GuestSeen seen(wire::GuestState state, const char* why = "", std::uint64_t epoch = 1) {
+wire::VmSeen seen(wire::VmState state, const char* why = "", std::uint64_t epoch = 1) {
     return {.uuid = uuid(1), .epoch = epoch, .state = state, .why = why, .storage = ""};
 }
 
 }  // namespace
 
 TEST_CASE("guest story: one word and one reason") {
-    using State = wire::GuestState;
+    using State = wire::VmState;
     struct Row {
         const char* why;
         std::function<void(Scene&)> happens;
@@ -134,21 +134,21 @@ TEST_CASE("guest story: one word and one reason") {
         CAPTURE(row.why);
         Scene scene;
         row.happens(scene);
-        const GuestPicture picture = scene.picture(row.later);
-        const GuestStanding standing = standing_of(picture, scene.told.vm(1));
+        const VmPicture picture = scene.picture(row.later);
+        const VmStanding standing = standing_of(picture, scene.told.vm(1));
         CHECK(standing.state == row.state);
         CAPTURE(standing.why);
         CHECK(standing.why.find(row.reason) != std::string::npos);
-        const Explanation told = explain_guest(picture, scene.told.vm(1));
+        const Explanation told = explain_vm(picture, scene.told.vm(1));
         CHECK(told.claim.find(row.state) != std::string::npos);
     }
 }
 
 TEST_CASE("guest view: a member's words count for five seconds, and for one boot") {
-    GuestView view;
-    const GuestsTold told;
-    wire::GuestSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = "", .vms = {}};
-    sight.vms = {seen(wire::GuestState::running)};
+    VmView view;
+    const VmsTold told;
+    wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = "", .vms = {}};
+    sight.vms = {seen(wire::VmState::running)};
     view.take(id(1), sight, start);
     CHECK(view.room(id(1), start + 5s) != nullptr);
     CHECK(view.room(id(1), start + 5s + 1ns) == nullptr);

@@ -9,8 +9,8 @@ namespace {
 
 using Drift = VmDrift::What;
 using Is = DomainSeen::Is;
-using Part = wire::GuestPart;
-using Remark = wire::GuestRemark::What;
+using Part = wire::VmPart;
+using Remark = wire::VmRemark::What;
 
 std::string disk(const std::string& file, const std::string& more = "",
                  const std::string& target = "vda") {
@@ -102,7 +102,7 @@ struct Host {
         }
     }
 
-    wire::GuestState state() const { return guard.presence(now()).vms.at(0).state; }
+    wire::VmState state() const { return guard.presence(now()).vms.at(0).state; }
     bool remarks(Remark what) const {
         const auto all = guard.presence(now()).news.remarks;
         return all.size() == 1 && all[0].what == what;
@@ -111,7 +111,7 @@ struct Host {
     Reconciler guard{{}, 1s};
     Duration clock = 100s;
     std::string agreed = as_guarded(base);
-    wire::GuestDuty duty{.uuid = web, .name = "web"};
+    wire::VmDuty duty{.uuid = web, .name = "web"};
     DomainSeen seen{.uuid = web, .name = "web", .marked = true};
     DomainSeen other{.uuid = mail, .name = "mail"};
     Definitions records;
@@ -123,7 +123,7 @@ struct Host {
 
 TEST_CASE("following: a VM that nothing changes keeps its definition, and learns its disks") {
     const Host host;
-    CHECK(host.state() == wire::GuestState::running);
+    CHECK(host.state() == wire::VmState::running);
     CHECK(host.agreed == as_guarded(base));
     CHECK(host.duty.disks.size() == 1);
     CHECK(host.marks == 0);
@@ -149,10 +149,10 @@ TEST_CASE("following: a VM is neither released nor started before the ledger has
     host.pass(20s);
     CHECK(host.seen.is == Is::off);
     host.become(Part::stop);
-    CHECK(host.state() == wire::GuestState::stopping);
+    CHECK(host.state() == wire::VmState::stopping);
     host.commits = true;
     host.pass(2s);
-    CHECK(host.state() == wire::GuestState::gone);
+    CHECK(host.state() == wire::VmState::gone);
     CHECK(first_disk(host.agreed) == "/srv/top");
 }
 
@@ -178,10 +178,10 @@ TEST_CASE("following: a disk that only this node reaches is never agreed on") {
         host.records.clear();
         host.reboot();
         host.become(Part::run);
-        CHECK(host.state() == wire::GuestState::failed);
+        CHECK(host.state() == wire::VmState::failed);
         host.duty.drift = Drift::none;
         host.pass(1s);
-        CHECK(host.state() == wire::GuestState::running);
+        CHECK(host.state() == wire::VmState::running);
     }
 }
 
@@ -294,7 +294,7 @@ TEST_CASE("following: a second writer is reported, and keeps the VM from startin
     CHECK(host.remarks(Remark::second_writer));
     host.end();
     host.pass(1s);
-    CHECK(host.state() == wire::GuestState::vetoed);
+    CHECK(host.state() == wire::VmState::vetoed);
 }
 
 TEST_CASE("following: a card that only the running domain has is reported") {

@@ -11,7 +11,7 @@ namespace inquest::vmguard {
 namespace {
 
 using Kind = Need::Kind;
-using What = wire::GuestFault::What;
+using What = wire::VmFault::What;
 
 std::string domain(const std::string& inside) {
     return "<domain type='kvm'><name>web</name>" + inside + "</domain>";
@@ -151,9 +151,8 @@ TEST_CASE("what libvirt would do by itself is found where it has the domain") {
         CAPTURE(row.why);
         Examined vm{.xml = row.xml, .is_defined = true};
         const auto found = habits_of(vm);
-        CHECK(std::equal(
-            found.begin(), found.end(), row.habits.begin(), row.habits.end(),
-            [](const wire::GuestFault& fault, What what) { return fault.what == what; }));
+        CHECK(std::equal(found.begin(), found.end(), row.habits.begin(), row.habits.end(),
+                         [](const wire::VmFault& fault, What what) { return fault.what == what; }));
         vm.is_defined = false;
         CHECK(habits_of(vm).empty());
     }

@@ -7,20 +7,20 @@ namespace inquest::vmguard {
 namespace {
 
 using Is = DomainSeen::Is;
-using Part = wire::GuestPart;
-using State = wire::GuestState;
+using Part = wire::VmPart;
+using State = wire::VmState;
 using wire::WhenIsolated;
 
 TEST_CASE("a VM that this boot owns is started, once all is there") {
     GuardWorld world;
-    CHECK(world.reconciler.presence(world.now()).guests == Guests::unknown);
+    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::unknown);
     world.say(Part::run, 4);
     world.settle();
     CHECK(world.done == std::vector{Deed::start});
     CHECK(world.last.xml.find(mark_uri) != std::string::npos);
     CHECK(world.seen().state == State::running);
     CHECK(world.seen().epoch == 4);
-    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
 }
 
 TEST_CASE("nothing starts without a right to it") {
@@ -160,7 +160,7 @@ TEST_CASE("a guest that was just being started is ended with the lease") {
     world.settle();
     REQUIRE(world.done == std::vector{Deed::start});
     CHECK(world.seen().state == State::starting);
-    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
     world.clock += 5s;
     world.step();
     CHECK(world.done == std::vector{Deed::start, Deed::destroy});
@@ -185,7 +185,7 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     world.settle();
     CHECK(world.seen().state == State::gone);
     CHECK(world.seen().epoch == 4);
-    CHECK(world.reconciler.presence(world.now()).guests == Guests::none);
+    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::none);
     world.done.clear();
     world.say(Part::run, 4, 1h);
     world.settle();
@@ -392,7 +392,7 @@ TEST_CASE("an inquestd whose ledger lags does not end our guest") {
     world.say(Part::foreign, 4);
     world.settle();
     CHECK(world.done.empty());
-    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
     SUBCASE("but the end of the lease does") {
         world.clock += 5s;
         world.settle();
@@ -481,7 +481,7 @@ TEST_CASE("a hypervisor that is silent is no lost guest") {
     world.reconciler.see({.asked = world.now().now, .trouble = "connection refused"}, world.now());
     world.step();
     const auto presence = world.reconciler.presence(world.now());
-    CHECK(presence.guests == Guests::unknown);
+    CHECK(presence.guests == RunningVms::unknown);
     CHECK(presence.trouble == "connection refused");
     CHECK(presence.vms.at(0).state == State::running);
     CHECK(presence.failures.empty());
@@ -600,13 +600,13 @@ TEST_CASE("a domain loses its mark when it is guarded no more") {
     world.reconciler.hear(world.duty, world.now());
     world.settle();
     CHECK_FALSE(world.was(Deed::unmark));
-    CHECK(world.reconciler.presence(world.now()).guests == Guests::some);
+    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
     world.clock += 5s;
     world.step();
     CHECK(world.was(Deed::unmark));
     world.settle();
     CHECK_FALSE(world.was(Deed::destroy));
-    CHECK(world.reconciler.presence(world.now()).guests == Guests::none);
+    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::none);
 }
 
 }  // namespace

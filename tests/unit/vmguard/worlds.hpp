@@ -32,13 +32,13 @@ class GuardWorld {
     Clocks now() const { return {at(clock), 1'790'000'000s + clock, clock}; }
 
     /// This boot's part in web; a lease of `lease` from now on.
-    void say(wire::GuestPart part, std::uint64_t epoch, Duration lease = 5s) {
+    void say(wire::VmPart part, std::uint64_t epoch, Duration lease = 5s) {
         duty.lease = {now().reading(), lease};
         duty.vms = {{.uuid = web, .name = "web", .owner = "n2", .epoch = epoch, .part = part}};
         duty.vms[0].when_isolated = when_isolated;
         duty.vms[0].vetoes = vetoes;
-        duty.vms[0].to = part == wire::GuestPart::leave ? "192.0.2.3" : "";
-        duty.vms[0].since = part == wire::GuestPart::unowned ? 0 : epoch;
+        duty.vms[0].to = part == wire::VmPart::leave ? "192.0.2.3" : "";
+        duty.vms[0].since = part == wire::VmPart::unowned ? 0 : epoch;
         duty.vms[0].domain = wire::domain_digest(xml_of(web), probes);
         reconciler.hear(duty, now());
     }
@@ -99,9 +99,9 @@ class GuardWorld {
 
     bool was(Deed deed) const { return std::count(done.begin(), done.end(), deed) > 0; }
 
-    wire::GuestSeen seen() const {
+    wire::VmSeen seen() const {
         const wire::Presence presence = reconciler.presence(now());
-        return presence.vms.empty() ? wire::GuestSeen{} : presence.vms.front();
+        return presence.vms.empty() ? wire::VmSeen{} : presence.vms.front();
     }
 
     Reconciler reconciler;

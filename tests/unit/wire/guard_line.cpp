@@ -26,11 +26,11 @@ Duty duty_of(std::size_t vms) {
     duty.failures_heard = 3;
     duty.heard.questions.resize(disk_questions_max, {std::string(disk_source_bytes_max, 'q'), 7});
     for (std::size_t i = 0; i < vms; ++i) {
-        GuestDuty vm{.uuid = uuid(static_cast<std::uint8_t>(i)),
-                     .name = std::string(name_bytes_max, 'v'),
-                     .owner = std::string(name_bytes_max, 'n'),
-                     .epoch = 4,
-                     .part = GuestPart::run};
+        VmDuty vm{.uuid = uuid(static_cast<std::uint8_t>(i)),
+                  .name = std::string(name_bytes_max, 'v'),
+                  .owner = std::string(name_bytes_max, 'n'),
+                  .epoch = 4,
+                  .part = VmPart::run};
         vm.when_isolated = WhenIsolated::keep_running;
         vm.vetoes = Vetoes::overridden;
         vm.domain = 77;
@@ -44,12 +44,12 @@ Duty duty_of(std::size_t vms) {
 }
 
 Presence presence_of(std::size_t vms, std::size_t failures) {
-    Presence presence{.guests = Guests::some, .trouble = "libvirtd is silent"};
+    Presence presence{.guests = RunningVms::some, .trouble = "libvirtd is silent"};
     presence.memory_mib = 64'000;
     presence.memory_free_mib = 32'000;
     presence.vcpus = 16;
     for (std::size_t i = 0; i < vms; ++i)
-        presence.vms.push_back({uuid(static_cast<std::uint8_t>(i)), 4, GuestState::vetoed,
+        presence.vms.push_back({uuid(static_cast<std::uint8_t>(i)), 4, VmState::vetoed,
                                 std::string(guard_why_bytes_max, 'w'),
                                 std::string(guard_storage_bytes_max, 's')});
     for (std::size_t i = 0; i < failures; ++i)
@@ -95,7 +95,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
     };
     const Row rows[] = {
         {"nothing runs", presence_of(0, 0)},
-        {"all that can be said", presence_of(guarded_vms_max, guest_failures_told_max)},
+        {"all that can be said", presence_of(guarded_vms_max, vm_failures_told_max)},
         {"it lacks a domain", PieceWanted{uuid(3), 77, 32'768}},
         {"there is one",
          DomainFound{
@@ -105,9 +105,9 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
              uuid(1), 4, 9, VmDrift::What::changing, "vda", "</>", 16, 1, {{1, 2, true}}}},
         {"all could run here", Fitness{}},
         {"as much as hinders them",
-         Fitness{std::vector<GuestFault>(
-             guest_faults_told_max,
-             {GuestFault::What::stays_crashed, std::string(guest_fault_bytes_max, 'f'), uuid(3)})}},
+         Fitness{std::vector<VmFault>(
+             vm_faults_told_max,
+             {VmFault::What::stays_crashed, std::string(vm_fault_bytes_max, 'f'), uuid(3)})}},
         {"there is none", DomainFound{.name = "web", .problems = {"no domain has that name"}}},
     };
     for (const Row& row : rows) {
@@ -149,7 +149,7 @@ TEST_CASE("what could mislead the guard is refused") {
         {"a lease of less than nothing", changed([](Duty& duty) { duty.lease.left = -1ns; })},
         {"a clock before its zero", changed([](Duty& duty) { duty.lease.read.raw = -1ns; })},
         {"a part that is none",
-         changed([](Duty& duty) { duty.vms[0].part = static_cast<GuestPart>(guest_parts); })},
+         changed([](Duty& duty) { duty.vms[0].part = static_cast<VmPart>(vm_parts); })},
         {"a piece past the end", encode(GuardOrder(DomainPiece{uuid(1), 9, {}, 3, 4, ""}))},
         {"a piece longer than the whole",
          encode(GuardOrder(DomainPiece{uuid(1), 9, {}, 3, 1, "xyz"}))},
@@ -163,7 +163,7 @@ TEST_CASE("what could mislead the guard is refused") {
 }
 
 TEST_CASE("whatever a hypervisor says, inquestd can read it") {
-    Presence said = presence_of(1, guest_failures_told_max + 1);
+    Presence said = presence_of(1, vm_failures_told_max + 1);
     said.trouble = "two\nlines";
     said.vms[0].why = std::string(5000, '\xff');
     const auto read = decode_guard_report(encode(GuardReport(said)));
@@ -171,13 +171,13 @@ TEST_CASE("whatever a hypervisor says, inquestd can read it") {
     const auto& heard = std::get<Presence>(*read);
     CHECK(heard.trouble == "two lines");
     CHECK(heard.vms[0].why.size() <= guard_why_bytes_max);
-    CHECK(heard.failures.size() == guest_failures_told_max);
+    CHECK(heard.failures.size() == vm_failures_told_max);
 
-    const GuestFault endless{GuestFault::What::no_machine, std::string(5000, 'x'), uuid(1)};
-    const Fitness many{std::vector<GuestFault>(guest_faults_told_max + 1, endless)};
+    const VmFault endless{VmFault::What::no_machine, std::string(5000, 'x'), uuid(1)};
+    const Fitness many{std::vector<VmFault>(vm_faults_told_max + 1, endless)};
     const auto unfit = decode_guard_report(encode(GuardReport(many)));
     REQUIRE(unfit.has_value());
-    CHECK(std::get<Fitness>(*unfit).faults.size() == guest_faults_told_max);
+    CHECK(std::get<Fitness>(*unfit).faults.size() == vm_faults_told_max);
 }
 
 TEST_CASE("a lease ends by whichever clock says so first") {

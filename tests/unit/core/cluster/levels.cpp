@@ -1,7 +1,7 @@
 // The level of the rules: entries of before keep the old rule, and what came with a level is
 // refused below it.
 #include "heartbeat/core/settings/digest.hpp"
-#include "tests/unit/core/cluster/guest_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,7 +12,7 @@ namespace inquest::test {
 namespace {
 
 /// Guards vm1 with one disk on that storage, and gives it to member 3.
-void run_on(GuestsTold& guests, int vm, const std::vector<const char*>& storages, int member = 3) {
+void run_on(VmsTold& guests, int vm, const std::vector<const char*>& storages, int member = 3) {
     VmSettings settings = vm_settings();
     for (const char* storage : storages)
         settings.disks.push_back(
@@ -24,7 +24,7 @@ void run_on(GuestsTold& guests, int vm, const std::vector<const char*>& storages
 
 /// Member 3 is condemned, and the storage switch `san` has cut it off: the only level, or the
 /// first.
-void cut_off(GuestsTold& guests, std::initializer_list<const char*> levels = {"san", "self"}) {
+void cut_off(VmsTold& guests, std::initializer_list<const char*> levels = {"san", "self"}) {
     guests.told.accept(FencePlanSet{id(3), plan(levels)});
     condemn(guests.told);
     guests.told.accept(begin(guests.told, 0, {id(1)}));
@@ -42,7 +42,7 @@ FenceDevice san_that_covers(std::vector<std::string> storages) {
 }  // namespace
 
 TEST_CASE("levels: what came with a level is refused below it") {
-    GuestsTold guests;
+    VmsTold guests;
     VmSettings with_disk = vm_settings();
     with_disk.disks = {{1, 2, false}};
     CHECK(guests.tell(guarded(1, with_disk)) == "old-level");
@@ -57,7 +57,7 @@ TEST_CASE("levels: what came with a level is refused below it") {
 }
 
 TEST_CASE("levels: a storage cut of before frees every VM of the node, as it did then") {
-    GuestsTold guests;
+    VmsTold guests;
     guests.accept(guarded(1));
     guests.accept(given(1, 3));
     cut_off(guests);
@@ -68,7 +68,7 @@ TEST_CASE("levels: a storage cut of before frees every VM of the node, as it did
 }
 
 TEST_CASE("levels: a node that has fenced itself is acquitted after a device's answer, from 1 on") {
-    GuestsTold guests;
+    VmsTold guests;
     cut_off(guests, {"bmc-n3+self"});
     const Acquitted heard{id(3), condemnation(guests.told).index};
     guests.accept(SelfFenceElapsed{id(3), heard.condemnation, 10min});
@@ -78,7 +78,7 @@ TEST_CASE("levels: a node that has fenced itself is acquitted after a device's a
 }
 
 TEST_CASE("levels: a node that has fenced itself stays condemned while a device is at work") {
-    GuestsTold guests;
+    VmsTold guests;
     raise_level(guests.told);
     guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3+self"})});
     condemn(guests.told);
@@ -103,7 +103,7 @@ TEST_CASE("storage cuts: free the VMs alone whose every written disk lies on wha
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        GuestsTold guests;
+        VmsTold guests;
         raise_level(guests.told);
         guests.told.accept(FenceDeviceSet{san_that_covers({"rbd:ssd", "rbd:vms"})});
         run_on(guests, 1, row.storages);
@@ -125,7 +125,7 @@ TEST_CASE("storage cuts: a plug that lists addresses must list all of the node's
                                                  {"10:00:00:90:fa:53:6b:02", true}};
     for (const auto& row : rows) {
         CAPTURE(row.first);
-        GuestsTold guests;
+        VmsTold guests;
         raise_level(guests.told);
         FenceDevice device = san_that_covers({"rbd:vms"});
         device.plugs = {{id(3), row.first}};
@@ -137,7 +137,7 @@ TEST_CASE("storage cuts: a plug that lists addresses must list all of the node's
 }
 
 TEST_CASE("storage cuts: free no VM that has gone on to other disks, also not on a person's word") {
-    GuestsTold guests;
+    VmsTold guests;
     raise_level(guests.told);
     guests.told.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
     run_on(guests, 1, {"rbd:vms"});
@@ -148,7 +148,7 @@ TEST_CASE("storage cuts: free no VM that has gone on to other disks, also not on
 }
 
 TEST_CASE("storage cuts: the next level follows while the node owns VMs that are not covered") {
-    GuestsTold guests;
+    VmsTold guests;
     raise_level(guests.told);
     guests.told.accept(FenceDeviceSet{san_that_covers({"rbd:vms"})});
     run_on(guests, 1, {"nfs:server:/vms"});
@@ -194,7 +194,7 @@ TEST_CASE("machines: a newer boot proves something only on the same one") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        GuestsTold guests;
+        VmsTold guests;
         raise_level(guests.told);
         if (row.before != 0)
             guests.accept(IncarnationBegun{id(3), Incarnation(4), 40, MachineId(row.before)});
@@ -206,7 +206,7 @@ TEST_CASE("machines: a newer boot proves something only on the same one") {
 }
 
 TEST_CASE("machines: another one takes the name over when nothing is left on the old one") {
-    GuestsTold guests;
+    VmsTold guests;
     raise_level(guests.told);
     guests.accept(IncarnationBegun{id(3), Incarnation(4), 40, MachineId(7)});
     const IncarnationBegun moved{id(3), Incarnation(5), 50, MachineId(8)};
@@ -226,7 +226,7 @@ TEST_CASE("machines: another one takes the name over when nothing is left on the
 }
 
 TEST_CASE("guarded VMs: one written disk belongs to one of them") {
-    GuestsTold guests;
+    VmsTold guests;
     raise_level(guests.told);
     const auto with = [](std::vector<AgreedDisk> disks) {
         VmSettings settings = vm_settings();
@@ -244,7 +244,7 @@ TEST_CASE("guarded VMs: one written disk belongs to one of them") {
 
 namespace {
 
-VmFollowed as_it_runs(const GuestsTold& guests, const std::string& xml, std::uint64_t disk = 5) {
+VmFollowed as_it_runs(const VmsTold& guests, const std::string& xml, std::uint64_t disk = 5) {
     const VmOwner owner = *guests.vm(1).owner;
     return {.uuid = uuid(1),
             .member = owner.member,
@@ -256,7 +256,7 @@ VmFollowed as_it_runs(const GuestsTold& guests, const std::string& xml, std::uin
             .disks = {{disk, 1, false}}};
 }
 
-std::string_view follow(GuestsTold& guests, const VmFollowed& said) {
+std::string_view follow(VmsTold& guests, const VmFollowed& said) {
     auto next = next_to_follow(guests.vms(), said);
     while (const auto* part = std::get_if<XmlPart>(&next)) {
         guests.told.accept(*part);
@@ -268,7 +268,7 @@ std::string_view follow(GuestsTold& guests, const VmFollowed& said) {
 }  // namespace
 
 TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
-    GuestsTold guests;
+    VmsTold guests;
     raise_level(guests.told);
     run_on(guests, 1, {"rbd:vms"});
     run_on(guests, 2, {"rbd:vms"});
@@ -294,7 +294,7 @@ TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
 }
 
 TEST_CASE("guarded VMs: one that others cannot follow starts there alone, or on a person's word") {
-    GuestsTold guests;
+    VmsTold guests;
     raise_level(guests.told);
     run_on(guests, 1, {"rbd:vms"});
     const VmDrifted drifted{uuid(1), id(3), Incarnation(4), 1, VmDrift::What::unreachable, "vda"};

@@ -182,10 +182,10 @@ class Machine {
 };
 
 /// It has held a lease for a while.
-inline Machine leased(Guests guests = Guests::some) {
+inline Machine leased(RunningVms guests = RunningVms::some) {
     Machine machine;
     machine.tell(armed());
-    machine.tell(GuestsTold{guests});
+    machine.tell(VmsTold{guests});
     machine.run(1s);
     REQUIRE(machine.remaining() > 0s);
     return machine;

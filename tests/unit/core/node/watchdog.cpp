@@ -38,7 +38,7 @@ TEST_SUITE("core: watchdog") {
     }
 
     TEST_CASE("what is not open is not fed") {
-        Machine machine = leased(Guests::none);
+        Machine machine = leased(RunningVms::none);
         machine.run(3s);
         CHECK(machine.feeds.empty());
         CHECK(machine.told.empty());
@@ -53,12 +53,12 @@ TEST_SUITE("core: watchdog") {
 
     TEST_CASE("guests that may go on without a lease need none; who is unknown may not") {
         Machine machine;
-        machine.tell(GuestsTold{Guests::some, true});
+        machine.tell(VmsTold{RunningVms::some, true});
         machine.open_watchdog(500ms);
         machine.run(10s);
         const std::size_t fed = machine.feeds.size();
         CHECK(fed >= 20);
-        machine.tell(GuestsTold{Guests::unknown, true});
+        machine.tell(VmsTold{RunningVms::unknown, true});
         machine.run(10s);
         CHECK(machine.feeds.size() == fed);
     }
@@ -66,23 +66,23 @@ TEST_SUITE("core: watchdog") {
     TEST_CASE("a lease feeds it, whatever runs here; without one, that nothing does") {
         struct Row {
             const char* why;
-            Guests guests;
+            RunningVms guests;
             bool leased;
             bool fed;
         };
         const Row rows[] = {
-            {"a lease, and nobody has said", Guests::unknown, true, true},
-            {"a lease, and no guest", Guests::none, true, true},
-            {"a lease, and guests", Guests::some, true, true},
-            {"nobody has said: it counts as guests", Guests::unknown, false, false},
-            {"no guest needs one", Guests::none, false, true},
-            {"guests, and no lease", Guests::some, false, false},
+            {"a lease, and nobody has said", RunningVms::unknown, true, true},
+            {"a lease, and no guest", RunningVms::none, true, true},
+            {"a lease, and guests", RunningVms::some, true, true},
+            {"nobody has said: it counts as guests", RunningVms::unknown, false, false},
+            {"no guest needs one", RunningVms::none, false, true},
+            {"guests, and no lease", RunningVms::some, false, false},
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);
             Machine machine;
             if (row.leased) machine.tell(armed());
-            if (row.guests != Guests::unknown) machine.tell(GuestsTold{row.guests});
+            if (row.guests != RunningVms::unknown) machine.tell(VmsTold{row.guests});
             machine.run(1s);
             machine.open_watchdog(500ms);
             machine.run(10s);
@@ -142,7 +142,7 @@ TEST_SUITE("core: watchdog") {
 
     TEST_CASE("that it is fed no more is told once, and that it is again as well") {
         constexpr Duration interval = 500ms;
-        for (const Guests guests : {Guests::unknown, Guests::some}) {
+        for (const RunningVms guests : {RunningVms::unknown, RunningVms::some}) {
             CAPTURE(word(guests));
             Machine machine = leased(guests);
             machine.open_watchdog(interval);
@@ -202,14 +202,14 @@ TEST_SUITE("core: watchdog") {
     TEST_CASE("guests that come and go without a lease") {
         Machine machine;
         machine.open_watchdog(100ms);
-        machine.tell(GuestsTold{Guests::none});
+        machine.tell(VmsTold{RunningVms::none});
         machine.run(2s);
         const std::size_t fed = machine.feeds.size();
         CHECK(fed == 20);
-        machine.tell(GuestsTold{Guests::some});
+        machine.tell(VmsTold{RunningVms::some});
         machine.run(2s);
         CHECK(machine.feeds.size() == fed);
-        machine.tell(GuestsTold{Guests::none});
+        machine.tell(VmsTold{RunningVms::none});
         CHECK(machine.node().next_deadline() <= machine.now().now);
         machine.run(tick);
         CHECK(machine.feeds.size() == fed + 1);

@@ -1,0 +1,129 @@
+// The sentences about guarded VMs that members can agree on; vm_rules.hpp says when each of them
+// is accepted.
+#pragma once
+
+#include "heartbeat/core/cluster/vm_state.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+
+namespace inquest {
+
+/// An entry has no room for a domain's XML: it comes before VmGuarded, in its order. What is begun
+/// and not ended makes room for what is begun later.
+struct XmlPart {
+    DomainXml whole;  ///< named only
+    std::uint16_t offset = 0;
+    std::string text;  ///< from there on, at most xml_part_bytes_max
+
+    friend bool operator==(const XmlPart&, const XmlPart&) = default;
+};
+inline constexpr std::size_t xml_part_bytes_max = 900;
+
+/// Guards a VM from now on, or says anew what it needs. Its uuid and its name belong together, and
+/// its XML has come before, or is that of a VM.
+struct VmGuarded {
+    /// Where its guest is as this is said.
+    struct Running {
+        MemberId member;  ///< the one that says so
+        Incarnation incarnation;
+
+        friend constexpr bool operator==(const Running&, const Running&) = default;
+    };
+    VmUuid uuid{};
+    std::string name;
+    VmSettings settings;
+    /// That boot owns it from now on. Nothing: it is stopped, and stays so until somebody wants it.
+    std::optional<Running> running{};
+
+    friend bool operator==(const VmGuarded&, const VmGuarded&) = default;
+};
+
+/// Its owner may say so as well, and let the guest go on as nobody's.
+struct VmUnguarded {
+    VmUuid uuid{};
+    MemberId owner = nobody;  ///< the one that says so; nobody: it has none
+
+    friend bool operator==(const VmUnguarded&, const VmUnguarded&) = default;
+};
+
+struct VmWanted {
+    VmUuid uuid{};
+    Wanted wanted = Wanted::running;
+    MemberId at = nobody;  ///< next, if it can be; nobody: wherever it is or fits
+    /// A person's word: start it as it is agreed, though it has gone on from there elsewhere.
+    bool from_agreed = false;
+
+    friend bool operator==(const VmWanted&, const VmWanted&) = default;
+};
+
+/// That boot of a member owns it from now on, and nobody else.
+struct VmGiven {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;  ///< the one after the last
+
+    friend bool operator==(const VmGiven&, const VmGiven&) = default;
+};
+
+/// The owner itself says that the guest is gone and its last write is done; it has noted so before,
+/// and starts it no more under this epoch.
+struct VmReleased {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;
+
+    friend bool operator==(const VmReleased&, const VmReleased&) = default;
+};
+
+/// The owner itself says that the guest did not start, or did not last. It owns it still.
+struct VmFailed {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;
+    VmFailure::What what = VmFailure::What::start_failed;
+    std::int64_t wall_seconds = 0;  ///< since 1970, by the owner's clock
+    std::string why{};              ///< the hypervisor's reason, from level 1 on
+
+    friend bool operator==(const VmFailed&, const VmFailed&) = default;
+};
+
+/// The owner's guard has seen the VM run, or be defined, as this: it is started so from now on. Its
+/// XML has come before. What a person says of it (VmGuarded) stays.
+struct VmFollowed {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;
+    std::uint32_t memory_mib = 0;
+    std::uint16_t vcpus = 0;
+    DomainXml xml;
+    std::vector<AgreedDisk> disks;
+
+    friend bool operator==(const VmFollowed&, const VmFollowed&) = default;
+};
+
+/// The owner's guard has seen that other nodes cannot follow the VM, or can again.
+struct VmDrifted {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;
+    VmDrift::What what = VmDrift::What::none;
+    std::string about;
+
+    friend bool operator==(const VmDrifted&, const VmDrifted&) = default;
+};
+
+/// What must be said next so that `wanted`, whose XML has its text, is guarded: its parts one after
+/// the other, and then itself. Asked for until the state shows it.
+std::variant<XmlPart, VmGuarded> next_to_guard(const GuardedVms& vms, const VmGuarded& wanted);
+/// The same for a definition that is to be followed.
+std::variant<XmlPart, VmFollowed> next_to_follow(const GuardedVms& vms, const VmFollowed& wanted);
+
+}  // namespace inquest

@@ -1,0 +1,400 @@
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <algorithm>
+#include <functional>
+
+namespace inquest {
+namespace {
+
+using Refusal = EntryRefusal;
+
+bool fits(const std::string& name) { return !name.empty() && name.size() <= name_bytes_max; }
+
+bool ascend(const std::vector<MemberId>& members) {
+    return std::adjacent_find(members.begin(), members.end(), std::greater_equal<>()) ==
+           members.end();
+}
+
+bool are_in_order(const std::vector<AgreedDisk>& disks) {
+    return disks.size() <= written_disks_max &&
+           std::adjacent_find(disks.begin(), disks.end(), [](const auto& a, const auto& b) {
+               return a.disk >= b.disk;
+           }) == disks.end();
+}
+
+bool well_formed(const VmSettings& settings) {
+    const bool probes_fit =
+        settings.probes.size() <= probe_addresses_max &&
+        std::all_of(settings.probes.begin(), settings.probes.end(), [](const std::string& address) {
+            return !address.empty() && address.size() <= address_bytes_max;
+        });
+    const bool nodes_fit = settings.allowed.size() <= members_max && ascend(settings.allowed);
+    const bool limit_fits =
+        settings.restarts.most < vm_failures_max && settings.restarts.window > Duration::zero();
+    return settings.group.size() <= name_bytes_max && probes_fit && nodes_fit && limit_fits &&
+           settings.xml.bytes() > 0 && settings.memory_mib > 0 && settings.vcpus > 0 &&
+           are_in_order(settings.disks);
+}
+
+// ---- Its disks ----------------------------------------------------------------------------------
+
+/// Does a guarded VM other than `uuid` write to one of these disks, though not both of them let
+/// others do so?
+bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
+                           const std::vector<AgreedDisk>& disks) {
+    const auto collides = [&](const AgreedDisk& own) {
+        return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
+            return vm.uuid != uuid &&
+                   std::any_of(vm.settings.disks.begin(), vm.settings.disks.end(),
+                               [&](const AgreedDisk& other) {
+                                   return other.disk == own.disk &&
+                                          !(other.shareable && own.shareable);
+                               });
+        });
+    };
+    return std::any_of(disks.begin(), disks.end(), collides);
+}
+
+// ---- Its XML ------------------------------------------------------------------------------------
+
+std::size_t xml_bytes(const GuardedVms& vms) {
+    std::size_t bytes = 0;
+    for (const GuardedVm& vm : vms.list) bytes += vm.settings.xml.bytes();
+    return bytes;
+}
+
+auto arriving(std::vector<ArrivingXml>& all, const DomainXml& whole) {
+    return std::find_if(all.begin(), all.end(),
+                        [&](const ArrivingXml& one) { return one.whole == whole; });
+}
+
+/// The text that a sentence names: one that has come, or that of a VM. Nothing of it is in the
+/// sentence itself, whoever made it.
+DomainXml known_text(const GuardedVms& vms, const DomainXml& named) {
+    for (const ArrivingXml& one : vms.arriving) {
+        if (one.whole != named || one.text.size() != named.bytes()) continue;
+        DomainXml whole(one.text);
+        if (whole == named) return whole;
+    }
+    for (const GuardedVm& vm : vms.list) {
+        if (vm.settings.xml == named) return vm.settings.xml;
+    }
+    return {};
+}
+
+// ---- Owners -------------------------------------------------------------------------------------
+
+Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarnation) {
+    if (state.armed == Armed::no) return Refusal::not_armed;
+    const Refusal refusal = check_owner(state, vm, id);
+    if (refusal != Refusal::none) return refusal;
+    const AgreedMember* member = state.member(id);
+    if (member->incarnation != incarnation) return Refusal::old_incarnation;
+    vm.owner = VmOwner{id, incarnation, member->boot_tag, state.index};
+    ++vm.epoch;
+    vm.at = nobody;
+    if (vm.home == id) vm.home = nobody;
+    return Refusal::none;
+}
+
+/// Where a VM that a person wants elsewhere goes back to: the first node that it has made room on.
+/// One that leaves a node on which nobody works has moved for good.
+MemberId home_of(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
+    if (owner == nullptr || owner->maintenance == Maintenance::off) return nobody;
+    return vm.home == nobody ? owner->id : vm.home;
+}
+
+/// The owner's own words, of that very boot and epoch; who says it was checked with the entry.
+template <typename Said>
+bool is_owners(const GuardedVm& vm, const Said& said) {
+    return vm.owner && vm.owner->member == said.member &&
+           vm.owner->incarnation == said.incarnation && vm.epoch == said.epoch;
+}
+
+bool waits_for_proof(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
+    return owner != nullptr && owner->condemnation;
+}
+
+/// A VM that nobody owns may be running where somebody has started it in the last moment: that node
+/// says so, and gets it.
+Refusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running) {
+    const Refusal refusal = own(state, vm, running.member, running.incarnation);
+    if (refusal == Refusal::none) vm.wanted = Wanted::running;
+    return refusal;
+}
+
+}  // namespace
+
+bool lies_on(const std::vector<std::uint64_t>& cut, const GuardedVm& vm) {
+    // A VM that has drifted writes other disks than the agreed ones.
+    if (vm.drift.what != VmDrift::What::none) return false;
+    const std::vector<AgreedDisk>& disks = vm.settings.disks;
+    return !disks.empty() && std::all_of(disks.begin(), disks.end(), [&](const AgreedDisk& disk) {
+        return std::binary_search(cut.begin(), cut.end(), disk.storage);
+    });
+}
+
+bool proven_over(const ClusterState& state, const GuardedVm& vm) {
+    const VmOwner& owner = *vm.owner;
+    const AgreedMember* member = state.member(owner.member);
+    if (member == nullptr || member->boot_tag == 0) return false;
+    if (member->incarnation > owner.incarnation && member->boot_tag != owner.boot_tag) return true;
+    const bool is_condemned = member->incarnation == owner.incarnation && member->condemnation &&
+                              member->condemnation->incarnation == owner.incarnation;
+    if (!is_condemned) return false;
+    return member->condemnation->receipt != Receipt::none || lies_on(member->condemnation->cut, vm);
+}
+
+bool is_owned(const ClusterState& state, const GuardedVm& vm) {
+    return vm.owner && !proven_over(state, vm);
+}
+
+bool owns_any(const ClusterState& state, MemberId member) {
+    return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
+        return is_owned(state, vm) && vm.owner->member == member;
+    });
+}
+
+void keep_proof(ClusterState& state, MemberId member) {
+    for (GuardedVm& vm : state.vms.list) {
+        const bool is_its = vm.owner && vm.owner->member == member;
+        if (is_its && proven_over(state, vm)) vm.owner.reset();
+    }
+}
+
+bool is_confirmed_by_devices(const FencePlan& plan) {
+    return !plan.levels.empty() &&
+           std::all_of(plan.levels.begin(), plan.levels.end(),
+                       [](const auto& level) { return !has_itself(level) && has_device(level); });
+}
+
+bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan) {
+    const auto switches_power = [&](const FencePart& part) {
+        const FenceDevice* device = state.device(part.device);
+        return device != nullptr && device->proves == FenceProof::power;
+    };
+    return is_confirmed_by_devices(plan) &&
+           std::all_of(plan.levels.begin(), plan.levels.end(), [&](const FenceLevel& level) {
+               return std::any_of(level.begin(), level.end(), switches_power);
+           });
+}
+
+bool owns_one_that_keeps_running(const ClusterState& state, MemberId member) {
+    return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
+        return vm.settings.on_isolation == OnIsolation::keep_running && is_owned(state, vm) &&
+               vm.owner->member == member;
+    });
+}
+
+EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId id) {
+    const AgreedMember* member = state.member(id);
+    if (member == nullptr || member->standing != AgreedMember::Standing::joined)
+        return Refusal::no_member;
+    if (member->boot_tag == 0) return Refusal::old_incarnation;
+    if (member->condemnation) return Refusal::condemned;
+    if (member->maintenance == Maintenance::on) return Refusal::in_maintenance;
+    const std::vector<MemberId>& allowed = vm.settings.allowed;
+    const bool listed =
+        allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), member->id);
+    if (member->role == Role::witness || !listed) return Refusal::not_allowed;
+    if (!member->self_fencing) return Refusal::no_self_fencing;
+    if (vm.settings.on_isolation == OnIsolation::keep_running &&
+        !is_confirmed_by_devices(member->fence))
+        return Refusal::unconfirmed;
+    const bool can_follow = vm.drift.what == VmDrift::What::none || vm.drift.member == id;
+    return can_follow ? Refusal::none : Refusal::drifted;
+}
+
+/// The first part begins it, also anew; what was begun longest ago makes room.
+EntryRefusal take_xml(ClusterState& state, const XmlPart& said) {
+    std::vector<ArrivingXml>& all = state.vms.arriving;
+    const std::size_t through = said.offset + said.text.size();
+    if (said.text.empty() || said.text.size() > xml_part_bytes_max || through > said.whole.bytes())
+        return Refusal::malformed;
+    auto begun = arriving(all, said.whole);
+    if (said.offset == 0) {
+        if (begun != all.end()) all.erase(begun);
+        if (all.size() >= xml_arriving_max) all.erase(all.begin());
+        all.push_back({DomainXml::named(said.whole.digest(), said.whole.bytes()), said.text});
+        return Refusal::none;
+    }
+    if (begun == all.end() || begun->text.size() < said.offset) return Refusal::no_xml;
+    if (begun->text.size() > said.offset) return Refusal::already;
+    begun->text += said.text;
+    return Refusal::none;
+}
+
+EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
+    GuardedVms& vms = state.vms;
+    if (said.uuid == VmUuid{} || !fits(said.name) || !well_formed(said.settings))
+        return Refusal::malformed;
+    const GuardedVm* namesake = vms.vm(said.name);
+    if (namesake != nullptr && namesake->uuid != said.uuid) return Refusal::vm_name_taken;
+    VmSettings settings = said.settings;
+    settings.xml = known_text(vms, said.settings.xml);
+    if (!settings.xml.has_text()) return Refusal::no_xml;
+    if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
+    GuardedVm* vm = vms.vm(said.uuid);
+    if (vm == nullptr) {
+        if (vms.list.size() >= guarded_vms_max) return Refusal::no_room;
+        const auto place =
+            std::find_if(vms.list.begin(), vms.list.end(),
+                         [&](const GuardedVm& other) { return other.uuid > said.uuid; });
+        GuardedVm added;
+        added.uuid = said.uuid;
+        added.name = said.name;
+        vm = &*vms.list.insert(place, std::move(added));
+    }
+    if (vm->name != said.name) return Refusal::uuid_taken;
+    const bool adopts = said.running && !is_owned(state, *vm);
+    if (vm->settings == settings && !adopts) return Refusal::already;
+    if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
+        return Refusal::owned;
+    if (vm->settings.disks != settings.disks && vm->settings.xml != settings.xml) vm->drift = {};
+    vm->settings = std::move(settings);
+    if (xml_bytes(vms) > domain_xml_bytes_total_max) return Refusal::no_room;
+    if (const auto come = arriving(vms.arriving, said.settings.xml); come != vms.arriving.end())
+        vms.arriving.erase(come);
+    return adopts ? adopt(state, *vm, *said.running) : Refusal::none;
+}
+
+EntryRefusal unguard(ClusterState& state, const VmUnguarded& said) {
+    GuardedVms& vms = state.vms;
+    const GuardedVm* vm = vms.vm(said.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    if (is_owned(state, *vm)) {
+        const AgreedMember* owner = state.member(vm->owner->member);
+        const bool says_so = owner != nullptr && owner->id == said.owner &&
+                             owner->incarnation == vm->owner->incarnation && !owner->condemnation;
+        if (!says_so) return Refusal::owned;
+    }
+    vms.list.erase(vms.list.begin() + (vm - vms.list.data()));
+    return Refusal::none;
+}
+
+EntryRefusal want(ClusterState& state, const VmWanted& said) {
+    GuardedVm* vm = state.vms.vm(said.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    const bool had_drifted = vm->drift.what != VmDrift::What::none;
+    // Without its mark a storage cut could free a VM that still runs on other disks.
+    if (said.from_agreed && had_drifted && waits_for_proof(state, *vm)) return Refusal::owned;
+    if (said.from_agreed) vm->drift = {};
+    const bool is_there = is_owned(state, *vm) && vm->owner->member == said.at;
+    if (said.at != nobody && !is_there) {
+        if (said.wanted != Wanted::running) return Refusal::malformed;
+        const Refusal refusal = check_owner(state, *vm, said.at);
+        if (refusal != Refusal::none) return refusal;
+    }
+    const MemberId at = is_there ? nobody : said.at;
+    const bool is_asked_anew = said.wanted == Wanted::running &&
+                               (!vm->failures.empty() || (said.from_agreed && had_drifted));
+    if (vm->wanted == said.wanted && vm->at == at && !is_asked_anew) return Refusal::already;
+    vm->wanted = said.wanted;
+    vm->at = at;
+    if (at != nobody) vm->home = home_of(state, *vm);
+    // Who wants it to run has seen why it failed.
+    if (said.wanted == Wanted::running) vm->failures.clear();
+    return Refusal::none;
+}
+
+EntryRefusal give(ClusterState& state, const VmGiven& said) {
+    GuardedVm* vm = state.vms.vm(said.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    if (is_owned(state, *vm)) return Refusal::owned;
+    if (said.epoch != vm->epoch + 1) return Refusal::old_epoch;
+    if (vm->wanted != Wanted::running) return Refusal::not_wanted;
+    return own(state, *vm, said.member, said.incarnation);
+}
+
+EntryRefusal release(ClusterState& state, const VmReleased& said) {
+    GuardedVm* vm = state.vms.vm(said.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    if (!is_owners(*vm, said)) return Refusal::not_owner;
+    vm->owner.reset();
+    return Refusal::none;
+}
+
+EntryRefusal note_failure(ClusterState& state, const VmFailed& said) {
+    GuardedVm* vm = state.vms.vm(said.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    if (!is_owners(*vm, said)) return Refusal::not_owner;
+    if (said.wall_seconds < 0 || said.wall_seconds > wall_seconds_max) return Refusal::malformed;
+    if (said.why.size() > vm_failure_why_bytes_max) return Refusal::malformed;
+    if (vm->failures.size() >= vm_failures_max) vm->failures.erase(vm->failures.begin());
+    vm->failures.push_back({said.what, said.member, said.epoch, said.wall_seconds, said.why});
+    if (vm->failures.size() > vm_failure_reasons_kept)
+        vm->failures[vm->failures.size() - vm_failure_reasons_kept - 1].why.clear();
+    return Refusal::none;
+}
+
+/// Of the very epoch, by an owner that is not condemned: what a condemned one says comes too late.
+EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
+    GuardedVm* vm = state.vms.vm(said.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    if (!is_owners(*vm, said)) return Refusal::not_owner;
+    if (state.member(said.member) == nullptr || state.member(said.member)->condemnation)
+        return Refusal::condemned;
+    VmSettings settings = vm->settings;
+    settings.memory_mib = said.memory_mib;
+    settings.vcpus = said.vcpus;
+    settings.disks = said.disks;
+    settings.xml = said.xml;
+    if (!well_formed(settings)) return Refusal::malformed;
+    settings.xml = known_text(state.vms, said.xml);
+    if (!settings.xml.has_text()) return Refusal::no_xml;
+    if (is_written_by_another(state, said.uuid, said.disks)) return Refusal::disk_taken;
+    if (vm->settings == settings && vm->drift == VmDrift{}) return Refusal::already;
+    vm->settings = std::move(settings);
+    vm->drift = {};
+    if (xml_bytes(state.vms) > domain_xml_bytes_total_max) return Refusal::no_room;
+    if (const auto come = arriving(state.vms.arriving, said.xml); come != state.vms.arriving.end())
+        state.vms.arriving.erase(come);
+    return Refusal::none;
+}
+
+EntryRefusal note_drift(ClusterState& state, const VmDrifted& said) {
+    GuardedVm* vm = state.vms.vm(said.uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    if (!is_owners(*vm, said)) return Refusal::not_owner;
+    if (said.about.size() > drift_bytes_max) return Refusal::malformed;
+    const bool has_drifted = said.what != VmDrift::What::none;
+    VmDrift drift = has_drifted ? VmDrift{said.what, said.member, said.about} : VmDrift{};
+    if (vm->drift == drift) return Refusal::already;
+    vm->drift = std::move(drift);
+    return Refusal::none;
+}
+
+// ---- What to say next ---------------------------------------------------------------------------
+
+namespace {
+
+/// The part of that text which comes next; nothing where all of it has come.
+std::optional<XmlPart> next_part(const GuardedVms& vms, const DomainXml& xml) {
+    const std::string_view text = xml.text();
+    if (known_text(vms, xml).has_text()) return std::nullopt;
+    const DomainXml whole = DomainXml::named(xml.digest(), xml.bytes());
+    const auto begun = std::find_if(vms.arriving.begin(), vms.arriving.end(),
+                                    [&](const ArrivingXml& one) { return one.whole == whole; });
+    // Where another text came under that digest it is begun anew.
+    const bool goes_on = begun != vms.arriving.end() && begun->text.size() < text.size() &&
+                         text.substr(0, begun->text.size()) == begun->text;
+    const std::size_t from = goes_on ? begun->text.size() : 0;
+    return XmlPart{whole, static_cast<std::uint16_t>(from),
+                   std::string(text.substr(from, xml_part_bytes_max))};
+}
+
+}  // namespace
+
+std::variant<XmlPart, VmGuarded> next_to_guard(const GuardedVms& vms, const VmGuarded& wanted) {
+    if (auto part = next_part(vms, wanted.settings.xml)) return std::move(*part);
+    return wanted;
+}
+
+std::variant<XmlPart, VmFollowed> next_to_follow(const GuardedVms& vms, const VmFollowed& wanted) {
+    if (auto part = next_part(vms, wanted.xml)) return std::move(*part);
+    return wanted;
+}
+
+}  // namespace inquest

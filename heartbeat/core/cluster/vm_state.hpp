@@ -1,0 +1,174 @@
+// What is agreed on about the VMs that Inquest guards: what each one needs, what is wanted of it,
+// and who owns it.
+//
+// An owner is a boot of a member, under an epoch that rises with each of them. vm_entry.hpp has
+// the sentences that change all this, vm_rules.hpp when each of them is accepted.
+#pragma once
+
+#include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/core/cluster/domain_xml.hpp"
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest {
+
+inline constexpr std::size_t guarded_vms_max = 256;
+/// Of all of them together: a state is a snapshot too.
+inline constexpr std::size_t domain_xml_bytes_total_max = std::size_t{4} * 1024 * 1024;
+inline constexpr std::size_t probe_addresses_max = 8;
+/// Failures are remembered, the newest of them; each limit of restarts is lower.
+inline constexpr std::size_t vm_failures_max = 16;
+/// Disks that one VM writes.
+inline constexpr std::size_t written_disks_max = 20;
+/// Texts that are on their way into the state at one time.
+inline constexpr std::size_t xml_arriving_max = 2;
+
+/// The end of the year 9999: what is later is no clock.
+inline constexpr std::int64_t wall_seconds_max = 253'402'300'799;
+
+using VmUuid = std::array<std::byte, 16>;
+
+/// What becomes of the guest when its node holds no lease any more.
+enum class OnIsolation : std::uint8_t {
+    automatic,  ///< keep_running where that is allowed, else stop
+    stop,
+    pause,         ///< bridges the time to the watchdog only
+    keep_running,  ///< only where nothing but a device that confirms it counts as a proof
+};
+
+inline constexpr std::size_t ways_on_isolation = 4;
+
+enum class Wanted : std::uint8_t { stopped, running };
+
+/// A guest that fails more often than this waits for a person.
+struct RestartLimit {
+    std::uint8_t most = 3;
+    Duration window{std::chrono::hours(1)};
+
+    friend constexpr bool operator==(const RestartLimit&, const RestartLimit&) = default;
+};
+
+/// A disk that a VM writes, by what it is and not by what a node calls it: digest_of() its identity
+/// and the storage that it lies on (vmguard/domain). Device numbers and local paths are none.
+struct AgreedDisk {
+    std::uint64_t disk = 0;
+    std::uint64_t storage = 0;
+    bool shareable = false;  ///< its own XML lets other VMs write it too
+
+    friend constexpr auto operator<=>(const AgreedDisk&, const AgreedDisk&) = default;
+};
+
+/// What its operator says of a guarded VM.
+struct VmSettings {
+    std::uint16_t priority = 0;     ///< higher ones are recovered first
+    std::string group;              ///< no two of one group on one node; empty: none
+    std::vector<MemberId> allowed;  ///< ascending; empty: every node
+    OnIsolation on_isolation = OnIsolation::automatic;
+    RestartLimit restarts;
+    std::vector<std::string> probes;  ///< the guest's own addresses: silent before it starts
+    std::uint32_t memory_mib = 0;     ///< > 0
+    std::uint16_t vcpus = 0;          ///< > 0
+    DomainXml xml;
+    /// Ascending, each once. Empty: not known, so no storage cut frees the VM.
+    std::vector<AgreedDisk> disks{};
+
+    friend bool operator==(const VmSettings&, const VmSettings&) = default;
+};
+
+/// The boot that a VM belongs to. Its kernel too, because the next number may be given to the same
+/// kernel, under which the guest would still run.
+struct VmOwner {
+    MemberId member;
+    Incarnation incarnation;
+    std::uint32_t boot_tag = 0;
+    std::uint64_t index = 0;  ///< of the entry by which it owns it
+
+    friend constexpr bool operator==(const VmOwner&, const VmOwner&) = default;
+};
+
+struct VmFailure {
+    enum class What : std::uint8_t {
+        start_failed,  ///< another node may do better
+        crashed,       ///< it ran, and ended by itself
+    };
+    What what = What::start_failed;
+    MemberId member;                ///< where
+    std::uint64_t epoch = 0;        ///< under which
+    std::int64_t wall_seconds = 0;  ///< since 1970, by the owner's clock
+    std::string why{};              ///< the hypervisor's reason; kept for the newest few
+
+    friend bool operator==(const VmFailure&, const VmFailure&) = default;
+};
+inline constexpr std::size_t vm_failure_kinds = 2;
+inline constexpr std::size_t vm_failure_why_bytes_max = 240;
+inline constexpr std::size_t vm_failure_reasons_kept = 4;
+
+/// The VM has gone on from what is agreed, and other nodes cannot follow it.
+struct VmDrift {
+    enum class What : std::uint8_t {
+        none,
+        changing,     ///< a block job moves its disks, or its new disks are not agreed on yet
+        unreachable,  ///< it writes disks that other nodes do not reach
+    };
+    What what = What::none;
+    MemberId member = nobody;  ///< where: only there does it start without a person's word
+    std::string about;         ///< for people: which disks
+
+    friend bool operator==(const VmDrift&, const VmDrift&) = default;
+};
+inline constexpr std::size_t vm_drifts = 3;
+inline constexpr std::size_t drift_bytes_max = 200;
+
+struct GuardedVm {
+    VmUuid uuid{};
+    std::string name;
+    VmSettings settings;
+    Wanted wanted = Wanted::stopped;
+    MemberId at = nobody;    ///< where a person wants it next; nobody: wherever it fits
+    MemberId home = nobody;  ///< it made room there for maintenance, and goes back afterwards
+    std::optional<VmOwner> owner;
+    std::uint64_t epoch = 0;          ///< of the last owner; 0: it never had one
+    std::vector<VmFailure> failures;  ///< oldest first
+    VmDrift drift{};
+
+    friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
+};
+
+/// An XML of which some parts have come.
+struct ArrivingXml {
+    DomainXml whole;   ///< named only
+    std::string text;  ///< so far
+
+    friend bool operator==(const ArrivingXml&, const ArrivingXml&) = default;
+};
+
+struct GuardedVms {
+    std::vector<GuardedVm> list;        ///< ascending by uuid
+    std::vector<ArrivingXml> arriving;  ///< at most xml_arriving_max, the newest last
+
+    const GuardedVm* vm(const VmUuid& uuid) const;
+    GuardedVm* vm(const VmUuid& uuid);
+    const GuardedVm* vm(std::string_view called) const;
+
+    friend bool operator==(const GuardedVms&, const GuardedVms&) = default;
+};
+
+/// So often it has failed within its window before the last failure, that one included.
+std::size_t failures_lately(const GuardedVm& vm);
+
+/// Has it failed more often than its limit allows? Then it waits until a person wants it to run.
+bool has_given_up(const GuardedVm& vm);
+
+/// Shall the guest run at that member, as long as that is its owner? Otherwise the owner ends it
+/// and says so: also where its start has failed, since another node may do better.
+bool shall_run_at(const GuardedVm& vm, MemberId owner);
+
+}  // namespace inquest

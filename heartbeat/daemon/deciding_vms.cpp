@@ -1,0 +1,205 @@
+// What the deciding thread does for the guests of this node: the supervisor that feeds the
+// watchdog, the guard that runs them, and the lease that both are told of.
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/daemon/control/vm_replies.hpp"
+#include "heartbeat/daemon/deciding.hpp"
+#include "heartbeat/service/clocks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+#include <sys/socket.h>
+#include <unistd.h>
+
+namespace inquest::daemon {
+
+using namespace std::chrono_literals;
+namespace asio = boost::asio;
+
+void Deciding::wait_for_supervisor() {
+    if (!supervisor_.is_there()) return;
+    if (!supervisor_ready_)
+        supervisor_ready_ =
+            std::make_unique<asio::posix::stream_descriptor>(io_, ::dup(supervisor_.fd()));
+    supervisor_ready_->async_wait(asio::posix::descriptor_base::wait_read,
+                                  [this](boost::system::error_code error) {
+                                      if (!error) hear_supervisor();
+                                  });
+}
+
+/// Whose supervisor has died dies too, a moment later: it is not listened to any more.
+void Deciding::hear_supervisor() {
+    char byte = 0;
+    if (::recv(supervisor_.fd(), &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT) == 0) return;
+    while (const auto opened = enforcing_.take_news()) {
+        node_.step(read_clocks().now, *opened, actions_);
+        vms_told();
+    }
+    wait_for_supervisor();
+}
+
+/// What runs here, and what watches it, as far as it is known.
+void Deciding::vms_told() {
+    node_.step(read_clocks().now, VmsTold{enforcing_.guests(), vms_outlive_lease_}, actions_);
+    membership_->show(enforcing_.watchdog(), enforcing_.guests());
+    arm();
+}
+
+void Deciding::tell_findings(const AgreementRunner& runner, const Clocks& clocks) {
+    for (const guests::FindingWatch::Change& change :
+         findings_.follow(runner.agreement().state(), runner.vm_view(), clocks.now)) {
+        const bool over = change.text.empty();
+        tell({.kind = Transition::Kind::vm,
+              .when = clocks.now,
+              .observer = node_.roster().name(node_.roster().self()),
+              .peer = change.node,
+              .from = std::string(over ? change.kind : "none"),
+              .to = std::string(over ? "none" : change.kind),
+              .facts = "vm=" + change.vm,
+              .reason = over ? fmt::format("{}: the finding {} has ended", change.vm, change.kind)
+                             : change.text},
+             clocks);
+    }
+}
+
+/// A node whose guests' disks do not answer is degraded, whoever hears it well.
+void Deciding::tell_storage(const Clocks& clocks) {
+    const AgreementRunner* runner = membership_->runner();
+    if (runner == nullptr || clocks.now < storage_due_) return;
+    storage_due_ = clocks.now + 1s;
+    tell_findings(*runner, clocks);
+    const auto changes =
+        storage_.follow(runner->agreement().state(), runner->vm_view(), clocks.now);
+    for (const guests::StorageWatch::Change& change : changes) {
+        const auto place = node_.roster().place(change.node);
+        const Verdict heard = place ? node_.pronounced(*place) : Verdict::unknown;
+        if (heard != Verdict::alive && heard != Verdict::degraded) continue;
+        const bool over = change.trouble.empty();
+        tell({.kind = Transition::Kind::verdict,
+              .when = clocks.now,
+              .observer = node_.roster().name(node_.roster().self()),
+              .peer = change.node,
+              .path = "",
+              .from = std::string(word(over ? Verdict::degraded : heard)),
+              .to = std::string(word(over ? heard : Verdict::degraded)),
+              .facts = over ? "storage=answers" : "storage=silent",
+              .reason = over ? "the disks of its guests answer again" : change.trouble},
+             clocks);
+    }
+}
+
+std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& run) {
+    return std::make_unique<Guarding>(
+        io_, run / "guard.sock", journal_,
+        guests::ThisBoot{identity_.self, identity_.incarnation, identity_.boot_tag},
+        config_.cluster.timing.lease,
+        Guarding::Hooks{
+            .agreed = [this]() -> const ClusterState* {
+                if (!membership_->follows_ledger() || membership_->removed()) return nullptr;
+                const agreement::Agreement& agreement = membership_->runner()->agreement();
+                return agreement.is_caught_up() ? &agreement.state() : nullptr;
+            },
+            .lease = [this] { return lease_told(); },
+            .failures_heard =
+                [this] {
+                    const AgreementRunner* runner = membership_->runner();
+                    return runner == nullptr ? 0 : runner->failures_heard();
+                },
+            .said = [this](const auto& presence) { return guard_said(presence); },
+            .proposed = [this](const auto& proposal) { membership_->propose(proposal); },
+            .heard =
+                [this] {
+                    return membership_->runner()->vm_view().news_for(identity_.self,
+                                                                     read_clocks().now);
+                }});
+}
+
+/// Why this guard cannot be relied on; empty: it can.
+std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) {
+    const RunningVms before = enforcing_.guests();
+    std::optional<std::string> problem;
+    if (presence)
+        problem = enforcing_.guard_says(presence->guests);
+    else
+        enforcing_.guard_left();
+    const AgreementRunner* runner = membership_->runner();
+    const bool outlive =
+        presence && runner != nullptr &&
+        guests::all_outlive_lease(runner->agreement().state(), *presence,
+                                  {identity_.self, identity_.incarnation, identity_.boot_tag});
+    const bool is_news = enforcing_.guests() != before || outlive != vms_outlive_lease_;
+    vms_outlive_lease_ = outlive;
+    if (is_news) vms_told();
+    membership_->take(problem ? std::nullopt : presence, lease_told().left > Duration::zero());
+    return problem.value_or("");
+}
+
+bool Deciding::has_lease() const {
+    return node_.lease().remaining(read_clocks().reading()) > Duration::zero();
+}
+
+/// The right to run guests: a lease, others who know what this boot does without one, and disks
+/// within reach. That it is condemned takes no time from it: it is heard, and acquitted, or its
+/// lease runs out.
+wire::LeaseTold Deciding::lease_told() const {
+    wire::LeaseTold told{.read = read_clocks().reading()};
+    const AgreementRunner* runner = membership_->runner();
+    if (runner == nullptr || membership_->removed() || leaving_ || runner->awaits_storage())
+        return told;
+    const AgreedMember* self = runner->agreement().state().member(identity_.self);
+    if (self != nullptr && enforces(*self, identity_.incarnation, enforcing_.watchdog()))
+        told.left = std::min(node_.lease().remaining(told.read), wire::lease_told_max);
+    return told;
+}
+
+/// What it is to say should this daemon die: nothing for a node that was removed, or leaves.
+void Deciding::tell_supervisor() {
+    if (supervisor_.leave(silent_ ? std::nullopt : last_will_of(node_, config_, traffic_.keys())))
+        return;
+    journal_.say(Level::warning,
+                 "the keeper has not taken what it is to say should inquestd die: it would say "
+                 "what it was told before");
+}
+
+/// The answer comes in pieces: whoever asks does so again until it is whole.
+std::string Deciding::find_domain(const std::string& name) {
+    const auto refused = [](std::string why, std::string remedy) {
+        return wire::to_text(wire::ErrorReply{
+            {"this node's hypervisor cannot be asked", std::move(why), std::move(remedy)},
+            wire::Exit::failed});
+    };
+    if (!guarding_->has_guard())
+        return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
+    if (guarding_->presence() && !guarding_->presence()->trouble.empty())
+        return refused(guarding_->presence()->trouble, "see `systemctl status libvirtd`");
+    return domain_reply(guarding_->find(name));
+}
+
+/// Only the owner's guard asks for signs of life, so only its inquestd takes the word.
+std::string Deciding::override_veto(const std::string& name, const std::string& person) {
+    const auto refused = [&](std::string why, std::string remedy) {
+        return wire::to_text(wire::ErrorReply{
+            {name + " is not started", std::move(why), std::move(remedy)}, wire::Exit::failed});
+    };
+    const AgreementRunner* runner = membership_->runner();
+    const ClusterState* state = runner == nullptr ? nullptr : &runner->agreement().state();
+    const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(std::string_view(name));
+    if (vm == nullptr || !is_owned(*state, *vm))
+        return refused("no node owns it", "see `inquest explain " + name + "`");
+    if (vm->owner->member != identity_.self) {
+        const AgreedMember* owner = state->member(vm->owner->member);
+        const std::string node = owner == nullptr ? "another node" : owner->name;
+        return refused(node + " owns it", "give the same command on " + node);
+    }
+    journal_.say(Level::warning,
+                 fmt::format("{} has seen that {} runs nowhere else: signs of its life do not keep "
+                             "it from being started here any more",
+                             person, name));
+    guarding_->override_veto(vm->uuid, vm->epoch);
+    guarding_->agreed();
+    return R"({"overridden":true})";
+}
+
+}  // namespace inquest::daemon

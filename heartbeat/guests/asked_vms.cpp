@@ -1,0 +1,134 @@
+#include "heartbeat/guests/asked_vms.hpp"
+
+#include "heartbeat/config/address.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/agreed_claims.hpp"
+#include "heartbeat/wire/binary_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+namespace inquest::guests {
+namespace {
+
+tl::unexpected<wire::Complaint> refused(std::string why, std::string remedy) {
+    return tl::unexpected(
+        wire::Complaint{"this cannot be agreed on", std::move(why), std::move(remedy)});
+}
+
+tl::unexpected<wire::Complaint> no_vm(const std::string& name) {
+    return refused("no VM of the name " + name + " is guarded", "see `inquest vm list`");
+}
+
+tl::expected<MemberId, wire::Complaint> member_of(const ClusterState& state,
+                                                  const std::string& name) {
+    if (const AgreedMember* member = state.member(std::string_view(name))) return member->id;
+    return refused("there is no node " + name, "see `inquest status` for their names");
+}
+
+std::string name_of(const ClusterState& state, MemberId id) {
+    const AgreedMember* member = state.member(id);
+    return member == nullptr ? "another node" : member->name;
+}
+
+/// Compares names; the guard and the ledger's rules compare identities.
+std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUuid& uuid,
+                                           std::string_view xml) {
+    const auto taken =
+        domain::collision(agreed_claims(state.vms), wire::uuid_text(uuid), domain::disks_of(xml),
+                          [](const domain::Source&) { return domain::Identity{}; });
+    if (!taken) return std::nullopt;
+    return refused(to_text(*taken), domain::collision_remedy).value();
+}
+
+tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange& change,
+                                                      const ClusterState& state,
+                                                      const wire::DomainFound& found) {
+    VmSettings settings{.priority = change.priority,
+                        .group = change.group,
+                        .allowed = {},
+                        .on_isolation = change.on_isolation,
+                        .restarts = change.restarts,
+                        .probes = {},
+                        .memory_mib = found.memory_mib,
+                        .vcpus = found.vcpus,
+                        .xml = DomainXml(found.xml)};
+    if (state.level >= 1) settings.disks = found.disks;
+    for (const std::string& node : change.nodes) {
+        const auto member = member_of(state, node);
+        if (!member) return tl::unexpected(member.error());
+        settings.allowed.push_back(*member);
+    }
+    std::sort(settings.allowed.begin(), settings.allowed.end());
+    settings.allowed.erase(std::unique(settings.allowed.begin(), settings.allowed.end()),
+                           settings.allowed.end());
+    for (const std::string& written : change.probes) {
+        const auto address = config::parse_address(written);
+        if (!address)
+            return refused(fmt::format("{}: {}", written, address.error().what),
+                           address.error().remedy);
+        if (const auto problem = config::misfit(*address, PathKind::udp))
+            return refused(problem->what, problem->remedy);
+        settings.probes.push_back(address->text);
+    }
+    return settings;
+}
+
+}  // namespace
+
+VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,
+                     const ThisBoot& here, const wire::DomainFound* found) {
+    if (found == nullptr || !found->problems.empty() || found->uuid == VmUuid{})
+        return refused(
+            "this node's guard has not shown " + change.vm + " as one that can be guarded",
+            "give the command again");
+    const GuardedVm* known = state.vms.vm(found->uuid);
+    const bool is_anothers =
+        known != nullptr && is_owned(state, *known) && known->owner->member != here.self;
+    if (is_anothers) {
+        const std::string owner = name_of(state, known->owner->member);
+        return refused(
+            fmt::format("{} belongs to {} now, whose XML of it may be newer", change.vm, owner),
+            "give the command on " + owner);
+    }
+    auto settings = settings_of(change, state, *found);
+    if (!settings) return tl::unexpected(settings.error());
+    if (auto problem = shared_disk(state, found->uuid, found->xml))
+        return tl::unexpected(std::move(*problem));
+    VmGuarded wanted{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
+    if (found->running) wanted.running = VmGuarded::Running{here.self, here.incarnation};
+    auto next = next_to_guard(state.vms, wanted);
+    if (auto* part = std::get_if<XmlPart>(&next)) return AskedSentence{std::move(*part), true};
+    return AskedSentence{std::get<VmGuarded>(std::move(next)), false};
+}
+
+/// Its owner may let it go while it runs; everybody else only when nobody owns it.
+VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& state,
+                     const ThisBoot& here) {
+    const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
+    if (vm == nullptr) return no_vm(change.vm);
+    if (!is_owned(state, *vm)) return AskedSentence{VmUnguarded{vm->uuid, nobody}, false};
+    if (vm->owner->member == here.self)
+        return AskedSentence{VmUnguarded{vm->uuid, here.self}, false};
+    const std::string owner = name_of(state, vm->owner->member);
+    return refused(fmt::format("{} belongs to {} now", change.vm, owner),
+                   fmt::format("give the command on {0}, where it then runs on; or stop it first: "
+                               "`inquest vm stop {1}`",
+                               owner, change.vm));
+}
+
+VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state) {
+    const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
+    if (vm == nullptr) return no_vm(change.vm);
+    VmWanted wanted{.uuid = vm->uuid, .wanted = change.wanted};
+    wanted.from_agreed = change.from_agreed && vm->drift.what != VmDrift::What::none;
+    if (change.node.empty()) return AskedSentence{wanted, false};
+    const auto member = member_of(state, change.node);
+    if (!member) return tl::unexpected(member.error());
+    wanted.at = *member;
+    return AskedSentence{wanted, false};
+}
+
+}  // namespace inquest::guests

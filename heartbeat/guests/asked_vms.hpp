@@ -1,0 +1,28 @@
+// What an administrator asks for about a guarded VM, as a sentence of the ledger.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/wire/change.hpp"
+#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local.hpp"
+
+#include <tl/expected.hpp>
+
+namespace inquest::guests {
+
+struct AskedSentence {
+    ClusterEntry::Body body;
+    bool more = false;  ///< the same change must be asked for again: it takes several sentences
+};
+using VmAnswer = tl::expected<AskedSentence, wire::Complaint>;
+
+/// `found`: the VM as this node's hypervisor has it; nullptr where that is not known.
+VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,
+                     const ThisBoot& here, const wire::DomainFound* found);
+VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& state,
+                     const ThisBoot& here);
+VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state);
+
+}  // namespace inquest::guests

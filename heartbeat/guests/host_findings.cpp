@@ -1,0 +1,171 @@
+#include "heartbeat/guests/host_findings.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace inquest::guests {
+namespace {
+
+using What = wire::VmFault::What;
+
+/// A habit harms a VM wherever it runs; what is lacking only where it may.
+bool is_lacking(What what) {
+    switch (what) {
+        case What::no_network:
+        case What::idle_network:
+        case What::no_link:
+        case What::no_file:
+        case What::own_disk:
+        case What::no_volume:
+        case What::no_secret:
+        case What::other_disk:
+        case What::no_medium:
+        case What::no_device:
+        case What::host_device:
+        case What::own_path:
+        case What::no_firmware_state:
+        case What::no_machine:
+        case What::no_processor: return true;
+        case What::starts_itself:
+        case What::outlives_shutdown:
+        case What::ends_with_reboot:
+        case What::restarts_uncounted:
+        case What::stays_crashed: break;
+    }
+    return false;
+}
+
+bool may_run_at(const GuardedVm& vm, MemberId member) {
+    const std::vector<MemberId>& allowed = vm.settings.allowed;
+    return allowed.empty() || std::find(allowed.begin(), allowed.end(), member) != allowed.end();
+}
+
+/// The first few: the same has to be done for all.
+std::string listed(std::vector<std::string> names) {
+    constexpr std::size_t named_max = 4;
+    const std::size_t others = names.size() > named_max ? names.size() - named_max + 1 : 0;
+    if (others > 0) names.resize(named_max - 1);
+    const std::string list = fmt::format("{}", fmt::join(names, ", "));
+    return others == 0 ? list : fmt::format("{} and {} more", list, others);
+}
+
+HostFinding finding(What what, const std::string& about, const std::string& vms) {
+    const auto cannot = [&](const std::string& why, std::string remedy) {
+        return HostFinding{fmt::format("{} cannot run here: {}", vms, why), std::move(remedy)};
+    };
+    const auto harmed = [&](const std::string& why) {
+        return HostFinding{fmt::format("{}: {}", vms, why),
+                           "correct that with `virsh edit` on the node that runs it"};
+    };
+    switch (what) {
+        case What::no_network:
+            return cannot(fmt::format("libvirt has no network {} on this node", about),
+                          "define it here as on the other nodes: `virsh net-define`");
+        case What::idle_network:
+            return cannot(
+                fmt::format("the network {} is not started", about),
+                fmt::format("`virsh net-start {0}`, and `virsh net-autostart {0}` for the "
+                            "next boot",
+                            about));
+        case What::no_link:
+            return cannot(fmt::format("this node has no bridge or card {}", about),
+                          "set it up here under the same name as on the other nodes");
+        case What::no_file:
+            return cannot(fmt::format("{} is not there on this node", about),
+                          "mount or install here what the other nodes have");
+        case What::own_disk:
+            return cannot(fmt::format("{} is on storage of this node alone", about),
+                          "mount the shared storage there; until then another disk stands in its "
+                          "place");
+        case What::no_volume:
+            return cannot(
+                fmt::format("libvirt finds no volume {} on this node", about),
+                "define and start its pool here: `virsh pool-define`, `virsh pool-start`");
+        case What::no_secret:
+            return cannot(
+                fmt::format("libvirt lacks the secret {}, which opens its storage", about),
+                "define it here and give it its value: `virsh secret-define`, `virsh "
+                "secret-set-value`");
+        case What::no_machine: return cannot(about, "install the QEMU that the other nodes have");
+        case What::no_processor:
+            return cannot(about,
+                          "give it a processor that all nodes have (`virsh edit`: <cpu>), "
+                          "or name the nodes that have it: `--nodes`");
+        case What::other_disk:
+            return cannot(fmt::format("{} is another disk on this node than the agreed one", about),
+                          "name the disk by /dev/disk/by-id; if it was replaced, run `inquest vm "
+                          "guard` again");
+        case What::no_medium:
+            return {
+                fmt::format("{} would start here with an empty drive: {} is not there", vms, about),
+                "put the image on shared storage, or eject it"};
+        case What::no_device:
+            return cannot(fmt::format("this node has no {}", about),
+                          "name the nodes that have it: `inquest vm guard --nodes`");
+        case What::host_device:
+            return {
+                fmt::format("{} would take the {} of this node, whatever that is here", vms, about),
+                "name the nodes that have a twin of it: `inquest vm guard --nodes`"};
+        case What::own_path:
+            return {
+                fmt::format(
+                    "{}: {} is a folder of this node alone, with other files than on other nodes",
+                    vms, about),
+                "mount shared storage there on each node"};
+        case What::no_firmware_state:
+            return {fmt::format("{}: this node finds no shared copy of its {} state, which a "
+                                "failover would lose",
+                                vms, about),
+                    "mount shared storage at /var/lib/libvirt/inquest/shared on each node, and run "
+                    "the VM where it ran last"};
+        case What::starts_itself:
+            return {fmt::format("{}: libvirt would start it by itself at boot", vms),
+                    "`virsh autostart --disable` it: the cluster starts it"};
+        case What::outlives_shutdown:
+            return harmed(about +
+                          " has libvirt start it again whenever it is shut down, so that "
+                          "only cutting its power stops it");
+        case What::ends_with_reboot:
+            return harmed(about + " ends it whenever it reboots, which counts as a failure");
+        case What::restarts_uncounted:
+            return harmed(about + " has libvirt start it again after a crash, past --max-restarts");
+        case What::stays_crashed:
+            return harmed(about +
+                          " keeps a crashed guest to be looked at, but the cluster ends it "
+                          "and starts it anew: coredump-destroy keeps its memory");
+    }
+    return {};
+}
+
+}  // namespace
+
+std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const ClusterState& state,
+                                       MemberId self) {
+    std::map<std::pair<What, std::string>, std::vector<std::string>> causes;
+    for (const wire::VmFault& fault : fitness.faults) {
+        const GuardedVm* vm = state.vms.vm(fault.vm);
+        if (vm == nullptr || (is_lacking(fault.what) && !may_run_at(*vm, self))) continue;
+        // A person who names the nodes has looked at their devices.
+        if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
+        causes[{fault.what, fault.about}].push_back(vm->name);
+    }
+    std::vector<HostFinding> findings;
+    for (const auto& [cause, names] : causes)
+        findings.push_back(finding(cause.first, cause.second, listed(names)));
+    for (const GuardedVm& vm : state.vms.list) {
+        const auto failed = std::find_if(
+            vm.failures.rbegin(), vm.failures.rend(),
+            [&](const VmFailure& one) { return one.member == self && !one.why.empty(); });
+        const bool has_it = vm.owner && vm.owner->member == self;
+        if (failed != vm.failures.rend() && !has_it)
+            findings.push_back({fmt::format("{} did not start here: {}", vm.name, failed->why),
+                                fmt::format("fix that, then run `inquest vm start {}`", vm.name)});
+    }
+    return findings;
+}
+
+}  // namespace inquest::guests

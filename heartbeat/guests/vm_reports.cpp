@@ -1,0 +1,84 @@
+#include "heartbeat/guests/vm_reports.hpp"
+
+#include <map>
+
+namespace inquest::guests {
+namespace {
+
+/// Requests under way at one time: an agreement takes milliseconds, and others ask too.
+constexpr std::size_t releases_max = 16;
+
+}  // namespace
+
+void VmReports::take(const std::optional<wire::Presence>& presence) {
+    // A guard that has begun anew counts its failures from one.
+    if (!presence) {
+        failures_heard_ = 0;
+        failing_.reset();
+    }
+    presence_ = presence;
+}
+
+void VmReports::press(const ClusterState& state) {
+    proposals_.press(state, requests_);
+    if (!presence_) return;
+    press_releases(state);
+    press_failure(state);
+}
+
+bool VmReports::is_waiting(RequestId request) const {
+    const auto handling = requests_.handling(request);
+    return handling && handling->stage == agreement::Handling::Stage::waiting;
+}
+
+void VmReports::press_releases(const ClusterState& state) {
+    std::erase_if(releasing_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const wire::VmSeen& seen : presence_->vms) {
+        if (releasing_.size() >= releases_max) return;
+        if (releasing_.contains(seen.uuid)) continue;
+        const auto release = release_of(state.vms, seen, here_);
+        if (release) releasing_[seen.uuid] = requests_.ask(*release);
+    }
+}
+
+/// One that was not handled in its time is told again.
+void VmReports::settle_failure() {
+    using Stage = agreement::Handling::Stage;
+    const auto handling = requests_.handling(failing_->request);
+    if (handling && handling->stage != Stage::expired) failures_heard_ = failing_->number;
+    failing_.reset();
+}
+
+void VmReports::press_failure(const ClusterState& state) {
+    if (failing_ && is_waiting(failing_->request)) return;
+    if (failing_) settle_failure();
+    for (const wire::VmFailureSeen& failure : presence_->failures) {
+        if (failure.number <= failures_heard_) continue;
+        auto owed = failure_of(state.vms, failure, here_);
+        if (owed) {
+            if (state.level >= 1 && failure.what == VmFailure::What::start_failed)
+                owed->why = failure.why;
+            failing_ = Failure{failure.number, requests_.ask(*owed)};
+            return;
+        }
+        // Of an ownership that has ended nobody needs to hear.
+        failures_heard_ = failure.number;
+    }
+}
+
+wire::VmSight VmReports::sight() const {
+    wire::VmSight sight{.incarnation = here_.incarnation};
+    if (!presence_) {
+        sight.trouble = "inquest-guardd does not run";
+        return sight;
+    }
+    sight.ready = presence_->trouble.empty();
+    sight.trouble = presence_->trouble;
+    sight.memory_mib = presence_->memory_mib;
+    sight.memory_free_mib = presence_->memory_free_mib;
+    sight.vcpus = presence_->vcpus;
+    sight.vms = presence_->vms;
+    return sight;
+}
+
+}  // namespace inquest::guests

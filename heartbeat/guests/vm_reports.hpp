@@ -1,0 +1,58 @@
+// What this node's guard has said, on its way to the others: each second to all members, for people
+// and for whoever looks for a place; and to the ledger what must be agreed on, until it is.
+#pragma once
+
+#include "heartbeat/agreement/request.hpp"
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/guests/definition_proposals.hpp"
+#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/vm_sight.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <utility>
+
+namespace inquest::guests {
+
+class VmReports {
+ public:
+    using Requests = LedgerRequests;
+
+    VmReports(ThisBoot here, Requests requests)
+        : here_(here), requests_(std::move(requests)), proposals_(here) {}
+
+    /// Nothing: there is no guard.
+    void take(const std::optional<wire::Presence>& presence);
+    void propose(const wire::DefinitionProposal& proposal) { proposals_.take(proposal); }
+    /// Asks for what the state does not show yet. To be called whenever either may have changed.
+    void press(const ClusterState& state);
+
+    /// What the other members are told.
+    wire::VmSight sight() const;
+    /// The highest number of a failure that is dealt with.
+    std::uint32_t failures_heard() const { return failures_heard_; }
+
+ private:
+    bool is_waiting(RequestId request) const;
+    void press_releases(const ClusterState& state);
+    void press_failure(const ClusterState& state);
+    void settle_failure();
+
+    ThisBoot here_;
+    Requests requests_;
+    DefinitionProposals proposals_;
+    std::optional<wire::Presence> presence_;
+    std::map<VmUuid, RequestId> releasing_;  ///< what is under way
+    struct Failure {
+        std::uint32_t number = 0;
+        RequestId request;
+    };
+    std::optional<Failure> failing_;  ///< one after the other, so that none is told twice
+    std::uint32_t failures_heard_ = 0;
+};
+
+}  // namespace inquest::guests

@@ -1,0 +1,62 @@
+// How the guarded VMs fare, and what room there is for more, as every member tells it of itself.
+// What a member has not said again for a few seconds is not known any more.
+#pragma once
+
+#include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/wire/vm_sight.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace inquest::guests {
+
+class VmView {
+ public:
+    /// What one member's guard has said of its machine.
+    struct Room {
+        Incarnation incarnation;
+        bool ready = false;
+        std::string trouble;
+        std::uint32_t memory_mib = 0;
+        std::uint32_t memory_free_mib = 0;
+        std::uint16_t vcpus = 0;
+        Instant seen{};
+    };
+
+    void take(MemberId by, const wire::VmSight& sight, Instant now);
+    /// True: it has a question or an answer that this node's guard has not heard yet.
+    bool take_news(MemberId by, const wire::DiskNews& news, Instant now);
+    /// Of who is no member any more nothing is kept.
+    void follow(const ClusterState& state);
+
+    /// Nothing where that member has not said anything lately.
+    const Room* room(MemberId member, Instant now) const;
+    /// How that member says the VM fares there; nothing where it has said nothing of it lately.
+    const wire::VmSeen* guest(MemberId member, const VmUuid& uuid, Instant now) const;
+    /// Who says that the VM runs there though nobody gave it to that member; nobody: nobody does.
+    MemberId stray(const VmUuid& uuid, Instant now) const;
+    /// The questions and answers of the other members' guards, for the guard of `self`.
+    wire::DiskNews news_for(MemberId self, Instant now) const;
+    std::vector<std::pair<MemberId, wire::VmRemark>> remarks(const VmUuid& uuid, Instant now) const;
+
+ private:
+    struct Sighting {
+        wire::VmSeen seen;
+        Instant when{};
+    };
+    struct Told {
+        Room room;
+        std::map<VmUuid, Sighting> guests;
+        std::map<std::uint64_t, std::pair<wire::DiskQuestion, Instant>> questions;  ///< by key
+        std::map<std::uint64_t, Instant> reached;
+        std::map<std::pair<VmUuid, wire::VmRemark::What>, std::pair<std::string, Instant>> remarks;
+    };
+    std::map<MemberId, Told> told_;
+};
+
+}  // namespace inquest::guests

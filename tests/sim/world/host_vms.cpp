@@ -1,0 +1,107 @@
+// A machine's guard and watchdog, as its daemon deals with them. This is
+// heartbeat/daemon/deciding_vms.cpp in the world.
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "tests/sim/world/guard_line.hpp"
+#include "tests/sim/world/host.hpp"
+
+#include <algorithm>
+
+namespace inquest::sim {
+
+bool Host::runs_vms() const {
+    return power_ == Power::on && guard_ && !guard_->hypervisor().guests().empty();
+}
+
+bool Host::executes(const VmUuid& vm, Moment now) const {
+    return is_up(now) && guard_ && guard_->hypervisor().executes(vm);
+}
+
+void Host::open_guard_line(Moment now) {
+    card_told_ = false;
+    if (!guard_) return;
+    guard_->set_clock(clock_);
+    guard_->daemon_starts(now);
+    guard_line_ = std::make_unique<GuardLine>(
+        guests::ThisBoot{papers_.self, life_.incarnation, boot_tag_},
+        guests::VmReports::Requests{
+            ask_, [this](RequestId request) { return scribe_.agreement().handling(request); }},
+        clock_.since_boot(now) + papers_.cluster.timing.lease);
+}
+
+/// The daemon sees the line to it close.
+void Host::crash_guard(Moment now, Actions& out) {
+    if (guard_) guard_->crash(now);
+    if (guard_line_) guard_line_->guard_left();
+    if (is_member()) node_->step(clock_.since_boot(now), VmsTold{RunningVms::unknown}, out);
+}
+
+void Host::end_vms() {
+    if (guard_) guard_->power_off();
+    guard_was_here_ = false;
+    card_.close();
+}
+
+/// A daemon that leaves closes the watchdog only if it knows that no guest runs.
+void Host::close_watchdog_if_idle() {
+    if (node_ && node_->guests() == RunningVms::none) card_.close();
+}
+
+void Host::tend_vms(Moment now, Actions& out) {
+    if (!guard_) return;
+    const ClusterState& state = scribe_.agreement().state();
+    const AgreedMember* self = state.founded() ? state.member(papers_.self) : nullptr;
+    if (self == nullptr) return;
+    if (!card_told_) open_watchdog(now, state, out);
+    const bool may_run =
+        leaves_at_ == end_of_time && enforces(*self, life_.incarnation, card_.reported());
+    const wire::LeaseTold lease{{clock_.since_boot(now), clock_.raw(now)},
+                                may_run ? lease_remaining(now) : Duration::zero()};
+    guard_line_->exchange(now, *guard_, scribe_.agreement(), lease);
+    const auto& presence = guard_line_->presence();
+    guard_was_here_ = guard_was_here_ || presence;
+    // No guest can run before the first guard of this boot has reported.
+    const RunningVms unreported = guard_was_here_ ? RunningVms::unknown : RunningVms::none;
+    const RunningVms guests = presence ? presence->guests : unreported;
+    if (guests != node_->guests()) node_->step(lease.read.now, VmsTold{guests}, out);
+    if (lease.left > Duration::zero()) lift_storage_cut(state, *self);
+}
+
+/// The daemon opens it only when it may feed it.
+void Host::open_watchdog(Moment now, const ClusterState& state, Actions& out) {
+    const bool holds_lease = node_->lease().remaining(node_->latest_reading()) > Duration::zero();
+    if (!card_.is_open() && !(state.armed == Armed::yes && holds_lease)) return;
+    const Duration timeout = device_timeout(state.timing.watchdog, reset_time_default);
+    if (!card_.is_open()) card_.open(now, timeout);
+    node_->step(clock_.since_boot(now),
+                WatchdogOpened{feed_interval(timeout), card_.reported()->reset_within}, out);
+    card_told_ = true;
+}
+
+void Host::cut_storage(const std::vector<std::string>& storages, std::uint64_t attempt) {
+    if (guard_) guard_->hypervisor().cut_off(storages);
+    cut_by_ = std::max(cut_by_, attempt);
+}
+
+/// As heartbeat/daemon/actors/storage_cuts.cpp: a node lets itself in only while it has no VM.
+void Host::lift_storage_cut(const ClusterState& state, const AgreedMember& self) {
+    if (guard_->hypervisor().cut().empty() || state.index < cut_by_ || self.condemnation) return;
+    if (node_->guests() == RunningVms::none && !owns_any(state, self.id))
+        guard_->hypervisor().let_in();
+}
+
+FormerMachine Host::change_machine(Moment now, MachineId machine) {
+    machine_ = machine;
+    if (!guard_) return {};
+    // Its daemon hears no member any more, and feeds the watchdog until the lease ends.
+    const Duration left = is_member() ? lease_remaining(now) : Duration::zero();
+    if (card_.is_open() && left > Duration::zero())
+        card_.feed(clock_.when(clock_.since_boot(now) + left));
+    FormerMachine former{.guard = std::exchange(guard_, std::make_unique<Guard>()),
+                         .paused_until = paused_until_,
+                         .ends_at = power_ == Power::on ? card_.fires_at() : now};
+    former.guard->daemon_ends();
+    return former;
+}
+
+}  // namespace inquest::sim

@@ -1,0 +1,152 @@
+// Guarded VMs in the world: the turns of the guards, their reports, and people who use virsh.
+#include "tests/sim/world/founding.hpp"
+#include "tests/sim/world/guard_line.hpp"
+#include "tests/sim/world/vms.hpp"
+#include "tests/sim/world/world.hpp"
+
+#include <fmt/format.h>
+
+namespace inquest::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// How long a node asks for something of its own before it asks anew.
+constexpr Duration own_request_time = 30s;
+
+}  // namespace
+
+Nodes World::executing(const VmUuid& vm) const {
+    Nodes found;
+    for (std::size_t place = 0; place < hosts_.size(); ++place)
+        if (hosts_[place].executes(vm, now_)) found.push_back(place);
+    for (const FormerMachine& former : formers_) {
+        if (former.is_up(now_) && former.guard->hypervisor().executes(vm))
+            found.push_back(former.place);
+    }
+    return found;
+}
+
+// ---- Guards -------------------------------------------------------------------------------------
+
+void World::arm_guard(std::size_t place) {
+    Host& host = hosts_[place];
+    Guard* guard = host.guard();
+    if (guard == nullptr || host.power() != Host::Power::on) return;
+    const Moment due = std::max({guard->due(), now_, host.paused_until()});
+    if (due >= guard->armed_for) return;
+    guard->armed_for = due;
+    put(Due::Kind::guard, due, place);
+}
+
+void World::turn_guard(std::size_t place) {
+    Guard& guard = *hosts_[place].guard();
+    if (guard.armed_for != now_) return;
+    guard.armed_for = end_of_time;
+    if (hosts_[place].is_up(now_)) {
+        const bool has_work = guard.hypervisor().due() <= now_;
+        guard.turn(now_, [&](const std::string& address) { return connect(place, address); });
+        if (has_work) tell_of_hypervisor(place);
+    }
+    arm_guard(place);
+}
+
+void World::tell_of_hypervisor(std::size_t place) {
+    for (Watcher* watcher : watchers_) watcher->hypervisor_worked(*this, place);
+}
+
+/// For a migration, of which libvirt at the other end tells its guard.
+Hypervisor* World::connect(std::size_t from, const std::string& address) {
+    for (std::size_t to = 0; to < hosts_.size(); ++to) {
+        for (const PathId path : setup_.cluster.members[to].paths) {
+            if (address != address_of(to, path)) continue;
+            Guard* guard = hosts_[to].guard();
+            const bool passes = network_.passes(from, to, path) && network_.passes(to, from, path);
+            if (guard == nullptr || !hosts_[to].is_up(now_) || !passes) return nullptr;
+            guard->look_soon(now_);
+            arm_guard(to);
+            return &guard->hypervisor();
+        }
+    }
+    return nullptr;
+}
+
+void World::tell_of_vms(std::size_t place) {
+    Host& host = hosts_[place];
+    GuardLine* line = host.guard_line();
+    if (line == nullptr) return;
+    arm_guard(place);
+    if (const auto news = line->take_news()) {
+        spread_disk_news(place);
+        step_agreement(place, *news);
+        if (!host.runs()) return;
+        arm_agreement(place);
+    }
+    line->press(host.scribe().agreement().state());
+}
+
+/// The news takes no time to reach the members that the bus reaches now.
+void World::spread_disk_news(std::size_t from) {
+    const auto& presence = hosts_[from].guard_line()->presence();
+    if (!presence || presence->news == wire::DiskNews{}) return;
+    for (std::size_t to = 0; to < hosts_.size(); ++to) {
+        Host& host = hosts_[to];
+        if (host.guard_line() == nullptr || !host.awake(now_) || !in_touch(from, to)) continue;
+        const auto& paths = bus_.paths(from, to);
+        const auto passes = [&](PathId path) { return network_.passes(from, to, path); };
+        if (to == from || std::any_of(paths.begin(), paths.end(), passes))
+            host.guard_line()->hear(hosts_[from].self(), presence->news,
+                                    host.clock().since_boot(now_));
+    }
+}
+
+RequestId World::ask_for_guard(std::size_t place, ClusterEntry::Body body) {
+    const RequestId request(people_.next() >> 1 | 1);
+    ClusterEntry entry{.request = request};
+    entry.body = std::move(body);
+    ask(place, std::move(entry), own_request_time);
+    return request;
+}
+
+// ---- virsh --------------------------------------------------------------------------------------
+
+void World::use_virsh(const Event& event) {
+    for (const std::size_t vm : event.vms) {
+        const Nodes where = event.verb == Verb::virsh_start ? event.nodes : executing(vm_uuid(vm));
+        const std::string trouble =
+            where.empty() ? "domain is not running" : use_virsh(event, vm, where.front());
+        if (trouble.empty()) continue;
+        for (Watcher* watcher : watchers_) watcher->failed(*this, event, trouble);
+    }
+}
+
+/// libvirt sends no event for a snapshot or a block job: the guard sees them at its next look.
+std::string World::use_virsh(const Event& event, std::size_t vm, std::size_t place) {
+    Guard* guard = hosts_[place].guard();
+    if (guard == nullptr || !hosts_[place].is_up(now_) || guard->hypervisor().hangs(now_))
+        return "libvirt does not answer";
+    Hypervisor& hypervisor = guard->hypervisor();
+    const VmUuid uuid = vm_uuid(vm);
+    const GuardedVm* founded = founded_.vms.vm(uuid);
+    if (founded == nullptr) return "domain not found";
+    const auto defined = hypervisor.domains().find(uuid);
+    const std::string xml(defined == hypervisor.domains().end() ? founded->settings.xml.text()
+                                                                : defined->second.seen.defined);
+    const std::string image = fmt::format("{}.{}", vm_name(vm), ++images_made_);
+    std::string trouble;
+    if (event.verb == Verb::virsh_start) {
+        trouble = hypervisor.start(uuid, xml, now_);
+    } else if (event.verb == Verb::snapshot) {
+        trouble = hypervisor.snapshot(uuid, image);
+    } else {
+        const bool is_on_san = storage_of(images_of(xml).front()) == san_storage;
+        const char* shared = is_on_san ? nas_storage : san_storage;
+        const char* storage = event.word == "local" ? local_storage : shared;
+        trouble = hypervisor.copy_disk(uuid, image_path(storage, image), now_);
+    }
+    tell_of_hypervisor(place);
+    arm_guard(place);
+    return trouble;
+}
+
+}  // namespace inquest::sim

@@ -1,0 +1,599 @@
+// Who owns a guarded VM: which sentences are accepted, and above all what ends an ownership.
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include "tests/unit/core/cluster/vm_states.hpp"
+
+#include <doctest/doctest.h>
+
+#include <functional>
+#include <string>
+
+namespace inquest::test {
+namespace {
+
+/// vm1 belongs to n3's boot 4 under epoch 1.
+VmsTold owned_by_n3() {
+    VmsTold guests;
+    guests.accept(guarded(1));
+    guests.accept(given(1, 3));
+    return guests;
+}
+
+ClusterEntry said_by(MemberId member, ClusterEntry::Body body) {
+    ClusterEntry said = entry(std::move(body));
+    said.asked_by = member;
+    return said;
+}
+
+}  // namespace
+
+TEST_CASE("guest rules: what is guarded") {
+    struct Row {
+        const char* why;
+        std::function<void(VmGuarded&)> change;
+        std::string_view outcome;
+    };
+    const Row rows[] = {
+        {"a new one", [](VmGuarded&) {}, "accepted"},
+        {"without a uuid", [](VmGuarded& said) { said.uuid = {}; }, "malformed"},
+        {"without a name", [](VmGuarded& said) { said.name = ""; }, "malformed"},
+        {"a name as long as may be", [](VmGuarded& said) { said.name = std::string(63, 'x'); },
+         "accepted"},
+        {"a longer one", [](VmGuarded& said) { said.name = std::string(64, 'x'); }, "malformed"},
+        {"another VM's name", [](VmGuarded& said) { said.name = "vm1"; }, "vm-name-taken"},
+        {"another VM's uuid", [](VmGuarded& said) { said.uuid = uuid(1); }, "uuid-taken"},
+        {"both, and nothing new", [](VmGuarded& said) { said = guarded(1); }, "already"},
+        {"both, and something new",
+         [](VmGuarded& said) {
+             said = guarded(1);
+             said.settings.priority = 7;
+         },
+         "accepted"},
+        {"no XML", [](VmGuarded& said) { said.settings.xml = DomainXml(""); }, "malformed"},
+        {"as much XML as may be",
+         [](VmGuarded& said) {
+             said.settings.xml = DomainXml(std::string(domain_xml_bytes_max, 'x'));
+         },
+         "accepted"},
+        {"more",
+         [](VmGuarded& said) {
+             said.settings.xml = DomainXml(std::string(domain_xml_bytes_max + 1, 'x'));
+         },
+         "malformed"},
+        {"no memory", [](VmGuarded& said) { said.settings.memory_mib = 0; }, "malformed"},
+        {"no CPU", [](VmGuarded& said) { said.settings.vcpus = 0; }, "malformed"},
+        {"a node twice",
+         [](VmGuarded& said) {
+             said.settings.allowed = {id(2), id(2)};
+         },
+         "malformed"},
+        {"a group name too long",
+         [](VmGuarded& said) { said.settings.group = std::string(64, 'x'); }, "malformed"},
+        {"as many restarts as are remembered",
+         [](VmGuarded& said) { said.settings.restarts.most = vm_failures_max; }, "malformed"},
+        {"restarts within no time",
+         [](VmGuarded& said) { said.settings.restarts.window = Duration::zero(); }, "malformed"},
+        {"an empty probe", [](VmGuarded& said) { said.settings.probes = {""}; }, "malformed"},
+        {"too many probes",
+         [](VmGuarded& said) { said.settings.probes.assign(probe_addresses_max + 1, "192.0.2.9"); },
+         "malformed"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests;
+        guests.accept(guarded(1));
+        const std::vector<GuardedVm> before = guests.vms().list;
+        VmGuarded said = guarded(2);
+        row.change(said);
+        CHECK(guests.tell(said) == row.outcome);
+        CHECK((guests.vms().list == before) == (row.outcome != "accepted"));
+    }
+}
+
+TEST_CASE("guest rules: so many are guarded and no more, in the order of their uuids") {
+    VmsTold guests;
+    for (int number = static_cast<int>(guarded_vms_max); number > 0; --number) {
+        VmGuarded said = guarded(number);
+        said.uuid = {std::byte{1}, static_cast<std::byte>(number - 1)};
+        guests.accept(said);
+    }
+    CHECK(guests.tell(guarded(258)) == "no-room");
+    for (std::size_t i = 1; i < guests.vms().list.size(); ++i)
+        REQUIRE(guests.vms().list[i - 1].uuid < guests.vms().list[i].uuid);
+}
+
+TEST_CASE("guest rules: to whom a VM is given") {
+    struct Row {
+        const char* why;
+        std::function<void(VmsTold&, VmGiven&)> change;
+        std::string_view outcome;
+    };
+    const auto keep_running = [](VmsTold& guests) {
+        VmGuarded said = guarded(1);
+        said.settings.on_isolation = OnIsolation::keep_running;
+        guests.accept(said);
+    };
+    const Row rows[] = {
+        {"a member that enforces", [](VmsTold&, VmGiven&) {}, "accepted"},
+        {"a VM that nobody guards", [](VmsTold&, VmGiven& said) { said.uuid = uuid(9); }, "no-vm"},
+        {"under an epoch that was", [](VmsTold&, VmGiven& said) { said.epoch = 0; }, "old-epoch"},
+        {"under one that leaves a gap", [](VmsTold&, VmGiven& said) { said.epoch = 2; },
+         "old-epoch"},
+        {"who is no member", [](VmsTold&, VmGiven& said) { said.member = id(9); }, "no-member"},
+        {"who has not joined",
+         [](VmsTold& guests, VmGiven& said) {
+             guests.told.accept(Invited{newcomer(4)});
+             said.member = id(4);
+         },
+         "no-member"},
+        {"an older boot", [](VmsTold&, VmGiven& said) { said.incarnation = Incarnation(3); },
+         "old-incarnation"},
+        {"one that has not begun",
+         [](VmsTold&, VmGiven& said) { said.incarnation = Incarnation(5); }, "old-incarnation"},
+        {"a condemned boot", [](VmsTold& guests, VmGiven&) { condemn(guests.told); }, "condemned"},
+        {"whom somebody works on",
+         [](VmsTold& guests, VmGiven&) {
+             guests.told.accept(MaintenanceSet{id(3), Maintenance::on});
+         },
+         "in-maintenance"},
+        {"a node that it may not run on",
+         [](VmsTold& guests, VmGiven&) {
+             VmGuarded said = guarded(1);
+             said.settings.allowed = {id(1), id(2)};
+             guests.accept(said);
+         },
+         "not-allowed"},
+        {"a boot that has not said that it enforces",
+         [](VmsTold& guests, VmGiven& said) {
+             guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
+             said.incarnation = Incarnation(5);
+         },
+         "no-terms"},
+        {"a VM that is to stay stopped",
+         [](VmsTold& guests, VmGiven&) {
+             guests.accept(VmWanted{uuid(1), Wanted::stopped});
+         },
+         "not-wanted"},
+        {"the cluster only observes",
+         [](VmsTold& guests, VmGiven&) { guests.told.accept(ArmedSet{Armed::no}); }, "not-armed"},
+        {"keep-running, and nothing switches the node off",
+         [&](VmsTold& guests, VmGiven&) { keep_running(guests); }, "unconfirmed"},
+        {"keep-running, and a device confirms it",
+         [&](VmsTold& guests, VmGiven&) {
+             keep_running(guests);
+             guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
+         },
+         "accepted"},
+        {"keep-running, and its own reset is a proof too",
+         [&](VmsTold& guests, VmGiven&) {
+             keep_running(guests);
+             guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3", "self"})});
+         },
+         "unconfirmed"},
+        {"keep-running, and a person's word is a proof too",
+         [&](VmsTold& guests, VmGiven&) {
+             keep_running(guests);
+             guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3", "operator"})});
+         },
+         "unconfirmed"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests;
+        guests.accept(guarded(1));
+        VmGiven said = given(1, 3);
+        row.change(guests, said);
+        CHECK(guests.tell(said) == row.outcome);
+        CHECK(guests.vm(1).owner.has_value() == (row.outcome == "accepted"));
+        CHECK(guests.vm(1).epoch == (row.outcome == "accepted" ? 1 : 0));
+    }
+}
+
+TEST_CASE("guest rules: a witness owns nothing") {
+    VmsTold guests;
+    AgreedMember witness = newcomer(4);
+    witness.role = Role::witness;
+    guests.told.accept(Invited{witness});
+    guests.told.accept(Joined{id(4), secret_of(4)});
+    guests.told.accept(IncarnationBegun{id(4), Incarnation(4), 40U});
+    guests.enforce(4);
+    guests.accept(guarded(1));
+    CHECK(guests.tell(given(1, 4)) == "not-allowed");
+}
+
+TEST_CASE("guest rules: what ends an ownership, and what does not") {
+    struct Row {
+        const char* why;
+        std::function<void(VmsTold&)> happens;
+        bool owned;
+    };
+    const auto condemned = [](VmsTold& guests) { condemn(guests.told); };
+    const auto word_given = [](VmsTold& guests) {
+        condemn(guests.told);
+        guests.told.accept(ConfirmedOff{id(3), condemnation(guests.told).index, "alice"});
+    };
+    const Row rows[] = {
+        {"nothing has happened", [](VmsTold&) {}, true},
+        {"a condemnation proves nothing", condemned, true},
+        {"a person's word does", word_given, false},
+        {"no more, when the boot was heard after it",
+         [&](VmsTold& guests) {
+             word_given(guests);
+             guests.told.accept(Acquitted{id(3), condemnation(guests.told).index});
+         },
+         true},
+        {"the condemned node says that it has no guests",
+         [](VmsTold& guests) {
+             condemn(guests.told);
+             guests.told.accept(NoVmsDeclared{id(3), condemnation(guests.told).index});
+         },
+         false},
+        {"a device has switched it off",
+         [](VmsTold& guests) {
+             guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
+             condemn(guests.told);
+             guests.told.accept(begin(guests.told, 0, {id(1)}));
+             guests.told.accept(answer(guests.told, 0, id(1)));
+         },
+         false},
+        {"a device has failed to",
+         [](VmsTold& guests) {
+             guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
+             condemn(guests.told);
+             guests.told.accept(begin(guests.told, 0, {id(1)}));
+             guests.told.accept(answer(guests.told, 0, id(1), FenceStatus::failed));
+         },
+         true},
+        {"another kernel runs there",
+         [](VmsTold& guests) {
+             guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
+         },
+         false},
+        {"the same kernel under a new number may run it still",
+         [](VmsTold& guests) {
+             guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 40U});
+         },
+         true},
+        {"and a receipt for the new number is none for the old one",
+         [](VmsTold& guests) {
+             guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 40U});
+             Electorate witnesses;
+             for (const int number : {1, 2}) witnesses.push_back(id(number));
+             guests.told.accept(Condemned{.member = id(3),
+                                          .incarnation = Incarnation(5),
+                                          .silence = 3s,
+                                          .witnesses = witnesses});
+             guests.told.accept(ConfirmedOff{id(3), condemnation(guests.told).index, "alice"});
+         },
+         true},
+        {"another member's receipt",
+         [](VmsTold& guests) {
+             condemn(guests.told, 2);
+             guests.told.accept(ConfirmedOff{id(2), condemnation(guests.told, 2).index, "alice"});
+         },
+         true},
+        {"its owner cannot even be removed",
+         [](VmsTold& guests) {
+             CHECK(guests.tell(Removed{id(3), key(2)}) == "owned");
+         },
+         true},
+        {"who was proven off, and is no member any more",
+         [&](VmsTold& guests) {
+             word_given(guests);
+             guests.told.accept(Removed{id(3), key(2)});
+         },
+         false},
+        {"the others were given up for lost, and seen off",
+         [](VmsTold& guests) {
+             guests.told.accept(Recovered{2, id(1), key(2), "alice", 1000});
+         },
+         false},
+        {"maintenance",
+         [](VmsTold& guests) {
+             guests.told.accept(MaintenanceSet{id(3), Maintenance::on});
+         },
+         true},
+        {"nobody wants it any more",
+         [](VmsTold& guests) {
+             guests.accept(VmWanted{uuid(1), Wanted::stopped});
+         },
+         true},
+        {"its start has failed", [](VmsTold& guests) { guests.accept(failed(1, 3, 1000)); }, true},
+        {"its owner's own release", [](VmsTold& guests) { guests.accept(released(1, 3)); }, false},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests = owned_by_n3();
+        row.happens(guests);
+        CHECK(guests.owned() == row.owned);
+        CHECK(owns_any(guests.told.state, id(3)) == row.owned);
+        CHECK_FALSE(owns_any(guests.told.state, id(1)));
+        CHECK((guests.tell(VmUnguarded{uuid(1)}) == "owned") == row.owned);
+    }
+}
+
+TEST_CASE("guest rules: an owned VM is given to nobody, and after its proof to one alone") {
+    VmsTold guests = owned_by_n3();
+    CHECK(guests.tell(given(1, 1, 2)) == "owned");
+    condemn(guests.told);
+    CHECK(guests.tell(given(1, 1, 2)) == "owned");
+    guests.told.accept(ConfirmedOff{id(3), condemnation(guests.told).index, "alice"});
+    guests.accept(given(1, 1, 2));
+    CHECK(guests.tell(given(1, 2, 2)) == "owned");
+    CHECK(guests.tell(given(1, 2, 3)) == "owned");
+    // What the former owner says comes too late to end what is another's.
+    CHECK(guests.tell(released(1, 3)) == "not-owner");
+    CHECK(guests.owned());
+}
+
+TEST_CASE("guest rules: whose release counts") {
+    struct Row {
+        const char* why;
+        VmReleased said;
+        MemberId said_by;
+        std::string_view outcome;
+    };
+    const Row rows[] = {
+        {"the owner's", released(1, 3), id(3), "accepted"},
+        {"of a VM that nobody guards", released(2, 3), id(3), "no-vm"},
+        {"another's word about it", released(1, 3), id(1), "malformed"},
+        {"another member", released(1, 1), id(1), "not-owner"},
+        {"another boot", released(1, 3, 1, 5), id(3), "not-owner"},
+        {"another epoch", released(1, 3, 2), id(3), "not-owner"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests = owned_by_n3();
+        CHECK(word(guests.told.tell(said_by(row.said_by, row.said))) == row.outcome);
+        CHECK(guests.owned() == (row.outcome != "accepted"));
+        const VmFailed failure{row.said.uuid,  row.said.member,          row.said.incarnation,
+                               row.said.epoch, VmFailure::What::crashed, 1000};
+        VmsTold others = owned_by_n3();
+        CHECK(word(others.told.tell(said_by(row.said_by, failure))) == row.outcome);
+        CHECK(others.vm(1).failures.empty() == (row.outcome != "accepted"));
+    }
+}
+
+TEST_CASE("guest rules: a proof outlives the condemnation that it belongs to") {
+    VmsTold guests = owned_by_n3();
+    guests.accept(guarded(2));
+    guests.accept(given(2, 1));
+    condemn(guests.told);
+    CHECK(guests.owned());
+    guests.told.accept(NoVmsDeclared{id(3), condemnation(guests.told).index});
+    guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 40U});
+    CHECK_FALSE(guests.owned());
+    CHECK(guests.owned(2));
+    CHECK(guests.vm(1).epoch == 1);
+}
+
+TEST_CASE("guest rules: what its owner goes by stays as it is while there is one") {
+    VmsTold guests = owned_by_n3();
+    VmGuarded said = guarded(1);
+    said.settings.on_isolation = OnIsolation::pause;
+    CHECK(guests.tell(said) == "owned");
+    said.settings.on_isolation = OnIsolation::automatic;
+    said.settings.priority = 9;
+    guests.accept(said);
+    guests.accept(released(1, 3));
+    said.settings.on_isolation = OnIsolation::pause;
+    guests.accept(said);
+    CHECK(guests.vm(1).epoch == 1);
+}
+
+TEST_CASE("guest rules: failures are remembered, the newest, until a person wants it again") {
+    VmsTold guests = owned_by_n3();
+    for (int second = 1; second <= static_cast<int>(vm_failures_max) + 1; ++second)
+        guests.accept(failed(1, 3, second));
+    CHECK(guests.vm(1).failures.size() == vm_failures_max);
+    CHECK(guests.vm(1).failures.front().wall_seconds == 2);
+    CHECK(guests.tell(VmFailed{uuid(1), id(3), Incarnation(4), 1, {}, -1}) == "malformed");
+    CHECK(guests.tell(VmWanted{uuid(9), Wanted::running}) == "no-vm");
+    guests.accept(VmWanted{uuid(1), Wanted::stopped});
+    CHECK(guests.vm(1).failures.size() == vm_failures_max);
+    guests.accept(VmWanted{uuid(1), Wanted::running});
+    CHECK(guests.vm(1).failures.empty());
+}
+
+TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
+    const std::string text = std::string(xml_part_bytes_max, 'a') + "b";
+    VmGuarded said = guarded(1);
+    said.settings.xml = DomainXml(text);
+    const DomainXml whole = DomainXml::named(said.settings.xml.digest(), said.settings.xml.bytes());
+    const XmlPart first{whole, 0, text.substr(0, xml_part_bytes_max)};
+    const XmlPart second{whole, xml_part_bytes_max, "b"};
+    const XmlPart other{DomainXml::named(7, 9), 0, "x"};
+    const XmlPart third{DomainXml::named(8, 9), 0, "x"};
+    struct Row {
+        const char* why;
+        std::vector<XmlPart> before;
+        ClusterEntry::Body last;
+        std::string_view outcome;
+    };
+    XmlPart longer = second;
+    longer.text = "bc";
+    XmlPart wrong = second;
+    wrong.text = "c";
+    const Row rows[] = {
+        {"the first part", {}, first, "accepted"},
+        {"the second one without it", {}, second, "no-xml"},
+        {"the second one after it", {first}, second, "accepted"},
+        {"the second one twice", {first, second}, second, "already"},
+        {"more than there is", {first}, longer, "malformed"},
+        {"nothing", {first}, XmlPart{whole, 0, ""}, "malformed"},
+        {"all of it is here", {first, second}, said, "accepted"},
+        {"a part is missing", {first}, said, "no-xml"},
+        {"it is not the text that was named", {first, wrong}, said, "no-xml"},
+        {"begun anew after that", {first, wrong, first, second}, said, "accepted"},
+        {"another one has come meanwhile", {first, other}, second, "accepted"},
+        {"two others have", {first, other, third}, second, "no-xml"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests;
+        for (const XmlPart& part : row.before) guests.told.accept(part);
+        CHECK(guests.tell(row.last) == row.outcome);
+        if (!std::holds_alternative<VmGuarded>(row.last) || row.outcome != "accepted") continue;
+        CHECK(guests.vm(1).settings.xml.text() == text);
+        CHECK(guests.vms().arriving.empty());
+    }
+}
+
+TEST_CASE("guest rules: whose guest runs already owns it") {
+    struct Row {
+        const char* why;
+        std::function<void(VmsTold&)> before;
+        VmGuarded::Running running;
+        std::string_view outcome;
+    };
+    const auto nothing = [](VmsTold&) {};
+    const Row rows[] = {
+        {"the boot that says so", nothing, {id(3), Incarnation(4)}, "accepted"},
+        {"an older one", nothing, {id(3), Incarnation(3)}, "old-incarnation"},
+        {"the cluster only observes",
+         [](VmsTold& guests) { guests.told.accept(ArmedSet{Armed::no}); },
+         {id(3), Incarnation(4)},
+         "not-armed"},
+        {"it is guarded already, and nobody owns it",
+         [](VmsTold& guests) { guests.accept(guarded(1)); },
+         {id(3), Incarnation(4)},
+         "accepted"},
+        {"another one owns it",
+         [](VmsTold& guests) {
+             guests.accept(guarded(1));
+             guests.accept(given(1, 1));
+         },
+         {id(3), Incarnation(4)},
+         "already"},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests;
+        row.before(guests);
+        VmGuarded said = guarded(1);
+        const auto next = next_to_guard(guests.vms(), said);
+        if (const auto* part = std::get_if<XmlPart>(&next)) guests.told.accept(*part);
+        said.running = row.running;
+        CHECK(word(guests.told.tell(said_by(id(1), said))) == "malformed");
+        CHECK(word(guests.told.tell(said_by(id(3), said))) == row.outcome);
+        if (row.outcome != "accepted") continue;
+        CHECK(guests.vm(1).owner->member == id(3));
+        CHECK(guests.vm(1).owner->index == guests.told.state.index);
+        CHECK(guests.vm(1).epoch == 1);
+        CHECK(guests.vm(1).wanted == Wanted::running);
+    }
+}
+
+TEST_CASE("guest rules: an owner may let its guest go on as nobody's") {
+    VmsTold guests = owned_by_n3();
+    const VmUnguarded said{uuid(1), id(3)};
+    CHECK(word(guests.told.tell(said_by(id(1), said))) == "malformed");
+    CHECK(word(guests.told.tell(said_by(id(1), VmUnguarded{uuid(1), id(1)}))) == "owned");
+    CHECK(word(guests.told.tell(said_by(id(3), said))) == "accepted");
+    CHECK(guests.vms().list.empty());
+}
+
+TEST_CASE("guest rules: where its owner lets a guest run") {
+    struct Row {
+        const char* why;
+        std::function<void(VmsTold&)> happens;
+        bool runs;
+    };
+    const auto fail = [](VmsTold& guests, int times, VmFailure::What what, int apart = 1) {
+        for (int i = 0; i < times; ++i) guests.accept(failed(1, 3, 1000 + i * apart, what));
+    };
+    using What = VmFailure::What;
+    const Row rows[] = {
+        {"it shall run", [](VmsTold&) {}, true},
+        {"it shall be stopped",
+         [](VmsTold& guests) {
+             guests.accept(VmWanted{uuid(1), Wanted::stopped});
+         },
+         false},
+        {"it shall run elsewhere",
+         [](VmsTold& guests) {
+             guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+         },
+         false},
+        {"it has crashed as often as it may",
+         [&](VmsTold& guests) { fail(guests, 3, What::crashed); }, true},
+        {"more often", [&](VmsTold& guests) { fail(guests, 4, What::crashed); }, false},
+        {"more often, within a longer time",
+         [&](VmsTold& guests) { fail(guests, 4, What::crashed, 1201); }, true},
+        {"its start has failed: another node may do better",
+         [&](VmsTold& guests) { fail(guests, 1, What::start_failed); }, false},
+        {"a person wants it all the same",
+         [&](VmsTold& guests) {
+             fail(guests, 4, What::crashed);
+             guests.accept(VmWanted{uuid(1), Wanted::running});
+         },
+         true},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests = owned_by_n3();
+        row.happens(guests);
+        CHECK(shall_run_at(guests.vm(1), id(3)) == row.runs);
+    }
+}
+
+TEST_CASE("guest rules: to where a person moves a VM") {
+    VmsTold guests = owned_by_n3();
+    CHECK(guests.tell(VmWanted{uuid(1), Wanted::running, id(9)}) == "no-member");
+    CHECK(guests.tell(VmWanted{uuid(1), Wanted::stopped, id(2)}) == "malformed");
+    CHECK(guests.tell(VmWanted{uuid(1), Wanted::running, id(3)}) == "already");
+    guests.told.accept(MaintenanceSet{id(1), Maintenance::on});
+    CHECK(guests.tell(VmWanted{uuid(1), Wanted::running, id(1)}) == "in-maintenance");
+    guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    guests.accept(released(1, 3));
+    guests.accept(given(1, 2, 2));
+    CHECK(guests.vm(1).at == nobody);
+    CHECK(shall_run_at(guests.vm(1), id(2)));
+}
+
+TEST_CASE("guest rules: which node a VM goes back to") {
+    struct Row {
+        const char* why;
+        std::vector<ClusterEntry::Body> said;
+        MemberId home;
+    };
+    const auto work = [](unsigned on) { return MaintenanceSet{id(on), Maintenance::on}; };
+    const auto move = [](unsigned to) { return VmWanted{uuid(1), Wanted::running, id(to)}; };
+    const Row rows[] = {
+        {"it has moved for good", {move(2), released(1, 3), given(1, 2, 2)}, nobody},
+        {"it makes room", {work(3), move(2)}, id(3)},
+        {"it has made room", {work(3), move(2), released(1, 3), given(1, 2, 2)}, id(3)},
+        {"a second time: to the first node",
+         {work(3), move(2), released(1, 3), given(1, 2, 2), work(2), move(1)},
+         id(3)},
+        {"a person has placed it since",
+         {work(3), move(2), released(1, 3), given(1, 2, 2), move(1)},
+         nobody},
+        {"it is back",
+         {work(3), move(2), released(1, 3), given(1, 2, 2), MaintenanceSet{id(3), Maintenance::off},
+          move(3), released(1, 2, 2), given(1, 3, 3)},
+         nobody},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        VmsTold guests = owned_by_n3();
+        for (const ClusterEntry::Body& said : row.said) guests.told.accept(said);
+        CHECK(guests.vm(1).home == row.home);
+    }
+}
+
+TEST_CASE("guest rules: a guest that keeps running holds its node's fence plan") {
+    VmsTold guests;
+    guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
+    VmGuarded said = guarded(1);
+    said.settings.on_isolation = OnIsolation::keep_running;
+    guests.accept(said);
+    guests.accept(given(1, 3));
+    CHECK(guests.tell(FencePlanSet{id(3), plan({"bmc-n3", "self"})}) == "unconfirmed");
+    CHECK(guests.tell(FencePlanSet{id(3), plan({})}) == "unconfirmed");
+    guests.accept(ClusterEntry::Body(FencePlanSet{id(3), plan({"bmc-n3", "san"})}));
+    guests.accept(released(1, 3));
+    guests.accept(ClusterEntry::Body(FencePlanSet{id(3), plan({"self"})}));
+}
+
+}  // namespace inquest::test

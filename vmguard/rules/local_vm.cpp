@@ -1,0 +1,310 @@
+#include "vmguard/rules/local_vm.hpp"
+
+#include "vmguard/rules/domain_xml.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::vmguard {
+namespace {
+
+using Is = DomainSeen::Is;
+using State = wire::VmState;
+using wire::WhenIsolated;
+
+State state_of(const LocalVm& guest) {
+    if (guest.is_in_hand(Deed::start)) return State::starting;
+    if (!guest.is_active()) return State::absent;
+    return guest.domain->is == Is::running ? State::running : State::paused;
+}
+
+Judgement as_it_is(const LocalVm& guest, std::string why) {
+    return {.state = state_of(guest), .why = std::move(why)};
+}
+
+Judgement destroyed(std::string why) {
+    return {.state = State::stopping, .why = std::move(why), .deed = Deed::destroy};
+}
+
+/// The hypervisor has not answered since the last thing that was asked of it.
+Judgement unknown(const LocalVm& guest, const Ground& ground) {
+    if (guest.is_in_hand(Deed::start)) return as_it_is(guest, "");
+    const std::string why = ground.in_touch ? "" : "the hypervisor is silent";
+    const bool began = guest.note && guest.note->what != Noted::ended;
+    if (guest.was_listed() || !began) return as_it_is(guest, why);
+    return {.state = State::running, .why = why.empty() ? why : why + "; it was begun here"};
+}
+
+constexpr const char* migrated_away = "somebody migrated it away, past the guard";
+
+constexpr const char* unsure_of_disks =
+    "it ended while its disks were changing: see `inquest vm start --help` for --from-agreed";
+
+bool is_lost_sight_of(const LocalVm& guest) {
+    return guest.strayed && guest.duty->vetoes == wire::Vetoes::heeded;
+}
+
+// ---- The lease has ended ------------------------------------------------------------------------
+
+Judgement paused(const LocalVm& guest, const std::string& why) {
+    Judgement judgement = as_it_is(guest, why);
+    if (guest.is_in_hand(Deed::start) && !guest.is_active()) return destroyed(why);
+    if (!guest.is_active() || guest.domain->is != Is::running) return judgement;
+    judgement.deed = Deed::pause;
+    // Who finds it paused knows by this that it is to go on. It is no reason to wait.
+    judgement.note = Note{guest.duty->since, Noted::paused};
+    return judgement;
+}
+
+/// What began just now may be running by the time it is listed, so it is ended unseen.
+Judgement isolated(const LocalVm& guest) {
+    const std::string why = "there is no lease";
+    const bool runs = guest.is_active() || guest.is_in_hand(Deed::start);
+    switch (guest.duty->when_isolated) {
+        case WhenIsolated::keep_running: return as_it_is(guest, why);
+        case WhenIsolated::pause: return paused(guest, why);
+        case WhenIsolated::stop: return runs ? destroyed(why) : as_it_is(guest, why);
+    }
+    return as_it_is(guest, why);
+}
+
+// ---- It shall run here --------------------------------------------------------------------------
+
+/// It came in from the node that owned it before. A copy that was not handed over may be an old
+/// one: its disks have gone on, and it starts afresh.
+std::optional<Judgement> taken_over(const LocalVm& guest) {
+    const std::uint64_t epoch = guest.duty->epoch;
+    const bool is_new = !guest.note || guest.note->since < guest.duty->since;
+    const auto& handover = guest.domain->handover;
+    if (!is_new || !handover || guest.domain->is == Is::running) return std::nullopt;
+    if (!guest.is_known()) return as_it_is(guest, "it came in");
+    if (!handover->complete || handover->epoch + 1 != epoch)
+        return destroyed("it came in, and was not handed over");
+    Judgement judgement = as_it_is(guest, "it was handed over");
+    judgement.note = Note{guest.duty->since, Noted::paused};
+    return judgement;
+}
+
+Judgement kept_running(const LocalVm& guest, const Ground& ground) {
+    if (auto judgement = taken_over(guest)) return *judgement;
+    const Note begun{guest.duty->since, Noted::begun};
+    Judgement judgement = as_it_is(guest, "");
+    if (guest.domain->is == Is::crashed) return destroyed("it has crashed");
+    const bool by_us = guest.note && guest.note->what == Noted::paused;
+    if (guest.past_hook)
+        judgement.why = "libvirt asks no hook: restart libvirtd or virtqemud, its guests go on";
+    if (guest.domain->is == Is::paused && !by_us) judgement.why = "somebody has paused it";
+    if (guest.domain->is == Is::paused && by_us) judgement.deed = Deed::resume;
+    if (guest.domain->is == Is::stuck || guest.domain->interrupted) {
+        judgement.why = guest.domain->interrupted
+                            ? "libvirt left it paused after a call that failed"
+                            : "its storage did not answer";
+        judgement.again = after(guest.resumed, storage_tried_again);
+        if (ground.now >= judgement.again) judgement.deed = Deed::resume;
+    }
+    // Paused by us, it is noted as begun again only once it runs.
+    const bool is_noted = guest.note == begun || (by_us && guest.domain->is == Is::paused);
+    if (!is_noted) judgement.note = begun;
+    return judgement;
+}
+
+Judgement brought_up(const LocalVm& guest, const Ground& ground) {
+    const wire::VmDuty& duty = *guest.duty;
+    if (ground.now < guest.retry_at)
+        return {.state = guest.locked ? State::vetoed : State::failed,
+                .why = guest.failure,
+                .again = guest.retry_at};
+    if (is_lost_sight_of(guest)) return {.state = State::vetoed, .why = migrated_away};
+    const bool heeded = duty.vetoes == wire::Vetoes::heeded;
+    if (guest.holds.unsure) return {.state = State::failed, .why = unsure_of_disks};
+    if (heeded && !guest.holds.second_writer.empty())
+        return {.state = State::vetoed, .why = guest.holds.second_writer};
+    if (!guest.holds.start.empty()) return {.state = State::absent, .why = guest.holds.start};
+    const bool has_text = guest.has_text();
+    const bool answered = !guest.life_elsewhere.empty();
+    const Instant worth_until =
+        guest.probed ? after(*guest.probed, answered ? veto_lasts : silence_lasts) : Instant();
+    Judgement judgement{.state = State::absent, .why = "it is about to start"};
+    if (heeded && has_text && !guest.text.probes.empty()) {
+        judgement.probe = !guest.probed || ground.now >= worth_until;
+        if (guest.probed && answered) {
+            judgement.state = State::vetoed;
+            judgement.why = guest.life_elsewhere;
+            judgement.again = worth_until;
+            return judgement;
+        }
+    }
+    const Note begun{duty.since, Noted::begun};
+    if (guest.note != begun) judgement.note = begun;
+    judgement.fetch = !has_text;
+    if (has_text && !judgement.probe && !judgement.note) judgement.deed = Deed::start;
+    return judgement;
+}
+
+// ---- It shall not run here ----------------------------------------------------------------------
+
+/// For good under this epoch; that it says so, and only then, follows from the note. Where somebody
+/// migrated it past us it may run on, and nobody else may have it until a person says so.
+Judgement ended(const LocalVm& guest) {
+    if (is_lost_sight_of(guest)) return {.state = State::vetoed, .why = migrated_away};
+    if (!guest.holds.release.empty()) return {.state = State::stopping, .why = guest.holds.release};
+    return {.state = State::stopping,
+            .why = "it is off, which is being noted",
+            .note = Note{guest.duty->since, Noted::ended}};
+}
+
+Judgement shut_down(const LocalVm& guest, const Ground& ground) {
+    Judgement judgement{.state = State::stopping, .why = "it was asked to shut down"};
+    const bool can_listen = guest.domain->is == Is::running;
+    const Instant patience_ends =
+        after(guest.shutdown_begun.value_or(ground.now), ground.shutdown_grace);
+    if (!can_listen || ground.now >= patience_ends)
+        return destroyed(can_listen ? "it did not shut down in time" : "it cannot shut down");
+    const Instant ask_again =
+        guest.shutdown_begun ? after(guest.shutdown_asked, shutdown_asked_again) : ground.now;
+    if (ground.now >= ask_again) judgement.deed = Deed::shut_down;
+    judgement.again = std::min(std::max(ask_again, ground.now), patience_ends);
+    return judgement;
+}
+
+Judgement stopped(const LocalVm& guest, const Ground& ground) {
+    const bool keeps = guest.duty->when_isolated == WhenIsolated::keep_running;
+    if (!ground.leased && !keeps && (guest.is_active() || guest.is_in_hand(Deed::start)))
+        return destroyed("there is no lease");
+    if (guest.is_active()) return shut_down(guest, ground);
+    if (guest.may_run()) return unknown(guest, ground);
+    return ended(guest);
+}
+
+bool has_left(const LocalVm& guest) {
+    return guest.domain && guest.domain->is == Is::migrated &&
+           guest.note == Note{guest.duty->since, Noted::leaving};
+}
+
+Judgement run(const LocalVm& guest, const Ground& ground) {
+    if (!ground.leased && guest.may_run()) return isolated(guest);
+    if (guest.is_in_hand(Deed::move)) return as_it_is(guest, "it moves");
+    if (guest.is_active()) return kept_running(guest, ground);
+    if (guest.may_run()) return unknown(guest, ground);
+    // Whoever is condemned starts nothing any more, so what is off here may begin elsewhere.
+    if (ground.condemned || has_left(guest)) return ended(guest);
+    if (!ground.leased) return {.state = State::absent, .why = "there is no lease"};
+    return brought_up(guest, ground);
+}
+
+/// As it runs, if that can be: else like one that is to stop. It is not to be resumed here in
+/// between, whatever libvirt says of the move: only where it is gone here does it go on there.
+Judgement left(const LocalVm& guest, const Ground& ground) {
+    const bool can_move = guest.is_active() && guest.domain->is == Is::running && !guest.stays;
+    if (ground.leased && guest.is_in_hand(Deed::move)) return as_it_is(guest, "it moves");
+    // After a move that failed libvirt may still show it as paused, as it was for a moment.
+    if (ground.leased && !guest.is_known() && guest.may_run()) return unknown(guest, ground);
+    if (!ground.leased || !can_move) return stopped(guest, ground);
+    if (!guest.holds.release.empty()) return as_it_is(guest, guest.holds.release);
+    const Note leaving{guest.duty->since, Noted::leaving};
+    Judgement judgement = as_it_is(guest, "it moves to " + guest.duty->to);
+    if (guest.move_again && ground.now < *guest.move_again) {
+        judgement.again = *guest.move_again;
+        return judgement;
+    }
+    if (guest.note == leaving)
+        judgement.deed = Deed::move;
+    else
+        judgement.note = leaving;
+    return judgement;
+}
+
+Judgement foreign(const LocalVm& guest) {
+    const std::string& owner = guest.duty->owner;
+    if (!guest.is_active()) return as_it_is(guest, "");
+    return destroyed(fmt::format("it runs here without a right: {} owns it", owner));
+}
+
+/// A guest that migrates in carries the mark of its hand-over. Any other was started here by hand.
+Judgement arriving(const LocalVm& guest) {
+    if (!guest.is_active()) return as_it_is(guest, "");
+    const DomainSeen& domain = *guest.domain;
+    const bool is_stray = domain.is == Is::running && !domain.handover && !domain.live.empty() &&
+                          domain.live.find(handover_uri) == std::string::npos;
+    return is_stray ? foreign(guest) : as_it_is(guest, "it comes in");
+}
+
+Judgement unowned(const LocalVm& guest, const Ground& ground) {
+    if (!guest.is_active()) return as_it_is(guest, "");
+    if (!ground.leased) return isolated(guest);
+    return as_it_is(guest, "it runs here, and nobody owns it");
+}
+
+/// Nothing follows from whom an old ledger names. What runs ends with the lease all the same.
+Judgement left_alone(const LocalVm& guest, const Ground& ground) {
+    if (!ground.leased && guest.may_run()) return isolated(guest);
+    return as_it_is(guest, "this node's ledger lags behind what is noted here");
+}
+
+Judgement by_part(const LocalVm& guest, const Ground& ground) {
+    const wire::VmDuty& duty = *guest.duty;
+    if (guest.behind) return left_alone(guest, ground);
+    if (is_ours(duty) && guest.is_ending(duty.since)) {
+        if (guest.is_active()) return destroyed("it runs under an epoch that has ended");
+        if (guest.has_ended(duty.since) && !guest.may_run()) return {.state = State::gone};
+        return ended(guest);
+    }
+    switch (duty.part) {
+        case wire::VmPart::run: return run(guest, ground);
+        case wire::VmPart::stop: return stopped(guest, ground);
+        case wire::VmPart::foreign: return foreign(guest);
+        case wire::VmPart::unowned: return unowned(guest, ground);
+        case wire::VmPart::leave: return left(guest, ground);
+        case wire::VmPart::arrive: return arriving(guest);
+    }
+    return {};
+}
+
+}  // namespace
+
+std::string_view word(Deed deed) {
+    switch (deed) {
+        case Deed::start: return "start";
+        case Deed::shut_down: return "shut-down";
+        case Deed::destroy: return "destroy";
+        case Deed::pause: return "pause";
+        case Deed::resume: return "resume";
+        case Deed::move: return "move";
+        case Deed::secure: return "secure";
+        case Deed::unmark: return "unmark";
+    }
+    return "?";
+}
+
+Judgement judge(const LocalVm& guest, const Ground& ground) {
+    if (!guest.duty)
+        return as_it_is(guest, "its mark says that it is guarded; the ledger does not");
+    Judgement judgement = by_part(guest, ground);
+    if (judgement.note && !ground.unwritten.empty()) judgement.why = ground.unwritten;
+    const bool is_insecure = guest.domain && (!guest.domain->marked || guest.domain->autostart);
+    if (is_insecure && !judgement.deed) judgement.deed = Deed::secure;
+    return judgement;
+}
+
+std::string refusal_to_start(const LocalVm& guest, const Ground& ground) {
+    if (!guest.duty) return "this node's ledger does not know it";
+    const wire::VmDuty& duty = *guest.duty;
+    if (guest.behind) return "this node's ledger lags: try again in a moment";
+    switch (duty.part) {
+        case wire::VmPart::foreign: return duty.owner + " owns it";
+        case wire::VmPart::unowned: return "nobody owns it: see inquest vm start";
+        case wire::VmPart::stop: return "it is to stay stopped: see inquest vm start";
+        case wire::VmPart::leave: return "it moves to another node";
+        case wire::VmPart::arrive: return "";
+        case wire::VmPart::run: break;
+    }
+    if (guest.has_ended(duty.since)) return "this node has given it back";
+    if (ground.condemned) return "this node is condemned";
+    if (!ground.leased) return "this node has no lease";
+    if (guest.is_in_hand(Deed::start)) return "";
+    const std::string why = judge(guest, ground).why;
+    return "inquest starts it by itself" + (why.empty() ? "" : ": " + why);
+}
+
+}  // namespace inquest::vmguard
