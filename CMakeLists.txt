@@ -7,6 +7,7 @@ project(inquest VERSION 0.2.0 DESCRIPTION "Liveness and failover for KVM cluster
 
 set(INQUEST_SANITIZE "" CACHE STRING "Sanitizers of the whole build, for example address,undefined")
 option(INQUEST_FUZZ "Build the fuzz targets (needs clang)" OFF)
+option(INQUEST_UNITY "Compile each module as one file (docs/internals/build.md)" ON)
 
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE RelWithDebInfo)
@@ -68,6 +69,11 @@ else()
     add_link_options(-Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack)
 endif()
 
+add_compile_definitions(INQUEST_VERSION="${PROJECT_VERSION}")
+# Unity files name their sources by absolute paths, which must reach neither the programs nor the
+# compile cache.
+add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
+
 # ---- Libraries of others -----------------------------------------------------------------------
 
 find_package(PkgConfig REQUIRED)
@@ -115,6 +121,14 @@ function(inquest_view target folder scope)
     target_include_directories(${target} ${scope} ${view})
 endfunction()
 
+# Compiles these sources of `target` as one file, so that they parse their headers once.
+function(inquest_unity target group)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ${INQUEST_UNITY} UNITY_BUILD_MODE GROUP)
+    set_source_files_properties(${ARGN} PROPERTIES UNITY_GROUP ${group})
+    # g++ takes an included source for a header.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+endfunction()
+
 # inquest_module(NAME [USES MODULE...] [LIBS LIBRARY...] [EXCEPT FILE...] [PROGRAM NAME])
 #
 # The module of the current folder: a static library of the folder's .cpp files (but those of
@@ -131,6 +145,7 @@ function(inquest_module name)
     list(REMOVE_ITEM sources ${module_EXCEPT})
     if(sources)
         add_library(${name} STATIC ${sources})
+        inquest_unity(${name} module ${sources})
         inquest_view(${name} ${folder} PUBLIC)
         target_link_libraries(${name} PUBLIC ${module_USES} PRIVATE ${module_LIBS})
     else()
@@ -144,10 +159,6 @@ function(inquest_module name)
     if(module_PROGRAM AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
         add_executable(${module_PROGRAM} main.cpp)
         target_link_libraries(${module_PROGRAM} PRIVATE ${name} ${module_LIBS})
-    endif()
-    if(module_PROGRAM)
-        set_property(SOURCE ${sources} main.cpp APPEND PROPERTY
-                     COMPILE_DEFINITIONS INQUEST_VERSION="${PROJECT_VERSION}")
     endif()
 endfunction()
 

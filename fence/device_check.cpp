@@ -16,7 +16,7 @@ using Severity = wire::DeviceComplaint::Severity;
 
 constexpr std::array<std::string_view, 2> plug_names{"plug", "port"};
 
-bool is_plug(std::string_view name) {
+bool is_plug_parameter(std::string_view name) {
     return std::find(plug_names.begin(), plug_names.end(), name) != plug_names.end();
 }
 
@@ -144,7 +144,7 @@ class Check {
             return error(name, fmt::format("option `{}` is not for a file", name),
                          "Inquest itself says it to the agent", "leave it out");
         }
-        if (is_plug(name) && !checked_.plugs.empty()) {
+        if (is_plug_parameter(name) && !checked_.plugs.empty()) {
             return error(name, fmt::format("option `{}` contradicts the device's plugs", name),
                          "one plug would be switched, whichever node is meant", "leave it out");
         }
@@ -217,7 +217,7 @@ class Check {
     void check_required(const AgentParameter& parameter) {
         const std::string& name = parameter.name;
         if (!parameter.is_required || parameter.is_deprecated || name == "action" ||
-            is_plug(name) || is_given(name))
+            is_plug_parameter(name) || is_given(name))
             return;
         if (!parameter.replaces.empty() && is_given(parameter.replaces)) return;
         error(

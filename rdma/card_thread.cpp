@@ -8,6 +8,7 @@
 #include "rdma/datagrams.hpp"
 #include "rdma/hello.hpp"
 #include "rdma/pulse_reader.hpp"
+#include "rdma/verbs.hpp"
 #include "rdma/window.hpp"
 
 #include <fmt/format.h>
@@ -29,7 +30,6 @@ constexpr Duration pause_after_trouble = 1s;
 /// Its events tell of a port at once; this is for those that get lost.
 constexpr Duration port_looked_at_every = 1s;
 constexpr Duration round_at_least_every = 100ms;
-constexpr int resolve_ms = 2000;
 constexpr int waiting_requests = 16;
 /// Connections that a peer may have open to this node: its two, and what is left of older ones.
 constexpr std::size_t exhibits_max = 2 * connections;

@@ -36,4 +36,6 @@ struct GiveBackEnd {
 };
 using End = std::unique_ptr<rdma_cm_id, GiveBackEnd>;
 
+inline constexpr int resolve_ms = 2000;
+
 }  // namespace inquest::rdma

@@ -1,12 +1,12 @@
 #include "rdma/window.hpp"
 
+#include "rdma/verbs.hpp"
+
 #include <algorithm>
 #include <cerrno>
 
 namespace inquest::rdma {
 namespace {
-
-constexpr int resolve_ms = 2000;
 
 /// A card tries again after 4.096 us * 2^16, and gives up after six times: seconds, so that a
 /// connection outlives a short trouble. Who waits for a read does so by its own clock. Seven would

@@ -1,6 +1,7 @@
 // What the coordinator does without being asked: votes for those who should have them, and the new
 // key's turn.
 #include "heartbeat/agreement/agreement.hpp"
+#include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
@@ -9,12 +10,6 @@
 #include <utility>
 
 namespace inquest::agreement {
-namespace {
-
-/// A report older than so many intervals says nothing of now.
-constexpr int reports_missed_max = 5;
-
-}  // namespace
 
 /// One thing at a time, and only when everything before it is committed: what is owed is read from
 /// the state, which must show what was done about it. What cannot be done yet holds up nothing

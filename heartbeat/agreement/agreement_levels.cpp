@@ -5,15 +5,13 @@
 // voter has heeded the entry, and it cannot even read it. Only a program that was replaced by an
 // older one finds such entries there.
 #include "heartbeat/agreement/agreement.hpp"
+#include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <algorithm>
 
 namespace inquest::agreement {
 namespace {
-
-/// What a member has told of its program is news for so many reports.
-constexpr int reports_missed_max = 5;
 
 /// The release that an entry needs and this program is not; nothing: it reads it.
 std::optional<std::string> release_needed(std::span<const std::byte> entry) {

@@ -61,4 +61,7 @@ wire::Bytes encode(const Answer& answer);
 std::optional<Request> decode_request(std::span<const std::byte> bytes);
 std::optional<Answer> decode_answer(std::span<const std::byte> bytes);
 
+/// What a member has told of its program is news for so many reports.
+inline constexpr int reports_missed_max = 5;
+
 }  // namespace inquest::agreement

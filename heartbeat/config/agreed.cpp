@@ -1,5 +1,6 @@
 #include "heartbeat/config/agreed.hpp"
 
+#include "heartbeat/config/complaint.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/fence_changes.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
@@ -11,8 +12,6 @@
 
 namespace inquest::config {
 namespace {
-
-constexpr const char* cluster_file = "cluster.toml";
 
 std::string node_key(std::size_t place, std::string_view rest) {
     return fmt::format("node.{}.{}", place + 1, rest);

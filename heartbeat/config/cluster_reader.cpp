@@ -14,8 +14,6 @@
 namespace inquest::config {
 namespace {
 
-constexpr std::string_view cluster_file = "cluster.toml";
-
 /// Lists longer than this are cut after a complaint; it keeps every index within its type.
 constexpr std::size_t list_length_max = 200;
 

@@ -34,4 +34,6 @@ bool has_error(const Complaints& complaints);
 /// In the order of reading: node.toml first, then by line.
 void sort_by_place(Complaints& complaints);
 
+inline constexpr const char* cluster_file = "cluster.toml";
+
 }  // namespace inquest::config

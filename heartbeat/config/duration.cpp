@@ -19,7 +19,7 @@ constexpr std::array<Unit, 4> units{{
     {"h", std::chrono::hours(1)},
 }};
 
-constexpr std::string_view digits = "0123456789";
+constexpr std::string_view decimal_digits = "0123456789";
 
 std::optional<Duration> unit_length(std::string_view name) {
     for (const Unit& unit : units) {
@@ -45,14 +45,15 @@ tl::expected<Duration, std::string> parse_duration(std::string_view written) {
     const std::string shown = "\"" + std::string(written.substr(0, 40)) + "\"";
     const auto refused = [&](const char* why) { return tl::unexpected(shown + why); };
 
-    const std::size_t whole_end = std::min(written.find_first_not_of(digits), written.size());
+    const std::size_t whole_end =
+        std::min(written.find_first_not_of(decimal_digits), written.size());
     const std::string_view whole = written.substr(0, whole_end);
     if (whole.empty()) return refused(" is no length of time");
     std::string_view rest = written.substr(whole_end);
     std::string_view fraction;
     if (rest.starts_with('.')) {
         rest.remove_prefix(1);
-        fraction = rest.substr(0, std::min(rest.find_first_not_of(digits), rest.size()));
+        fraction = rest.substr(0, std::min(rest.find_first_not_of(decimal_digits), rest.size()));
         if (fraction.empty()) return refused(" is no length of time");
         rest.remove_prefix(fraction.size());
     }

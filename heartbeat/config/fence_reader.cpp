@@ -11,8 +11,6 @@
 namespace inquest::config {
 namespace {
 
-constexpr std::string_view cluster_file = "cluster.toml";
-
 std::string key_of(std::string_view list, std::size_t place) {
     return std::string(list) + "." + std::to_string(place + 1);
 }

@@ -1,5 +1,6 @@
 #include "heartbeat/config/following.hpp"
 
+#include "heartbeat/config/complaint.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 
 #include <algorithm>
@@ -7,8 +8,6 @@
 
 namespace inquest::config {
 namespace {
-
-constexpr const char* cluster_file = "cluster.toml";
 
 Complaint refused(const char* file, std::string key, std::string what, std::string remedy) {
     return {Severity::error, file, 0, std::move(key), std::move(what), std::move(remedy)};

@@ -17,7 +17,7 @@ constexpr const char* header =
     "# Change it with `inquest config push`: edit a copy, then run `inquest config push COPY`.\n";
 
 /// A basic string of TOML 1.0. Names are plain; what came from elsewhere must not break the file.
-std::string quoted(std::string_view text) {
+std::string toml_string(std::string_view text) {
     std::string written = "\"";
     for (const char letter : text) {
         const auto byte = static_cast<unsigned char>(letter);
@@ -36,7 +36,7 @@ std::string key(std::string_view name) {
         return (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9') ||
                letter == '-';
     });
-    return bare ? std::string(name) : quoted(name);
+    return bare ? std::string(name) : toml_string(name);
 }
 
 std::string length(std::string_view name, Duration value) {
@@ -54,8 +54,8 @@ std::string rendered(const Timing& timing) {
 std::string rendered(const AgreedPath& path) {
     const std::string port =
         path.kind == PathKind::disk ? "" : fmt::format("port = {}\n", path.port);
-    return fmt::format("\n[[path]]\nname = {}\nkind = \"{}\"\nfate = {}\n{}{}", quoted(path.name),
-                       word(path.kind), quoted(path.fate), port,
+    return fmt::format("\n[[path]]\nname = {}\nkind = \"{}\"\nfate = {}\n{}{}",
+                       toml_string(path.name), word(path.kind), toml_string(path.fate), port,
                        path.admin == Switched::off ? "off = true\n" : "");
 }
 
@@ -66,14 +66,15 @@ std::string name_of(const ClusterState& state, MemberId id) {
 
 std::string list(const std::vector<std::string>& words) {
     std::string all;
-    for (const std::string& word : words) all += (all.empty() ? "" : ", ") + quoted(word);
+    for (const std::string& word : words) all += (all.empty() ? "" : ", ") + toml_string(word);
     return "[" + all + "]";
 }
 
 std::string rendered(const FenceDevice& device, const ClusterState& state) {
-    std::string text = fmt::format("\n[[fence.device]]\nname = {}\nagent = {}\nproves = \"{}\"\n",
-                                   quoted(device.name), quoted(device.agent), word(device.proves));
-    if (!device.secrets.empty()) text += fmt::format("secrets = {}\n", quoted(device.secrets));
+    std::string text =
+        fmt::format("\n[[fence.device]]\nname = {}\nagent = {}\nproves = \"{}\"\n",
+                    toml_string(device.name), toml_string(device.agent), word(device.proves));
+    if (!device.secrets.empty()) text += fmt::format("secrets = {}\n", toml_string(device.secrets));
     if (!device.run_by.empty()) {
         std::vector<std::string> names;
         for (const MemberId member : device.run_by) names.push_back(name_of(state, member));
@@ -83,10 +84,11 @@ std::string rendered(const FenceDevice& device, const ClusterState& state) {
     text += length("timeout", device.timeout);
     if (!device.options.empty()) text += "  [fence.device.options]\n";
     for (const FenceOption& option : device.options)
-        text += fmt::format("  {} = {}\n", key(option.name), quoted(option.value));
+        text += fmt::format("  {} = {}\n", key(option.name), toml_string(option.value));
     if (!device.plugs.empty()) text += "  [fence.device.plugs]\n";
     for (const FencePlug& plug : device.plugs)
-        text += fmt::format("  {} = {}\n", key(name_of(state, plug.member)), quoted(plug.plug));
+        text +=
+            fmt::format("  {} = {}\n", key(name_of(state, plug.member)), toml_string(plug.plug));
     return text;
 }
 
@@ -97,20 +99,20 @@ std::string rendered(const FencePlan& plan) {
     std::string text = fmt::format("  [node.fence]\n  levels = {}\n", list(levels));
     if (plan.delay != Duration::zero()) text += "  " + length("delay", plan.delay);
     if (plan.priority != 0) text += fmt::format("  priority = {}\n", plan.priority);
-    if (!plan.fate.empty()) text += fmt::format("  fate = {}\n", quoted(plan.fate));
+    if (!plan.fate.empty()) text += fmt::format("  fate = {}\n", toml_string(plan.fate));
     return text;
 }
 
 std::string rendered(const AgreedMember& member, const ClusterState& state,
                      const std::vector<MemberId>& voting) {
     std::string text = fmt::format(
-        "\n[[node]]\nname = {}\nid = {}\nrole = \"{}\"\nvote = {}\n", quoted(member.name),
+        "\n[[node]]\nname = {}\nid = {}\nrole = \"{}\"\nvote = {}\n", toml_string(member.name),
         member.id.value, member.role == Role::witness ? "witness" : "voter",
         std::find(voting.begin(), voting.end(), member.id) != voting.end());
     text += "  [node.address]\n";
     for (const PathAddress& address : member.addresses) {
         text += fmt::format("  {} = {}\n", key(state.paths.at(address.path.value).name),
-                            quoted(address.address));
+                            toml_string(address.address));
     }
     return text + rendered(member.fence);
 }
@@ -119,7 +121,7 @@ std::string rendered(const AgreedMember& member, const ClusterState& state,
 
 std::string render(const ClusterState& state) {
     std::string text = header;
-    text += fmt::format("\ncluster = {}\n", quoted(state.name));
+    text += fmt::format("\ncluster = {}\n", toml_string(state.name));
     text += rendered(state.timing);
     text += fmt::format("\n[fence]\nlimit = {}\n", state.storm.limit) +
             length("window", state.storm.window);

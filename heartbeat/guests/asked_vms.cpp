@@ -28,7 +28,7 @@ tl::expected<MemberId, wire::Complaint> member_of(const ClusterState& state,
     return refused("there is no node " + name, "see `inquest status` for their names");
 }
 
-std::string name_of(const ClusterState& state, MemberId id) {
+std::string other_node(const ClusterState& state, MemberId id) {
     const AgreedMember* member = state.member(id);
     return member == nullptr ? "another node" : member->name;
 }
@@ -88,7 +88,7 @@ VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& stat
     const bool is_anothers =
         known != nullptr && is_owned(state, *known) && known->owner->member != here.self;
     if (is_anothers) {
-        const std::string owner = name_of(state, known->owner->member);
+        const std::string owner = other_node(state, known->owner->member);
         return refused(
             fmt::format("{} belongs to {} now, whose XML of it may be newer", change.vm, owner),
             "give the command on " + owner);
@@ -112,7 +112,7 @@ VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& st
     if (!is_owned(state, *vm)) return AskedSentence{VmUnguarded{vm->uuid, nobody}, false};
     if (vm->owner->member == here.self)
         return AskedSentence{VmUnguarded{vm->uuid, here.self}, false};
-    const std::string owner = name_of(state, vm->owner->member);
+    const std::string owner = other_node(state, vm->owner->member);
     return refused(fmt::format("{} belongs to {} now", change.vm, owner),
                    fmt::format("give the command on {0}, where it then runs on; or stop it first: "
                                "`inquest vm stop {1}`",

@@ -1,18 +1,14 @@
 #include "heartbeat/guests/vm_findings.hpp"
 
 #include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/vm_view.hpp"
 
 #include <fmt/format.h>
 
 namespace inquest::guests {
 namespace {
 
-using What = wire::VmRemark::What;
-
-std::string name_of(const ClusterState& state, MemberId member) {
-    const AgreedMember* known = state.member(member);
-    return known != nullptr ? known->name : "a removed node";
-}
+using Remark = wire::VmRemark::What;
 
 VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
     const std::string node = name_of(state, vm.drift.member);
@@ -34,14 +30,14 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                     const wire::VmRemark& remark) {
     const std::string& about = remark.about;
     switch (remark.what) {
-        case What::second_writer:
+        case Remark::second_writer:
             return {"second-writer", node, fmt::format("on {} {}", node, about),
                     "detach the disk from that domain now, then check the file systems on it"};
-        case What::edited:
+        case Remark::edited:
             return {"edited", node, fmt::format("it was edited on {}, and starts there next", node),
                     fmt::format("`inquest vm guard {}` there agrees on the edit now", vm.name),
                     false};
-        case What::stray_edit:
+        case Remark::stray_edit:
             return {
                 "stray-edit", node,
                 fmt::format("its definition on {} has a change that the cluster has not taken over",
@@ -52,23 +48,23 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                     "stopped",
                     vm.name, node),
                 false};
-        case What::not_agreed:
+        case Remark::not_agreed:
             return {"not-agreed", node,
                     fmt::format("it has changed on {}{}, and the cluster has not agreed on that",
                                 node, about.empty() ? "" : " (" + about + ")"),
                     fmt::format(
                         "run `inquest vm guard {}` on {}{}", vm.name, node,
                         state.level < 1 ? "; that is needed until all nodes are upgraded" : "")};
-        case What::live_only:
+        case Remark::live_only:
             return {"live-only", node,
                     fmt::format("it runs with {}, which its next start lacks", about),
                     "make the same change with `--config`, if it is to last", false};
-        case What::cached:
+        case Remark::cached:
             return {"cached", node,
                     fmt::format("{} caches the writes to {}, and may write them after a failover",
                                 node, about),
                     "attach the disk with `--cache none`, or restart the VM"};
-        case What::firmware:
+        case Remark::firmware:
             return {"firmware", node, "another node would start it without its NVRAM or TPM state",
                     about};
     }
@@ -82,7 +78,7 @@ std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view
     std::vector<VmFinding> findings;
     const bool owned = is_owned(state, vm);
     for (const auto& [member, remark] : view.remarks(vm.uuid, now)) {
-        if (remark.what != What::edited || !owned)
+        if (remark.what != Remark::edited || !owned)
             findings.push_back(of_remark(state, vm, name_of(state, member), remark));
     }
     if (vm.drift.what != VmDrift::What::none) findings.push_back(of_drift(state, vm));

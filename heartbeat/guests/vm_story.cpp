@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
+#include "heartbeat/guests/vm_view.hpp"
 
 #include <fmt/format.h>
 
@@ -10,11 +11,6 @@
 
 namespace inquest::guests {
 namespace {
-
-std::string name_of(const ClusterState& state, MemberId member) {
-    const AgreedMember* known = state.member(member);
-    return known != nullptr ? known->name : fmt::format("member-{}", member.value);
-}
 
 VmStanding as_told(const wire::VmSeen& seen) {
     using State = wire::VmState;

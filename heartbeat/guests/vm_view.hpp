@@ -59,4 +59,9 @@ class VmView {
     std::map<MemberId, Told> told_;
 };
 
+inline std::string name_of(const ClusterState& state, MemberId member) {
+    const AgreedMember* known = state.member(member);
+    return known != nullptr ? known->name : "member-" + std::to_string(member.value);
+}
+
 }  // namespace inquest::guests

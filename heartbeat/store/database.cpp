@@ -19,13 +19,13 @@ namespace {
 using std::filesystem::path;
 using Reason = Refusal::Reason;
 
-constexpr Purpose purpose{
+constexpr Purpose ledger_purpose{
     .noun = "this node's ledger",
     .application = 0x496e716c,  // "Inql"
     .version = 1,
     .remedy = "keep what is here, remove this member from the cluster and invite it anew"};
 
-constexpr const char* tables = R"(
+constexpr const char* ledger_tables = R"(
 CREATE TABLE identity (one INTEGER PRIMARY KEY CHECK (one = 1), cluster TEXT NOT NULL,
     member INTEGER NOT NULL) STRICT;
 CREATE TABLE state (one INTEGER PRIMARY KEY CHECK (one = 1), term INTEGER NOT NULL,
@@ -70,7 +70,7 @@ OrRefusal<void> judge(const path& file, const Contents& contents, const Identity
             fmt::format("{}: it was not closed, and its {} is missing or destroyed, with writes "
                         "that were acknowledged: put that file back, or {}",
                         file.string(), write_ahead_file(file.filename()).string(),
-                        purpose.remedy)});
+                        ledger_purpose.remedy)});
     }
     return {};
 }
@@ -84,11 +84,11 @@ Database::Database(path file, std::size_t reserve_bytes)
 
 OrRefusal<void> Database::create(const path& file, const Identity& identity,
                                  const ledger::Restored& beginning) {
-    return make(file, purpose, [&](Connection& connection) -> Result<void> {
+    return make(file, ledger_purpose, [&](Connection& connection) -> Result<void> {
         Database fresh(file, 0);
         fresh.connection_ = std::move(connection);
         const auto filled =
-            fresh.connection_.execute(tables)
+            fresh.connection_.execute(ledger_tables)
                 .and_then([&] {
                     return fresh.connection_.prepare("INSERT INTO identity VALUES (1, ?, ?)");
                 })
@@ -138,15 +138,15 @@ OrRefusal<void> Database::replace(const path& file, const Identity& identity,
 
 OrRefusal<Database::Opened> Database::open(const path& file, const Identity& identity,
                                            const Options& options) {
-    auto examined = examine(file, purpose);
+    auto examined = examine(file, ledger_purpose);
     if (!examined) return tl::unexpected(examined.error());
-    auto connection = connect(file, purpose, Connection::Durable::against_power);
+    auto connection = connect(file, ledger_purpose, Connection::Durable::against_power);
     if (!connection) return tl::unexpected(connection.error());
     auto contents = read_contents(*connection);
     if (!contents) {
         const Misread& misread = contents.error();
-        return tl::unexpected(misread.error ? refusal(file, purpose, misread.error)
-                                            : damaged(file, purpose, misread.what));
+        return tl::unexpected(misread.error ? refusal(file, ledger_purpose, misread.error)
+                                            : damaged(file, ledger_purpose, misread.what));
     }
     if (auto right = judge(file, *contents, identity, examined->write_ahead); !right) {
         return tl::unexpected(right.error());
@@ -162,7 +162,7 @@ OrRefusal<Database::Opened> Database::open(const path& file, const Identity& ide
     const auto ready = database.connection_.execute("PRAGMA journal_mode=WAL")
                            .and_then([&] { return database.prepare(); })
                            .and_then([&] { return database.begin_use(); });
-    if (!ready) return tl::unexpected(refusal(file, purpose, ready.error()));
+    if (!ready) return tl::unexpected(refusal(file, ledger_purpose, ready.error()));
     return Opened{std::move(database), std::move(contents->restored)};
 }
 

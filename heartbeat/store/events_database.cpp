@@ -17,13 +17,13 @@ namespace {
 using std::filesystem::path;
 using Reason = Refusal::Reason;
 
-constexpr Purpose purpose{.noun = "the store of this node's events",
-                          .application = 0x496e7165,  // "Inqe"
-                          .version = 1,
-                          .remedy = "move it aside, a new one is begun"};
+constexpr Purpose events_purpose{.noun = "the store of this node's events",
+                                 .application = 0x496e7165,  // "Inqe"
+                                 .version = 1,
+                                 .remedy = "move it aside, a new one is begun"};
 
 /// AUTOINCREMENT: a number is never given twice, also when all events were removed.
-constexpr const char* tables = R"(
+constexpr const char* events_tables = R"(
 CREATE TABLE event (number INTEGER PRIMARY KEY AUTOINCREMENT, wall_ns INTEGER NOT NULL,
     body TEXT NOT NULL) STRICT;
 )";
@@ -61,8 +61,8 @@ OrRefusal<EventsDatabase::Opened> EventsDatabase::open(const path& file, const O
         said = std::move(*aside);
     }
     if (!events && (said || events.error().reason == Reason::missing)) {
-        events = make(file, purpose, [](Connection& connection) {
-                     return connection.execute(tables);
+        events = make(file, events_purpose, [](Connection& connection) {
+                     return connection.execute(events_tables);
                  }).and_then([&] { return open_existing(file, options); });
     }
     if (!events) return tl::unexpected(events.error());
@@ -71,9 +71,9 @@ OrRefusal<EventsDatabase::Opened> EventsDatabase::open(const path& file, const O
 
 OrRefusal<EventsDatabase> EventsDatabase::open_existing(const path& file, const Options& options) {
     INQUEST_ASSERT(options.rows_max > 0);
-    auto examined = examine(file, purpose);
+    auto examined = examine(file, events_purpose);
     if (!examined) return tl::unexpected(examined.error());
-    auto connection = connect(file, purpose, Connection::Durable::against_kill);
+    auto connection = connect(file, events_purpose, Connection::Durable::against_kill);
     if (!connection) return tl::unexpected(connection.error());
     EventsDatabase events(options);
     events.lock_ = std::move(examined->lock);
@@ -81,7 +81,7 @@ OrRefusal<EventsDatabase> EventsDatabase::open_existing(const path& file, const 
     const auto ready = events.connection_.execute("PRAGMA journal_mode=WAL")
                            .and_then([&] { return events.prepare(); })
                            .and_then([&] { return events.count(); });
-    if (!ready) return tl::unexpected(refusal(file, purpose, ready.error()));
+    if (!ready) return tl::unexpected(refusal(file, events_purpose, ready.error()));
     return events;
 }
 

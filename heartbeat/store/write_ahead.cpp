@@ -13,9 +13,9 @@
 namespace inquest::store {
 namespace {
 
-constexpr std::size_t header_bytes = 32;
+constexpr std::size_t log_header_bytes = 32;
 constexpr std::size_t frame_header_bytes = 24;
-constexpr std::uint32_t magic = 0x377f0682;  ///< the lowest bit says how words are summed up
+constexpr std::uint32_t log_magic = 0x377f0682;  ///< the lowest bit says how words are summed up
 
 std::uint32_t big_endian(const std::byte* from) {
     std::uint32_t value = 0;
@@ -76,7 +76,7 @@ bool has_page_size(std::uint32_t bytes) {
 /// Goes over the frames, first the good ones, then what stands behind the first wrong one.
 class Frames {
  public:
-    Frames(std::span<const std::byte, header_bytes> header, Sum sum)
+    Frames(std::span<const std::byte, log_header_bytes> header, Sum sum)
         : salts_(header.subspan<16, 8>()), sum_(sum) {}
 
     void look_at(std::span<const std::byte> frame) {
@@ -109,21 +109,21 @@ Result<WriteAhead> inspect_write_ahead(const std::filesystem::path& file) {
     const Descriptor fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
     if (!fd.is_open()) return errno == ENOENT ? Result<WriteAhead>(WriteAhead{}) : failed(errno);
 
-    std::array<std::byte, header_bytes> header{};
+    std::array<std::byte, log_header_bytes> header{};
     Result<std::size_t> length = read_at(fd.get(), 0, header);
     if (!length) return tl::unexpected(length.error());
-    if (*length < header_bytes) return WriteAhead{};
+    if (*length < log_header_bytes) return WriteAhead{};
     const std::uint32_t kind = big_endian(header.data());
     Sum sum((kind & 1) != 0 ? Sum::Words::big_endian : Sum::Words::little_endian);
     sum.add(std::span(header).first(24));
     const std::uint32_t page_bytes = big_endian(&header[8]);
-    if ((kind & ~1U) != magic || !has_page_size(page_bytes) || !sum.stands_at(&header[24])) {
+    if ((kind & ~1U) != log_magic || !has_page_size(page_bytes) || !sum.stands_at(&header[24])) {
         return WriteAhead{.state = WriteAhead::State::headless};
     }
 
     Frames frames(header, sum);
     std::vector<std::byte> frame(frame_header_bytes + page_bytes);
-    for (std::uint64_t offset = header_bytes;; offset += frame.size()) {
+    for (std::uint64_t offset = log_header_bytes;; offset += frame.size()) {
         length = read_at(fd.get(), offset, frame);
         if (!length) return tl::unexpected(length.error());
         if (*length < frame.size()) return frames.found();

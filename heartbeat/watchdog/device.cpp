@@ -27,8 +27,8 @@ using namespace std::chrono_literals;
 /// What softdog calls itself: a timer of the kernel that it is to reset.
 constexpr std::string_view software_identity = "Software Watchdog";
 
-tl::unexpected<std::string> failed(const std::string& path, const char* what,
-                                   std::string_view remedy) {
+tl::unexpected<std::string> device_failure(const std::string& path, const char* what,
+                                           std::string_view remedy) {
     return tl::unexpected(fmt::format("{}: {}: {}: {}", path, what, std::strerror(errno), remedy));
 }
 
@@ -64,15 +64,16 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
             "{}: is no device: name a watchdog in [watchdog] of node.toml", order.path));
     Descriptor fd(::open(order.path.c_str(), O_WRONLY | O_CLOEXEC));
     if (!fd.is_open()) {
-        return failed(order.path, "cannot be opened",
-                      errno == EBUSY ? busy_remedy
-                                     : "load the driver of this machine's watchdog, or name "
-                                       "another device in [watchdog] of node.toml");
+        return device_failure(order.path, "cannot be opened",
+                              errno == EBUSY
+                                  ? busy_remedy
+                                  : "load the driver of this machine's watchdog, or name "
+                                    "another device in [watchdog] of node.toml");
     }
     watchdog_info info{};
     if (::ioctl(fd.get(), WDIOC_GETSUPPORT, &info) != 0)
-        return failed(order.path, "does not say what it is",
-                      "name a watchdog in [watchdog] of node.toml");
+        return device_failure(order.path, "does not say what it is",
+                              "name a watchdog in [watchdog] of node.toml");
     const auto* name = reinterpret_cast<const char*>(info.identity);
     const std::string identity(name, ::strnlen(name, sizeof info.identity));
     if (const std::string unfit = why_unfit(identity, info.options, ipmi_action());
@@ -86,8 +87,8 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
     static_cast<void>(::ioctl(fd.get(), WDIOC_SETTIMEOUT, &seconds));
     int read_back = 0;
     if (::ioctl(fd.get(), WDIOC_GETTIMEOUT, &read_back) != 0 || read_back <= 0) {
-        auto failure = failed(order.path, "does not say its timeout",
-                              "name another device in [watchdog] of node.toml");
+        auto failure = device_failure(order.path, "does not say its timeout",
+                                      "name another device in [watchdog] of node.toml");
         disarm(fd.get());
         return failure;
     }
@@ -101,7 +102,8 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
             reset_within(timeout, order.reset_time) / 1s));
     }
     if (identity == ipmi_identity && !feed_watchdog(fd.get())) {
-        auto failure = failed(order.path, "the BMC does not start its timer", "check the BMC");
+        auto failure =
+            device_failure(order.path, "the BMC does not start its timer", "check the BMC");
         disarm(fd.get());
         return failure;
     }
@@ -117,13 +119,16 @@ tl::expected<WatchdogDevice, std::string> open_mux(const wire::OpenWatchdog& ord
         return tl::unexpected(fmt::format("{}: the name is too long for a socket", order.path));
     std::memcpy(address.sun_path, order.path.c_str(), order.path.size() + 1);
     Descriptor fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    if (!fd.is_open()) return failed(order.path, "no socket", "see the limits of open files");
+    if (!fd.is_open())
+        return device_failure(order.path, "no socket", "see the limits of open files");
     // Whoever has more clients waiting than it takes would hold up the supervisor.
     ::fcntl(fd.get(), F_SETFL, O_NONBLOCK);
     if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
-        return failed(order.path, "watchdog-mux does not answer", "start watchdog-mux.service");
+        return device_failure(order.path, "watchdog-mux does not answer",
+                              "start watchdog-mux.service");
     if (!feed_watchdog(fd.get()))
-        return failed(order.path, "watchdog-mux takes nothing", "restart watchdog-mux.service");
+        return device_failure(order.path, "watchdog-mux takes nothing",
+                              "restart watchdog-mux.service");
     return WatchdogDevice{std::move(fd),
                           news(order, WatchdogKind::shared, order.timeout, "watchdog-mux")};
 }

@@ -9,7 +9,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr auto fresh_for = 900ms;
-constexpr Duration patience = 5s;
+constexpr Duration picture_patience = 5s;
 
 struct Part {
     wire::Verb verb;
@@ -35,7 +35,7 @@ void Pictures::take(std::size_t part) {
         taken_ = std::chrono::steady_clock::now();
         return show(newest_);
     }
-    ask(io_, run_, {.verb = parts[part].verb}, patience, [this, part](Message message) {
+    ask(io_, run_, {.verb = parts[part].verb}, picture_patience, [this, part](Message message) {
         if (message) {
             (*taking_).*parts[part].text = std::move(*message);
             take(part + 1);

@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/seal.hpp"
 
 #include <sodium.h>
 
@@ -14,11 +15,9 @@ namespace {
 
 static_assert(cluster_key_bytes == key_bytes);
 
-constexpr const char* header =
+constexpr const char* keys_heading =
     "# The keys of this cluster, written by inquestd: the first signs, all are accepted.\n"
     "# Whoever has them can speak for every member.\n";
-
-unsigned char* raw(std::byte* bytes) { return reinterpret_cast<unsigned char*>(bytes); }
 
 }  // namespace
 
@@ -32,7 +31,7 @@ Keyring keyring_of(const std::vector<AgreedKey>& keys, ClusterTag cluster) {
 }
 
 std::string keys_text(const std::vector<AgreedKey>& keys) {
-    std::string text = header;
+    std::string text = keys_heading;
     for (const AgreedKey& key : keys) {
         std::string text_of_key = hex(key.key);
         text += std::to_string(key.number.value) + " " + text_of_key + "\n";

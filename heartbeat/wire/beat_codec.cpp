@@ -12,7 +12,7 @@ namespace inquest::wire {
 
 namespace {
 
-constexpr std::array magic{std::byte{'I'}, std::byte{'N'}, std::byte{'Q'}};
+constexpr std::array beat_magic{std::byte{'I'}, std::byte{'N'}, std::byte{'Q'}};
 
 /// Offsets of the header and of a row, as the table in beat_codec.hpp has them.
 namespace header {
@@ -129,7 +129,7 @@ void write_header(const Beat& beat, const Keyring& keyring, std::byte* to) {
     const unsigned path_and_paths = beat.path.value | (beat.paths - 1U) << 4;
     const unsigned flags = (beat.goodbye ? goodbye_flag : 0U) | (beat.stalled ? stalled_flag : 0U) |
                            (beat.restarting ? restarting_flag : 0U);
-    std::copy(magic.begin(), magic.end(), to);
+    std::copy(beat_magic.begin(), beat_magic.end(), to);
     store_little_endian(to + header::version, beat_version);
     store_little_endian(to + header::cluster, keyring.cluster().value);
     store_little_endian(to + header::key, keyring.signing().value);
@@ -199,8 +199,9 @@ struct Envelope {
 tl::expected<Envelope, Refusal> authenticated(std::span<const std::byte> datagram,
                                               const Keyring& keyring) {
     const std::byte* const from = datagram.data();
-    const std::size_t magic_seen = std::min(datagram.size(), magic.size());
-    if (!std::equal(from, from + magic_seen, magic.begin())) return tl::unexpected(Refusal::magic);
+    const std::size_t magic_seen = std::min(datagram.size(), beat_magic.size());
+    if (!std::equal(from, from + magic_seen, beat_magic.begin()))
+        return tl::unexpected(Refusal::magic);
     if (datagram.size() <= header::version) return tl::unexpected(Refusal::truncated);
     if (load_u8(from + header::version) != beat_version) return tl::unexpected(Refusal::version);
     if (datagram.size() < beat_bytes(0, 1)) return tl::unexpected(Refusal::truncated);

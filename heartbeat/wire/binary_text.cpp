@@ -8,7 +8,7 @@ namespace inquest::wire {
 namespace {
 
 constexpr int base64_form = sodium_base64_VARIANT_URLSAFE_NO_PADDING;
-constexpr std::string_view digits = "0123456789abcdef";
+constexpr std::string_view hex_digits = "0123456789abcdef";
 
 }  // namespace
 
@@ -16,8 +16,8 @@ std::string hex(std::span<const std::byte> bytes) {
     std::string text;
     text.reserve(2 * bytes.size());  // never moved: it may be a key that is wiped later
     for (const std::byte byte : bytes) {
-        text += digits[std::to_integer<std::size_t>(byte >> 4)];
-        text += digits[std::to_integer<std::size_t>(byte & std::byte{15})];
+        text += hex_digits[std::to_integer<std::size_t>(byte >> 4)];
+        text += hex_digits[std::to_integer<std::size_t>(byte & std::byte{15})];
     }
     return text;
 }
@@ -31,8 +31,8 @@ std::string uuid_text(std::span<const std::byte, 16> uuid) {
 bool read_hex(std::string_view text, std::span<std::byte> to) {
     if (text.size() != 2 * to.size()) return false;
     for (std::size_t i = 0; i < to.size(); ++i) {
-        const std::size_t high = digits.find(text[2 * i]);
-        const std::size_t low = digits.find(text[2 * i + 1]);
+        const std::size_t high = hex_digits.find(text[2 * i]);
+        const std::size_t low = hex_digits.find(text[2 * i + 1]);
         if (high == std::string_view::npos || low == std::string_view::npos) return false;
         to[i] = static_cast<std::byte>(high << 4 | low);
     }

@@ -90,8 +90,7 @@ Json written(const StormGuardChange& change) {
             {"window_ns", ns(change.storm.window)}};
 }
 
-constexpr std::array<std::string_view, 4> ways_when_isolated{"auto", "stop", "pause",
-                                                             "keep-running"};
+constexpr std::array<std::string_view, 4> isolation_words{"auto", "stop", "pause", "keep-running"};
 
 Json written(const VmGuardChange& change) {
     return {{"kind", "vm-guard"},
@@ -99,7 +98,7 @@ Json written(const VmGuardChange& change) {
             {"priority", change.priority},
             {"group", change.group},
             {"nodes", change.nodes},
-            {"on_isolation", ways_when_isolated.at(static_cast<std::size_t>(change.on_isolation))},
+            {"on_isolation", isolation_words.at(static_cast<std::size_t>(change.on_isolation))},
             {"restarts", change.restarts.most},
             {"window_ns", ns(change.restarts.window)},
             {"probes", change.probes}};
@@ -227,8 +226,7 @@ void read(Fields& fields, VmGuardChange& change) {
     change.priority = static_cast<std::uint16_t>(fields.number("priority", 0, 65535));
     change.group = fields.line("group", name_bytes_max);
     change.nodes = fields.list("nodes", members_max, name_bytes_max);
-    change.on_isolation =
-        static_cast<OnIsolation>(fields.choice("on_isolation", ways_when_isolated));
+    change.on_isolation = static_cast<OnIsolation>(fields.choice("on_isolation", isolation_words));
     change.restarts.most = static_cast<std::uint8_t>(fields.number("restarts", 0, vm_failures_max));
     change.restarts.window = fields.length("window_ns");
     change.probes = fields.list("probes", probe_addresses_max, address_bytes_max);

@@ -1,6 +1,7 @@
 #include "heartbeat/wire/digest.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/little_endian.hpp"
 
 #include <sodium.h>
@@ -8,17 +9,6 @@
 #include <array>
 
 namespace inquest::wire {
-
-namespace {
-
-std::string_view trimmed(std::string_view text) {
-    constexpr std::string_view white = " \t\r\n";
-    const std::size_t first = text.find_first_not_of(white);
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(white) - first + 1);
-}
-
-}  // namespace
 
 std::uint32_t digest32(std::string_view text) {
     std::array<std::byte, 16> hash;

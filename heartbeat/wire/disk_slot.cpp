@@ -56,7 +56,7 @@ bool is_sector(std::uint32_t bytes) {
 }
 
 /// A name is printed: nothing in it may move a terminal's cursor.
-bool is_name(std::string_view name) {
+bool is_cluster_name(std::string_view name) {
     return !name.empty() && name.size() < cluster_bytes &&
            std::all_of(name.begin(), name.end(), [](char c) { return c > ' ' && c < 127; });
 }
@@ -77,7 +77,8 @@ std::string_view word(DiskRefusal refusal) {
 // ---- The header --------------------------------------------------------------------------------
 
 bool sound(const DiskHeader& header) {
-    return is_name(header.cluster) && is_sector(header.sector_bytes) && !is_zero(header.number);
+    return is_cluster_name(header.cluster) && is_sector(header.sector_bytes) &&
+           !is_zero(header.number);
 }
 
 void encode(const DiskHeader& header, DiskBlockBytes to) {

@@ -11,8 +11,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr std::array<std::string_view, fence_proofs> proofs{word(FenceProof::power),
-                                                            word(FenceProof::storage)};
+constexpr std::array<std::string_view, fence_proofs> proof_names{word(FenceProof::power),
+                                                                 word(FenceProof::storage)};
 constexpr std::array<std::string_view, 2> severities{"warning", "error"};
 
 Json written(const CheckedDevice& device) {
@@ -58,7 +58,7 @@ void read(const Json& json, JsonFields& fields, CheckedDevice& device) {
         device.device = read_device(json["device"], fields);
     else
         fields.refuse("its `device` is empty");
-    device.proves = static_cast<FenceProof>(fields.choice("proves", proofs));
+    device.proves = static_cast<FenceProof>(fields.choice("proves", proof_names));
     const auto& nodes = fields.list("nodes", members_max);
     device.nodes.reserve(nodes.size());
     for (const Json& node : nodes) {

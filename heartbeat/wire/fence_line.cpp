@@ -13,8 +13,8 @@ using Json = nlohmann::json;
 
 constexpr std::array<std::string_view, std::variant_size_v<AgentJob>> orders{
     "off", "on", "probe", "rehearse", "give-up", "notify"};
-constexpr std::array<std::string_view, agent_outcomes> words{"begun", "off", "ready", "failed",
-                                                             "done"};
+constexpr std::array<std::string_view, agent_outcomes> outcome_words{"begun", "off", "ready",
+                                                                     "failed", "done"};
 constexpr std::array<std::string_view, 2> outcomes{"good", "bad"};
 constexpr Duration took_max = std::chrono::hours(24);
 constexpr std::size_t step_bytes_max = 40;
@@ -117,7 +117,9 @@ FenceStep read_step(const Json& json, JsonFields& outer) {
 
 }  // namespace
 
-std::string_view word(AgentOutcome answer) { return words[static_cast<std::size_t>(answer)]; }
+std::string_view word(AgentOutcome answer) {
+    return outcome_words[static_cast<std::size_t>(answer)];
+}
 
 AgentJobId id_of(const AgentJob& order) {
     return std::visit([](const auto& body) { return body.id; }, order);
@@ -172,7 +174,7 @@ tl::expected<AgentReport, std::string> parse_agent_report(std::string_view text)
     JsonFields fields(json);
     AgentReport answer;
     answer.id = read_id(fields);
-    answer.answer = static_cast<AgentOutcome>(fields.choice("answer", words));
+    answer.answer = static_cast<AgentOutcome>(fields.choice("answer", outcome_words));
     answer.why = fields.text("why", 0, fence_why_bytes_max);
     answer.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
     const auto& steps = fields.list("steps", fence_steps_max);

@@ -3,6 +3,8 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/seen_fields.hpp"
 
 #include <algorithm>
 #include <array>
@@ -24,7 +26,6 @@ enum class Tag : std::uint8_t {
 };
 constexpr std::uint8_t tags_of_a_level = 16;
 
-constexpr std::size_t flags = 2;
 constexpr std::size_t failures_known = 2;  ///< enumerators of VmFailure::What
 constexpr std::size_t vetoes = 2;
 
@@ -91,12 +92,12 @@ void fields(Pack& pack, typename Pack::template Of<Duty>& duty) {
     pack.text(duty.node, name_bytes_max);
     pack.number(duty.incarnation);
     fields(pack, duty.lease);
-    pack.word(duty.condemned, flags);
+    pack.word(duty.condemned, truth_values);
     pack.number(duty.failures_heard);
     pack.list(duty.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
     pack.must(ascend(duty.vms));
     if (pack.level() < 1) return;
-    pack.word(duty.follows, flags);
+    pack.word(duty.follows, truth_values);
     news(pack, duty.heard);
 }
 
@@ -117,15 +118,6 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<DomainWanted>& wanted) {
     pack.text(wanted.name, name_bytes_max);
     pack.number(wanted.offset);
-}
-
-template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmSeen>& vm) {
-    pack.fixed(vm.uuid);
-    pack.number(vm.epoch);
-    pack.word(vm.state, vm_states);
-    pack.text(vm.why, guard_why_bytes_max);
-    pack.text(vm.storage, guard_storage_bytes_max);
 }
 
 template <typename Pack>
@@ -166,7 +158,7 @@ void fields(Pack& pack, typename Pack::template Of<DomainFound>& found) {
     pack.list(found.problems, domain_problems_max,
               [&](auto& problem) { pack.text(problem, domain_problem_bytes_max); });
     pack.fixed(found.uuid);
-    pack.word(found.running, flags);
+    pack.word(found.running, truth_values);
     pack.number(found.memory_mib);
     pack.number(found.vcpus);
     pack.number(found.digest);

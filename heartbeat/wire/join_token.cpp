@@ -12,8 +12,8 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::string_view mark = "inquest-join-";
-constexpr std::string_view version = "1.";
+constexpr std::string_view token_mark = "inquest-join-";
+constexpr std::string_view token_version = "1.";
 
 template <typename Pack>
 void head(Pack& pack, typename Pack::template Of<JoinToken>& token) {
@@ -22,7 +22,7 @@ void head(Pack& pack, typename Pack::template Of<JoinToken>& token) {
     pack.number(token.expires_seconds);
 }
 
-constexpr std::size_t head_bytes = 2 + sizeof(Secret) + 8;
+constexpr std::size_t token_head_bytes = 2 + sizeof(Secret) + 8;
 
 /// Somebody can join with it: a cluster, a key to be heard with, and the member whom it lets in.
 bool is_invitation(const JoinToken& token) {
@@ -31,22 +31,15 @@ bool is_invitation(const JoinToken& token) {
 }
 
 std::optional<JoinToken> decode_fields(std::span<const std::byte> bytes) {
-    if (bytes.size() < head_bytes) return std::nullopt;
+    if (bytes.size() < token_head_bytes) return std::nullopt;
     JoinToken token;
-    Reader reader(bytes.first(head_bytes));
+    Reader reader(bytes.first(token_head_bytes));
     head(reader, token);
-    auto cluster = decode_state(bytes.subspan(head_bytes));
+    auto cluster = decode_state(bytes.subspan(token_head_bytes));
     if (!reader.complete() || !cluster) return std::nullopt;
     token.cluster = std::move(*cluster);
     if (!is_invitation(token)) return std::nullopt;
     return token;
-}
-
-std::string_view trimmed(std::string_view text) {
-    constexpr std::string_view white = " \t\r\n";
-    const std::size_t first = text.find_first_not_of(white);
-    if (first == std::string_view::npos) return {};
-    return text.substr(first, text.find_last_not_of(white) - first + 1);
 }
 
 }  // namespace
@@ -69,8 +62,8 @@ std::string encode(const JoinToken& token) {
     bytes.insert(bytes.end(), cluster.begin(), cluster.end());
     const Seal seal = seal_of(bytes);
     bytes.insert(bytes.end(), seal.begin(), seal.end());
-    std::string text(mark);
-    text += version;
+    std::string text(token_mark);
+    text += token_version;
     text += base64(bytes);
     sodium_memzero(bytes.data(), bytes.size());
     return text;
@@ -78,11 +71,11 @@ std::string encode(const JoinToken& token) {
 
 tl::expected<JoinToken, TokenRefusal> decode_token(std::string_view text) {
     text = trimmed(text);
-    if (!text.starts_with(mark) || text.size() > token_text_max)
+    if (!text.starts_with(token_mark) || text.size() > token_text_max)
         return tl::unexpected(TokenRefusal::no_token);
-    text.remove_prefix(mark.size());
-    if (!text.starts_with(version)) return tl::unexpected(TokenRefusal::version);
-    text.remove_prefix(version.size());
+    text.remove_prefix(token_mark.size());
+    if (!text.starts_with(token_version)) return tl::unexpected(TokenRefusal::version);
+    text.remove_prefix(token_version.size());
     const auto bytes = from_base64(text);
     if (!bytes || bytes->size() < sizeof(Seal)) return tl::unexpected(TokenRefusal::truncated);
     const auto fields = std::span(*bytes).first(bytes->size() - sizeof(Seal));

@@ -1,6 +1,7 @@
 #include "heartbeat/wire/keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/wire/seal.hpp"
 
 #include <sodium.h>
 
@@ -11,14 +12,6 @@
 #include <stdexcept>
 
 namespace inquest::wire {
-
-namespace {
-
-const unsigned char* raw(const std::byte* bytes) {
-    return reinterpret_cast<const unsigned char*>(bytes);
-}
-
-}  // namespace
 
 void Keyring::Wipe::operator()(Keys* keys) const { sodium_free(keys); }
 

@@ -9,7 +9,7 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::uint8_t version = 1;
+constexpr std::uint8_t last_will_version = 1;
 constexpr std::size_t name_max = 63;     ///< of an interface; Linux takes 15
 constexpr std::size_t address_max = 63;  ///< an IPv6 address has 39 letters
 
@@ -72,7 +72,7 @@ Bytes encode(const std::optional<LastWillMessage>& last_will) {
     Bytes bytes;
     bytes.reserve(last_will_bytes_max);  // no copies of the key are left behind by growing
     Writer writer(bytes);
-    writer.number(version);
+    writer.number(last_will_version);
     writer.optional(last_will, [&](const LastWillMessage& held) { fields(writer, held); });
     return bytes;
 }
@@ -81,7 +81,7 @@ std::optional<std::optional<LastWillMessage>> decode_last_will(std::span<const s
     Reader reader(bytes);
     std::uint8_t read = 0;
     reader.number(read);
-    reader.must(read == version);
+    reader.must(read == last_will_version);
     std::optional<LastWillMessage> last_will;
     reader.optional(last_will, [&](LastWillMessage& held) {
         fields(reader, held);

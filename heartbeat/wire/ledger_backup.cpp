@@ -12,8 +12,8 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::string_view mark = "inquest-ledger-backup ";
-constexpr std::string_view version = "1\n";
+constexpr std::string_view backup_mark = "inquest-ledger-backup ";
+constexpr std::string_view backup_version = "1\n";
 constexpr std::string_view seal_mark = "seal ";
 
 template <typename Pack>
@@ -91,17 +91,17 @@ std::string summary(const LedgerBackup& backup) {
 }
 
 std::string encode(const LedgerBackup& backup) {
-    const std::string text =
-        fmt::format("{}{}{}\n{}\n", mark, version, summary(backup), base64(packed(backup)));
+    const std::string text = fmt::format("{}{}{}\n{}\n", backup_mark, backup_version,
+                                         summary(backup), base64(packed(backup)));
     return text + seal_line(text);
 }
 
 tl::expected<LedgerBackup, BackupRefusal> decode_backup(std::string_view text) {
-    if (!text.starts_with(mark)) return tl::unexpected(BackupRefusal::no_backup);
+    if (!text.starts_with(backup_mark)) return tl::unexpected(BackupRefusal::no_backup);
     if (text.size() > backup_text_max) return tl::unexpected(BackupRefusal::damaged);
-    if (!text.substr(mark.size()).starts_with(version))
+    if (!text.substr(backup_mark.size()).starts_with(backup_version))
         return tl::unexpected(BackupRefusal::version);
-    std::size_t at = mark.size() + version.size();
+    std::size_t at = backup_mark.size() + backup_version.size();
     line_at(text, at);
     const std::string_view fields = line_at(text, at);
     if (text.substr(at) != seal_line(text.substr(0, at)))

@@ -24,7 +24,7 @@ static_assert(every_verb.size() == verbs);
 constexpr std::string_view versions_remedy = "use an `inquest` of the same version as inquestd";
 
 /// Invalid UTF-8 is replaced: a reply must never fail to be written.
-std::string on_one_line(const Json& json) {
+std::string local_line(const Json& json) {
     return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
@@ -65,7 +65,7 @@ std::string all_verbs() {
 }
 
 /// A name that can stand in a log line and on a terminal: not empty, no control character.
-bool presentable(const std::string& name) {
+bool is_printable_name(const std::string& name) {
     if (name.empty() || name.size() > request_name_bytes_max) return false;
     for (const char character : name) {
         const auto byte = static_cast<unsigned char>(character);
@@ -88,7 +88,7 @@ Read read_verb(const Json& value, Request& request) {
 }
 
 Read read_node(const Json& value, Request& request) {
-    if (!value.is_string() || !presentable(value.get_ref<const std::string&>())) {
+    if (!value.is_string() || !is_printable_name(value.get_ref<const std::string&>())) {
         return refused("`node` is not the name of a node", "give the name as cluster.toml has it");
     }
     request.node = value.get<std::string>();
@@ -161,7 +161,7 @@ Read read_secret(const Json& value, Request& request) {
 }
 
 bool is_name(const Json& object, const char* name) {
-    return is_text(object, name) && presentable(object[name].get_ref<const std::string&>());
+    return is_text(object, name) && is_printable_name(object[name].get_ref<const std::string&>());
 }
 
 bool is_number(const Json& object, const char* name, std::uint64_t most) {
@@ -186,7 +186,7 @@ Read read_recovery(const Json& value, Request& request) {
 }
 
 Read read_vm(const Json& value, Request& request) {
-    if (!value.is_string() || !presentable(value.get_ref<const std::string&>()))
+    if (!value.is_string() || !is_printable_name(value.get_ref<const std::string&>()))
         return refused("`vm` is not the name of a VM",
                        "give the name as `virsh list --all` has it");
     request.vm = value.get<std::string>();
@@ -194,7 +194,7 @@ Read read_vm(const Json& value, Request& request) {
 }
 
 Read read_person(const Json& value, Request& request) {
-    if (!value.is_string() || !presentable(value.get_ref<const std::string&>()))
+    if (!value.is_string() || !is_printable_name(value.get_ref<const std::string&>()))
         return refused("`person` is nobody's name", "say whose word it is");
     request.person = value.get<std::string>();
     return {};
@@ -347,7 +347,7 @@ std::string to_text(const Request& request) {
     }
     if (!request.vm.empty()) fields["vm"] = request.vm;
     if (!request.person.empty()) fields["person"] = request.person;
-    return on_one_line(fields);
+    return local_line(fields);
 }
 
 std::string to_text(const ErrorReply& reply) {
@@ -357,7 +357,7 @@ std::string to_text(const ErrorReply& reply) {
     error["why"] = reply.error.why;
     error["remedy"] = reply.error.remedy;
     fields["exit"] = static_cast<int>(reply.exit);
-    return on_one_line(fields);
+    return local_line(fields);
 }
 
 std::optional<ErrorReply> parse_error_reply(std::string_view text) {

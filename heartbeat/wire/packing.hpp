@@ -183,4 +183,6 @@ class Reader {
     bool sound_ = true;
 };
 
+inline constexpr std::size_t truth_values = 2;
+
 }  // namespace inquest::wire

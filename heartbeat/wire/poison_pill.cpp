@@ -10,13 +10,15 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::string_view magic = "INQW";
+constexpr std::string_view pill_magic = "INQW";
 constexpr std::uint8_t word_version = 1;
 constexpr std::uint8_t says_condemned = 1;
 
-constexpr std::size_t version_at = 4, said_at = 5, key_at = 6, cluster_at = 8, sender_at = 12,
-                      condemned_at = 14, incarnation_at = 16, index_at = 24, mac_at = 32;
-static_assert(mac_at + mac_bytes == poison_pill_bytes);
+namespace pill_at {
+constexpr std::size_t version = 4, said = 5, key = 6, cluster = 8, sender = 12, condemned = 14,
+                      incarnation = 16, index = 24, mac = 32;
+}
+static_assert(pill_at::mac + mac_bytes == poison_pill_bytes);
 
 bool sound(const PoisonPill& said) {
     return said.sender != nobody && said.condemned != nobody && said.sender != said.condemned &&
@@ -26,17 +28,17 @@ bool sound(const PoisonPill& said) {
 void write(const PoisonPill& said, const Keyring& keyring, std::size_t key, KeyId id,
            DiskBlockBytes to) {
     std::fill(to.begin(), to.end(), std::byte{0});
-    std::memcpy(to.data(), magic.data(), magic.size());
-    store_little_endian(to.data() + version_at, word_version);
-    store_little_endian(to.data() + said_at, says_condemned);
-    store_little_endian(to.data() + key_at, id.value);
-    store_little_endian(to.data() + cluster_at, keyring.cluster().value);
-    store_little_endian(to.data() + sender_at, said.sender.value);
-    store_little_endian(to.data() + condemned_at, said.condemned.value);
-    store_little_endian(to.data() + incarnation_at, said.incarnation.value);
-    store_little_endian(to.data() + index_at, said.index);
-    const Mac mac = keyring.mac(key, to.first(mac_at));
-    std::copy(mac.begin(), mac.end(), to.begin() + mac_at);
+    std::memcpy(to.data(), pill_magic.data(), pill_magic.size());
+    store_little_endian(to.data() + pill_at::version, word_version);
+    store_little_endian(to.data() + pill_at::said, says_condemned);
+    store_little_endian(to.data() + pill_at::key, id.value);
+    store_little_endian(to.data() + pill_at::cluster, keyring.cluster().value);
+    store_little_endian(to.data() + pill_at::sender, said.sender.value);
+    store_little_endian(to.data() + pill_at::condemned, said.condemned.value);
+    store_little_endian(to.data() + pill_at::incarnation, said.incarnation.value);
+    store_little_endian(to.data() + pill_at::index, said.index);
+    const Mac mac = keyring.mac(key, to.first(pill_at::mac));
+    std::copy(mac.begin(), mac.end(), to.begin() + pill_at::mac);
 }
 
 }  // namespace
@@ -48,16 +50,16 @@ bool encode(const PoisonPill& said, const Keyring& keyring, DiskBlockBytes to) {
 }
 
 std::optional<PoisonPill> decode_poison_pill(DiskBlock block, const Keyring& keyring) {
-    if (std::memcmp(block.data(), magic.data(), magic.size()) != 0) return std::nullopt;
-    const KeyId id(load_u8(block.data() + key_at));
+    if (std::memcmp(block.data(), pill_magic.data(), pill_magic.size()) != 0) return std::nullopt;
+    const KeyId id(load_u8(block.data() + pill_at::key));
     const std::size_t key = keyring.place_of(id);
-    if (key == keyring.size() ||
-        !keyring.authentic(key, block.first(mac_at), block.subspan<mac_at, mac_bytes>()))
+    if (key == keyring.size() || !keyring.authentic(key, block.first(pill_at::mac),
+                                                    block.subspan<pill_at::mac, mac_bytes>()))
         return std::nullopt;
-    const PoisonPill said{MemberId(load_u16(block.data() + sender_at)),
-                          MemberId(load_u16(block.data() + condemned_at)),
-                          Incarnation(load_u32(block.data() + incarnation_at)),
-                          load_u64(block.data() + index_at)};
+    const PoisonPill said{MemberId(load_u16(block.data() + pill_at::sender)),
+                          MemberId(load_u16(block.data() + pill_at::condemned)),
+                          Incarnation(load_u32(block.data() + pill_at::incarnation)),
+                          load_u64(block.data() + pill_at::index)};
     if (!sound(said)) return std::nullopt;
     // What is signed and yet has another form comes from another version.
     alignas(8) std::array<std::byte, disk_block_bytes> again;

@@ -11,16 +11,18 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::string_view magic = "INQP";
+constexpr std::string_view pulse_magic = "INQP";
 constexpr std::uint8_t pulse_version = 1;
 
-constexpr std::size_t version_at = 4, key_at = 5, member_at = 6, cluster_at = 8,
-                      incarnation_at = 12, session_at = 16, boot_tag_at = 20, turns_at = 24,
-                      instant_at = 32, disk_waits_at = 40, guard_waits_at = 44, mac_at = 48;
-static_assert(mac_at + mac_bytes == pulse_bytes);
+namespace pulse_at {
+constexpr std::size_t version = 4, key = 5, member = 6, cluster = 8, incarnation = 12, session = 16,
+                      boot_tag = 20, turns = 24, instant = 32, disk_waits = 40, guard_waits = 44,
+                      mac = 48;
+}
+static_assert(pulse_at::mac + mac_bytes == pulse_bytes);
 
 /// Weeks are enough.
-std::uint32_t whole_ms(Duration length) {
+std::uint32_t clamped_ms(Duration length) {
     const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
     return static_cast<std::uint32_t>(
         std::clamp<std::int64_t>(ms, 0, std::numeric_limits<std::uint32_t>::max()));
@@ -35,40 +37,41 @@ bool sound(const Pulse& pulse) {
 
 void encode(const Pulse& pulse, const Keyring& keyring, std::span<std::byte, pulse_bytes> to) {
     INQUEST_ASSERT(sound(pulse) && keyring.size() > 0);
-    std::memcpy(to.data(), magic.data(), magic.size());
-    store_little_endian(to.data() + version_at, pulse_version);
-    store_little_endian(to.data() + key_at, keyring.signing().value);
-    store_little_endian(to.data() + member_at, pulse.member.value);
-    store_little_endian(to.data() + cluster_at, keyring.cluster().value);
-    store_little_endian(to.data() + incarnation_at, pulse.incarnation.value);
-    store_little_endian(to.data() + session_at, pulse.session.value);
-    store_little_endian(to.data() + boot_tag_at, pulse.boot_tag);
-    store_little_endian(to.data() + turns_at, pulse.turns);
-    store_little_endian(to.data() + instant_at, pulse.at.time_since_epoch().count());
-    store_little_endian(to.data() + disk_waits_at, whole_ms(pulse.waits.disk));
-    store_little_endian(to.data() + guard_waits_at, whole_ms(pulse.waits.guard));
-    const Mac mac = keyring.mac(0, to.first<mac_at>());
-    std::copy(mac.begin(), mac.end(), to.begin() + mac_at);
+    std::memcpy(to.data(), pulse_magic.data(), pulse_magic.size());
+    store_little_endian(to.data() + pulse_at::version, pulse_version);
+    store_little_endian(to.data() + pulse_at::key, keyring.signing().value);
+    store_little_endian(to.data() + pulse_at::member, pulse.member.value);
+    store_little_endian(to.data() + pulse_at::cluster, keyring.cluster().value);
+    store_little_endian(to.data() + pulse_at::incarnation, pulse.incarnation.value);
+    store_little_endian(to.data() + pulse_at::session, pulse.session.value);
+    store_little_endian(to.data() + pulse_at::boot_tag, pulse.boot_tag);
+    store_little_endian(to.data() + pulse_at::turns, pulse.turns);
+    store_little_endian(to.data() + pulse_at::instant, pulse.at.time_since_epoch().count());
+    store_little_endian(to.data() + pulse_at::disk_waits, clamped_ms(pulse.waits.disk));
+    store_little_endian(to.data() + pulse_at::guard_waits, clamped_ms(pulse.waits.guard));
+    const Mac mac = keyring.mac(0, to.first<pulse_at::mac>());
+    std::copy(mac.begin(), mac.end(), to.begin() + pulse_at::mac);
 }
 
 std::optional<Pulse> decode_pulse(std::span<const std::byte, pulse_bytes> bytes,
                                   const Keyring& keyring) {
-    const bool is_one = std::memcmp(bytes.data(), magic.data(), magic.size()) == 0 &&
-                        load_u8(bytes.data() + version_at) == pulse_version &&
-                        load_u32(bytes.data() + cluster_at) == keyring.cluster().value;
-    const std::size_t key = keyring.place_of(KeyId(load_u8(bytes.data() + key_at)));
+    const bool is_one = std::memcmp(bytes.data(), pulse_magic.data(), pulse_magic.size()) == 0 &&
+                        load_u8(bytes.data() + pulse_at::version) == pulse_version &&
+                        load_u32(bytes.data() + pulse_at::cluster) == keyring.cluster().value;
+    const std::size_t key = keyring.place_of(KeyId(load_u8(bytes.data() + pulse_at::key)));
     if (!is_one || key == keyring.size() ||
-        !keyring.authentic(key, bytes.first<mac_at>(), bytes.subspan<mac_at, mac_bytes>()))
+        !keyring.authentic(key, bytes.first<pulse_at::mac>(),
+                           bytes.subspan<pulse_at::mac, mac_bytes>()))
         return std::nullopt;
     const Pulse pulse{
-        MemberId(load_u16(bytes.data() + member_at)),
-        Incarnation(load_u32(bytes.data() + incarnation_at)),
-        Session(load_u32(bytes.data() + session_at)),
-        load_u32(bytes.data() + boot_tag_at),
-        load_u64(bytes.data() + turns_at),
-        at(Duration(load_little_endian<Duration::rep>(bytes.data() + instant_at))),
-        {std::chrono::milliseconds(load_u32(bytes.data() + disk_waits_at)),
-         std::chrono::milliseconds(load_u32(bytes.data() + guard_waits_at))},
+        MemberId(load_u16(bytes.data() + pulse_at::member)),
+        Incarnation(load_u32(bytes.data() + pulse_at::incarnation)),
+        Session(load_u32(bytes.data() + pulse_at::session)),
+        load_u32(bytes.data() + pulse_at::boot_tag),
+        load_u64(bytes.data() + pulse_at::turns),
+        at(Duration(load_little_endian<Duration::rep>(bytes.data() + pulse_at::instant))),
+        {std::chrono::milliseconds(load_u32(bytes.data() + pulse_at::disk_waits)),
+         std::chrono::milliseconds(load_u32(bytes.data() + pulse_at::guard_waits))},
     };
     return sound(pulse) ? std::optional(pulse) : std::nullopt;
 }

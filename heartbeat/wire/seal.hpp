@@ -13,4 +13,10 @@ using Seal = std::array<std::byte, 16>;
 
 Seal seal_of(std::span<const std::byte> bytes);
 
+inline const unsigned char* raw(const std::byte* bytes) {
+    return reinterpret_cast<const unsigned char*>(bytes);
+}
+
+inline unsigned char* raw(std::byte* bytes) { return reinterpret_cast<unsigned char*>(bytes); }
+
 }  // namespace inquest::wire

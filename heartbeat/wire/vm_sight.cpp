@@ -1,25 +1,16 @@
 #include "heartbeat/wire/vm_sight.hpp"
 
 #include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/seen_fields.hpp"
 
 namespace inquest::wire {
 namespace {
 
-constexpr std::size_t flags = 2;
-
-template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmSeen>& vm) {
-    pack.fixed(vm.uuid);
-    pack.number(vm.epoch);
-    pack.word(vm.state, vm_states);
-    pack.text(vm.why, guard_why_bytes_max);
-    pack.text(vm.storage, guard_storage_bytes_max);
-}
-
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmSight>& sight) {
     pack.number(sight.incarnation);
-    pack.word(sight.ready, flags);
+    pack.word(sight.ready, truth_values);
     pack.text(sight.trouble, guard_why_bytes_max);
     pack.number(sight.memory_mib);
     pack.number(sight.memory_free_mib);

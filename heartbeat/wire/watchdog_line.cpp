@@ -6,7 +6,7 @@ namespace inquest::wire {
 namespace {
 
 /// The first byte of each; a last will begins with its version, a last word is one byte.
-enum class Tag : std::uint8_t { open = 0xe0, close, is_open, refused };
+enum class WatchdogTag : std::uint8_t { open = 0xe0, close, is_open, refused };
 
 constexpr std::size_t text_max = 200;
 constexpr std::size_t doors = 2;
@@ -36,7 +36,7 @@ void fields(Pack& pack, typename Pack::template Of<WatchdogIsOpen>& news) {
 }
 
 template <typename Body>
-std::optional<Body> decoded(std::span<const std::byte> bytes, Tag tag) {
+std::optional<Body> decoded(std::span<const std::byte> bytes, WatchdogTag tag) {
     Reader reader(bytes);
     std::uint8_t read = 0;
     reader.number(read);
@@ -56,10 +56,10 @@ Bytes encode(const WatchdogOrder& order) {
     Bytes bytes;
     Writer writer(bytes);
     if (const auto* open = std::get_if<OpenWatchdog>(&order)) {
-        writer.number(static_cast<std::uint8_t>(Tag::open));
+        writer.number(static_cast<std::uint8_t>(WatchdogTag::open));
         fields(writer, *open);
     } else {
-        writer.number(static_cast<std::uint8_t>(Tag::close));
+        writer.number(static_cast<std::uint8_t>(WatchdogTag::close));
     }
     return bytes;
 }
@@ -68,26 +68,26 @@ Bytes encode(const WatchdogNews& news) {
     Bytes bytes;
     Writer writer(bytes);
     if (const auto* open = std::get_if<WatchdogIsOpen>(&news)) {
-        writer.number(static_cast<std::uint8_t>(Tag::is_open));
+        writer.number(static_cast<std::uint8_t>(WatchdogTag::is_open));
         WatchdogIsOpen said = *open;
         said.identity = cut(said.identity);
         fields(writer, said);
     } else {
-        writer.number(static_cast<std::uint8_t>(Tag::refused));
+        writer.number(static_cast<std::uint8_t>(WatchdogTag::refused));
         writer.text(cut(std::get<WatchdogRefused>(news).why), text_max);
     }
     return bytes;
 }
 
 std::optional<WatchdogOrder> decode_watchdog_order(std::span<const std::byte> bytes) {
-    if (auto open = decoded<OpenWatchdog>(bytes, Tag::open)) return *open;
-    if (decoded<CloseWatchdog>(bytes, Tag::close)) return CloseWatchdog{};
+    if (auto open = decoded<OpenWatchdog>(bytes, WatchdogTag::open)) return *open;
+    if (decoded<CloseWatchdog>(bytes, WatchdogTag::close)) return CloseWatchdog{};
     return std::nullopt;
 }
 
 std::optional<WatchdogNews> decode_watchdog_news(std::span<const std::byte> bytes) {
-    if (auto open = decoded<WatchdogIsOpen>(bytes, Tag::is_open)) return *open;
-    if (auto refused = decoded<WatchdogRefused>(bytes, Tag::refused)) return *refused;
+    if (auto open = decoded<WatchdogIsOpen>(bytes, WatchdogTag::is_open)) return *open;
+    if (auto refused = decoded<WatchdogRefused>(bytes, WatchdogTag::refused)) return *refused;
     return std::nullopt;
 }
 

@@ -9,14 +9,14 @@
 namespace inquest::vmguard {
 namespace {
 
-using Kind = domain::Identity::Kind;
+using DiskKind = domain::Identity::Kind;
 
 std::string problem_of(const Offer& offer, const domain::Disk& disk,
                        const domain::Identity& identity) {
     const domain::Source& source = disk.source;
     if (source == domain::Source{}) return "";
     const std::string name = source.path.empty() ? domain::text_of(source) : source.path;
-    const bool is_local = identity.kind == Kind::local_file &&
+    const bool is_local = identity.kind == DiskKind::local_file &&
                           !(offer.agreed && domain::is_agreed(identity, *offer.agreed));
     if (!disk.is_written() && (is_local || !offer.allows_media))
         return fmt::format(
@@ -28,7 +28,7 @@ std::string problem_of(const Offer& offer, const domain::Disk& disk,
 std::string note_on(const Need& need, const domain::Identify& identify) {
     const auto is_local = [&] {
         return identify({.kind = domain::Source::Kind::file, .path = need.name}).kind !=
-               Kind::shared;
+               DiskKind::shared;
     };
     if (need.kind == Need::Kind::device)
         return fmt::format(

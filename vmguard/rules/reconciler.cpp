@@ -11,6 +11,8 @@
 namespace inquest::vmguard {
 namespace {
 
+using Is = DomainSeen::Is;
+
 using namespace std::chrono_literals;
 
 /// Listings come each second.
@@ -38,7 +40,6 @@ bool changes_what_runs(Deed deed) { return deed != Deed::secure && deed != Deed:
 
 /// What follows from its success, until the next listing says so.
 void believe(LocalVm& guest, Deed deed) {
-    using Is = DomainSeen::Is;
     if (deed == Deed::start)
         guest.domain = {.uuid = guest.uuid, .name = guest.name, .is = Is::running, .marked = true};
     if (!guest.domain) return;

@@ -42,7 +42,7 @@ Judgement outcome(const Command& command, const wire::Request& question, Waiting
     }
 }
 
-wire::ErrorReply not_understood() {
+wire::ErrorReply names_no_request() {
     return {{"inquestd's answer is not understood", "it names no request",
              "install inquest and inquestd of one version"},
             wire::Exit::failed};
@@ -59,7 +59,7 @@ Or<Agreed> agree(const Command& command, const wire::Change& change, const std::
         Or<Json> answer = ask(command, asking);
         if (!answer) return tl::unexpected(answer.error());
         const auto question = follow_up(*answer);
-        if (!question) return tl::unexpected(not_understood());
+        if (!question) return tl::unexpected(names_no_request());
         Judgement judged = outcome(command, *question, waiting);
         switch (judged.state) {
             case Judgement::State::agreed: return Agreed{Agreed::News::yes, std::move(*answer)};

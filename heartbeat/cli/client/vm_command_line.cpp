@@ -1,5 +1,6 @@
 #include "heartbeat/cli/client/vm_command_line.hpp"
 
+#include "heartbeat/cli/client/grammar.hpp"
 #include "heartbeat/config/duration.hpp"
 
 #include <CLI/CLI.hpp>
@@ -25,22 +26,7 @@ std::string limit_problem(const std::string& typed) {
     return limit ? "" : limit.error();
 }
 
-std::string length_problem(const std::string& typed) {
-    const auto length = config::parse_duration(typed);
-    if (!length) return length.error() + "; write a length of time such as 30s or 1h";
-    return *length > Duration::zero() ? "" : "a length of time above 0 is needed";
-}
-
 const CLI::Validator is_limit(limit_problem, "K/TIME", "limit");
-const CLI::Validator is_length(length_problem, "LENGTH", "length");
-
-CLI::App* verb(CLI::App& vm, Command& command, const char* name, Verb meant, const char* what,
-               const char* more) {
-    CLI::App* added = vm.add_subcommand(name, what);
-    added->footer(more);
-    added->callback([&command, meant] { command.verb = meant; });
-    return added;
-}
 
 void add_name(CLI::App* verb, VmOptions& typed) {
     verb->add_option("name", typed.name, "the VM's name")->required();
@@ -54,7 +40,7 @@ void add_timeout(CLI::App* verb, VmOptions& typed) {
 
 void describe_guard(CLI::App& vm, Command& command) {
     VmOptions& typed = command.vm;
-    CLI::App* guard = verb(
+    CLI::App* guard = add_verb(
         vm, command, "guard", Verb::vm_guard,
         "guard a VM of this node: it runs on one node at a time, and again when that one is lost",
         "Run it on a node whose libvirt has the VM; one that runs already goes on running. "
@@ -99,7 +85,7 @@ void describe_guard(CLI::App& vm, Command& command) {
 
 void describe_running(CLI::App& vm, Command& command) {
     VmOptions& typed = command.vm;
-    CLI::App* start = verb(
+    CLI::App* start = add_verb(
         vm, command, "start", Verb::vm_start,
         "have a guarded VM run, on the node that suits it best",
         "Says what it waits for: a node with room, a proof that a lost node is off, a guest that "
@@ -116,11 +102,11 @@ void describe_running(CLI::App& vm, Command& command) {
                     "start it from the disks that were agreed on last, though it has newer ones");
     start->add_option("--confirm", command.life.confirm,
                       "with --override-veto: the VM's name once more, for scripts");
-    CLI::App* stop = verb(
+    CLI::App* stop = add_verb(
         vm, command, "stop", Verb::vm_stop, "shut a guarded VM down, and keep it so",
         "The guest is asked to shut down, and is switched off if it does not in a minute. It stays "
         "stopped\nwhatever fails, until `inquest vm start`.");
-    CLI::App* move = verb(
+    CLI::App* move = add_verb(
         vm, command, "move", Verb::vm_move, "have a guarded VM run on another node",
         "Where libvirt can move it as it runs, its guest notices little (inquest-guardd --move); "
         "else it is shut\ndown and started there, and is away for as long as that takes.\nAt no "
@@ -155,16 +141,17 @@ tl::expected<RestartLimit, std::string> restart_limit(std::string_view typed) {
 void describe_vms(CLI::App& app, Command& command) {
     CLI::App* vm = app.add_subcommand("vm", "guarded VMs: one node at a time, and soon again");
     vm->require_subcommand(1);
-    verb(*vm, command, "list", Verb::vm_list, "every guarded VM: where it runs, and how it is",
-         "Exit code 3 where one that is wanted does not run.");
-    CLI::App* show = verb(*vm, command, "show", Verb::vm_show, "all that is known of one VM", "");
+    add_verb(*vm, command, "list", Verb::vm_list, "every guarded VM: where it runs, and how it is",
+             "Exit code 3 where one that is wanted does not run.");
+    CLI::App* show =
+        add_verb(*vm, command, "show", Verb::vm_show, "all that is known of one VM", "");
     add_name(show, command.vm);
     describe_guard(*vm, command);
-    CLI::App* unguard = verb(*vm, command, "unguard", Verb::vm_unguard,
-                             "guard a VM no more: libvirt alone has it again",
-                             "On the node that owns it, where it then runs on; or anywhere, once "
-                             "it is stopped (`inquest vm "
-                             "stop`).");
+    CLI::App* unguard = add_verb(
+        *vm, command, "unguard", Verb::vm_unguard, "guard a VM no more: libvirt alone has it again",
+        "On the node that owns it, where it then runs on; or anywhere, once "
+        "it is stopped (`inquest vm "
+        "stop`).");
     add_name(unguard, command.vm);
     add_timeout(unguard, command.vm);
     describe_running(*vm, command);

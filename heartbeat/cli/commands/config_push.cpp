@@ -21,7 +21,6 @@ namespace {
 
 using config::Complaint;
 using config::Complaints;
-using config::Wanted;
 
 /// A field's whole text; text_of() shows only its beginning.
 std::string long_text_of(const Json& reply, const char* name) {
@@ -64,7 +63,7 @@ wire::Exit told(const Complaints& complaints) {
 /// What inquest-fenced says of the devices that would be asked from here. Nothing where none of
 /// them changes: what is agreed on was looked at before.
 Complaints device_complaints(const Command& command, config::HostConfig wanted,
-                             const Wanted& changes) {
+                             const config::Wanted& changes) {
     const bool is_of_devices =
         std::any_of(changes.changes.begin(), changes.changes.end(), [](const auto& change) {
             return std::holds_alternative<FenceDeviceSet>(change) ||
@@ -80,7 +79,7 @@ Complaints device_complaints(const Command& command, config::HostConfig wanted,
 
 struct Difference {
     ClusterState state;
-    Wanted wanted;
+    config::Wanted wanted;
 };
 
 tl::expected<Difference, wire::Exit> difference(const Command& command) {
@@ -88,7 +87,7 @@ tl::expected<Difference, wire::Exit> difference(const Command& command) {
     if (!state) return tl::unexpected(refused(state.error()));
     const auto wanted = config::read_cluster_alone(text_of_file(wanted_file(command)));
     if (!wanted) return tl::unexpected(told(wanted.error()));
-    Wanted changes = config::changes_between(*state, *wanted);
+    config::Wanted changes = config::changes_between(*state, *wanted);
     for (Complaint& complaint : device_complaints(command, *wanted, changes))
         changes.complaints.push_back(std::move(complaint));
     return Difference{std::move(*state), std::move(changes)};
@@ -96,7 +95,7 @@ tl::expected<Difference, wire::Exit> difference(const Command& command) {
 
 std::vector<std::string> effects_of(const Difference& found) {
     std::vector<std::string> all;
-    for (const Wanted::Change& change : found.wanted.changes) {
+    for (const config::Wanted::Change& change : found.wanted.changes) {
         for (std::string& effect : config::effects(found.state, change))
             all.push_back(std::move(effect));
     }
@@ -161,9 +160,9 @@ class Asked {
 };
 
 wire::Exit ask_for_all(const Command& command, const Difference& found) {
-    const Wanted& wanted = found.wanted;
+    const config::Wanted& wanted = found.wanted;
     Waiting waiting(command.life.timeout);
-    for (const Wanted::Change& change : wanted.changes) {
+    for (const config::Wanted::Change& change : wanted.changes) {
         const Or<Agreed> agreed =
             agree(command, std::visit(Asked(found.state), change),
                   "the configuration is not changed, or only in part", waiting);

@@ -12,7 +12,7 @@
 namespace inquest::cli {
 namespace {
 
-constexpr const char* what = "the machine is not confirmed";
+constexpr const char* machine_refused = "the machine is not confirmed";
 
 bool is_meant(const Command& command, const std::string& node, const std::string& difference) {
     if (command.life.yes) return true;
@@ -41,9 +41,9 @@ wire::Exit run_confirm_machine(const Command& command) {
         difference = machine::difference((*noted)->marks, marks);
     }
     if (!is_meant(command, node, difference))
-        return refused(what, "another word was typed", "give the command again");
+        return refused(machine_refused, "another word was typed", "give the command again");
     if (const auto tied = machine::tie(where.state, marks); !tied)
-        return refused(what, tied.error(), "run this as root, and make room there");
+        return refused(machine_refused, tied.error(), "run this as root, and make room there");
     // The test measured the watchdog of the other machine.
     std::error_code error;
     std::filesystem::remove(where.state / watchdog::measurement_file, error);

@@ -17,8 +17,8 @@ namespace {
 
 using namespace std::string_view_literals;
 
-tl::unexpected<wire::Complaint> refusal(const std::string& name, std::string why,
-                                        std::string remedy) {
+tl::unexpected<wire::Complaint> disk_refusal(const std::string& name, std::string why,
+                                             std::string remedy) {
     return tl::unexpected(wire::Complaint{name, std::move(why), std::move(remedy)});
 }
 
@@ -60,30 +60,33 @@ DiskDevice::DiskDevice(Descriptor descriptor)
 tl::expected<DiskDevice, wire::Complaint> DiskDevice::open(const std::string& name, For purpose) {
     struct stat found {};
     if (::stat(name.c_str(), &found) != 0)
-        return refusal(name, std::strerror(errno), "name a block device, or a plain file");
+        return disk_refusal(name, std::strerror(errno), "name a block device, or a plain file");
     // Looked at first: merely to open a watchdog, say, would start it.
     if (!S_ISBLK(found.st_mode) && !S_ISREG(found.st_mode))
-        return refusal(name, "neither a block device nor a plain file", "name one");
+        return disk_refusal(name, "neither a block device nor a plain file", "name one");
     const bool sets_up = purpose == For::setting_up;
     // Without O_CREAT, O_EXCL asks for a block device that is not mounted, nor part of another.
     const int flags = O_DIRECT | O_CLOEXEC | (sets_up ? O_RDWR | O_DSYNC : O_RDONLY) |
                       (sets_up && S_ISBLK(found.st_mode) ? O_EXCL : 0);
     Descriptor descriptor(::open(name.c_str(), flags));
     if (!descriptor.is_open() && errno == EBUSY)
-        return refusal(name, "in use: it is mounted, or part of a volume or a RAID",
-                       "name a disk that nothing else uses");
+        return disk_refusal(name, "in use: it is mounted, or part of a volume or a RAID",
+                            "name a disk that nothing else uses");
     if (!descriptor.is_open() && errno == EINVAL)
-        return refusal(name, "takes no direct input and output",
-                       "name a block device, or a file on ext4 or xfs");
+        return disk_refusal(name, "takes no direct input and output",
+                            "name a block device, or a file on ext4 or xfs");
     if (!descriptor.is_open())
-        return refusal(name, std::strerror(errno), "run this as root, on a disk that is there");
+        return disk_refusal(name, std::strerror(errno),
+                            "run this as root, on a disk that is there");
     const off_t bytes = ::lseek(descriptor.get(), 0, SEEK_END);
     if (bytes < static_cast<off_t>(wire::disk_bytes))
-        return refusal(name, "smaller than " + std::to_string(wire::disk_bytes / 1024) + " KiB",
-                       "make it 1 MiB");
+        return disk_refusal(name,
+                            "smaller than " + std::to_string(wire::disk_bytes / 1024) + " KiB",
+                            "make it 1 MiB");
     if (sets_up && ::flock(descriptor.get(), LOCK_EX | LOCK_NB) != 0)
-        return refusal(name, "in use by inquestd on this host, or by another program that locks it",
-                       "stop inquestd on all nodes first");
+        return disk_refusal(name,
+                            "in use by inquestd on this host, or by another program that locks it",
+                            "stop inquestd on all nodes first");
     return DiskDevice(std::move(descriptor));
 }
 

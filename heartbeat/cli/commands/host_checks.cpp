@@ -18,7 +18,7 @@ namespace {
 constexpr double processor_tolerated = 50;
 constexpr double interrupt_tolerated = 10;
 
-std::string text_of_file(const char* path) {
+std::string kernel_file(const char* path) {
     std::ifstream file(path);
     return {std::istreambuf_iterator<char>(file), {}};
 }
@@ -43,8 +43,8 @@ Json check(const char* name, const std::string& what, const std::string& remedy 
 HostSigns host_signs() {
     timex asked{};
     return {.clock_is_kept = ::adjtimex(&asked) != -1 && (asked.status & STA_UNSYNC) == 0,
-            .processor_pressure = text_of_file("/proc/pressure/cpu"),
-            .interrupt_pressure = text_of_file("/proc/pressure/irq")};
+            .processor_pressure = kernel_file("/proc/pressure/cpu"),
+            .interrupt_pressure = kernel_file("/proc/pressure/irq")};
 }
 
 Json host_checks(const HostSigns& signs) {

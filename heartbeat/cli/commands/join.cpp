@@ -30,10 +30,10 @@
 namespace inquest::cli {
 namespace {
 
-constexpr const char* what = "this node does not join";
+constexpr const char* not_joined = "this node does not join";
 
-tl::unexpected<wire::Complaint> no(std::string why, std::string remedy) {
-    return tl::unexpected(wire::Complaint{what, std::move(why), std::move(remedy)});
+tl::unexpected<wire::Complaint> join_refusal(std::string why, std::string remedy) {
+    return tl::unexpected(wire::Complaint{not_joined, std::move(why), std::move(remedy)});
 }
 
 /// At most one byte more than a token can have.
@@ -54,8 +54,9 @@ tl::expected<std::string, wire::Complaint> read_line(const std::string& timeout)
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(waiting.left());
         pollfd input{STDIN_FILENO, POLLIN, 0};
         if (left.count() <= 0 || ::poll(&input, 1, static_cast<int>(left.count())) == 0)
-            return no("no token has come on its input within " + timeout,
-                      "give the file that `inquest invite` wrote, or the token and a new line");
+            return join_refusal(
+                "no token has come on its input within " + timeout,
+                "give the file that `inquest invite` wrote, or the token and a new line");
         std::array<char, 4096> part{};
         const ssize_t length = ::read(STDIN_FILENO, part.data(), part.size());
         if (length < 0 && errno == EINTR) continue;
@@ -70,7 +71,9 @@ tl::expected<std::string, wire::Complaint> read_text(const std::string& file,
                                                      const std::string& timeout) {
     if (file == "-") return read_line(timeout);
     std::ifstream in(file, std::ios::binary);
-    if (!in) return no(file + " cannot be read", "give the file that `inquest invite` wrote, or -");
+    if (!in)
+        return join_refusal(file + " cannot be read",
+                            "give the file that `inquest invite` wrote, or -");
     return read_stream(in);
 }
 
@@ -97,8 +100,8 @@ tl::expected<wire::JoinToken, wire::Complaint> token_of(const Command& command) 
     auto token = wire::decode_token(*text);
     wire::wipe(*text);
     if (!token)
-        return no(refusal(token.error()),
-                  "copy it again, or have `inquest invite` given again for a new one");
+        return join_refusal(refusal(token.error()),
+                            "copy it again, or have `inquest invite` given again for a new one");
     return std::move(*token);
 }
 
@@ -141,15 +144,15 @@ wire::Exit run_join(const Command& command) {
     if (const auto why = occupied(found, Traces::Begun::joining); why && !begins_again)
         return refused({*why, wire::Exit::failed});
     if (const Duration late = since(token->expires_seconds); late > Duration::zero())
-        return refused(what, "the token expired " + text(late) + " ago by this node's clock",
+        return refused(not_joined, "the token expired " + text(late) + " ago by this node's clock",
                        "have `inquest invite` given again for a new one; is the clock right?");
     const auto devices = parse_devices(command.life.devices);
     if (!devices)
-        return refused(what, "--device: " + devices.error(), "see `inquest join --help`",
+        return refused(not_joined, "--device: " + devices.error(), "see `inquest join --help`",
                        wire::Exit::usage);
     NodeFiles files = files_of(*token, *devices);
     if (const std::string why = complaints_of(files); !why.empty())
-        return refused(what, why,
+        return refused(not_joined, why,
                        "give this node the addresses that it was invited with, or have it invited "
                        "again with those that it has");
     if (begins_again) {

@@ -31,12 +31,12 @@
 namespace inquest::cli {
 namespace {
 
-constexpr const char* what = "nothing is restored";
+constexpr const char* not_restored = "nothing is restored";
 
 using OrWhy = tl::expected<void, wire::Complaint>;
 
-tl::unexpected<wire::Complaint> no(std::string why, std::string remedy) {
-    return tl::unexpected(wire::Complaint{what, std::move(why), std::move(remedy)});
+tl::unexpected<wire::Complaint> restore_refusal(std::string why, std::string remedy) {
+    return tl::unexpected(wire::Complaint{not_restored, std::move(why), std::move(remedy)});
 }
 
 std::string refusal(wire::BackupRefusal reason) {
@@ -52,12 +52,15 @@ std::string refusal(wire::BackupRefusal reason) {
 
 tl::expected<wire::LedgerBackup, wire::Complaint> read_backup(const std::string& file) {
     std::ifstream in(file, std::ios::binary);
-    if (!in) return no(file + " cannot be read", "give the file of an `inquest ledger backup`");
+    if (!in)
+        return restore_refusal(file + " cannot be read",
+                               "give the file of an `inquest ledger backup`");
     std::string text(wire::backup_text_max + 1, '\0');
     in.read(text.data(), static_cast<std::streamsize>(text.size()));
     text.resize(static_cast<std::size_t>(in.gcount()));
     auto backup = wire::decode_backup(text);
-    if (!backup) return no(refusal(backup.error()), "take another copy, or an older backup");
+    if (!backup)
+        return restore_refusal(refusal(backup.error()), "take another copy, or an older backup");
     return std::move(*backup);
 }
 
@@ -72,22 +75,24 @@ std::string member_names(const ClusterState& state) {
 
 OrWhy check_host(const Traces& found, const ClusterState& backed_up, const std::string& survivor) {
     if (found.ledger)
-        return no("this node has a ledger.db, which is never replaced by a backup",
-                  "where inquestd refuses it as damaged, move it aside; where it is sound and the "
-                  "majority is lost, run `inquest recover-quorum`");
+        return restore_refusal(
+            "this node has a ledger.db, which is never replaced by a backup",
+            "where inquestd refuses it as damaged, move it aside; where it is sound and the "
+            "majority is lost, run `inquest recover-quorum`");
     const bool other_cluster = !found.cluster.empty() && found.cluster != backed_up.name;
     if (other_cluster)
-        return no("this node is of the cluster " + found.cluster + ", the backup of " +
-                      clean(backed_up.name),
-                  "run `inquest reset-node` first, if this node shall leave that cluster");
+        return restore_refusal(
+            "this node is of the cluster " + found.cluster + ", the backup of " +
+                clean(backed_up.name),
+            "run `inquest reset-node` first, if this node shall leave that cluster");
     if (!found.node.empty() && found.node != survivor)
-        return no("this node is " + found.node + ", not " + survivor,
-                  "leave --node out, or run `inquest reset-node` first");
+        return restore_refusal("this node is " + found.node + ", not " + survivor,
+                               "leave --node out, or run `inquest reset-node` first");
     Traces without_loss = found;
     without_loss.member = false;
     without_loss.configured = false;
     if (auto why = occupied(without_loss, Traces::Begun::restoring))
-        return no(why->why, why->remedy);
+        return restore_refusal(why->why, why->remedy);
     return {};
 }
 
@@ -97,8 +102,9 @@ tl::expected<ClusterState, wire::Complaint> state_after(const wire::LedgerBackup
                                                         const std::string& survivor) {
     const AgreedMember* member = backup.state.member(survivor);
     if (member == nullptr)
-        return no("the backup knows no node " + survivor,
-                  "say with --node which of them this is: " + member_names(backup.state));
+        return restore_refusal(
+            "the backup knows no node " + survivor,
+            "say with --node which of them this is: " + member_names(backup.state));
     ClusterEntry entry{.asked_by = member->id};
     entry.body = Recovered{.generation = backup.state.generation + 1,
                            .survivor = member->id,
@@ -107,8 +113,8 @@ tl::expected<ClusterState, wire::Complaint> state_after(const wire::LedgerBackup
     ClusterState state = backup.state;
     const EntryRefusal refusal = apply(state, state.index + 1, entry, {});
     if (refusal == EntryRefusal::none) return state;
-    return no(survivor + " had not joined by then, or gives no vote",
-              "restore it on a node that voted");
+    return restore_refusal(survivor + " had not joined by then, or gives no vote",
+                           "restore it on a node that voted");
 }
 
 /// Whom an inquestd hears that runs here without its ledger.
@@ -168,7 +174,7 @@ wire::Exit restore(const Command& command, const wire::LedgerBackup& backup, con
                    const ClusterState& after, const std::string& survivor) {
     const NodeFiles files = files_of(command, found, after, survivor);
     if (const std::string why = complaints_of(files); !why.empty())
-        return refused(what, why, "give this host the addresses that " + survivor + " had");
+        return refused(not_restored, why, "give this host the addresses that " + survivor + " had");
     Waiting waiting(command.life.timeout);
     if (const auto stopped = stop_daemon(folders(command), waiting); !stopped)
         return refused(stopped.error());
@@ -190,7 +196,7 @@ wire::Exit run_ledger_restore(const Command& command) {
     const Traces found = traces(folders(command));
     const std::string survivor = typed.name.empty() ? found.node : typed.name;
     if (survivor.empty())
-        return refused(what, "this host has no name in a cluster",
+        return refused(not_restored, "this host has no name in a cluster",
                        "say with --node which of them this is: " + member_names(backup->state),
                        wire::Exit::usage);
     if (found.ledger && typed.for_real && is_restored(command, *backup)) {
@@ -205,7 +211,7 @@ wire::Exit run_ledger_restore(const Command& command) {
     print(command.json ? line(plan_json(plan)) + "\n" : plan_text(screen_here(), plan));
     if (const std::string names = heard(command); !names.empty())
         return refused(
-            what, "this node hears " + names + ", so the cluster lives",
+            not_restored, "this node hears " + names + ", so the cluster lives",
             "run `inquest remove " + survivor + "` there, reset this node, and invite it anew");
     if (!typed.for_real) {
         say("Nothing was changed. To do it: inquest ledger restore " + clean(typed.file) +

@@ -25,7 +25,7 @@ namespace {
 
 using Done = tl::expected<void, wire::ErrorReply>;
 
-constexpr const char* what = "no new generation begins";
+constexpr const char* not_recovered = "no new generation begins";
 
 /// Between steps 3 and 4: inquestd is ending, was killed, or is just beginning.
 bool is_confirmed_on_disk(const Folders& where) {
@@ -69,7 +69,8 @@ Done order(const Command& command, const RecoveryPlan& plan, const std::string& 
     while (daemon_pid(folders(command)) == asked && asked != 0) {
         if (!waiting.goes_on("inquestd to end, so that it begins anew"))
             return tl::unexpected(waiting.ended(
-                what, "end it (systemctl restart inquestd): the next start begins the generation",
+                not_recovered,
+                "end it (systemctl restart inquestd): the next start begins the generation",
                 wire::Exit::failed));
     }
     return {};
@@ -80,7 +81,7 @@ wire::Exit finish(const Command& command, const RecoveryPlan& plan, const std::s
     const Or<Json> known = ledger(command);
     if (!known) return refused(known.error());
     if (number_of(*known, "generation") != plan.generation)
-        return refused(what, "inquestd has given it up, and its log says why",
+        return refused(not_recovered, "inquestd has given it up, and its log says why",
                        "journalctl -u inquestd; then look again: `inquest recover-quorum`");
     if (exit == wire::Exit::healthy)
         say("generation " + std::to_string(plan.generation) + " has begun with " + plan.survivor +
@@ -99,8 +100,8 @@ Done resume(const Command& command) {
             if (auto started = start_daemon(where, waiting); !started) return started;
         }
         if (!waiting.goes_on("inquestd to begin the generation that was confirmed"))
-            return tl::unexpected(
-                waiting.ended(what, "see its log, and give the command again", wire::Exit::failed));
+            return tl::unexpected(waiting.ended(
+                not_recovered, "see its log, and give the command again", wire::Exit::failed));
     }
     return {};
 }

@@ -24,7 +24,7 @@ using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 using Obstacle = std::optional<wire::Complaint>;
 
-constexpr const char* what = "the watchdog is not tested";
+constexpr const char* not_tested = "the watchdog is not tested";
 constexpr Duration note_interval = 50ms;
 constexpr Duration stop_limit = 30s;
 
@@ -38,7 +38,7 @@ Obstacle running_qemu() {
         std::getline(std::ifstream(process.path() / "comm"), name);
         if (name.starts_with("qemu-system") || name == "qemu-kvm" || name == "kvm")
             return wire::Complaint{
-                what, "a VM runs here (process " + process.path().filename().string() + ")",
+                not_tested, "a VM runs here (process " + process.path().filename().string() + ")",
                 "move or stop all VMs first"};
     }
     return std::nullopt;
@@ -51,10 +51,10 @@ Obstacle obstacle(const Folders& where, const std::string& node) {
     if (!status) return status.error().error;
     const std::string remedy = "run `inquest maintenance on " + node + "` first";
     if (const std::string guests = text_of(*status, "guests"); guests != "none")
-        return wire::Complaint{what, "guarded VMs may run here (guests: " + guests + ")",
+        return wire::Complaint{not_tested, "guarded VMs may run here (guests: " + guests + ")",
                                guests == "some" ? remedy : "start libvirt and inquest-guardd"};
     if (flag_of(*status, "armed") && !flag_of(*status, "maintenance"))
-        return wire::Complaint{what, "the cluster may start a VM here at any time", remedy};
+        return wire::Complaint{not_tested, "the cluster may start a VM here at any time", remedy};
     return running_qemu();
 }
 
@@ -72,7 +72,8 @@ Obstacle release_watchdog(const Folders& where, const std::string& boot_id) {
         while (is_held() && Clock::now() < end) std::this_thread::sleep_for(note_interval);
     }
     if (!is_held()) return std::nullopt;
-    return wire::Complaint{what, "inquestd has not released it", "see `journalctl -u inquestd`"};
+    return wire::Complaint{not_tested, "inquestd has not released it",
+                           "see `journalctl -u inquestd`"};
 }
 
 // ---- The test -----------------------------------------------------------------------------------
@@ -92,12 +93,12 @@ sigset_t block_signals() {
 Obstacle await_reset(int device, watchdog::Measurement& test, const fs::path& file,
                      const sigset_t& cancelling) {
     if (!watchdog::feed_watchdog(device))
-        return wire::Complaint{what, "it takes no feed", "see the kernel's log"};
+        return wire::Complaint{not_tested, "it takes no feed", "see the kernel's log"};
     const auto fed = Clock::now();
     for (auto previous = fed; !test.survived;) {
         const timespec pause{0, note_interval / 1ns};
         if (::sigtimedwait(&cancelling, nullptr, &pause) > 0)
-            return wire::Complaint{what, "the test was cancelled", "give the command again"};
+            return wire::Complaint{not_tested, "the test was cancelled", "give the command again"};
         const auto now = Clock::now();
         test.took = (now - fed) + (now - previous);
         test.survived = now - fed > 2 * test.promised;
@@ -114,7 +115,7 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
     ::sync();
     const sigset_t cancelling = block_signals();
     auto device = watchdog::open_watchdog(order);
-    if (!device) return refused(what, device.error(), "then give the command again");
+    if (!device) return refused(not_tested, device.error(), "then give the command again");
     watchdog::Measurement test{.boot_id = boot_id,
                                .settings = watchdog::settings_of(order),
                                .identity = device->told.identity,
@@ -135,7 +136,7 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
     return refused({*cancelled, wire::Exit::failed});
 }
 
-bool is_meant(const Command& command, const std::string& node) {
+bool is_test_meant(const Command& command, const std::string& node) {
     return command.life.yes ||
            is_typed("The watchdog will reset this machine without a shutdown.\nType \"" +
                         clean(node) + "\" to go on: ",
@@ -149,16 +150,18 @@ wire::Exit run_watchdog_test(const Command& command) {
     const Traces found = traces(where);
     if (const auto why = not_a_node(found)) return refused({*why, wire::Exit::failed});
     const auto config = config::read_folder(where.etc);
-    if (!config) return refused(what, "the configuration has errors", "see `inquest config check`");
-    if (!config->watchdog) return refused(what, "node.toml names none", "add [watchdog] to it");
+    if (!config)
+        return refused(not_tested, "the configuration has errors", "see `inquest config check`");
+    if (!config->watchdog)
+        return refused(not_tested, "node.toml names none", "add [watchdog] to it");
     if (::access(where.state.c_str(), W_OK) != 0)
-        return refused(what, where.state.string() + " is not writable", "run this as root");
+        return refused(not_tested, where.state.string() + " is not writable", "run this as root");
     const auto boot = endings::read_boot_id(where.etc);
-    if (!boot) return refused(what, boot.error(), "then give the command again");
+    if (!boot) return refused(not_tested, boot.error(), "then give the command again");
 
     Obstacle why = obstacle(where, found.node);
-    if (!why && !is_meant(command, found.node))
-        return refused(what, "another word was typed", "give the command again");
+    if (!why && !is_test_meant(command, found.node))
+        return refused(not_tested, "another word was typed", "give the command again");
     if (!why) why = obstacle(where, found.node);  // the prompt may have been open for long
     if (!why) why = release_watchdog(where, boot->text);
     if (why) return refused({*why, wire::Exit::failed});

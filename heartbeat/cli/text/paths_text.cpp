@@ -9,7 +9,7 @@
 namespace inquest::cli {
 namespace {
 
-std::string percent(const Json& peer) {
+std::string loss_percent(const Json& peer) {
     const auto loss = fraction_of(peer, "loss");
     if (!loss || *loss < 0 || *loss > 1) return "-";
     char text[16];
@@ -146,7 +146,7 @@ std::string peers(const Screen& screen, const Json& path) {
         ages.cells.push_back(age(peer));
         trips.cells.push_back(times(quality, "rtt_p50_us", "rtt_p99_us"));
         jitters.cells.push_back(times(quality, "jitter_p50_us", "jitter_p99_us"));
-        now_lost.cells.push_back(percent(peer));
+        now_lost.cells.push_back(loss_percent(peer));
         lost.cells.push_back(losses(quality));
         flaps.cells.push_back(text_of(peer, "flaps"));
         buses.cells.push_back(bus(screen, peer));

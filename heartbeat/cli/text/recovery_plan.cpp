@@ -5,7 +5,7 @@
 namespace inquest::cli {
 namespace {
 
-std::string listed(const std::vector<std::string>& names) {
+std::string listed_or_none(const std::vector<std::string>& names) {
     std::string list;
     for (const std::string& name : names) list += (list.empty() ? "" : ", ") + name;
     return list;
@@ -41,7 +41,7 @@ std::string lost(const RecoveryPlan& plan) {
 
 std::string must_be_off(const RecoveryPlan& plan) {
     if (plan.left_out.empty()) return "nobody: there is no other member";
-    return listed(plan.left_out) +
+    return listed_or_none(plan.left_out) +
            ". That this node hears nothing is no proof: a cut cable looks the same. Proof is a "
            "power supply, a BMC or a switch port that you saw off, or their own console. If a "
            "majority lives elsewhere, there will be two clusters";
@@ -113,11 +113,11 @@ std::string plan_text(const Screen& screen, const RecoveryPlan& plan) {
     text += row(screen, "may be lost", lost(plan));
     if (!plan.left_out.empty())
         text += row(screen, "left out",
-                    listed(plan.left_out) + ": members no more, and their votes are void");
+                    listed_or_none(plan.left_out) + ": members no more, and their votes are void");
     text += row(screen, "MUST BE OFF", must_be_off(plan));
-    if (!plan.seen.empty()) text += row(screen, "seen from here", listed(plan.seen));
+    if (!plan.seen.empty()) text += row(screen, "seen from here", listed_or_none(plan.seen));
     if (!plan.deaf.empty())
-        text += row(screen, "DEAF on", listed(plan.deaf) + ": nobody could be heard there");
+        text += row(screen, "DEAF on", listed_or_none(plan.deaf) + ": nobody could be heard there");
     return text + row(screen, "afterwards", afterwards(plan));
 }
 

@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t text_bytes_max = 500;
 
 /// Copying and printing JSON recurse, so deeper nesting than any reply needs is refused.
-constexpr int depth_max = 64;
+constexpr int nesting_max = 64;
 
 /// Beyond this a number of milliseconds is nonsense, and nanoseconds would overflow.
 constexpr std::int64_t age_ms_max = std::int64_t{1} << 42;
@@ -50,7 +50,7 @@ bool is_control(std::string_view character) {
 std::optional<Json> parse_reply(std::string_view text) {
     bool too_deep = false;
     const auto watch = [&](int depth, Json::parse_event_t, Json&) {
-        too_deep = too_deep || depth > depth_max;
+        too_deep = too_deep || depth > nesting_max;
         return !too_deep;
     };
     Json json = Json::parse(text, watch, false);

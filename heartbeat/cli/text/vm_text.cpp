@@ -36,7 +36,7 @@ std::string painted_state(const Screen& screen, const Json& vm) {
     return paint(screen, tone, state);
 }
 
-std::string remarks(const Json& vm) {
+std::string vm_remarks(const Json& vm) {
     std::string text = text_of(vm, "why");
     if (const std::string storage = text_of(vm, "storage"); !storage.empty())
         text += (text.empty() ? "" : "; ") + ("its disk " + storage + " does not answer");
@@ -52,7 +52,7 @@ std::string findings(const Screen& screen, const Json& vm) {
     return text;
 }
 
-std::string joined(const Json& list) {
+std::string comma_list(const Json& list) {
     std::string text;
     for (const Json& one : list) {
         if (one.is_string())
@@ -99,7 +99,7 @@ std::string vm_list_text(const Screen& screen, const Json& reply) {
         owners.cells.push_back(or_none(text_of(vm, "owner"), "-"));
         priorities.cells.push_back(text_of(vm, "priority"));
         sizes.cells.push_back(memory(vm));
-        remarks_of.cells.push_back(remarks(vm));
+        remarks_of.cells.push_back(vm_remarks(vm));
         found += findings(screen, vm);
     }
     if (names.cells.empty()) return none_guarded;
@@ -117,7 +117,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
     const std::string owner = text_of(vm, "owner");
     std::string text = paint(screen, Tone::strong, text_of(vm, "name")) + ": " +
                        painted_state(screen, vm) + (owner.empty() ? "" : " on " + owner) + "\n";
-    if (const std::string more = remarks(vm); !more.empty())
+    if (const std::string more = vm_remarks(vm); !more.empty())
         text += paragraph("", more, screen.width);
     text += findings(screen, vm);
     const std::string window = phrase(age_of(vm, "window_ms").value_or(Duration::zero()));
@@ -130,11 +130,11 @@ std::string vm_text(const Screen& screen, const Json& vm) {
         {"needs", memory(vm)},
         {"priority", text_of(vm, "priority")},
         {"group", or_none(text_of(vm, "group"), "none")},
-        {"nodes", or_none(joined(list_of(vm, "nodes")), "all")},
+        {"nodes", or_none(comma_list(list_of(vm, "nodes")), "all")},
         {"when isolated", text_of(vm, "on_isolation")},
         {"restarts", "at most " + text_of(vm, "restarts") + " in " + window},
-        {"probes", or_none(joined(list_of(vm, "probes")), "none")},
-        {"storages", joined(list_of(vm, "storages"))},
+        {"probes", or_none(comma_list(list_of(vm, "probes")), "none")},
+        {"storages", comma_list(list_of(vm, "storages"))},
         {"domain", text_of(vm, "domain")},
     };
     text += "\n";
@@ -148,7 +148,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
 std::optional<std::string> vm_blocker(const Json& vm, const Awaited& awaited) {
     const std::string state = text_of(vm, "state");
     const std::string owner = text_of(vm, "owner");
-    const std::string why = remarks(vm);
+    const std::string why = vm_remarks(vm);
     const std::string name = text_of(vm, "name");
     if (awaited.state == Awaited::State::stopped) {
         if (owner.empty() && state == "stopped") return std::nullopt;
@@ -181,7 +181,7 @@ std::string capacity_text(const Screen& screen, const Json& reply) {
         states.cells.push_back(!trouble.empty()             ? "no: " + trouble
                                : !flag_of(room, "enforces") ? "no: its watchdog is not open"
                                                             : "yes");
-        const std::string stranded = joined(list_of(room, "stranded"));
+        const std::string stranded = comma_list(list_of(room, "stranded"));
         without.cells.push_back(stranded.empty()
                                     ? paint(screen, Tone::good, "all find a place")
                                     : paint(screen, Tone::bad, "NO PLACE") + " for " + stranded);

@@ -1,9 +1,11 @@
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 
 #include "heartbeat/base/assert.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
@@ -15,14 +17,6 @@ namespace inquest {
 namespace {
 
 using Refusal = EntryRefusal;
-
-template <typename List>
-void keep_newest(List& list, std::size_t most) {
-    if (list.size() > most)
-        list.erase(list.begin(), list.end() - static_cast<std::ptrdiff_t>(most));
-}
-
-bool fits(const std::string& name) { return !name.empty() && name.size() <= name_bytes_max; }
 
 /// Does anybody but `member` vote? The ledger's members are those that vote here, and it never
 /// gives up the last one.
@@ -57,14 +51,14 @@ Refusal make(ClusterState& state, const Founded& founded) {
     state.timing = founded.timing;
     state.timing_index = state.index;
     state.generation = 1;
-    return fits(founded.name) ? Refusal::none : Refusal::malformed;
+    return name_fits(founded.name) ? Refusal::none : Refusal::malformed;
 }
 
 Refusal make(ClusterState& state, const PathSet& set) {
     const std::size_t place = set.path.value;
     if (place > state.paths.size()) return Refusal::no_path;
     if (place >= paths_max) return Refusal::no_room;
-    if (set.settings.port == 0 || !fits(set.settings.name) || !fits(set.settings.fate))
+    if (set.settings.port == 0 || !name_fits(set.settings.name) || !name_fits(set.settings.fate))
         return Refusal::malformed;
     if (place == state.paths.size()) {
         state.paths.push_back(set.settings);
@@ -126,7 +120,7 @@ Refusal make(ClusterState& state, const Invited& invited) {
     const AgreedMember& member = invited.member;
     if (state.members.size() >= members_max || state.next_id() == nobody) return Refusal::no_room;
     if (member.id != state.next_id()) return Refusal::id_taken;
-    if (!fits(member.name)) return Refusal::malformed;
+    if (!name_fits(member.name)) return Refusal::malformed;
     if (state.member(member.name) != nullptr) return Refusal::name_taken;
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
     if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
@@ -312,8 +306,7 @@ Refusal make(ClusterState& state, const VmDrifted& said) { return note_drift(sta
 
 /// One above what this program reads is never judged: its member takes no part before.
 Refusal make(ClusterState& state, const LevelSet& set) {
-    if (set.release.empty() || set.release.size() > release_bytes_max)
-        return Refusal::malformed;
+    if (set.release.empty() || set.release.size() > release_bytes_max) return Refusal::malformed;
     if (set.level <= state.level || set.level > level_read) return Refusal::old_level;
     state.level = set.level;
     return Refusal::none;
@@ -333,7 +326,7 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
     if (recovered.generation != state.generation + 1) return Refusal::other_generation;
     const AgreedMember* found = state.member(recovered.survivor);
     if (found == nullptr) return Refusal::no_member;
-    if (!fits(recovered.person)) return Refusal::malformed;
+    if (!name_fits(recovered.person)) return Refusal::malformed;
     AgreedMember survivor = *found;
     if (const Refusal refusal = check_survivor(survivor); refusal != Refusal::none) return refusal;
     for (const AgreedMember& member : state.members) {

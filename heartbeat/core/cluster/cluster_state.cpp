@@ -1,17 +1,12 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
+#include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
 #include <algorithm>
 
 namespace inquest {
 namespace {
-
-template <typename List, typename Matches>
-auto* found(List& list, Matches matches) {
-    const auto place = std::find_if(list.begin(), list.end(), matches);
-    return place == list.end() ? nullptr : &*place;
-}
 
 MemberConfig configured(const AgreedMember& member) {
     MemberConfig result{.id = member.id,
@@ -160,11 +155,11 @@ std::string_view word(EntryRefusal refusal) {
 }
 
 const AgreedMember* ClusterState::member(MemberId id) const {
-    return found(members, [&](const AgreedMember& member) { return member.id == id; });
+    return find_in(members, [&](const AgreedMember& member) { return member.id == id; });
 }
 
 AgreedMember* ClusterState::member(MemberId id) {
-    return found(members, [&](const AgreedMember& member) { return member.id == id; });
+    return find_in(members, [&](const AgreedMember& member) { return member.id == id; });
 }
 
 std::size_t ClusterState::votes() const {
@@ -174,19 +169,19 @@ std::size_t ClusterState::votes() const {
 }
 
 const AgreedMember* ClusterState::member(std::string_view called) const {
-    return found(members, [&](const AgreedMember& member) { return member.name == called; });
+    return find_in(members, [&](const AgreedMember& member) { return member.name == called; });
 }
 
 const FenceDevice* ClusterState::device(std::string_view called) const {
-    return found(devices, [&](const FenceDevice& device) { return device.name == called; });
+    return find_in(devices, [&](const FenceDevice& device) { return device.name == called; });
 }
 
 const Tombstone* ClusterState::tombstone(MemberId id) const {
-    return found(tombstones, [&](const Tombstone& tombstone) { return tombstone.id == id; });
+    return find_in(tombstones, [&](const Tombstone& tombstone) { return tombstone.id == id; });
 }
 
 const HandledRequest* ClusterState::request(RequestId id) const {
-    return found(requests, [&](const HandledRequest& request) { return request.id == id; });
+    return find_in(requests, [&](const HandledRequest& request) { return request.id == id; });
 }
 
 ClusterConfig configuration(const ClusterState& state) {

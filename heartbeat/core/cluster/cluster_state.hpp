@@ -273,4 +273,8 @@ struct ClusterState {
 /// have followed the same entries show the same one.
 ClusterConfig configuration(const ClusterState& state);
 
+inline bool name_fits(const std::string& name) {
+    return !name.empty() && name.size() <= name_bytes_max;
+}
+
 }  // namespace inquest

@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
@@ -13,12 +14,6 @@ namespace {
 
 using Refusal = EntryRefusal;
 using Kind = FencePart::Kind;
-
-template <typename List>
-void keep_newest(List& list, std::size_t most) {
-    if (list.size() > most)
-        list.erase(list.begin(), list.end() - static_cast<std::ptrdiff_t>(most));
-}
 
 bool may_ask(const ClusterState& state, const FenceDevice& device, MemberId asker,
              MemberId target) {

@@ -1,5 +1,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
+#include "heartbeat/core/cluster/cluster_state.hpp"
+
 #include <algorithm>
 #include <functional>
 
@@ -7,8 +9,6 @@ namespace inquest {
 namespace {
 
 using Refusal = EntryRefusal;
-
-bool fits(const std::string& name) { return !name.empty() && name.size() <= name_bytes_max; }
 
 bool ascend(const std::vector<MemberId>& members) {
     return std::adjacent_find(members.begin(), members.end(), std::greater_equal<>()) ==
@@ -228,7 +228,7 @@ EntryRefusal take_xml(ClusterState& state, const XmlPart& said) {
 
 EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     GuardedVms& vms = state.vms;
-    if (said.uuid == VmUuid{} || !fits(said.name) || !well_formed(said.settings))
+    if (said.uuid == VmUuid{} || !name_fits(said.name) || !well_formed(said.settings))
         return Refusal::malformed;
     const GuardedVm* namesake = vms.vm(said.name);
     if (namesake != nullptr && namesake->uuid != said.uuid) return Refusal::vm_name_taken;

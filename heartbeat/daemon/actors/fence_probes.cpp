@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/actors/fence_probes.hpp"
 
 #include "heartbeat/core/cluster/storage_cover.hpp"
+#include "heartbeat/daemon/actors/fencing.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <fmt/format.h>
@@ -17,11 +18,6 @@ using namespace std::chrono_literals;
 constexpr Duration probe_interval = 60s;
 /// After a start, and after a change of the plans.
 constexpr Duration first_within = 5s;
-
-bool may_ask(const FenceDevice& device, MemberId self) {
-    return device.run_by.empty() ||
-           std::find(device.run_by.begin(), device.run_by.end(), self) != device.run_by.end();
-}
 
 /// Each device of each plan that this node may ask; once, however often a plan names it.
 std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {

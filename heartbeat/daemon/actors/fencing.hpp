@@ -14,6 +14,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
 
+#include <algorithm>
 #include <filesystem>
 #include <functional>
 #include <map>
@@ -85,5 +86,10 @@ class Fencing {
     std::uint64_t last_number_ = 0;
     std::string trouble_;
 };
+
+inline bool may_ask(const FenceDevice& device, MemberId self) {
+    return device.run_by.empty() ||
+           std::find(device.run_by.begin(), device.run_by.end(), self) != device.run_by.end();
+}
 
 }  // namespace inquest::daemon

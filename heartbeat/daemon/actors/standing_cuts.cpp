@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/actors/standing_cuts.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/daemon/actors/fencing.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <algorithm>
@@ -12,11 +13,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration look_interval = 1min;
-
-bool may_ask(const FenceDevice& device, MemberId self) {
-    return device.run_by.empty() ||
-           std::find(device.run_by.begin(), device.run_by.end(), self) != device.run_by.end();
-}
 
 /// Did this device have a part in the cut? What it covers is among what was cut.
 bool has_cut(const Condemnation& condemnation, const FenceDevice& device) {

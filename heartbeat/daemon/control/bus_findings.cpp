@@ -10,14 +10,14 @@ namespace {
 
 using bus::Refusal;
 
-struct Cure {
+struct BusCure {
     Refusal refusal;
     const char* what;
     const char* remedy;
 };
 /// What a configuration that differs, or another version, leads to. The others cannot come from a
 /// member that is as it should be.
-constexpr std::array<Cure, 4> cures{{
+constexpr std::array<BusCure, 4> bus_cures{{
     {Refusal::version, "of another version of Inquest", "install one version on all nodes"},
     {Refusal::kind, "of a kind that this version does not know",
      "install one version on all nodes"},
@@ -42,7 +42,7 @@ std::vector<BusFinding> bus_findings(const bus::Counters& counters) {
                          "a node with an old key, or a stranger, sends to the bus's port: see who "
                          "does (tcpdump), and let only members reach it"});
     }
-    for (const Cure& cure : cures) {
+    for (const BusCure& cure : bus_cures) {
         if (count(counters, cure.refusal) == 0) continue;
         found.push_back({fmt::format("bus: refused: {}", word(cure.refusal)),
                          fmt::format("{} messages since the start: {}",

@@ -9,10 +9,6 @@ namespace {
 
 using nlohmann::ordered_json;
 
-std::int64_t us(Duration length) {
-    return std::chrono::duration_cast<std::chrono::microseconds>(length).count();
-}
-
 /// One count more than there are bounds: the last one is what exceeded them all.
 ordered_json histogram(const TimeHistogram& times) {
     return {{"counts", times.counts()}, {"sum_us", us(times.sum())}};

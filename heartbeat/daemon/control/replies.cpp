@@ -20,16 +20,6 @@ namespace {
 
 using nlohmann::ordered_json;
 
-ordered_json ms(std::optional<Duration> length) {
-    if (!length) return nullptr;
-    return std::chrono::duration_cast<std::chrono::milliseconds>(*length).count();
-}
-
-ordered_json us(std::optional<Duration> length) {
-    if (!length) return nullptr;
-    return std::chrono::duration_cast<std::chrono::microseconds>(*length).count();
-}
-
 std::string why(const PathReport& path) {
     if (!path.reason.empty() || path.cell.state != PathState::blind) return path.reason;
     return std::string(word(path.cell.reason));

@@ -13,10 +13,6 @@ namespace {
 
 using nlohmann::ordered_json;
 
-ordered_json ms(Duration length) {
-    return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
-}
-
 const ClusterState* agreed(const Knowledge& k) {
     const bool follows = k.membership.follows_ledger() && !k.membership.removed();
     return follows ? &k.membership.runner()->agreement().state() : nullptr;

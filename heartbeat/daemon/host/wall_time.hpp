@@ -3,6 +3,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/endings/wall.hpp"
+#include "heartbeat/service/clocks.hpp"
 
 #include <string>
 
@@ -12,5 +13,9 @@ namespace inquest::daemon {
 endings::Wall wall_of(Instant instant, const Clocks& clocks);
 /// The same as text: 2026-11-22T14:02:07.412318Z.
 std::string wall_time(Instant instant, const Clocks& clocks);
+
+inline std::int64_t wall_seconds() {
+    return std::chrono::duration_cast<std::chrono::seconds>(read_clock(CLOCK_REALTIME)).count();
+}
 
 }  // namespace inquest::daemon

@@ -2,6 +2,7 @@
 
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/join_token.hpp"
@@ -29,10 +30,6 @@ constexpr const char* no_room =
 constexpr Duration own_request_time = 30s;
 /// A boot that was not accepted yet.
 constexpr Duration boot_told_again = 5s;
-
-std::int64_t wall_seconds() {
-    return std::chrono::duration_cast<std::chrono::seconds>(read_clock(CLOCK_REALTIME)).count();
-}
 
 std::uint64_t drawn() {
     std::uint64_t number = 0;

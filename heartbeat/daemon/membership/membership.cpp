@@ -3,6 +3,7 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
@@ -32,10 +33,6 @@ constexpr Duration request_time = 60s;
 constexpr std::chrono::seconds token_life = 1h;
 
 endings::Wall read_wall() { return endings::Wall(read_clock(CLOCK_REALTIME)); }
-
-std::int64_t wall_seconds() {
-    return std::chrono::floor<std::chrono::seconds>(read_wall()).time_since_epoch().count();
-}
 
 /// What the ledger knows to be agreed becomes the state; it was told to people long ago.
 agreement::Agreement opened(const Identity& identity, const Timing& timing,

@@ -18,10 +18,6 @@ bool is_among(std::string_view word, std::span<const std::string_view> words) {
     return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-const std::string& name(const World& world, std::size_t place) {
-    return world.cluster().members[place].name;
-}
-
 /// Is it in a state to say anything: does it run, and is it not isolated?
 bool can_say(const World& world, std::size_t observer) {
     const Host& host = world.host(observer);
@@ -64,7 +60,7 @@ bool shows(const World& world, std::size_t observer, std::size_t node, std::stri
     const Host& host = world.host(observer);
     if (!host.is_member()) return false;
     const AgreedMember* member =
-        host.scribe().agreement().state().member(std::string_view(name(world, node)));
+        host.scribe().agreement().state().member(std::string_view(host_name(world, node)));
     if (member == nullptr) return wanted == membership_words[0];
     if (wanted == condemnation_words[0]) return member->condemnation.has_value();
     if (wanted == condemnation_words[1]) return !member->condemnation;
@@ -91,7 +87,8 @@ void Expectations::agreed(const World& world, std::size_t host, const agreement:
     if (told == nullptr || told->outcome != EntryRefusal::none) return;
     const auto* condemned = std::get_if<Condemned>(&told->entry.body);
     const auto place = condemned == nullptr ? std::nullopt : world.place(condemned->member);
-    if (place) note({host, name(world, *place), std::string(condemnation_words[0]), world.now()});
+    if (place)
+        note({host, host_name(world, *place), std::string(condemnation_words[0]), world.now()});
 }
 
 void Expectations::note(Said said) {
@@ -122,42 +119,43 @@ void Expectations::left_out(const World& world, const Event& event) {
 void Expectations::expect(const World& world, const Event& event, std::size_t node) {
     if (is_a_record(event.word)) {
         const bool recorded = std::any_of(said_.begin(), said_.end(), [&](const Said& said) {
-            return said.peer == name(world, node) && said.word == event.word &&
+            return said.peer == host_name(world, node) && said.word == event.word &&
                    (!event.observer || said.observer == *event.observer);
         });
         if (!recorded)
             violate(world, event, "expect",
-                    fmt::format("nobody has said of {}: {}", name(world, node), event.word));
+                    fmt::format("nobody has said of {}: {}", host_name(world, node), event.word));
         return;
     }
     const std::vector<std::size_t> observers = observers_of(world, event, node);
     if (observers.empty())
         violate(world, event, "expect",
-                fmt::format("nobody can say anything of {}", name(world, node)));
+                fmt::format("nobody can say anything of {}", host_name(world, node)));
     for (const std::size_t observer : observers) {
         if (is_agreed(event.word)) {
             if (!shows(world, observer, node, event.word))
                 violate(world, event, "expect",
-                        fmt::format("{} does not have {} as: {}", name(world, observer),
-                                    name(world, node), event.word));
+                        fmt::format("{} does not have {} as: {}", host_name(world, observer),
+                                    host_name(world, node), event.word));
             continue;
         }
         const std::string said = is_of_lease(event.word) ? std::string(lease_word(world, node))
                                                          : said_by(world, observer, node);
         if (said == event.word) continue;
         violate(world, event, "expect",
-                fmt::format("{} says of {}: {}, expected {}", name(world, observer),
-                            name(world, node), said, event.word));
+                fmt::format("{} says of {}: {}, expected {}", host_name(world, observer),
+                            host_name(world, node), said, event.word));
     }
 }
 
 void Expectations::never_said(const World& world, const Event& event, std::size_t node) {
     for (const Said& said : said_) {
-        if (said.peer != name(world, node) || said.word != event.word) continue;
-        violate(world, event, "never",
-                fmt::format("{} said of {} at {:.3f}s: {}", name(world, said.observer), said.peer,
-                            std::chrono::duration<double>(said.when.time_since_epoch()).count(),
-                            said.word));
+        if (said.peer != host_name(world, node) || said.word != event.word) continue;
+        violate(
+            world, event, "never",
+            fmt::format("{} said of {} at {:.3f}s: {}", host_name(world, said.observer), said.peer,
+                        std::chrono::duration<double>(said.when.time_since_epoch()).count(),
+                        said.word));
     }
 }
 
@@ -173,7 +171,7 @@ void Expectations::look_at_vms(const World& world) {
         if (where.empty() && has_run) note_vm(world, vm, std::string(vm_words[1]));
         if (!where.empty()) note_vm(world, vm, std::string(vm_words[0]));
         for (const std::size_t place : where)
-            note_vm(world, vm, fmt::format("{}@{}", vm_words[0], name(world, place)));
+            note_vm(world, vm, fmt::format("{}@{}", vm_words[0], host_name(world, place)));
     }
 }
 

@@ -9,10 +9,6 @@
 namespace inquest::sim {
 namespace {
 
-const std::string& name(const World& world, std::size_t host) {
-    return world.cluster().members[host].name;
-}
-
 /// The kernel's boot that is agreed on: one that has lost its count begins with the same number.
 std::uint32_t boot_of(const World& world, std::size_t host, MemberId member) {
     const ClusterState& state = world.host(host).scribe().agreement().state();
@@ -69,8 +65,8 @@ void FenceOracle::judge_answer(const World& world, const FenceResultRecorded& an
                       machine.boot_tag() == known->boot_tag;
     if (!runs) return;
     const std::string what =
-        fmt::format("a device says that {} is off, and it has power", name(world, *place));
-    if (world.fences().lies(*place, fmt::format("bmc-{}", name(world, *place))) ||
+        fmt::format("a device says that {} is off, and it has power", host_name(world, *place));
+    if (world.fences().lies(*place, fmt::format("bmc-{}", host_name(world, *place))) ||
         world.fences().lies(*place, ""))
         breaches_.push_back({world.now(), "devices-tell-the-truth", what});
     else
@@ -93,7 +89,7 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
     if (!was_begun)
         return broken(world, "no-fence-without-condemnation",
                       fmt::format("{} loses its power, and no condemnation of it stands",
-                                  name(world, work.target)));
+                                  host_name(world, work.target)));
     if (known != condemned_.end() && known->is_wished) return;
     const std::uint64_t condemnation = known == condemned_.end() ? 0 : known->index;
     const bool hold_lifted = known != condemned_.end() && known->hold_lifted;
@@ -108,7 +104,7 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
     if (lately.size() > world.cluster().storm.limit && !hold_lifted && !clocks_err_)
         broken(world, "fence-storm",
                fmt::format("{} is the {}th to lose its power within the window",
-                           name(world, work.target), lately.size()));
+                           host_name(world, work.target), lately.size()));
 }
 
 /// The guard goes by the clock of day of whoever coordinates.

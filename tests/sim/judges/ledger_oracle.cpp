@@ -5,6 +5,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/ledger_codec.hpp"
 #include "tests/sim/judges/membership.hpp"
+#include "tests/sim/judges/oracle_facts.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <fmt/format.h>
@@ -29,10 +30,6 @@ constexpr Duration progress_kept = 10s;
 constexpr std::uint64_t sample = 64;
 /// What stands up to here the world begins with.
 constexpr ledger::Index founded{1};
-/// What a daemon needs to be started anew, with some room.
-constexpr Duration restart_delay = 1s;
-/// No clock of a sound machine errs by more.
-constexpr std::int64_t drift_max = 1000;
 /// So many steps of one ledger in one instant are no answer to anything.
 constexpr int wakes_at_once_max = 50;
 /// Messages of one ledger in so short a time; one that wakes late sends some hundreds at once.

@@ -5,6 +5,7 @@
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "tests/sim/judges/membership.hpp"
+#include "tests/sim/judges/oracle_facts.hpp"
 #include "tests/sim/judges/oracle_memory.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
@@ -20,9 +21,6 @@ namespace inquest::sim {
 namespace {
 
 using namespace std::chrono_literals;
-
-/// No clock of a sound machine errs by more.
-constexpr std::int64_t drift_max = 1000;
 
 /// What it takes, at most, until every node has heard every other and believes that it stays so:
 /// links come back, stalls end, views travel, verdicts settle.

@@ -14,9 +14,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// What it needs to start a daemon anew after a crash.
-constexpr Duration restart_delay = 1s;
-
 }  // namespace
 
 Facts::Facts(const ClusterConfig& cluster)

@@ -151,4 +151,7 @@ class Facts {
     Moment disturbed_{};
 };
 
+/// No clock of a sound machine errs by more.
+inline constexpr std::int64_t drift_max = 1000;
+
 }  // namespace inquest::sim

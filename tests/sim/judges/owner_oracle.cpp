@@ -11,10 +11,6 @@
 namespace inquest::sim {
 namespace {
 
-const std::string& name(const World& world, std::size_t host) {
-    return world.cluster().members[host].name;
-}
-
 /// The condemnation that an entry proves to be over; 0: none.
 std::uint64_t proven_by(const ClusterEntry& entry) {
     if (const auto* said = std::get_if<ConfirmedOff>(&entry.body)) return said->condemnation;
@@ -79,9 +75,9 @@ void OwnerOracle::woke(const World& world, std::size_t host) {
         if (world.executing(guest).size() < 2) continue;
         const Nodes where = writers(world, guest);
         if (where.size() < 2) continue;
-        broken(
-            world, where, "one-owner",
-            fmt::format("a VM runs on {} and on {}", name(world, where[0]), name(world, where[1])));
+        broken(world, where, "one-owner",
+               fmt::format("a VM runs on {} and on {}", host_name(world, where[0]),
+                           host_name(world, where[1])));
     }
 }
 
@@ -165,7 +161,7 @@ void OwnerOracle::judge_owners(const World& world, const ClusterState& before,
         if (!where.empty())
             broken(world, where, "no-start-without-proof",
                    fmt::format("{} is given away while it runs on {}", vm.name,
-                               name(world, where.front())));
+                               host_name(world, where.front())));
     }
 }
 

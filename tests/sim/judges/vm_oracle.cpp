@@ -11,10 +11,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const std::string& name(const World& world, std::size_t host) {
-    return world.cluster().members[host].name;
-}
-
 }  // namespace
 
 /// Guests that go on after a lease are the watchdog's to end, and it keeps its time by itself.
@@ -37,7 +33,7 @@ void VmOracle::woke(const World& world, std::size_t host) {
     if (world.now() - leased.last <= most) return;
     broken(world, "no-guests-without-lease",
            fmt::format("{} runs guests, and has had no lease for longer than its watchdog allows",
-                       name(world, host)));
+                       host_name(world, host)));
 }
 
 /// Each entry as the first member tells of it.
@@ -65,7 +61,8 @@ void VmOracle::judge_receipt(const World& world, MemberId member, std::uint64_t 
         machine.self() == member && machine.stored().incarnation == known->incarnation;
     if (is_it && machine.runs_vms())
         broken(world, "receipt-is-true",
-               fmt::format("{} is taken for proven off, and its guests run", name(world, *place)));
+               fmt::format("{} is taken for proven off, and its guests run",
+                           host_name(world, *place)));
 }
 
 void VmOracle::resetting(const World& world, std::size_t host) {
@@ -79,11 +76,12 @@ void VmOracle::resetting(const World& world, std::size_t host) {
     if (machine.awake(world.now()) && known != leased_.end() && known->run == machine.run() &&
         world.now() - known->woke < 1s && world.now() - known->well > enough)
         broken(world, "leased-is-not-reset",
-               fmt::format("{} is reset by its watchdog, and holds its lease", name(world, host)));
+               fmt::format("{} is reset by its watchdog, and holds its lease",
+                           host_name(world, host)));
     const bool is_known = machine.awake(world.now()) && machine.node().guests() == RunningVms::none;
     if (!is_known) return;
     broken(world, "reset-needs-a-guest",
-           fmt::format("{} is reset by its watchdog, and has no guest", name(world, host)));
+           fmt::format("{} is reset by its watchdog, and has no guest", host_name(world, host)));
 }
 
 void VmOracle::broken(const World& world, std::string rule, std::string what) {

@@ -2,6 +2,7 @@
 
 #include "tests/sim/picture/bars.hpp"
 #include "tests/sim/picture/palette.hpp"
+#include "tests/sim/picture/scale.hpp"
 
 #include <fmt/format.h>
 
@@ -15,7 +16,6 @@ constexpr double head_height = 18;
 constexpr double quiet_height = 15;
 constexpr double row_gap = 7;
 constexpr double lane_gap = 18;
-constexpr double gutter_gap = 8;
 
 constexpr Font title_font{.size = 13, .weight = Font::Weight::bold};
 constexpr Font strong{.weight = Font::Weight::bold};

@@ -5,7 +5,7 @@
 namespace inquest::sim::picture {
 namespace {
 
-constexpr Colour other{"", "#dddddd", 0, ""};
+constexpr Colour other_colour{"", "#dddddd", 0, ""};
 
 const std::vector<Colour>& condition_colours() {
     static const std::vector<Colour> colours = {
@@ -23,7 +23,7 @@ const std::vector<Colour>& condition_colours() {
 const Colour& find(const std::vector<Colour>& colours, std::string_view word) {
     const auto found = std::find_if(colours.begin(), colours.end(),
                                     [&](const Colour& colour) { return colour.word == word; });
-    return found == colours.end() ? other : *found;
+    return found == colours.end() ? other_colour : *found;
 }
 
 }  // namespace

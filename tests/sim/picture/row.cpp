@@ -2,6 +2,7 @@
 #include "tests/sim/picture/bars.hpp"
 #include "tests/sim/picture/lanes.hpp"
 #include "tests/sim/picture/palette.hpp"
+#include "tests/sim/picture/scale.hpp"
 
 #include <fmt/format.h>
 
@@ -12,7 +13,6 @@ namespace {
 
 constexpr double bar_height = 17;
 constexpr double band_height = 10;
-constexpr double gutter_gap = 8;
 
 constexpr Font peer_name{.anchor = Font::Anchor::end};
 constexpr Font verdict_word{.weight = Font::Weight::bold};

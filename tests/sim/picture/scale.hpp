@@ -30,4 +30,6 @@ class Scale {
 /// Seconds without needless zeros: `2.5 s`, `-0.25 s`.
 std::string seconds_words(Duration length);
 
+inline constexpr double gutter_gap = 8;
+
 }  // namespace inquest::sim::picture

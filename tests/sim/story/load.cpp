@@ -15,7 +15,7 @@ using config::Complaints;
 using config::Severity;
 using config::Text;
 
-constexpr std::uintmax_t text_bytes_max = 4 * 1024 * 1024;
+constexpr std::uintmax_t file_bytes_max = 4 * 1024 * 1024;
 
 tl::unexpected<Complaint> unreadable(const fs::path& path, std::string what, std::string remedy) {
     return tl::unexpected(
@@ -74,7 +74,7 @@ Text read_text(const fs::path& path) {
         return unreadable(path, "there is no such file", "check the path");
     if (status.type() != fs::file_type::regular)
         return unreadable(path, "is no plain file", "name a text file");
-    if (fs::file_size(path, error) > text_bytes_max)
+    if (fs::file_size(path, error) > file_bytes_max)
         return unreadable(path, "is larger than 4 MiB", "name a text file");
     std::ifstream file(path, std::ios::binary);
     std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());

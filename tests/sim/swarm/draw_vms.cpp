@@ -10,7 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// Both outlast what a supervisor may speak for.
-void draw_timing(Dice& dice, Timing& timing) {
+void draw_lease(Dice& dice, Timing& timing) {
     const Duration least = std::max(2 * timing.path_limit, timing.restart_grace + 1ms);
     timing.lease = least + dice.pick(std::vector<Duration>{0ms, 500ms, 3s, 20s});
     const Duration timeout = std::chrono::floor<std::chrono::seconds>(timing.restart_grace) + 1s;
@@ -39,7 +39,7 @@ void draw_isolation(Dice& dice, Scenario& scenario, Duration length) {
 void draw_vms(Dice& dice, Scenario& scenario, Duration length) {
     if (!dice.chance(50)) return;
     scenario.furniture.vms = static_cast<int>(scenario.cluster.members.size());
-    draw_timing(dice, scenario.cluster.timing);
+    draw_lease(dice, scenario.cluster.timing);
     if (dice.chance(40)) draw_isolation(dice, scenario, length);
     for (std::int64_t i = dice.between(0, 3); i > 0; --i) {
         Event crash;

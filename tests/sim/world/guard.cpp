@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 /// From a daemon's start to the guard's first report.
 constexpr Duration connect_delay = 300ms;
 /// From a guard's death to the start of the next one.
-constexpr Duration restart_delay = 5s;
+constexpr Duration guard_restart_delay = 5s;
 /// The guard lists the domains, and reports, at least this often.
 constexpr Duration interval = 1s;
 /// From one turn of its event loop to the next.
@@ -42,7 +42,7 @@ void Guard::crash(Moment now) {
     reconciler_.reset();
     reports_.clear();
     reported_.reset();
-    acts_at_ = now + restart_delay;
+    acts_at_ = now + guard_restart_delay;
 }
 
 void Guard::daemon_starts(Moment now) {

@@ -7,7 +7,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::uint64_t million = 1'000'000;
+constexpr std::uint64_t certain_ppm = 1'000'000;
 /// A wire's own delay, and up to so much more at random.
 constexpr Duration wire_delay = 60us;
 constexpr Duration wire_jitter = 120us;
@@ -15,7 +15,7 @@ constexpr Duration wire_jitter = 120us;
 constexpr std::size_t packet_header_bytes = 28;
 
 bool happens(std::int64_t millionths, Random& random) {
-    return millionths > 0 && random.next() % million < static_cast<std::uint64_t>(millionths);
+    return millionths > 0 && random.next() % certain_ppm < static_cast<std::uint64_t>(millionths);
 }
 
 }  // namespace

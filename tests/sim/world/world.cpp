@@ -17,8 +17,6 @@ using namespace std::chrono_literals;
 constexpr Duration dawn_spread = 50ms;
 /// What netmon needs, at most, to learn that a link has changed.
 constexpr Duration link_news_max = 3ms;
-/// After a crash the daemon is started again.
-constexpr Duration restart_delay = 1s;
 /// A machine that its watchdog has reset comes up by itself after this.
 constexpr Duration boot_delay = 20s;
 

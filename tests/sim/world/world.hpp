@@ -224,4 +224,14 @@ class World {
     Counts counts_;
 };
 
+inline const std::string& host_name(const World& world, std::size_t place) {
+    return world.cluster().members[place].name;
+}
+
+/// What a daemon needs to be started anew, with some room.
+inline constexpr Duration restart_delay = std::chrono::seconds(1);
+
+/// How long a node asks for something of its own before it asks anew.
+inline constexpr Duration own_request_time = std::chrono::seconds(30);
+
 }  // namespace inquest::sim

@@ -11,8 +11,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// How long a node asks for something of its own before it asks anew.
-constexpr Duration own_request_time = 30s;
 /// A clone asks this often whether the members accept it.
 constexpr Duration boot_told_again = 5s;
 /// How long a client waits.

@@ -10,9 +10,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// How long a node asks for something of its own before it asks anew.
-constexpr Duration own_request_time = 30s;
-
 }  // namespace
 
 /// What a device has been told it does, whether anybody still waits for its answer or not.

@@ -11,9 +11,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// How long a node asks for something of its own before it asks anew.
-constexpr Duration own_request_time = 30s;
-
 }  // namespace
 
 Nodes World::executing(const VmUuid& vm) const {
