@@ -251,7 +251,7 @@ std::vector<std::string> effects(const ClusterState& state, const Wanted::Change
         "path {} ({}, depends on {}{}) is new, and no member has an address "
         "on it yet: only nodes that are invited from now on can use it",
         set.settings.name, word(set.settings.kind), set.settings.fate,
-        set.settings.kind == PathKind::disk ? "" : fmt::format(", port {}", set.settings.port))};
+        !has_port(set.settings.kind) ? "" : fmt::format(", port {}", set.settings.port))};
 }
 
 }  // namespace inquest::config

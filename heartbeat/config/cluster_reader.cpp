@@ -88,7 +88,7 @@ class ClusterReader {
         const auto kind = path.choice("kind", {"udp", "l2", "rdma", "disk"});
         if (!table.find("kind")) path.complain(table, "kind", "is missing", "add kind = \"udp\"");
         read.kind = static_cast<PathKind>(kind.value_or(0));
-        if (const Value* port = table.find("port"); port && read.kind == PathKind::disk)
+        if (const Value* port = table.find("port"); port && !has_port(read.kind))
             path.complain(*port, "port", "is of networks alone", "remove it");
         read.admin = path.flag("off").value_or(false) ? Switched::off : Switched::on;
         config_.cluster.paths.push_back(std::move(read));

@@ -52,8 +52,7 @@ std::string rendered(const Timing& timing) {
 }
 
 std::string rendered(const AgreedPath& path) {
-    const std::string port =
-        path.kind == PathKind::disk ? "" : fmt::format("port = {}\n", path.port);
+    const std::string port = !has_port(path.kind) ? "" : fmt::format("port = {}\n", path.port);
     return fmt::format("\n[[path]]\nname = {}\nkind = \"{}\"\nfate = {}\n{}{}",
                        toml_string(path.name), word(path.kind), toml_string(path.fate), port,
                        path.admin == Switched::off ? "off = true\n" : "");

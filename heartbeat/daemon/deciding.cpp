@@ -205,7 +205,7 @@ void Deciding::wake() {
     if (silent_) return;
     const Clocks clocks = read_clocks();
     links_->tend(clocks.now);
-    traffic_.mend(clocks.now, node_, actions_);
+    traffic_.reopen(clocks.now, node_, actions_);
     traffic_.drain(clocks, node_, actions_);
     if (const auto warning = traffic_.take_warning(); warning && membership_->is_news(*warning))
         node_.step(clocks.now, CondemnedTold{warning->index}, actions_);

@@ -65,6 +65,8 @@ constexpr std::string_view word(PathKind kind) {
 /// has such addresses too.
 constexpr bool is_ip(PathKind kind) { return kind == PathKind::udp || kind == PathKind::rdma; }
 
+constexpr bool has_port(PathKind kind) { return kind != PathKind::disk; }
+
 struct PathConfig {
     std::string name;
     PathKind kind = PathKind::udp;

@@ -22,58 +22,13 @@ ordered_json check(const std::string& name, const char* state, const std::string
     return {{"name", name}, {"state", state}, {"what", what}, {"remedy", remedy}};
 }
 
-ordered_json check_disk(const std::string& name, const Port& port) {
-    if (!port.good())
-        return check("path " + name, "warning", port.reason(),
-                     "mend the disk or its name; the path comes back by itself");
-    const paths::DiskCounters counters = port.disk->counters();
-    return check("path " + name, "ok",
-                 fmt::format("slot {} of {}; the last write took {}, the last read {}",
-                             port.disk->options().slot, port.disk->options().device,
-                             phrase(counters.write_took), phrase(counters.read_took)),
-                 "");
-}
-
-ordered_json check_card(const std::string& name, const Port& port) {
-    if (!port.good())
-        return check("path " + name, "warning", port.reason(),
-                     "mend the card, its driver or the address; the path comes back by itself");
-    const rdma::CardCounters counters = port.card->counters();
-    return check("path " + name, "ok",
-                 fmt::format("{} on {}, {} bytes a datagram; pulses of others were read {} times",
-                             port.card->options().address, port.interface(), port.card->mtu_bytes(),
-                             counters.pulses),
-                 "");
-}
-
-std::string place_of(const paths::SocketPath& socket) {
-    const std::string& address = socket.options().address;
-    return fmt::format("{} on {}", address.empty() ? "frames" : address, socket.interface());
-}
-
 void check_paths(const Knowledge& k, ordered_json& checks) {
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
-        const Port& port = k.traffic.port(i);
-        const std::string& name = k.config.cluster.paths[i].name;
-        if (!port.here) continue;
-        if (port.is_disk()) {
-            checks.push_back(check_disk(name, port));
-            continue;
-        }
-        if (port.is_card()) {
-            checks.push_back(check_card(name, port));
-            continue;
-        }
-        const bool good = port.good();
-        checks.push_back(check(
-            "path " + name, good ? "ok" : "warning", good ? place_of(port.socket) : port.reason(),
-            good ? "" : "mend the link or the address; the path comes back by itself"));
-        const std::size_t buffer = port.socket.receive_buffer_bytes();
-        if (good && buffer < paths::receive_buffer_wanted_bytes) {
-            checks.push_back(check("receive buffer of " + name, "warning",
-                                   fmt::format("{} bytes", buffer),
-                                   "run inquestd with CAP_NET_ADMIN, or raise net.core.rmem_max"));
-        }
+        if (!k.traffic.port(i).is_here()) continue;
+        for (const Port::Check& found : k.traffic.port(i).checks())
+            checks.push_back(check(found.subject + " " + k.config.cluster.paths[i].name,
+                                   found.remedy.empty() ? "ok" : "warning", found.what,
+                                   found.remedy));
     }
 }
 

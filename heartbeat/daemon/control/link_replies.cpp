@@ -24,7 +24,6 @@ std::int64_t milliseconds(Duration length) {
 /// Null: the path goes over no RDMA card, or its port was not seen yet.
 const netmon::HcaPort* hca_port(const Knowledge& k, PathId path) {
     const Port& port = k.traffic.port(path.value);
-    if (!port.is_card()) return nullptr;
     const std::vector<netmon::HcaPort>& all = k.links.hca_ports();
     const auto found = std::find_if(all.begin(), all.end(), [&](const netmon::HcaPort& each) {
         return port.interface() == fmt::format("{} port {}", each.device, each.port);
@@ -52,7 +51,7 @@ void check_fates(const Knowledge& k, std::vector<Finding>& found) {
     const std::vector<PathConfig>& paths = k.config.cluster.paths;
     for (std::size_t i = 0; i < paths.size(); ++i) {
         for (std::size_t j = i + 1; j < paths.size(); ++j) {
-            const bool both_here = k.traffic.port(i).here && k.traffic.port(j).here;
+            const bool both_here = k.traffic.port(i).is_here() && k.traffic.port(j).is_here();
             if (!both_here || paths[i].fate.empty() || paths[i].fate != paths[j].fate) continue;
             found.push_back({fmt::format("{} and {}", paths[i].name, paths[j].name),
                              fmt::format("both go over {}: they fail together", paths[i].fate),

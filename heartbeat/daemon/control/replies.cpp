@@ -442,23 +442,24 @@ std::string paths_reply(const Knowledge& k) {
             }
         }
         const config::Endpoint* own = k.config.endpoint(k.config.self, path_id);
-        const bool good = port.here && port.good();
+        const bool good = port.is_here() && port.good();
         const std::string reason =
-            port.here ? port.reason() : "this node is not on it, or it is off";
-        paths.push_back({{"name", config.name},
-                         {"kind", word(config.kind)},
-                         {"fate", config.fate},
-                         {"off", config.admin == Switched::off},
-                         {"local",
-                          {{"address", own == nullptr ? "" : own->address.text},
-                           {"interface", port.interface()},
-                           {"port", port.is_disk() ? 0 : k.config.ports[i]},
-                           {"good", good},
-                           {"reason", good ? "" : reason},
-                           {"bond", bond_of_path(k, path_id)},
-                           {"hca", hca_of_path(k, path_id)},
-                           {"links", links_of_path(k, path_id)}}},
-                         {"peers", std::move(peers)}});
+            port.is_here() ? port.reason() : "this node is not on it, or it is off";
+        paths.push_back(
+            {{"name", config.name},
+             {"kind", word(config.kind)},
+             {"fate", config.fate},
+             {"off", config.admin == Switched::off},
+             {"local",
+              {{"address", own == nullptr ? "" : own->address.text},
+               {"interface", port.interface()},
+               {"port", has_port(k.config.cluster.paths[i].kind) ? k.config.ports[i] : 0},
+               {"good", good},
+               {"reason", good ? "" : reason},
+               {"bond", bond_of_path(k, path_id)},
+               {"hca", hca_of_path(k, path_id)},
+               {"links", links_of_path(k, path_id)}}},
+             {"peers", std::move(peers)}});
     }
     return dump({{"node", report.name},
                  {"paths", std::move(paths)},

@@ -1,4 +1,4 @@
-// Beats in and out: the paths' sockets, the codec and the keys, between the kernel and the core.
+// Beats in and out: the paths' ports, the codec and the keys, between the kernel and the core.
 //
 // It decides nothing. What comes in is checked, counted by reason where it is refused, and handed
 // to the core as an event; what the core asks to send goes out as it is.
@@ -6,20 +6,18 @@
 
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/paths/disk.hpp"
-#include "heartbeat/paths/socket_path.hpp"
+#include "heartbeat/daemon/network/port.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
 #include "heartbeat/wire/dismissal.hpp"
 #include "heartbeat/wire/keys.hpp"
 #include "heartbeat/wire/poison_pill.hpp"
 #include "heartbeat/wire/pulse.hpp"
-#include "netmon/rtnetlink.hpp"
-#include "rdma/card_path.hpp"
 
 #include <array>
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -27,37 +25,11 @@
 
 namespace inquest::daemon {
 
-/// One path as this host has it: a socket, a disk, or a card for RDMA. Of the latter two the socket
-/// is never opened.
-struct Port {
-    paths::SocketPath socket;
-    std::optional<paths::DiskPath> disk;
-    std::optional<rdma::CardPath> card;
-    PathKind kind = PathKind::udp;
-    std::vector<paths::Endpoint> everybody;  ///< all peers on the path
-    std::vector<std::pair<MemberId, paths::Endpoint>> peers;
-    std::vector<std::pair<MemberId, std::uint16_t>> slots;  ///< of a disk: of all other members
-    std::vector<paths::Endpoint> removed;                   ///< of peers that were removed lately
-    Instant removed_until{};                                ///< they are told by beats until then
-    bool here = false;       ///< this node is on the path, and it is on
-    bool link_good = false;  ///< netmon's word, or the disk's or card's
-    std::string link_reason = "not looked at yet";
-    std::string socket_reason;  ///< why the socket is not open
-    bool told = false;          ///< the core knows of the disk's or card's half
-    int trouble = 0;            ///< of that, as told last
-    Instant tried{};            ///< when it was last opened, or tried
-
-    bool is_disk() const { return kind == PathKind::disk; }
-    bool is_card() const { return kind == PathKind::rdma; }
-    bool has_socket() const { return !is_disk() && !is_card(); }
-    bool good() const { return link_good && (!has_socket() || socket.is_open()); }
-    const std::string& reason() const { return link_good ? socket_reason : link_reason; }
-    std::string interface() const;  ///< of the socket; of a disk or card its device
-};
-
 class Traffic {
  public:
     Traffic(const config::HostConfig& config, wire::Keyring keyring);
+    Traffic(const Traffic&) = delete;
+    Traffic& operator=(const Traffic&) = delete;
 
     /// Other members, paths and addresses. The sockets of paths that stay where they are stay open;
     /// others are closed, and opened when netmon finds them good. Members that are removed learn it
@@ -94,7 +66,7 @@ class Traffic {
     /// netmon's news: tells the core what changed in the local half, and opens a socket anew.
     void link_changed(const netmon::Change& change, Instant now, Node& node, Actions& out);
     /// Tries the sockets that could not be opened again, once a second each.
-    void mend(Instant now, Node& node, Actions& out);
+    void reopen(Instant now, Node& node, Actions& out);
     /// What has changed in the local halves of disks and cards: tells the core, and returns it for
     /// people.
     struct DeviceNews {
@@ -108,14 +80,14 @@ class Traffic {
     void write_down(std::string_view line);
     /// What a hung peer has told last is read from its memory, and comes out of here.
     void want_last_words(MemberId of);
-    std::vector<std::pair<MemberId, std::vector<std::string>>> take_last_words();
+    Port::LastWords take_last_words();
 
-    const Port& port(std::size_t path) const { return ports_[path]; }
+    const Port& port(std::size_t path) const { return *ports_[path]; }
     std::size_t size() const { return ports_.size(); }
     std::vector<netmon::Wanted> wanted() const;
 
     /// Datagrams refused before the core saw them, by reason.
-    std::map<std::string, std::uint64_t> refused() const;
+    Port::Counts refused() const;
 
  private:
     struct Came {
@@ -124,14 +96,10 @@ class Traffic {
         Instant arrived;
         Instant now;
     };
-    void open(std::size_t path, Instant now);
-    static void take_opened(Port& port, const Result<void>& opened);
-    void open_device(Port& port, Instant now);
-    void drain_disk(std::size_t path, Instant now, Node& node, Actions& out);
-    void drain_card(std::size_t path, Instant now, Node& node, Actions& out);
+    class Intake;
+
     void tell(std::size_t path, Instant now, Node& node, Actions& out) const;
-    void say_on_disks();
-    bool take_word(std::span<const std::byte> datagram);
+    void leave_pills();
     void take(std::span<const std::byte> datagram, const Came& came, Node& node, Actions& out);
     void meet_stranger(const Came& came, wire::KeyId key);
     void answer_stranger(const Came& came, wire::KeyId key);
@@ -144,7 +112,7 @@ class Traffic {
     std::optional<wire::PoisonPill> warning_;
     std::vector<wire::PoisonPill> condemned_;  ///< what is said of others on the disks
     wire::Keyring keyring_;
-    std::vector<Port> ports_;
+    std::vector<std::unique_ptr<Port>> ports_;
     Beat beat_;  ///< decoded into again and again
     std::array<std::byte, wire::beat_bytes_max> bytes_{};
     std::array<std::uint64_t, wire::refusals> refused_{};
