@@ -14,8 +14,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr std::array<std::string_view, 3> operations{"prepare", "migrate", "restore"};
-
 }  // namespace
 
 std::optional<HookQuestion> parse_question(std::string_view text) {
@@ -24,13 +22,10 @@ std::optional<HookQuestion> parse_question(std::string_view text) {
     if (first == std::string_view::npos || last == first) return std::nullopt;
     const std::string_view said = text.substr(last + 1);
     const auto uuid = parse_uuid(text.substr(first + 1, last - first - 1));
-    for (std::size_t i = 0; i < operations.size(); ++i) {
-        const bool is_known = said == "marked" || said == "listed" || said == "plain";
-        if (text.substr(0, first) != operations[i] || !uuid || !is_known) continue;
-        return HookQuestion{static_cast<HookQuestion::Operation>(i), *uuid, said == "marked",
-                            said == "listed"};
-    }
-    return std::nullopt;
+    const auto operation = from_word<HookQuestion::Operation>(text.substr(0, first));
+    const bool is_known = said == "marked" || said == "listed" || said == "plain";
+    if (!operation || !uuid || !is_known) return std::nullopt;
+    return HookQuestion{*operation, *uuid, said == "marked", said == "listed"};
 }
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 
 #include <cstdint>
@@ -24,7 +25,6 @@ enum class Holdup : std::uint8_t {
     majority_away,    ///< of the voters that the change would leave, too few are there
     outdated,         ///< this node's program is older than the cluster's level
 };
-inline constexpr std::size_t holdups = 11;
 
 constexpr std::string_view word(Holdup holdup) {
     switch (holdup) {
@@ -42,6 +42,7 @@ constexpr std::string_view word(Holdup holdup) {
     }
     return "?";
 }
+inline constexpr std::size_t holdups = word_count<Holdup>();
 
 /// What has become of a request.
 struct Handling {

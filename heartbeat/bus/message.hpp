@@ -18,6 +18,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/wire/digest.hpp"
 
 #include <tl/expected.hpp>
@@ -67,8 +68,6 @@ enum class Refusal : std::uint8_t {
     oversized,      ///< longer than its kind may be
     malformed,      ///< longer than it says, or not what encode() writes
 };
-inline constexpr std::size_t refusals = 9;
-using RefusalCounts = std::array<std::uint64_t, refusals>;
 
 constexpr std::string_view word(Refusal refusal) {
     switch (refusal) {
@@ -84,6 +83,9 @@ constexpr std::string_view word(Refusal refusal) {
     }
     return "?";
 }
+inline constexpr std::size_t refusals = word_count<Refusal>();
+
+using RefusalCounts = std::array<std::uint64_t, refusals>;
 
 /// Where a message comes from and goes to.
 struct Route {

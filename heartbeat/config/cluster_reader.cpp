@@ -85,9 +85,8 @@ class ClusterReader {
         PathConfig read;
         read.name = path.text("name").value_or("");
         read.fate = path.text("fate").value_or("");
-        const auto kind = path.choice("kind", {"udp", "l2", "rdma", "disk"});
+        read.kind = path.choice<PathKind>("kind").value_or(PathKind::udp);
         if (!table.find("kind")) path.complain(table, "kind", "is missing", "add kind = \"udp\"");
-        read.kind = static_cast<PathKind>(kind.value_or(0));
         if (const Value* port = table.find("port"); port && !has_port(read.kind))
             path.complain(*port, "port", "is of networks alone", "remove it");
         read.admin = path.flag("off").value_or(false) ? Switched::off : Switched::on;
@@ -106,7 +105,7 @@ class ClusterReader {
             node.complain(table, "id", "is missing",
                           "add a number from 1 to 65535 that no other node has");
         }
-        read.role = node.choice("role", {"voter", "witness"}) == 1 ? Role::witness : Role::voter;
+        read.role = node.choice<Role>("role").value_or(Role::voter);
         votes_.push_back(node.flag("vote"));
         if (const Value* addresses = node.table("address")) {
             read_addresses(place.key() + ".address", *addresses, read);

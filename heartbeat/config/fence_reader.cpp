@@ -60,9 +60,7 @@ class FenceReader {
         read.agent = device.text("agent").value_or("");
         if (!table.find("agent"))
             device.complain(table, "agent", "is missing", "add agent = \"fence_ipmilan\"");
-        read.proves = static_cast<FenceProof>(
-            device.choice("proves", {word(FenceProof::power), word(FenceProof::storage)})
-                .value_or(0));
+        read.proves = device.choice<FenceProof>("proves").value_or(FenceProof::power);
         read.secrets = device.text("secrets").value_or("");
         read.timeout = device.duration("timeout").value_or(read.timeout);
         if (const Value* options = device.table("options"))

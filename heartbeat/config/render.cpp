@@ -104,10 +104,10 @@ std::string rendered(const FencePlan& plan) {
 
 std::string rendered(const AgreedMember& member, const ClusterState& state,
                      const std::vector<MemberId>& voting) {
-    std::string text = fmt::format(
-        "\n[[node]]\nname = {}\nid = {}\nrole = \"{}\"\nvote = {}\n", toml_string(member.name),
-        member.id.value, member.role == Role::witness ? "witness" : "voter",
-        std::find(voting.begin(), voting.end(), member.id) != voting.end());
+    std::string text =
+        fmt::format("\n[[node]]\nname = {}\nid = {}\nrole = \"{}\"\nvote = {}\n",
+                    toml_string(member.name), member.id.value, word(member.role),
+                    std::find(voting.begin(), voting.end(), member.id) != voting.end());
     text += "  [node.address]\n";
     for (const PathAddress& address : member.addresses) {
         text += fmt::format("  {} = {}\n", key(state.paths.at(address.path.value).name),

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/config/complaint.hpp"
 #include "heartbeat/config/document.hpp"
 
@@ -29,6 +30,11 @@ class Section {
     /// The tables of a list such as [[path]]; empty where there is none.
     std::vector<const Value*> tables(std::string_view name) const;
 
+    template <typename Enum>
+    std::optional<Enum> choice(std::string_view name) const {
+        const auto place = choice(name, words_of<Enum>());
+        return place ? std::optional(static_cast<Enum>(*place)) : std::nullopt;
+    }
     /// The place in `words` of the text `name`.
     std::optional<std::size_t> choice(std::string_view name,
                                       const std::vector<std::string_view>& words) const;

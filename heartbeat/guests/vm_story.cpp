@@ -137,16 +137,6 @@ Explanation claim(std::string text) {
 
 }  // namespace
 
-std::string_view word(OnIsolation what) {
-    switch (what) {
-        case OnIsolation::automatic: return "auto";
-        case OnIsolation::stop: return "stop";
-        case OnIsolation::pause: return "pause";
-        case OnIsolation::keep_running: return "keep-running";
-    }
-    return "?";
-}
-
 VmPicture picture_of(const ClusterState& state, const VmView& view, std::vector<VmHost> hosts,
                      Instant now, std::int64_t wall_seconds) {
     VmPlan plan = plan_vms(state, hosts, wall_seconds);

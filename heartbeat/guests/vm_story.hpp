@@ -41,7 +41,4 @@ std::vector<MemberId> fitting_members(const VmPicture& picture, const GuardedVm&
 
 Explanation explain_vm(const VmPicture& picture, const GuardedVm& vm);
 
-/// "auto", "stop", "pause", "keep-running".
-std::string_view word(OnIsolation what);
-
 }  // namespace inquest::guests

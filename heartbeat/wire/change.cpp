@@ -22,7 +22,7 @@ std::uint64_t ns(Duration length) { return static_cast<std::uint64_t>(length.cou
 Json written(const InviteChange& change) {
     return {{"kind", "invite"},
             {"name", change.name},
-            {"role", change.role == Role::witness ? "witness" : "voter"},
+            {"role", word(change.role)},
             {"vote", change.vote == Vote::yes},
             {"addresses", change.addresses}};
 }
@@ -90,15 +90,13 @@ Json written(const StormGuardChange& change) {
             {"window_ns", ns(change.storm.window)}};
 }
 
-constexpr std::array<std::string_view, 4> isolation_words{"auto", "stop", "pause", "keep-running"};
-
 Json written(const VmGuardChange& change) {
     return {{"kind", "vm-guard"},
             {"vm", change.vm},
             {"priority", change.priority},
             {"group", change.group},
             {"nodes", change.nodes},
-            {"on_isolation", isolation_words.at(static_cast<std::size_t>(change.on_isolation))},
+            {"on_isolation", word(change.on_isolation)},
             {"restarts", change.restarts.most},
             {"window_ns", ns(change.restarts.window)},
             {"probes", change.probes}};
@@ -133,18 +131,14 @@ constexpr std::array<std::string_view, 18> kinds{"invite",
                                                  "vm-guard",
                                                  "vm-unguard",
                                                  "vm-want"};
-constexpr std::array<std::string_view, fence_proofs> proofs{word(FenceProof::power),
-                                                            word(FenceProof::storage)};
 /// "bmc-n3+pdu-a+pdu-b+self".
 constexpr std::size_t level_bytes_max = fence_parts_max * (fence_name_bytes_max + 1);
-constexpr std::array<std::string_view, 2> roles{"voter", "witness"};
-constexpr std::array<std::string_view, 4> path_kinds{"udp", "l2", "rdma", "disk"};
 
 // Each reads into a change of its kind; one field a statement, for the first mistake is told.
 
 void read(Fields& fields, InviteChange& change) {
     change.name = fields.text("name", name_bytes_max);
-    change.role = static_cast<Role>(fields.choice("role", roles));
+    change.role = fields.choice<Role>("role");
     change.vote = fields.flag("vote") ? Vote::yes : Vote::no;
     change.addresses = fields.addresses("addresses");
 }
@@ -173,7 +167,7 @@ void read(Fields& fields, TimingChange& change) {
 void read(Fields& fields, PathChange& change) {
     change.path = PathId(static_cast<std::uint8_t>(fields.number("place", 0, paths_max - 1)));
     change.settings.name = fields.text("name", name_bytes_max);
-    change.settings.kind = static_cast<PathKind>(fields.choice("path_kind", path_kinds));
+    change.settings.kind = fields.choice<PathKind>("path_kind");
     change.settings.fate = fields.text("fate", name_bytes_max);
     change.settings.port = static_cast<std::uint16_t>(fields.number("port", 1, 65535));
     change.settings.admin = fields.flag("off") ? Switched::off : Switched::on;
@@ -198,7 +192,7 @@ void read(Fields& fields, ReleaseChange& change) {
 void read(Fields& fields, FenceDeviceChange& change) {
     change.name = fields.text("name", fence_name_bytes_max);
     change.agent = fields.text("agent", fence_name_bytes_max);
-    change.proves = static_cast<FenceProof>(fields.choice("proves", proofs));
+    change.proves = fields.choice<FenceProof>("proves");
     change.options = fields.texts("options", fence_options_max, fence_word_bytes_max);
     change.plugs = fields.texts("plugs", members_max, fence_word_bytes_max);
     change.secrets = fields.line("secrets", name_bytes_max);
@@ -226,7 +220,7 @@ void read(Fields& fields, VmGuardChange& change) {
     change.priority = static_cast<std::uint16_t>(fields.number("priority", 0, 65535));
     change.group = fields.line("group", name_bytes_max);
     change.nodes = fields.list("nodes", members_max, name_bytes_max);
-    change.on_isolation = static_cast<OnIsolation>(fields.choice("on_isolation", isolation_words));
+    change.on_isolation = fields.choice<OnIsolation>("on_isolation");
     change.restarts.most = static_cast<std::uint8_t>(fields.number("restarts", 0, vm_failures_max));
     change.restarts.window = fields.length("window_ns");
     change.probes = fields.list("probes", probe_addresses_max, address_bytes_max);

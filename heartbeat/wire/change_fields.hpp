@@ -1,6 +1,7 @@
 // The fields of one JSON object, taken one after the other by a strict reader.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/settings/config.hpp"
 
@@ -12,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,11 +60,15 @@ class Fields {
         return Duration(static_cast<Duration::rep>(number(name, 0, length_ns_max)));
     }
 
-    template <std::size_t Count>
-    std::size_t choice(const char* name, const std::array<std::string_view, Count>& words) {
+    template <typename Enum>
+    Enum choice(const char* name) {
+        return static_cast<Enum>(choice(name, words_of<Enum>()));
+    }
+
+    std::size_t choice(const char* name, std::span<const std::string_view> words) {
         const std::string read = text(name, name_bytes_max);
         std::string known;
-        for (std::size_t i = 0; i < Count; ++i) {
+        for (std::size_t i = 0; i < words.size(); ++i) {
             if (read == words[i]) return i;
             known += (i == 0 ? "" : " ") + std::string(words[i]);
         }

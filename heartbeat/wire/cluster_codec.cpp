@@ -8,7 +8,6 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::size_t path_kinds = 4;
 constexpr Duration wait_max = std::chrono::hours(1);  ///< as config.cpp allows
 
 // ---- The state's parts --------------------------------------------------------------------------
@@ -29,7 +28,7 @@ void fields(Pack& pack, typename Pack::template Of<Timing>& timing) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<AgreedPath>& path) {
     pack.text(path.name, name_bytes_max);
-    pack.word(path.kind, path_kinds);
+    pack.word(path.kind, word_count<PathKind>());
     pack.text(path.fate, name_bytes_max);
     pack.number(path.port);
     pack.word(path.admin, two);
@@ -135,7 +134,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.id);
     pack.text(member.name, name_bytes_max);
-    pack.word(member.role, two);
+    pack.word(member.role, word_count<Role>());
     pack.word(member.may_vote, two);
     pack.word(member.votes, two);
     pack.word(member.standing, two);
@@ -336,7 +335,7 @@ void fields(Pack& pack, typename Pack::template Of<IncarnationBegun>& begun) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<InvitedAnew>& anew) {
     pack.number(anew.member);
-    pack.word(anew.role, two);
+    pack.word(anew.role, word_count<Role>());
     pack.word(anew.may_vote, two);
     pack.fixed(anew.invitation);
     addresses(pack, anew.addresses);

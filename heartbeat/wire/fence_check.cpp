@@ -11,10 +11,6 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr std::array<std::string_view, fence_proofs> proof_names{word(FenceProof::power),
-                                                                 word(FenceProof::storage)};
-constexpr std::array<std::string_view, 2> severities{"warning", "error"};
-
 Json written(const CheckedDevice& device) {
     return {{"device", to_json(device.device)},
             {"proves", word(device.proves)},
@@ -27,7 +23,7 @@ Json written(const CheckedDevice& device) {
 Json written(const DeviceComplaint& complaint) {
     return {{"device", presentable(complaint.device, fence_word_bytes_max)},
             {"option", presentable(complaint.option, fence_word_bytes_max)},
-            {"severity", severities[static_cast<std::size_t>(complaint.severity)]},
+            {"severity", word(complaint.severity)},
             {"what", presentable(complaint.what, fence_why_bytes_max)},
             {"why", presentable(complaint.why, fence_why_bytes_max)},
             {"remedy", presentable(complaint.remedy, fence_why_bytes_max)}};
@@ -58,7 +54,7 @@ void read(const Json& json, JsonFields& fields, CheckedDevice& device) {
         device.device = read_device(json["device"], fields);
     else
         fields.refuse("its `device` is empty");
-    device.proves = static_cast<FenceProof>(fields.choice("proves", proof_names));
+    device.proves = fields.choice<FenceProof>("proves");
     const auto& nodes = fields.list("nodes", members_max);
     device.nodes.reserve(nodes.size());
     for (const Json& node : nodes) {
@@ -74,8 +70,7 @@ void read(const Json& json, JsonFields& fields, CheckedDevice& device) {
 void read(const Json&, JsonFields& fields, DeviceComplaint& complaint) {
     complaint.device = fields.text("device", 0, fence_word_bytes_max);
     complaint.option = fields.text("option", 0, fence_word_bytes_max);
-    complaint.severity =
-        static_cast<DeviceComplaint::Severity>(fields.choice("severity", severities));
+    complaint.severity = fields.choice<DeviceComplaint::Severity>("severity");
     complaint.what = fields.text("what", 0, fence_why_bytes_max);
     complaint.why = fields.text("why", 0, fence_why_bytes_max);
     complaint.remedy = fields.text("remedy", 0, fence_why_bytes_max);

@@ -7,6 +7,7 @@
 //    "why":"..","remedy":".."}]}
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
 #include "heartbeat/wire/fence_line.hpp"
 
@@ -46,6 +47,14 @@ struct DeviceComplaint {
 
     friend bool operator==(const DeviceComplaint&, const DeviceComplaint&) = default;
 };
+
+constexpr std::string_view word(DeviceComplaint::Severity severity) {
+    switch (severity) {
+        case DeviceComplaint::Severity::warning: return "warning";
+        case DeviceComplaint::Severity::error: return "error";
+    }
+    return "?";
+}
 
 std::string to_text(const std::vector<CheckedDevice>& devices);
 std::string to_text(const std::vector<DeviceComplaint>& complaints);

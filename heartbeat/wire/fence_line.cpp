@@ -13,9 +13,6 @@ using Json = nlohmann::json;
 
 constexpr std::array<std::string_view, std::variant_size_v<AgentJob>> orders{
     "off", "on", "probe", "rehearse", "give-up", "notify"};
-constexpr std::array<std::string_view, agent_outcomes> outcome_words{"begun", "off", "ready",
-                                                                     "failed", "done"};
-constexpr std::array<std::string_view, 2> outcomes{"good", "bad"};
 constexpr Duration took_max = std::chrono::hours(24);
 constexpr std::size_t step_bytes_max = 40;
 
@@ -49,7 +46,7 @@ Json written(const FenceNotify& order) {
 
 Json written(const FenceStep& step) {
     return {{"step", presentable(step.step, step_bytes_max)},
-            {"outcome", outcomes[static_cast<std::size_t>(step.outcome)]},
+            {"outcome", word(step.outcome)},
             {"took_ms", ms(step.took)},
             {"why", presentable(step.why, fence_why_bytes_max)}};
 }
@@ -107,7 +104,7 @@ FenceStep read_step(const Json& json, JsonFields& outer) {
     JsonFields fields(json);
     FenceStep step;
     step.step = fields.text("step", 0, step_bytes_max);
-    step.outcome = static_cast<FenceStep::Outcome>(fields.choice("outcome", outcomes));
+    step.outcome = fields.choice<FenceStep::Outcome>("outcome");
     step.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
     step.why = fields.text("why", 0, fence_why_bytes_max);
     const std::string mistake = fields.mistake();
@@ -116,10 +113,6 @@ FenceStep read_step(const Json& json, JsonFields& outer) {
 }
 
 }  // namespace
-
-std::string_view word(AgentOutcome answer) {
-    return outcome_words[static_cast<std::size_t>(answer)];
-}
 
 AgentJobId id_of(const AgentJob& order) {
     return std::visit([](const auto& body) { return body.id; }, order);
@@ -174,7 +167,7 @@ tl::expected<AgentReport, std::string> parse_agent_report(std::string_view text)
     JsonFields fields(json);
     AgentReport answer;
     answer.id = read_id(fields);
-    answer.answer = static_cast<AgentOutcome>(fields.choice("answer", outcome_words));
+    answer.answer = fields.choice<AgentOutcome>("answer");
     answer.why = fields.text("why", 0, fence_why_bytes_max);
     answer.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
     const auto& steps = fields.list("steps", fence_steps_max);

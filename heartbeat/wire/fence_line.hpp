@@ -20,6 +20,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <tl/expected.hpp>
@@ -127,9 +128,18 @@ enum class AgentOutcome : std::uint8_t {
     failed,  ///< whatever else happened, a time-out included
     done,    ///< a notified program has ended well; the device lets the node in
 };
-inline constexpr std::size_t agent_outcomes = 5;
 
-std::string_view word(AgentOutcome answer);
+constexpr std::string_view word(AgentOutcome outcome) {
+    switch (outcome) {
+        case AgentOutcome::begun: return "begun";
+        case AgentOutcome::off: return "off";
+        case AgentOutcome::ready: return "ready";
+        case AgentOutcome::failed: return "failed";
+        case AgentOutcome::done: return "done";
+    }
+    return "?";
+}
+inline constexpr std::size_t agent_outcomes = word_count<AgentOutcome>();
 
 /// One step of a rehearsal.
 struct FenceStep {
@@ -142,6 +152,14 @@ struct FenceStep {
 
     friend bool operator==(const FenceStep&, const FenceStep&) = default;
 };
+
+constexpr std::string_view word(FenceStep::Outcome outcome) {
+    switch (outcome) {
+        case FenceStep::Outcome::good: return "good";
+        case FenceStep::Outcome::bad: return "bad";
+    }
+    return "?";
+}
 
 /// `why` of an `off` for which nothing had to be done.
 inline constexpr std::string_view was_off_before = "status said off before anything was switched";

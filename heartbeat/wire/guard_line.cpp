@@ -132,8 +132,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFailureSeen>& failure) {
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
-    constexpr std::size_t words = 3;  ///< of Guests
-    pack.word(presence.guests, words);
+    pack.word(presence.guests, word_count<RunningVms>());
     pack.text(presence.trouble, guard_why_bytes_max);
     pack.number(presence.memory_mib);
     pack.number(presence.memory_free_mib);
@@ -282,20 +281,6 @@ bool reads_as(std::span<const std::byte> bytes, std::optional<Message>& message)
 }
 
 }  // namespace
-
-std::string_view word(VmState state) {
-    switch (state) {
-        case VmState::absent: return "absent";
-        case VmState::starting: return "starting";
-        case VmState::running: return "running";
-        case VmState::paused: return "paused";
-        case VmState::stopping: return "stopping";
-        case VmState::gone: return "gone";
-        case VmState::failed: return "failed";
-        case VmState::vetoed: return "vetoed";
-    }
-    return "?";
-}
 
 Duration remaining(const LeaseTold& lease, const Reading& now) {
     return std::max(Duration::zero(), lease.left - at_most_between(lease.read, now));

@@ -21,6 +21,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/disk_news.hpp"
@@ -155,9 +156,21 @@ enum class VmState : std::uint8_t {
     failed,  ///< it could not be started, or has crashed; tried again here until the Duty says stop
     vetoed,  ///< it gives signs of life elsewhere
 };
-inline constexpr std::size_t vm_states = 8;
 
-std::string_view word(VmState state);
+constexpr std::string_view word(VmState state) {
+    switch (state) {
+        case VmState::absent: return "absent";
+        case VmState::starting: return "starting";
+        case VmState::running: return "running";
+        case VmState::paused: return "paused";
+        case VmState::stopping: return "stopping";
+        case VmState::gone: return "gone";
+        case VmState::failed: return "failed";
+        case VmState::vetoed: return "vetoed";
+    }
+    return "?";
+}
+inline constexpr std::size_t vm_states = word_count<VmState>();
 
 /// Does it count as running to a watchdog?
 constexpr bool may_run(VmState state) {

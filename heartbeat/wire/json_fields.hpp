@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -10,6 +11,7 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -70,10 +72,14 @@ class JsonFields {
         return std::chrono::milliseconds(number(name, whole(least), whole(most)));
     }
 
-    template <std::size_t Count>
-    std::size_t choice(const char* name, const std::array<std::string_view, Count>& words) {
+    template <typename Enum>
+    Enum choice(const char* name) {
+        return static_cast<Enum>(choice(name, words_of<Enum>()));
+    }
+
+    std::size_t choice(const char* name, std::span<const std::string_view> words) {
         const Json* const value = take(name);
-        for (std::size_t i = 0; value != nullptr && i < Count; ++i) {
+        for (std::size_t i = 0; value != nullptr && i < words.size(); ++i) {
             if (*value == words[i]) return i;
         }
         std::string known;

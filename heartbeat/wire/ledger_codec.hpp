@@ -35,6 +35,7 @@
 // judge; here counts as malformed only what no ledger can hold or answer with.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/ledger/message.hpp"
 
 #include <tl/expected.hpp>
@@ -73,7 +74,6 @@ enum class LedgerRefusal : std::uint8_t {
     misplaced,  ///< a chunk of a snapshot in an ordinary message, or the reverse
     malformed,  ///< longer than it says, or not what encode() writes
 };
-inline constexpr std::size_t ledger_refusals = 6;
 
 constexpr std::string_view word(LedgerRefusal refusal) {
     switch (refusal) {
@@ -86,6 +86,7 @@ constexpr std::string_view word(LedgerRefusal refusal) {
     }
     return "?";
 }
+inline constexpr std::size_t ledger_refusals = word_count<LedgerRefusal>();
 
 /// What the bus's header has said of a body.
 struct LedgerRoute {

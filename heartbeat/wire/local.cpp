@@ -15,12 +15,6 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr std::array every_verb{Verb::status, Verb::paths,      Verb::explain,       Verb::events,
-                                Verb::doctor, Verb::ledger,     Verb::ask,           Verb::handling,
-                                Verb::token,  Verb::state_text, Verb::backup,        Verb::recover,
-                                Verb::vms,    Verb::domain,     Verb::override_veto, Verb::health};
-static_assert(every_verb.size() == verbs);
-
 constexpr std::string_view versions_remedy = "use an `inquest` of the same version as inquestd";
 
 /// Invalid UTF-8 is replaced: a reply must never fail to be written.
@@ -48,16 +42,9 @@ tl::unexpected<Complaint> refused(std::string why, std::string remedy) {
     return tl::unexpected(Complaint{"request refused", std::move(why), std::move(remedy)});
 }
 
-std::optional<Verb> verb_of(const std::string& text) {
-    for (const Verb verb : every_verb) {
-        if (word(verb) == text) return verb;
-    }
-    return std::nullopt;
-}
-
 std::string all_verbs() {
     std::string list;
-    for (const Verb verb : every_verb) {
+    for (const Verb verb : values_of<Verb>()) {
         if (!list.empty()) list += ' ';
         list += word(verb);
     }
@@ -78,7 +65,7 @@ using Read = tl::expected<void, Complaint>;
 
 Read read_verb(const Json& value, Request& request) {
     if (!value.is_string()) return refused("`verb` is not a string", "use one of " + all_verbs());
-    const std::optional<Verb> verb = verb_of(value.get_ref<const std::string&>());
+    const std::optional<Verb> verb = from_word<Verb>(value.get_ref<const std::string&>());
     if (!verb) {
         return refused("unknown verb " + quoted(value.get_ref<const std::string&>()),
                        "use one of " + all_verbs());
@@ -280,28 +267,6 @@ Read fields_fit(const Json& fields, const Request& request) {
 }
 
 }  // namespace
-
-std::string_view word(Verb verb) {
-    switch (verb) {
-        case Verb::status: return "status";
-        case Verb::paths: return "paths";
-        case Verb::explain: return "explain";
-        case Verb::events: return "events";
-        case Verb::doctor: return "doctor";
-        case Verb::ledger: return "ledger";
-        case Verb::ask: return "ask";
-        case Verb::handling: return "handling";
-        case Verb::token: return "token";
-        case Verb::state_text: return "state-text";
-        case Verb::backup: return "backup";
-        case Verb::recover: return "recover";
-        case Verb::vms: return "vms";
-        case Verb::domain: return "domain";
-        case Verb::override_veto: return "override-veto";
-        case Verb::health: return "health";
-    }
-    return "?";
-}
 
 std::string to_text(RequestId request) {
     std::array<std::byte, sizeof request> bytes{};

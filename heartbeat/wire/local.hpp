@@ -6,6 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/wire/change.hpp"
 #include "heartbeat/wire/join_token.hpp"
 #include "heartbeat/wire/recovery.hpp"
@@ -52,7 +53,29 @@ enum class Verb : std::uint8_t {
     override_veto,  ///< `person` has seen that `vm`, which this node owns, runs nowhere else
     health,         ///< what is counted for machines to watch
 };
-inline constexpr int verbs = 16;
+
+constexpr std::string_view word(Verb verb) {
+    switch (verb) {
+        case Verb::status: return "status";
+        case Verb::paths: return "paths";
+        case Verb::explain: return "explain";
+        case Verb::events: return "events";
+        case Verb::doctor: return "doctor";
+        case Verb::ledger: return "ledger";
+        case Verb::ask: return "ask";
+        case Verb::handling: return "handling";
+        case Verb::token: return "token";
+        case Verb::state_text: return "state-text";
+        case Verb::backup: return "backup";
+        case Verb::recover: return "recover";
+        case Verb::vms: return "vms";
+        case Verb::domain: return "domain";
+        case Verb::override_veto: return "override-veto";
+        case Verb::health: return "health";
+    }
+    return "?";
+}
+inline constexpr std::size_t verbs = word_count<Verb>();
 
 /// Does it only look at what the cluster does? Whoever may not change anything may ask it.
 constexpr bool only_looks(Verb verb) {
@@ -121,8 +144,6 @@ struct ErrorReply {
 
     friend bool operator==(const ErrorReply&, const ErrorReply&) = default;
 };
-
-std::string_view word(Verb verb);
 
 /// A request's number as people and JSON carry it: 16 hexadecimal digits.
 std::string to_text(RequestId request);

@@ -4,6 +4,8 @@
 // core's affair and has no word here.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
+
 #include <cstdint>
 #include <string_view>
 
@@ -19,7 +21,6 @@ enum class Refusal : std::uint8_t {
     mac,            ///< not signed with that key, or changed since
     malformed,      ///< signed, or too long to be; and yet not what encode() writes
 };
-inline constexpr int refusals = 7;
 
 constexpr std::string_view word(Refusal refusal) {
     switch (refusal) {
@@ -33,5 +34,6 @@ constexpr std::string_view word(Refusal refusal) {
     }
     return "?";
 }
+inline constexpr std::size_t refusals = word_count<Refusal>();
 
 }  // namespace inquest::wire

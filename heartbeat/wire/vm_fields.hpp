@@ -65,7 +65,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.text(vm.name, name_bytes_max);
     fields(pack, vm.settings);
     whole(pack, vm.settings.xml);
-    pack.word(vm.wanted, two);
+    pack.word(vm.wanted, word_count<Wanted>());
     pack.number(vm.at);
     pack.number(vm.home);
     pack.optional(vm.owner, [&](auto& owner) {
@@ -127,7 +127,7 @@ void fields(Pack& pack, typename Pack::template Of<VmUnguarded>& unguarded) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmWanted>& wanted) {
     pack.fixed(wanted.uuid);
-    pack.word(wanted.wanted, two);
+    pack.word(wanted.wanted, word_count<Wanted>());
     pack.number(wanted.at);
     if (pack.level() >= 1) pack.word(wanted.from_agreed, two);
 }

@@ -10,7 +10,6 @@
 namespace inquest::vmguard {
 namespace {
 
-constexpr std::array<std::string_view, noted_words> words{"begun", "paused", "ended", "leaving"};
 constexpr std::array<std::size_t, 4> dashes{8, 13, 18, 23};  ///< places in the text of a uuid
 
 /// What stands before the first `end` in `text`, which is taken off it.
@@ -18,13 +17,6 @@ std::string_view taken(std::string_view& text, char end) {
     const std::string_view part = text.substr(0, text.find(end));
     text.remove_prefix(std::min(text.size(), part.size() + 1));
     return part;
-}
-
-std::optional<Noted> parse_word(std::string_view text) {
-    for (std::size_t i = 0; i < words.size(); ++i) {
-        if (text == words[i]) return static_cast<Noted>(i);
-    }
-    return std::nullopt;
 }
 
 }  // namespace
@@ -43,8 +35,7 @@ std::optional<VmUuid> parse_uuid(std::string_view text) {
 std::string to_text(const Notes& notes) {
     std::string text;
     for (const auto& [uuid, note] : notes)
-        text += fmt::format("{} {} {}\n", uuid_text(uuid), note.since,
-                            words[static_cast<std::size_t>(note.what)]);
+        text += fmt::format("{} {} {}\n", uuid_text(uuid), note.since, word(note.what));
     return text;
 }
 
@@ -57,7 +48,7 @@ std::optional<Notes> parse_notes(std::string_view text) {
         const std::string_view number = taken(line, ' ');
         Note note;
         const auto read = std::from_chars(number.data(), number.data() + number.size(), note.since);
-        const auto what = parse_word(line);
+        const auto what = from_word<Noted>(line);
         const bool is_number = read.ec == std::errc() && read.ptr == number.data() + number.size();
         if (!uuid || !is_number || !what) return std::nullopt;
         note.what = *what;

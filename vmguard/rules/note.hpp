@@ -9,6 +9,7 @@
 // The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 
@@ -26,7 +27,16 @@ enum class Noted : std::uint8_t {
     ended,    ///< its guest is gone and its last write done
     leaving,  ///< it is being moved: found migrated, it was ours to give away
 };
-inline constexpr std::size_t noted_words = 4;
+
+constexpr std::string_view word(Noted noted) {
+    switch (noted) {
+        case Noted::begun: return "begun";
+        case Noted::paused: return "paused";
+        case Noted::ended: return "ended";
+        case Noted::leaving: return "leaving";
+    }
+    return "?";
+}
 
 struct Note {
     std::uint64_t since = 0;  ///< VmDuty::since

@@ -3,6 +3,7 @@
 // the rule for one VM.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/rules/follower.hpp"
@@ -29,6 +30,15 @@ struct HookQuestion {
 
     friend bool operator==(const HookQuestion&, const HookQuestion&) = default;
 };
+
+constexpr std::string_view word(HookQuestion::Operation operation) {
+    switch (operation) {
+        case HookQuestion::Operation::prepare: return "prepare";
+        case HookQuestion::Operation::migrate: return "migrate";
+        case HookQuestion::Operation::restore: return "restore";
+    }
+    return "?";
+}
 
 class Reconciler {
  public:

@@ -35,7 +35,7 @@ void add_devices(CLI::App* verb, LifeOptions& typed) {
 
 void add_role(CLI::App* verb, LifeOptions& typed) {
     verb->add_option("--role", typed.role, "a witness votes and runs no virtual machines")
-        ->check(CLI::IsMember({"voter", "witness"}))
+        ->check(CLI::IsMember(words_of<Role, std::string>()))
         ->capture_default_str();
 }
 

@@ -68,7 +68,7 @@ void describe_guard(CLI::App& vm, Command& command) {
                      "`pause` until the watchdog resets the node, `keep-running`, which is allowed "
                      "only where nothing but a fence device can prove a node off, or `auto`, which "
                      "chooses the safest of them; auto at first")
-        ->check(CLI::IsMember({"auto", "stop", "pause", "keep-running"}));
+        ->check(CLI::IsMember(words_of<OnIsolation, std::string>()));
     guard
         ->add_option(
             "--max-restarts", typed.max_restarts,

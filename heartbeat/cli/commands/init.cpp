@@ -30,7 +30,7 @@ ClusterState founded(const Command& command, const std::vector<PlacedAddress>& a
     if (typed.profile == "fast") state.timing = Timing::fast();
     AgreedMember first{.id = MemberId(1),
                        .name = typed.name,
-                       .role = typed.role == "witness" ? Role::witness : Role::voter,
+                       .role = from_word<Role>(typed.role).value(),
                        .votes = Vote::yes,
                        .standing = AgreedMember::Standing::joined};
     for (std::size_t i = 0; i < addresses.size(); ++i) {

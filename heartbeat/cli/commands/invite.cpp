@@ -95,7 +95,7 @@ wire::Exit run_invite(const Command& command) {
     const auto addresses = parse_addresses(typed.addresses);
     std::string wrong = addresses ? "" : addresses.error();
     wire::InviteChange change{.name = typed.name,
-                              .role = typed.role == "witness" ? Role::witness : Role::voter,
+                              .role = from_word<Role>(typed.role).value(),
                               .vote = typed.no_vote ? Vote::no : Vote::yes,
                               .addresses = {}};
     for (const PlacedAddress& placed : addresses.value_or(std::vector<PlacedAddress>{})) {

@@ -15,12 +15,8 @@
 namespace inquest::cli {
 namespace {
 
-constexpr std::array<std::string_view, 4> ways{"auto", "stop", "pause", "keep-running"};
-
 OnIsolation way_of(std::string_view called) {
-    const auto found = std::find(ways.begin(), ways.end(), called);
-    return found == ways.end() ? OnIsolation::automatic
-                               : static_cast<OnIsolation>(found - ways.begin());
+    return from_word<OnIsolation>(called).value_or(OnIsolation::automatic);
 }
 
 std::vector<std::string> texts_of(const Json& object, const char* name) {

@@ -9,14 +9,6 @@
 namespace inquest::cli {
 namespace {
 
-std::optional<EntryRefusal> entry_refusal(std::string_view called) {
-    for (std::size_t i = 0; i < entry_refusals; ++i) {
-        const auto refusal = static_cast<EntryRefusal>(i);
-        if (word(refusal) == called) return refusal;
-    }
-    return std::nullopt;
-}
-
 /// Waits that mean that too few voters are together.
 bool lacks_quorum(std::string_view holdup) {
     constexpr std::array<std::string_view, 3> words{"commit", "no-coordinator", "no-answer"};
@@ -184,7 +176,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
 }  // namespace
 
 wire::Complaint refusal_of_entry(std::string_view called) {
-    const auto refusal = entry_refusal(called);
+    const auto refusal = from_word<EntryRefusal>(called);
     if (refusal) return sentence(*refusal);
     return {"", "the cluster refused it (" + std::string(called) + ")",
             "install inquest and inquestd of one version"};

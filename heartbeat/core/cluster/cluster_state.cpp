@@ -94,66 +94,6 @@ bool proves_itself(const AgreedMember& member) {
             std::any_of(member.fence.levels.begin(), member.fence.levels.end(), has_itself));
 }
 
-std::string_view word(EntryRefusal refusal) {
-    switch (refusal) {
-        case EntryRefusal::none: return "accepted";
-        case EntryRefusal::repeated: return "repeated";
-        case EntryRefusal::founded_already: return "founded-already";
-        case EntryRefusal::not_founded: return "not-founded";
-        case EntryRefusal::malformed: return "malformed";
-        case EntryRefusal::id_taken: return "id-taken";
-        case EntryRefusal::name_taken: return "name-taken";
-        case EntryRefusal::address_taken: return "address-taken";
-        case EntryRefusal::no_member: return "no-member";
-        case EntryRefusal::no_path: return "no-path";
-        case EntryRefusal::kind_fixed: return "kind-fixed";
-        case EntryRefusal::no_room: return "no-room";
-        case EntryRefusal::joined_already: return "joined-already";
-        case EntryRefusal::wrong_invitation: return "wrong-invitation";
-        case EntryRefusal::last_member: return "last-member";
-        case EntryRefusal::old_incarnation: return "old-incarnation";
-        case EntryRefusal::other_boot: return "other-boot";
-        case EntryRefusal::key_taken: return "key-taken";
-        case EntryRefusal::no_key: return "no-key";
-        case EntryRefusal::key_in_use: return "key-in-use";
-        case EntryRefusal::already: return "already";
-        case EntryRefusal::unsound: return "unsound";
-        case EntryRefusal::other_generation: return "other-generation";
-        case EntryRefusal::not_armed: return "not-armed";
-        case EntryRefusal::in_maintenance: return "in-maintenance";
-        case EntryRefusal::no_condemnation: return "no-condemnation";
-        case EntryRefusal::same_kernel: return "same-kernel";
-        case EntryRefusal::condemned: return "condemned";
-        case EntryRefusal::old_timing: return "old-timing";
-        case EntryRefusal::no_self_fencing: return "no-terms";
-        case EntryRefusal::too_soon: return "too-soon";
-        case EntryRefusal::being_fenced: return "being-fenced";
-        case EntryRefusal::no_device: return "no-device";
-        case EntryRefusal::device_in_use: return "device-in-use";
-        case EntryRefusal::no_attempt: return "no-attempt";
-        case EntryRefusal::not_fit: return "not-fit";
-        case EntryRefusal::storm: return "storm";
-        case EntryRefusal::no_word: return "no-word";
-        case EntryRefusal::not_trusted: return "not-trusted";
-        case EntryRefusal::no_vm: return "no-vm";
-        case EntryRefusal::vm_name_taken: return "vm-name-taken";
-        case EntryRefusal::uuid_taken: return "uuid-taken";
-        case EntryRefusal::no_xml: return "no-xml";
-        case EntryRefusal::owned: return "owned";
-        case EntryRefusal::not_owner: return "not-owner";
-        case EntryRefusal::not_wanted: return "not-wanted";
-        case EntryRefusal::old_epoch: return "old-epoch";
-        case EntryRefusal::not_allowed: return "not-allowed";
-        case EntryRefusal::unconfirmed: return "unconfirmed";
-        case EntryRefusal::no_switch: return "no-switch";
-        case EntryRefusal::old_level: return "old-level";
-        case EntryRefusal::other_machine: return "other-machine";
-        case EntryRefusal::disk_taken: return "disk-taken";
-        case EntryRefusal::drifted: return "drifted";
-    }
-    return "?";
-}
-
 const AgreedMember* ClusterState::member(MemberId id) const {
     return find_in(members, [&](const AgreedMember& member) { return member.id == id; });
 }

@@ -6,6 +6,8 @@
 // and terms: whoever runs both tells the place of each entry.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
+#include "heartbeat/core/cluster/entry_refusal.hpp"
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/config.hpp"
@@ -19,6 +21,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace inquest {
@@ -162,66 +165,6 @@ struct AgreedKey {
 
     friend bool operator==(const AgreedKey&, const AgreedKey&) = default;
 };
-
-/// Why an entry changed nothing when its turn came.
-enum class EntryRefusal : std::uint8_t {
-    none,
-    repeated,         ///< this request was carried out, or refused, before
-    founded_already,  ///< a cluster is founded once
-    not_founded,
-    malformed,      ///< a field is out of its bounds
-    id_taken,       ///< another member was invited meanwhile
-    name_taken,     ///< a member has that name
-    address_taken,  ///< a member has that address on that path
-    no_member,      ///< there is no member of that id
-    no_path,        ///< there is no path of that number, or a gap would be left before it
-    kind_fixed,     ///< a path's name and kind stay as they are
-    no_room,
-    joined_already,
-    wrong_invitation,  ///< not the secret that was given out
-    last_member,       ///< nobody would be left, or nobody that votes
-    old_incarnation,   ///< not newer than one that has begun
-    other_boot,        ///< the same incarnation under another boot of a kernel
-    key_taken,
-    no_key,
-    key_in_use,        ///< a key is being changed already, or this one signs
-    already,           ///< it is as the entry would have it
-    unsound,           ///< a relation of the configuration would not hold
-    other_generation,  ///< it was meant for a cluster that another recovery has changed
-    not_armed,         ///< the cluster only observes
-    in_maintenance,    ///< nothing is to be recovered of a node that is worked on
-    no_condemnation,   ///< the one that is named does not stand
-    same_kernel,       ///< the condemned incarnation may run on in the very boot that begins
-    condemned,         ///< what a condemned incarnation has said of itself stays as it is
-    old_timing,        ///< it was said under timings that have changed meanwhile
-    no_self_fencing,   ///< nothing says when that incarnation resets itself, or it is not trusted
-    too_soon,          ///< the wait was shorter than its terms ask for
-    being_fenced,      ///< a device may be switching it off already
-    no_device,         ///< there is no fence device of that name
-    device_in_use,     ///< a plan names it
-    no_attempt,        ///< the one that is named does not stand, or another one has begun
-    not_fit,           ///< that member may not ask that device, or is the one to be switched off
-    storm,             ///< enough were switched off lately
-    no_word,           ///< no person's word stands
-    not_trusted,       ///< that node's reset is no proof, so nothing may rest on it
-    no_vm,             ///< no VM of that uuid is guarded
-    vm_name_taken,     ///< another VM has that name
-    uuid_taken,        ///< that VM is guarded under another name
-    no_xml,            ///< what the VM is started from has not come, or not all of it
-    owned,             ///< the boot that owns a VM may still run it
-    not_owner,         ///< not the VM's owner, or it speaks of another boot or another epoch
-    not_wanted,        ///< the VM is to stay stopped
-    old_epoch,         ///< another owner was named meanwhile
-    not_allowed,       ///< a witness, or not among the nodes that the VM may run on
-    unconfirmed,       ///< a guest keeps running there, and less than a device's word is a proof
-    no_switch,         ///< no level of that node asks a device
-    old_level,         ///< the cluster's level has no such sentence yet, or is as high already
-    other_machine,     ///< the machine that bore this name before may run guarded VMs still
-    disk_taken,        ///< another guarded VM writes to one of its disks
-    drifted,           ///< other nodes cannot start it as it is
-};
-inline constexpr std::size_t entry_refusals = 54;
-std::string_view word(EntryRefusal refusal);
 
 /// What became of a request, remembered by all.
 struct HandledRequest {

@@ -5,11 +5,13 @@
 // on from there and asks nothing twice without looking first.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace inquest {
@@ -19,7 +21,6 @@ enum class FenceStatus : std::uint8_t {
     done,    ///< proven: switched off and seen to be off, its time has passed
     failed,  ///< everything else, late and odd answers among it
 };
-inline constexpr std::size_t fence_statuses = 3;
 
 constexpr std::string_view word(FenceStatus result) {
     switch (result) {
@@ -29,6 +30,7 @@ constexpr std::string_view word(FenceStatus result) {
     }
     return "?";
 }
+inline constexpr std::size_t fence_statuses = word_count<FenceStatus>();
 
 /// Of a device's answer, for people.
 inline constexpr std::size_t fence_why_bytes_max = 200;

@@ -2,6 +2,7 @@
 // lately seen of its devices, so that nobody learns it on the bad one.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 
 #include <cstdint>
@@ -18,7 +19,6 @@ enum class FenceReadiness : std::uint8_t {
     later,        ///< the first one would not, and a later one would
     unfenceable,  ///< none would
 };
-inline constexpr std::size_t fence_readinesses = 5;
 
 constexpr std::string_view word(FenceReadiness readiness) {
     switch (readiness) {
@@ -30,6 +30,7 @@ constexpr std::string_view word(FenceReadiness readiness) {
     }
     return "?";
 }
+inline constexpr std::size_t fence_readinesses = word_count<FenceReadiness>();
 
 /// What one member has seen of one device of the node.
 struct DeviceSight {

@@ -133,22 +133,6 @@ bool is_looked_after(const ClusterState& state, const GuardedVm& vm) {
 
 }  // namespace
 
-std::string_view word(VmHoldup holdup) {
-    switch (holdup) {
-        case VmHoldup::observing: return "observing";
-        case VmHoldup::not_proven: return "not-proven";
-        case VmHoldup::given_up: return "given-up";
-        case VmHoldup::pausing: return "pausing";
-        case VmHoldup::drifted: return "drifted";
-        case VmHoldup::no_node: return "no-node";
-        case VmHoldup::group: return "group";
-        case VmHoldup::no_memory: return "no-memory";
-        case VmHoldup::starts_first: return "starts-first";
-        case VmHoldup::next: return "next";
-    }
-    return "?";
-}
-
 Duration restart_pause(std::size_t failures) {
     constexpr Duration first = std::chrono::seconds(30);
     constexpr Duration longest = std::chrono::minutes(5);

@@ -5,6 +5,7 @@
 // nodes that have the memory.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/vm_entry.hpp"
 #include "heartbeat/core/cluster/vm_room.hpp"
@@ -44,8 +45,23 @@ enum class VmHoldup : std::uint8_t {
     starts_first,  ///< others start there now
     next,          ///< it is being given
 };
-inline constexpr std::size_t vm_holdups = 10;
-std::string_view word(VmHoldup holdup);
+
+constexpr std::string_view word(VmHoldup holdup) {
+    switch (holdup) {
+        case VmHoldup::observing: return "observing";
+        case VmHoldup::not_proven: return "not-proven";
+        case VmHoldup::given_up: return "given-up";
+        case VmHoldup::pausing: return "pausing";
+        case VmHoldup::drifted: return "drifted";
+        case VmHoldup::no_node: return "no-node";
+        case VmHoldup::group: return "group";
+        case VmHoldup::no_memory: return "no-memory";
+        case VmHoldup::starts_first: return "starts-first";
+        case VmHoldup::next: return "next";
+    }
+    return "?";
+}
+inline constexpr std::size_t vm_holdups = word_count<VmHoldup>();
 
 struct WaitingVm {
     VmUuid vm{};

@@ -7,6 +7,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/domain_xml.hpp"
 
 #include <array>
@@ -44,9 +45,26 @@ enum class OnIsolation : std::uint8_t {
     keep_running,  ///< only where nothing but a device that confirms it counts as a proof
 };
 
-inline constexpr std::size_t ways_on_isolation = 4;
+constexpr std::string_view word(OnIsolation way) {
+    switch (way) {
+        case OnIsolation::automatic: return "auto";
+        case OnIsolation::stop: return "stop";
+        case OnIsolation::pause: return "pause";
+        case OnIsolation::keep_running: return "keep-running";
+    }
+    return "?";
+}
+inline constexpr std::size_t ways_on_isolation = word_count<OnIsolation>();
 
 enum class Wanted : std::uint8_t { stopped, running };
+
+constexpr std::string_view word(Wanted wanted) {
+    switch (wanted) {
+        case Wanted::stopped: return "stopped";
+        case Wanted::running: return "running";
+    }
+    return "?";
+}
 
 /// A guest that fails more often than this waits for a person.
 struct RestartLimit {

@@ -7,19 +7,6 @@
 
 namespace inquest {
 
-std::string_view word(BeatRefusal refusal) {
-    switch (refusal) {
-        case BeatRefusal::none: return "none";
-        case BeatRefusal::unknown_member: return "unknown-member";
-        case BeatRefusal::own: return "own";
-        case BeatRefusal::wrong_path: return "wrong-path";
-        case BeatRefusal::ancient: return "ancient";
-        case BeatRefusal::other_boot: return "other-boot";
-        case BeatRefusal::replayed: return "replayed";
-    }
-    return "?";
-}
-
 namespace {
 
 Timing laxer(Timing a, const Timing& b) {

@@ -9,6 +9,7 @@
 #include "heartbeat/base/fixed_vector.hpp"
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/core/detector/detector.hpp"
 #include "heartbeat/core/detector/longest_gap.hpp"
@@ -21,6 +22,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace inquest {
@@ -35,8 +37,20 @@ enum class BeatRefusal : std::uint8_t {
     other_boot,      ///< the same incarnation number under another boot of the kernel
     replayed,        ///< not newer than the newest of its path
 };
-inline constexpr std::size_t beat_refusals = 7;
-std::string_view word(BeatRefusal refusal);
+
+constexpr std::string_view word(BeatRefusal refusal) {
+    switch (refusal) {
+        case BeatRefusal::none: return "none";
+        case BeatRefusal::unknown_member: return "unknown-member";
+        case BeatRefusal::own: return "own";
+        case BeatRefusal::wrong_path: return "wrong-path";
+        case BeatRefusal::ancient: return "ancient";
+        case BeatRefusal::other_boot: return "other-boot";
+        case BeatRefusal::replayed: return "replayed";
+    }
+    return "?";
+}
+inline constexpr std::size_t beat_refusals = word_count<BeatRefusal>();
 
 /// What this node knows of its own half of one path; shared by all peers on that path.
 struct LocalHalf {

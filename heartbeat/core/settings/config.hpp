@@ -5,6 +5,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <cstdint>
@@ -50,6 +51,14 @@ static_assert(Timing::fast().path_limit >= limit_intervals_min * Timing::fast().
 enum class PathKind : std::uint8_t { udp, l2, rdma, disk };
 enum class Role : std::uint8_t { voter, witness };
 enum class Switched : std::uint8_t { on, off };
+
+constexpr std::string_view word(Role role) {
+    switch (role) {
+        case Role::voter: return "voter";
+        case Role::witness: return "witness";
+    }
+    return "?";
+}
 
 constexpr std::string_view word(PathKind kind) {
     switch (kind) {

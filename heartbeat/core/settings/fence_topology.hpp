@@ -8,6 +8,7 @@
 #include "heartbeat/base/fixed_vector.hpp"
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -42,7 +43,6 @@ enum class FenceProof : std::uint8_t {
     power,    ///< the machine is off
     storage,  ///< it reaches neither the guests' disks nor any network
 };
-inline constexpr std::size_t fence_proofs = 2;
 
 constexpr std::string_view word(FenceProof proof) {
     switch (proof) {
@@ -51,6 +51,7 @@ constexpr std::string_view word(FenceProof proof) {
     }
     return "?";
 }
+inline constexpr std::size_t fence_proofs = word_count<FenceProof>();
 
 /// One `name=value` of an agent's standard input; neither has a line break, the name no `=`.
 struct FenceOption {

@@ -1,6 +1,8 @@
 // What has proven that a condemned incarnation runs nothing any more.
 #pragma once
 
+#include "heartbeat/base/words.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -17,7 +19,6 @@ enum class Receipt : std::uint8_t {
     power_off,           ///< a fence device has switched it off, and sees it off
     storage_cut,         ///< fence devices keep it from its guests' disks and from every network
 };
-inline constexpr std::size_t receipts = 6;
 
 constexpr std::string_view word(Receipt receipt) {
     switch (receipt) {
@@ -30,5 +31,6 @@ constexpr std::string_view word(Receipt receipt) {
     }
     return "?";
 }
+inline constexpr std::size_t receipts = word_count<Receipt>();
 
 }  // namespace inquest

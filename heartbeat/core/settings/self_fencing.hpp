@@ -6,6 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -19,7 +20,6 @@ enum class WatchdogKind : std::uint8_t {
     software,  ///< a timer in the very kernel that it is to reset
     shared,    ///< a daemon that feeds the device for several programs, watchdog-mux
 };
-inline constexpr std::size_t watchdog_kinds = 3;
 
 constexpr std::string_view word(WatchdogKind kind) {
     switch (kind) {
@@ -29,6 +29,7 @@ constexpr std::string_view word(WatchdogKind kind) {
     }
     return "?";
 }
+inline constexpr std::size_t watchdog_kinds = word_count<WatchdogKind>();
 
 /// How this node reaches it.
 enum class WatchdogDoor : std::uint8_t { device, mux };

@@ -160,7 +160,7 @@ ordered_json peer(const PeerReport& report, const Knowledge& k) {
     const MemberConfig& member = k.config.cluster.members[place.value_or(0)];
     const Pronounced told = pronounced(report.verdict, report.reason, member.id, k);
     return {{"name", report.name},
-            {"role", member.role == Role::witness ? "witness" : "voter"},
+            {"role", word(member.role)},
             {"standing", member.joined ? "joined" : "invited"},
             {"maintenance", in_maintenance(member.id, k)},
             {"terms", self_fencing_of(member.id, k)},

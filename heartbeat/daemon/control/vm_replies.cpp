@@ -92,13 +92,13 @@ ordered_json vm(const guests::VmPicture& picture, const wire::Fitness* fitness,
             {"state", standing.state},
             {"why", standing.why},
             {"storage", standing.storage},
-            {"wanted", vm.wanted == Wanted::running ? "running" : "stopped"},
+            {"wanted", word(vm.wanted)},
             {"home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home)},
             {"priority", settings.priority},
             {"group", settings.group},
             {"nodes", names_of(state, settings.allowed)},
             {"fits", names_of(state, guests::fitting_members(picture, vm))},
-            {"on_isolation", guests::word(settings.on_isolation)},
+            {"on_isolation", word(settings.on_isolation)},
             {"restarts", settings.restarts.most},
             {"window_ms", ms(settings.restarts.window)},
             {"probes", settings.probes},
@@ -123,8 +123,7 @@ ordered_json stranded(const guests::VmPicture& picture, MemberId lost) {
 
 ordered_json room(const guests::VmPicture& picture, const AgreedMember& member) {
     const guests::VmView::Room* told = picture.view.room(member.id, picture.now);
-    ordered_json json{{"node", member.name},
-                      {"role", member.role == Role::witness ? "witness" : "voter"}};
+    ordered_json json{{"node", member.name}, {"role", word(member.role)}};
     json["ready"] = told != nullptr && told->ready;
     json["trouble"] = told == nullptr ? "it says nothing of its guests" : told->trouble;
     json["enforces"] = member.self_fencing.has_value();

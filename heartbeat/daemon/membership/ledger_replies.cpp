@@ -52,7 +52,7 @@ ordered_json member(const AgreedMember& member, const Knowledge& k) {
                                              : k.runner->agreement().applied_by(member.id);
     return {{"id", member.id.value},
             {"name", member.name},
-            {"role", member.role == Role::witness ? "witness" : "voter"},
+            {"role", word(member.role)},
             {"may_vote", member.may_vote == Vote::yes},
             {"votes", member.votes == Vote::yes},
             {"standing", word(member.standing)},

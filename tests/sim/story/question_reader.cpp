@@ -10,9 +10,7 @@ namespace inquest::sim {
 namespace {
 
 Names::List words_there_are() {
-    Names::List words;
-    for (int verdict = 0; verdict <= static_cast<int>(Verdict::fenced); ++verdict)
-        words.push_back(word(static_cast<Verdict>(verdict)));
+    Names::List words = inquest::words_of<Verdict>();
     words.insert(words.end(), words_of_records.begin(), words_of_records.end());
     words.insert(words.end(), condemnation_words.begin(), condemnation_words.end());
     words.insert(words.end(), membership_words.begin(), membership_words.end());

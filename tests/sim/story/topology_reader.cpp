@@ -151,13 +151,13 @@ class TopologyReader {
         if (part[0] == everything)
             lines_.note(line, "no path can be called all, for that means every path",
                         "choose another name");
-        for (const PathKind kind : {PathKind::udp, PathKind::l2, PathKind::rdma, PathKind::disk}) {
+        for (const PathKind kind : values_of<PathKind>()) {
             if (part[1] != word(kind)) continue;
             cluster().paths.push_back({std::string(part[0]), kind, std::string(part[2])});
             return;
         }
         lines_.note(line, "no kind " + shown(part[1]),
-                    config::suggestion(part[1], {"udp", "l2", "rdma", "disk"}));
+                    config::suggestion(part[1], inquest::words_of<PathKind>()));
     }
 
     // ---- Timings --------------------------------------------------------------------------------

@@ -1,0 +1,130 @@
+// The reasons for which the rules refuse an entry. The ledger stores their numbers.
+#pragma once
+
+#include "heartbeat/base/words.hpp"
+
+#include <cstdint>
+#include <string_view>
+
+namespace inquest {
+
+/// Why an entry changed nothing when its turn came.
+enum class EntryRefusal : std::uint8_t {
+    none,
+    repeated,         ///< this request was carried out, or refused, before
+    founded_already,  ///< a cluster is founded once
+    not_founded,
+    malformed,      ///< a field is out of its bounds
+    id_taken,       ///< another member was invited meanwhile
+    name_taken,     ///< a member has that name
+    address_taken,  ///< a member has that address on that path
+    no_member,      ///< there is no member of that id
+    no_path,        ///< there is no path of that number, or a gap would be left before it
+    kind_fixed,     ///< a path's name and kind stay as they are
+    no_room,
+    joined_already,
+    wrong_invitation,  ///< not the secret that was given out
+    last_member,       ///< nobody would be left, or nobody that votes
+    old_incarnation,   ///< not newer than one that has begun
+    other_boot,        ///< the same incarnation under another boot of a kernel
+    key_taken,
+    no_key,
+    key_in_use,        ///< a key is being changed already, or this one signs
+    already,           ///< it is as the entry would have it
+    unsound,           ///< a relation of the configuration would not hold
+    other_generation,  ///< it was meant for a cluster that another recovery has changed
+    not_armed,         ///< the cluster only observes
+    in_maintenance,    ///< nothing is to be recovered of a node that is worked on
+    no_condemnation,   ///< the one that is named does not stand
+    same_kernel,       ///< the condemned incarnation may run on in the very boot that begins
+    condemned,         ///< what a condemned incarnation has said of itself stays as it is
+    old_timing,        ///< it was said under timings that have changed meanwhile
+    no_self_fencing,   ///< nothing says when that incarnation resets itself, or it is not trusted
+    too_soon,          ///< the wait was shorter than its terms ask for
+    being_fenced,      ///< a device may be switching it off already
+    no_device,         ///< there is no fence device of that name
+    device_in_use,     ///< a plan names it
+    no_attempt,        ///< the one that is named does not stand, or another one has begun
+    not_fit,           ///< that member may not ask that device, or is the one to be switched off
+    storm,             ///< enough were switched off lately
+    no_word,           ///< no person's word stands
+    not_trusted,       ///< that node's reset is no proof, so nothing may rest on it
+    no_vm,             ///< no VM of that uuid is guarded
+    vm_name_taken,     ///< another VM has that name
+    uuid_taken,        ///< that VM is guarded under another name
+    no_xml,            ///< what the VM is started from has not come, or not all of it
+    owned,             ///< the boot that owns a VM may still run it
+    not_owner,         ///< not the VM's owner, or it speaks of another boot or another epoch
+    not_wanted,        ///< the VM is to stay stopped
+    old_epoch,         ///< another owner was named meanwhile
+    not_allowed,       ///< a witness, or not among the nodes that the VM may run on
+    unconfirmed,       ///< a guest keeps running there, and less than a device's word is a proof
+    no_switch,         ///< no level of that node asks a device
+    old_level,         ///< the cluster's level has no such sentence yet, or is as high already
+    other_machine,     ///< the machine that bore this name before may run guarded VMs still
+    disk_taken,        ///< another guarded VM writes to one of its disks
+    drifted,           ///< other nodes cannot start it as it is
+};
+
+constexpr std::string_view word(EntryRefusal refusal) {
+    switch (refusal) {
+        case EntryRefusal::none: return "accepted";
+        case EntryRefusal::repeated: return "repeated";
+        case EntryRefusal::founded_already: return "founded-already";
+        case EntryRefusal::not_founded: return "not-founded";
+        case EntryRefusal::malformed: return "malformed";
+        case EntryRefusal::id_taken: return "id-taken";
+        case EntryRefusal::name_taken: return "name-taken";
+        case EntryRefusal::address_taken: return "address-taken";
+        case EntryRefusal::no_member: return "no-member";
+        case EntryRefusal::no_path: return "no-path";
+        case EntryRefusal::kind_fixed: return "kind-fixed";
+        case EntryRefusal::no_room: return "no-room";
+        case EntryRefusal::joined_already: return "joined-already";
+        case EntryRefusal::wrong_invitation: return "wrong-invitation";
+        case EntryRefusal::last_member: return "last-member";
+        case EntryRefusal::old_incarnation: return "old-incarnation";
+        case EntryRefusal::other_boot: return "other-boot";
+        case EntryRefusal::key_taken: return "key-taken";
+        case EntryRefusal::no_key: return "no-key";
+        case EntryRefusal::key_in_use: return "key-in-use";
+        case EntryRefusal::already: return "already";
+        case EntryRefusal::unsound: return "unsound";
+        case EntryRefusal::other_generation: return "other-generation";
+        case EntryRefusal::not_armed: return "not-armed";
+        case EntryRefusal::in_maintenance: return "in-maintenance";
+        case EntryRefusal::no_condemnation: return "no-condemnation";
+        case EntryRefusal::same_kernel: return "same-kernel";
+        case EntryRefusal::condemned: return "condemned";
+        case EntryRefusal::old_timing: return "old-timing";
+        case EntryRefusal::no_self_fencing: return "no-terms";
+        case EntryRefusal::too_soon: return "too-soon";
+        case EntryRefusal::being_fenced: return "being-fenced";
+        case EntryRefusal::no_device: return "no-device";
+        case EntryRefusal::device_in_use: return "device-in-use";
+        case EntryRefusal::no_attempt: return "no-attempt";
+        case EntryRefusal::not_fit: return "not-fit";
+        case EntryRefusal::storm: return "storm";
+        case EntryRefusal::no_word: return "no-word";
+        case EntryRefusal::not_trusted: return "not-trusted";
+        case EntryRefusal::no_vm: return "no-vm";
+        case EntryRefusal::vm_name_taken: return "vm-name-taken";
+        case EntryRefusal::uuid_taken: return "uuid-taken";
+        case EntryRefusal::no_xml: return "no-xml";
+        case EntryRefusal::owned: return "owned";
+        case EntryRefusal::not_owner: return "not-owner";
+        case EntryRefusal::not_wanted: return "not-wanted";
+        case EntryRefusal::old_epoch: return "old-epoch";
+        case EntryRefusal::not_allowed: return "not-allowed";
+        case EntryRefusal::unconfirmed: return "unconfirmed";
+        case EntryRefusal::no_switch: return "no-switch";
+        case EntryRefusal::old_level: return "old-level";
+        case EntryRefusal::other_machine: return "other-machine";
+        case EntryRefusal::disk_taken: return "disk-taken";
+        case EntryRefusal::drifted: return "drifted";
+    }
+    return "?";
+}
+inline constexpr std::size_t entry_refusals = word_count<EntryRefusal>();
+
+}  // namespace inquest
