@@ -105,12 +105,12 @@ struct CardLine {
 
     ShownMemory shown;  ///< written by the deciding thread alone
     threads::NewestWins<CardPeers> peers;
-    threads::Queue<CardDatagram, card_queue_datagrams> to_send;
-    threads::Queue<CardDatagram, card_queue_datagrams> came;
-    threads::Queue<PulseRead, card_queue_datagrams> read;
-    threads::Queue<PeerClosed, members_max> closed;
-    threads::Queue<MemberId, members_max> boxes_wanted;
-    threads::Queue<BoxRead, 4> boxes;
+    threads::Queue<CardDatagram> to_send{card_queue_datagrams};
+    threads::Queue<CardDatagram> came{card_queue_datagrams};
+    threads::Queue<PulseRead> read{card_queue_datagrams};
+    threads::Queue<PeerClosed> closed{members_max};
+    threads::Queue<MemberId> boxes_wanted{members_max};
+    threads::Queue<BoxRead> boxes{4};
     threads::NewestWins<std::string> device;  ///< "mlx5_0 port 1"
 
     std::atomic<bool> ending{false};

@@ -14,7 +14,6 @@
 #include <cerrno>
 #include <cstring>
 #include <sys/epoll.h>
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -80,7 +79,6 @@ KnetBus::Parts::~Parts() {
         ::knet_handle_free(handle);
     }
     close_if_open(epoll_fd);
-    close_if_open(threshold.wake_fd);
 }
 
 void KnetBus::Parts::watch(int fd) const {
@@ -92,10 +90,9 @@ void KnetBus::Parts::watch(int fd) const {
 
 Problem KnetBus::Parts::open_descriptors() {
     epoll_fd = ::epoll_create1(EPOLL_CLOEXEC);
-    threshold.wake_fd = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    if (epoll_fd < 0 || threshold.wake_fd < 0) return internal("descriptors", errno);
+    if (epoll_fd < 0 || !threshold.wake.is_open()) return internal("descriptors", errno);
     if (const int error = log.open(); error != 0) return internal("pipe for knet's log", error);
-    watch(threshold.wake_fd);
+    watch(threshold.wake.fd());
     watch(log.read_fd());
     return std::nullopt;
 }
@@ -200,8 +197,7 @@ void KnetBus::Parts::receive_notices(Sink& sink) {
         sink.said({Severity::warning, warning});
     }
     log.drain([&](const LogLine& line) { sink.said(line); });
-    std::uint64_t wakes = 0;
-    if (::read(threshold.wake_fd, &wakes, sizeof wakes) == sizeof wakes) sink.links_changed();
+    if (threshold.wake.was_rung()) sink.links_changed();
 }
 
 /// False where no message waits. Whom a message comes from was checked when knet handed it over;

@@ -13,12 +13,6 @@ constexpr int to_one = 0;
 
 Threshold& threshold_of(void* data) { return *static_cast<Threshold*>(data); }
 
-void wake(const Threshold& threshold) {
-    const std::uint64_t one = 1;
-    // It can only fail where we are to be woken already.
-    [[maybe_unused]] const ssize_t written = ::write(threshold.wake_fd, &one, sizeof one);
-}
-
 bool admitted(Threshold& threshold, std::span<const std::byte> bytes, MemberId from) {
     const auto message = decode(bytes, {threshold.cluster, from, threshold.self});
     if (message) return true;
@@ -48,10 +42,10 @@ void hand_over_failed(void* data, int, std::int8_t, std::uint8_t direction, int,
 }
 
 void reach_changed(void* data, knet_node_id_t, std::uint8_t, std::uint8_t, std::uint8_t) {
-    wake(threshold_of(data));
+    threshold_of(data).wake.ring();
 }
 
-void mtu_changed(void* data, unsigned) { wake(threshold_of(data)); }
+void mtu_changed(void* data, unsigned) { threshold_of(data).wake.ring(); }
 
 }  // namespace
 

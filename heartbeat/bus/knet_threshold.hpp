@@ -7,6 +7,7 @@
 
 #include "heartbeat/bus/knet_api.hpp"
 #include "heartbeat/bus/message.hpp"
+#include "heartbeat/threads/bell.hpp"
 
 #include <array>
 #include <atomic>
@@ -17,7 +18,7 @@ namespace inquest::bus {
 struct Threshold {
     wire::ClusterTag cluster;
     MemberId self;
-    int wake_fd = -1;  ///< an eventfd
+    threads::Bell wake;
     std::array<std::atomic<std::uint64_t>, refusals> refused{};
     std::atomic<std::uint64_t> unread{0};  ///< copies that found our queue full
 };

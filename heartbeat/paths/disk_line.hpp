@@ -85,7 +85,7 @@ struct DiskLine {
 
     threads::NewestWins<wire::DiskSlotWriter> to_write;
     threads::NewestWins<DiskSayings> to_tell;
-    threads::Queue<DiskDatagram, disk_queue_datagrams> was_read;
+    threads::Queue<DiskDatagram> was_read{disk_queue_datagrams};
     threads::NewestWins<std::string> stranger;  ///< the cluster that the disk belongs to
 
     std::atomic<bool> ending{false};

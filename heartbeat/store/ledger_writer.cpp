@@ -6,9 +6,7 @@
 
 #include <cerrno>
 #include <csignal>
-#include <poll.h>
 #include <pthread.h>
-#include <sys/eventfd.h>
 #include <utility>
 
 namespace inquest::store {
@@ -33,8 +31,7 @@ LedgerWriter::LedgerWriter(Database database, const Options& options, Sink sink)
     : database_(std::move(database)),
       options_(options),
       sink_(std::move(sink)),
-      queue_(options.queue_max),
-      wake_(::eventfd(0, EFD_CLOEXEC)) {
+      queue_(options.queue_max) {
     INQUEST_ASSERT(wake_.is_open());
     group_.reserve(options_.group_max);
     thread_ = begin_without_signals([this] { run(); });
@@ -42,19 +39,14 @@ LedgerWriter::LedgerWriter(Database database, const Options& options, Sink sink)
 
 LedgerWriter::~LedgerWriter() {
     ending_ = true;
-    wake();
+    wake_.ring();
     thread_.join();
 }
 
 bool LedgerWriter::submit(ledger::Persist persist) {
     if (!queue_.push(std::move(persist))) return false;
-    wake();
+    wake_.ring();
     return true;
-}
-
-void LedgerWriter::wake() const {
-    const std::uint64_t one = 1;
-    if (::write(wake_.get(), &one, sizeof one) < 0) return;  // it is awake already
 }
 
 void LedgerWriter::run() {
@@ -69,14 +61,11 @@ void LedgerWriter::run() {
 }
 
 void LedgerWriter::await_work() {
-    pollfd ready{wake_.get(), POLLIN, 0};
-    while (::poll(&ready, 1, static_cast<int>(options_.look_interval.count())) <= 0) {
+    while (!wake_.wait(options_.look_interval)) {
         if (failed_) continue;
         database_.look_for_space();
         tell_space();
     }
-    std::uint64_t count = 0;
-    if (::read(wake_.get(), &count, sizeof count) < 0) return;  // it was woken for nothing
 }
 
 /// What arrives meanwhile is the next group.

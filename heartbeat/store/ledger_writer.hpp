@@ -7,7 +7,7 @@
 
 #include "heartbeat/ledger/event.hpp"
 #include "heartbeat/store/database.hpp"
-#include "heartbeat/threads/ring.hpp"
+#include "heartbeat/threads/handover.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -63,16 +63,15 @@ class LedgerWriter {
     bool take_group();
     void tell_space();
     void fail(const std::error_code& error);
-    void wake() const;
 
     Database database_;
     Options options_;
     Sink sink_;
-    threads::Ring<ledger::Persist> queue_;
+    threads::Queue<ledger::Persist> queue_;
     std::vector<ledger::Persist> group_;
     std::optional<Space> told_;
     bool failed_ = false;
-    Descriptor wake_;
+    threads::Bell wake_;
     std::atomic<bool> ending_{false};
     std::thread thread_;  ///< last, so that it finds all others
 };

@@ -6,20 +6,24 @@
 #include "heartbeat/base/result.hpp"
 
 #include <cerrno>
+#include <chrono>
+#include <poll.h>
 #include <sys/eventfd.h>
-#include <utility>
 
 namespace inquest::threads {
 
 class Bell {
  public:
+    /// Not open where no descriptor is left; errno says so.
+    Bell() : fd_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {}
     /// Errors: no descriptor is left.
     [[nodiscard]] static Result<Bell> make() {
-        Descriptor fd(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
-        if (!fd.is_open()) return failed(errno);
-        return Bell(std::move(fd));
+        Bell bell;
+        if (!bell.is_open()) return failed(errno);
+        return bell;
     }
 
+    bool is_open() const { return fd_.is_open(); }
     int fd() const { return fd_.get(); }
     void ring() const { ::eventfd_write(fd_.get(), 1); }
     /// Was it rung since the last look?
@@ -27,10 +31,14 @@ class Bell {
         eventfd_t rings = 0;
         return ::eventfd_read(fd_.get(), &rings) == 0;
     }
+    /// The same, after waiting for a ring for at most `most`.
+    bool wait(std::chrono::milliseconds most) const {
+        pollfd ready{.fd = fd_.get(), .events = POLLIN};
+        ::poll(&ready, 1, static_cast<int>(most.count()));
+        return was_rung();
+    }
 
  private:
-    explicit Bell(Descriptor fd) : fd_(std::move(fd)) {}
-
     Descriptor fd_;
 };
 

@@ -6,6 +6,9 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
+#include <utility>
+#include <vector>
 
 namespace inquest::threads {
 
@@ -39,28 +42,49 @@ class NewestWins {
 };
 
 /// A bounded queue. One thread puts, one takes.
-template <typename T, std::size_t Capacity>
+template <typename T>
 class Queue {
  public:
+    /// Pre: capacity > 0.
+    explicit Queue(std::size_t capacity) : places_(capacity) {}
+
+    /// False: it is full, and `value` is untouched.
+    [[nodiscard]] bool push(T&& value) {
+        T* const to = place();
+        if (to == nullptr) return false;
+        *to = std::move(value);
+        put();
+        return true;
+    }
+    std::optional<T> pop() {
+        T* const from = first();
+        if (from == nullptr) return std::nullopt;
+        std::optional<T> value(std::exchange(*from, T{}));
+        drop();
+        return value;
+    }
+
+    // The same in place, for large values.
+
     /// nullptr: it is full. Else fill the place, then put() it.
     T* place() {
         const std::size_t end = end_.load(std::memory_order_relaxed);
-        if (end - begin_.load(std::memory_order_acquire) == Capacity) return nullptr;
-        return &places_[end % Capacity];
+        if (end - begin_.load(std::memory_order_acquire) == places_.size()) return nullptr;
+        return &places_[end % places_.size()];
     }
     void put() { end_.store(end_.load(std::memory_order_relaxed) + 1, std::memory_order_release); }
     /// nullptr: it is empty. Else look at it, then drop() it.
-    const T* first() const {
+    T* first() {
         const std::size_t begin = begin_.load(std::memory_order_relaxed);
         if (begin == end_.load(std::memory_order_acquire)) return nullptr;
-        return &places_[begin % Capacity];
+        return &places_[begin % places_.size()];
     }
     void drop() {
         begin_.store(begin_.load(std::memory_order_relaxed) + 1, std::memory_order_release);
     }
 
  private:
-    std::array<T, Capacity> places_{};
+    std::vector<T> places_;
     std::atomic<std::size_t> begin_{0};
     std::atomic<std::size_t> end_{0};
 };

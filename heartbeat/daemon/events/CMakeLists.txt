@@ -1,3 +1,3 @@
 inquest_module(inquest_daemon_events
                USES inquest_daemon_host inquest_store
-               LIBS Boost::headers nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)
+               LIBS nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)

@@ -9,9 +9,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
-#include <poll.h>
 #include <pthread.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 #include <utility>
 
@@ -50,15 +48,14 @@ DiaryThread::DiaryThread(std::filesystem::path state, endings::RunRecord record,
       record_(std::move(record)),
       sink_(std::move(sink)),
       diary_({.file = state_ / "events.db"}),
-      queue_(queue_max),
-      wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+      queue_(queue_max) {
     if (!wake_.is_open()) throw service::Failure(fmt::format("eventfd: {}", std::strerror(errno)));
     thread_ = begin_without_signals([this] { run(); });
 }
 
 DiaryThread::~DiaryThread() {
     ending_ = true;
-    wake();
+    wake_.ring();
     thread_.join();
 }
 
@@ -70,7 +67,7 @@ void DiaryThread::note(Happening happening) {
 
 bool DiaryThread::ask(const Question& question) {
     const bool taken = queue_.push({.kind = Note::Kind::question, .question = question});
-    if (taken) wake();
+    if (taken) wake_.ring();
     return taken;
 }
 
@@ -78,14 +75,9 @@ void DiaryThread::leave(int signal) { put({.kind = Note::Kind::leaving, .signal 
 
 void DiaryThread::put(Note note) {
     if (queue_.push(std::move(note)))
-        wake();
+        wake_.ring();
     else
         overflow_.fetch_add(1, std::memory_order_relaxed);
-}
-
-void DiaryThread::wake() const {
-    const std::uint64_t one = 1;
-    if (::write(wake_.get(), &one, sizeof one) < 0) return;  // it is awake already
 }
 
 // ---- On the diary's thread ---------------------------------------------------------------------
@@ -117,11 +109,8 @@ void DiaryThread::begin_record() {
 }
 
 void DiaryThread::wait(Moment until) const {
-    pollfd ready{.fd = wake_.get(), .events = POLLIN};
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - steady_clock::now());
-    ::poll(&ready, 1, static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, 60'000)));
-    std::uint64_t count = 0;
-    if (::read(wake_.get(), &count, sizeof count) < 0) return;  // nobody woke it
+    wake_.wait(std::chrono::milliseconds(std::clamp<std::int64_t>(left.count(), 0, 60'000)));
 }
 
 DiaryThread::Moment DiaryThread::next_duty() const { return std::min(save_at_, alive_at_); }

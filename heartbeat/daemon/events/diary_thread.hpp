@@ -7,12 +7,12 @@
 // process, and nothing else.
 #pragma once
 
-#include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/daemon/events/diary.hpp"
 #include "heartbeat/daemon/events/happening.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
-#include "heartbeat/threads/ring.hpp"
+#include "heartbeat/threads/bell.hpp"
+#include "heartbeat/threads/handover.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -80,7 +80,6 @@ class DiaryThread {
     using Moment = std::chrono::steady_clock::time_point;
 
     void put(Note note);
-    void wake() const;
     void run();
     void begin_record();
     void wait(Moment until) const;
@@ -105,9 +104,9 @@ class DiaryThread {
     Moment save_at_ = Moment::max();
     Moment alive_at_{};
     int signal_ = 0;  ///< that told the process to stop
-    threads::Ring<Note> queue_;
+    threads::Queue<Note> queue_;
     std::atomic<std::uint64_t> overflow_{0};
-    Descriptor wake_;
+    threads::Bell wake_;
     std::atomic<bool> ending_{false};
     std::thread thread_;  ///< last, so that it finds all others
 };

@@ -11,7 +11,6 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
-#include <sys/eventfd.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -58,15 +57,14 @@ void send_to_stderr(const std::string& text) {
 
 }  // namespace
 
-Journal::Journal() : to_journald_(stderr_is_journald()), wake_(::eventfd(0, EFD_CLOEXEC)) {
+Journal::Journal() : to_journald_(stderr_is_journald()) {
     if (!wake_.is_open()) throw service::Failure(fmt::format("eventfd: {}", std::strerror(errno)));
     thread_ = std::thread([this] { run(); });
 }
 
 Journal::~Journal() {
     ending_ = true;
-    const std::uint64_t one = 1;
-    if (::write(wake_.get(), &one, sizeof one) < 0) return;
+    wake_.ring();
     thread_.join();
 }
 
@@ -82,22 +80,20 @@ void Journal::notify(const std::string& state) {
     put({Target::systemd, Level::info, state, false, {}});
 }
 
-void Journal::put(const Record& record) {
-    if (!queue_.push(record)) {
+void Journal::put(Record record) {
+    if (!queue_.push(std::move(record))) {
         dropped_.fetch_add(1, std::memory_order_relaxed);
         return;
     }
-    const std::uint64_t one = 1;
-    if (::write(wake_.get(), &one, sizeof one) < 0) return;  // it is awake already
+    wake_.ring();
 }
 
 void Journal::run() {
     std::uint64_t told = 0;
     for (;;) {
-        std::uint64_t count = 0;
-        if (::read(wake_.get(), &count, sizeof count) < 0 && errno != EINTR) return;
+        wake_.wait(std::chrono::hours(1));
         const bool last = ending_;
-        queue_.consume_all([this](const Record& record) { write(record); });
+        while (const auto record = queue_.pop()) write(*record);
         if (const std::uint64_t now = dropped(); now != told) {
             write({Target::log,
                    Level::warning,

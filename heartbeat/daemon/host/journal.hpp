@@ -5,10 +5,9 @@
 // said when there is room again.
 #pragma once
 
-#include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/core/node/transition.hpp"
-
-#include <boost/lockfree/spsc_queue.hpp>
+#include "heartbeat/threads/bell.hpp"
+#include "heartbeat/threads/handover.hpp"
 
 #include <atomic>
 #include <cstdint>
@@ -46,13 +45,13 @@ class Journal {
         Transition transition;
     };
 
-    void put(const Record& record);
+    void put(Record record);
     void run();
     void write(const Record& record) const;
 
     bool to_journald_;
-    Descriptor wake_;
-    boost::lockfree::spsc_queue<Record, boost::lockfree::capacity<1024>> queue_;
+    threads::Bell wake_;
+    threads::Queue<Record> queue_{1024};
     std::atomic<std::uint64_t> dropped_{0};
     std::atomic<bool> ending_{false};
     std::thread thread_;

@@ -1,3 +1,3 @@
 inquest_module(inquest_daemon_network
                USES inquest_daemon_host inquest_netmon inquest_rdma
-               LIBS asio Boost::headers fmt::fmt Threads::Threads)
+               LIBS asio fmt::fmt Threads::Threads)

@@ -1,3 +1,3 @@
 inquest_module(inquest_daemon_supervisor
                USES inquest_daemon_host inquest_paths inquest_watchdog
-               LIBS Boost::headers fmt::fmt Threads::Threads)
+               LIBS fmt::fmt Threads::Threads)

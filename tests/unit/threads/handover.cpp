@@ -25,7 +25,13 @@ TEST_SUITE("threads.handover") {
     }
 
     TEST_CASE("a queue keeps its order and its bound") {
-        Queue<int, 2> queue;
+        Queue<int> queue{2};
+        CHECK(queue.push(7));
+        CHECK(queue.push(8));
+        CHECK_FALSE(queue.push(9));
+        CHECK(queue.pop() == 7);
+        CHECK(queue.pop() == 8);
+        CHECK_FALSE(queue.pop());
         CHECK(queue.first() == nullptr);
         for (const int number : {1, 2}) {
             REQUIRE(queue.place() != nullptr);
