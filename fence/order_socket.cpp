@@ -7,8 +7,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <deque>
-#include <sys/socket.h>
-#include <unistd.h>
 #include <utility>
 #include <variant>
 
@@ -28,34 +26,18 @@ struct OrderSocket::Connection {
 
 OrderSocket::OrderSocket(asio::io_context& io, std::filesystem::path path, Hearers hearers)
     : io_(io),
-      path_(std::move(path)),
       hearers_(std::move(hearers)),
-      listening_(io, service::listening_socket(path_, "inquest-fenced").release()) {
-    accept();
-}
+      acceptor_(io, std::move(path), "inquest-fenced",
+                [this](Descriptor fd) { welcome(std::move(fd)); }) {}
 
-OrderSocket::~OrderSocket() { ::unlink(path_.c_str()); }
-
-void OrderSocket::accept() {
-    listening_.async_wait(asio::posix::descriptor_base::wait_read,
-                          [this](boost::system::error_code error) {
-                              if (error) return;
-                              const int fd = ::accept4(listening_.native_handle(), nullptr, nullptr,
-                                                       SOCK_NONBLOCK | SOCK_CLOEXEC);
-                              if (fd >= 0) welcome(fd);
-                              accept();
-                          });
-}
-
-void OrderSocket::welcome(int fd) {
-    const bool allowed = service::is_trusted(fd);
+void OrderSocket::welcome(Descriptor fd) {
+    const bool allowed = service::is_trusted(fd.get());
     if (!allowed || connections_.size() >= clients_max) {
         hearers_.log(fmt::format("client=refused why=\"{}\"",
                                  allowed ? "there are too many" : "it is neither root nor us"));
-        ::close(fd);
         return;
     }
-    connections_.push_back(std::make_shared<Connection>(io_, fd, ++last_));
+    connections_.push_back(std::make_shared<Connection>(io_, fd.release(), ++last_));
     listen_to(Handle(connections_.back()));
 }
 
@@ -73,15 +55,12 @@ void OrderSocket::hear(const Handle& connection) {
     std::vector<wire::AgentJob> orders;
     std::string text;
     while (orders.size() < heard_at_once_max) {
-        text.assign(wire::fence_message_bytes_max + 1, '\0');
-        const ssize_t length = ::recv(connection->socket.native_handle(), text.data(), text.size(),
-                                      MSG_DONTWAIT | MSG_TRUNC);
-        if (length < 0 && errno == EINTR) continue;
-        if (length < 0 && errno == EAGAIN) break;
-        if (length <= 0) return part(connection, "");
-        if (static_cast<std::size_t>(length) > wire::fence_message_bytes_max)
+        const service::Received received = service::receive_up_to(
+            connection->socket.native_handle(), text, wire::fence_message_bytes_max);
+        if (received == service::Received::nothing_yet) break;
+        if (received == service::Received::end) return part(connection, "");
+        if (received == service::Received::too_long)
             return part(connection, "a message is too long");
-        text.resize(static_cast<std::size_t>(length));
         auto order = wire::parse_agent_job(text);
         if (!order) return part(connection, "not an order: " + order.error());
         orders.push_back(std::move(*order));
@@ -125,23 +104,15 @@ void OrderSocket::answer(Client client, const wire::AgentReport& answer) {
 }
 
 void OrderSocket::flush(const Handle& connection) {
-    connection->is_writing = false;
-    while (!connection->outbox.empty()) {
-        const std::string& message = connection->outbox.front();
-        const ssize_t sent = ::send(connection->socket.native_handle(), message.data(),
-                                    message.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
-        if (sent < 0 && errno == EINTR) continue;
-        if (sent < 0 && errno == EAGAIN) {
-            connection->is_writing = true;
-            connection->socket.async_wait(asio::posix::descriptor_base::wait_write,
-                                          [this, connection](boost::system::error_code error) {
-                                              if (!error && !connection->is_gone) flush(connection);
-                                          });
-            return;
-        }
-        if (sent < 0) return part(connection, "");
-        connection->outbox.pop_front();
-    }
+    const service::Sent sent =
+        service::flush(connection->socket.native_handle(), connection->outbox);
+    connection->is_writing = sent == service::Sent::no_room;
+    if (sent == service::Sent::failed) return part(connection, "");
+    if (!connection->is_writing) return;
+    connection->socket.async_wait(asio::posix::descriptor_base::wait_write,
+                                  [this, connection](boost::system::error_code error) {
+                                      if (!error && !connection->is_gone) flush(connection);
+                                  });
 }
 
 void OrderSocket::part(const Handle& connection, const std::string& why) {

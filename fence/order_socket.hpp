@@ -5,6 +5,7 @@
 // order is let go with all that it has asked: half a conversation would be worse than a new one.
 #pragma once
 
+#include "heartbeat/service/acceptor.hpp"
 #include "heartbeat/wire/fence_line.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -39,7 +40,6 @@ class OrderSocket {
     /// Throws Failure where the socket cannot be made. The caller holds the instance lock, so a
     /// socket that is already there belongs to nobody.
     OrderSocket(boost::asio::io_context& io, std::filesystem::path path, Hearers hearers);
-    ~OrderSocket();
     OrderSocket(const OrderSocket&) = delete;
     OrderSocket& operator=(const OrderSocket&) = delete;
 
@@ -50,8 +50,7 @@ class OrderSocket {
     struct Connection;
     using Handle = std::shared_ptr<Connection>;
 
-    void accept();
-    void welcome(int fd);
+    void welcome(Descriptor fd);
     void listen_to(const Handle& connection);
     void hear(const Handle& connection);
     void carry_out(const Handle& connection, std::vector<wire::AgentJob> orders);
@@ -59,9 +58,8 @@ class OrderSocket {
     void part(const Handle& connection, const std::string& why);
 
     boost::asio::io_context& io_;
-    std::filesystem::path path_;
     Hearers hearers_;
-    boost::asio::posix::stream_descriptor listening_;
+    service::Acceptor acceptor_;
     std::vector<Handle> connections_;
     Client last_ = 0;
 };

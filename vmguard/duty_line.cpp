@@ -1,7 +1,6 @@
 #include "vmguard/duty_line.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
-#include "vmguard/packet_socket.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -51,10 +50,11 @@ void DutyLine::listen() {
 void DutyLine::hear() {
     wire::Bytes message;
     while (socket_) {
-        const Received received =
-            receive(socket_->native_handle(), message, wire::guard_message_bytes_max);
+        using service::Received;
+        const Received received = service::receive_up_to(socket_->native_handle(), message,
+                                                         wire::guard_message_bytes_max);
         if (received == Received::nothing_yet) return listen();
-        if (received == Received::end) return part("it has gone");
+        if (received != Received::message) return part("it has gone");
         const auto order = wire::decode_guard_order(message);
         if (!order) return part("it said what no guard understands: are both of one version?");
         level_ = wire::guard_level_of(message);
@@ -66,7 +66,7 @@ void DutyLine::tell(const wire::GuardReport& report) {
     if (!socket_ || (level_ < 1 && std::holds_alternative<wire::DefinitionProposal>(report)))
         return;
     // Who does not read has a full socket; the next Presence will say the same.
-    send(socket_->native_handle(), wire::encode(report, level_));
+    service::send(socket_->native_handle(), wire::encode(report, level_));
 }
 
 void DutyLine::part(const std::string& why) {

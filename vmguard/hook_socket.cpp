@@ -1,12 +1,9 @@
 #include "vmguard/hook_socket.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
-#include "vmguard/packet_socket.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
 #include <array>
-#include <sys/socket.h>
-#include <unistd.h>
 #include <utility>
 
 namespace inquest::vmguard {
@@ -30,41 +27,30 @@ std::optional<HookQuestion> parse_question(std::string_view text) {
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)
     : io_(io),
-      path_(std::move(path)),
       answer_(std::move(answer)),
-      listening_(io, service::listening_socket(path_, "inquest-guardd").release()) {
-    accept();
-}
+      acceptor_(io, std::move(path), "inquest-guardd",
+                [this](Descriptor fd) { welcome(std::move(fd)); }) {}
 
-HookSocket::~HookSocket() { ::unlink(path_.c_str()); }
-
-void HookSocket::accept() {
-    listening_.async_wait(
-        asio::posix::descriptor_base::wait_read, [this](boost::system::error_code error) {
-            if (error) return;
-            Descriptor fd(::accept4(listening_.native_handle(), nullptr, nullptr,
-                                    SOCK_NONBLOCK | SOCK_CLOEXEC));
-            if (fd.is_open() && service::is_trusted(fd.get()))
-                hear(std::make_shared<asio::posix::stream_descriptor>(io_, fd.release()));
-            accept();
-        });
+void HookSocket::welcome(Descriptor fd) {
+    if (service::is_trusted(fd.get()))
+        hear(std::make_shared<asio::posix::stream_descriptor>(io_, fd.release()));
 }
 
 /// What is no question gets no answer: the hook then goes by the mark alone.
 void HookSocket::hear(const Asker& asker) {
-    asker->async_wait(
-        asio::posix::descriptor_base::wait_read, [this, asker](boost::system::error_code error) {
-            wire::Bytes message;
-            const int fd = asker->native_handle();
-            if (error || receive(fd, message, hook_message_bytes_max) != Received::message) return;
-            const std::string_view text(reinterpret_cast<const char*>(message.data()),
-                                        message.size());
-            const auto question = parse_question(text);
-            if (!question) return;
-            const std::string why = answer_(*question);
-            const std::string answer = why.empty() ? "yes" : "no " + why;
-            send(fd, std::as_bytes(std::span(answer)));
-        });
+    asker->async_wait(asio::posix::descriptor_base::wait_read,
+                      [this, asker](boost::system::error_code error) {
+                          std::string text;
+                          const int fd = asker->native_handle();
+                          if (error || service::receive_up_to(fd, text, hook_message_bytes_max) !=
+                                           service::Received::message)
+                              return;
+                          const auto question = parse_question(text);
+                          if (!question) return;
+                          const std::string why = answer_(*question);
+                          const std::string answer = why.empty() ? "yes" : "no " + why;
+                          service::send(fd, answer);
+                      });
 }
 
 }  // namespace inquest::vmguard

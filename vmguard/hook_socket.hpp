@@ -2,6 +2,7 @@
 // never calls libvirt: libvirt waits for the hook, and our own starts wait for libvirt.
 #pragma once
 
+#include "heartbeat/service/acceptor.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -26,19 +27,17 @@ class HookSocket {
 
     /// Throws Failure where the socket cannot be made.
     HookSocket(boost::asio::io_context& io, std::filesystem::path path, Answer answer);
-    ~HookSocket();
     HookSocket(const HookSocket&) = delete;
     HookSocket& operator=(const HookSocket&) = delete;
 
  private:
     using Asker = std::shared_ptr<boost::asio::posix::stream_descriptor>;
-    void accept();
+    void welcome(Descriptor fd);
     void hear(const Asker& asker);
 
     boost::asio::io_context& io_;
-    std::filesystem::path path_;
     Answer answer_;
-    boost::asio::posix::stream_descriptor listening_;
+    service::Acceptor acceptor_;
 };
 
 }  // namespace inquest::vmguard

@@ -7,6 +7,7 @@
 
 #include "heartbeat/ledger/event.hpp"
 #include "heartbeat/store/database.hpp"
+#include "heartbeat/threads/bell.hpp"
 #include "heartbeat/threads/handover.hpp"
 
 #include <atomic>

@@ -1,6 +1,7 @@
 #include "heartbeat/watchdog/device.hpp"
 
 #include "heartbeat/core/settings/watchdog_timing.hpp"
+#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 
 #include <fmt/format.h>
@@ -16,7 +17,6 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 namespace inquest::watchdog {
@@ -113,17 +113,11 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
 }
 
 tl::expected<WatchdogDevice, std::string> open_mux(const wire::OpenWatchdog& order) {
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    if (order.path.size() >= sizeof address.sun_path)
+    // It must not block: a mux with a full backlog would hold up the supervisor.
+    Descriptor fd = service::connected_socket(order.path, {.type = SOCK_STREAM});
+    if (!fd.is_open() && errno == ENAMETOOLONG)
         return tl::unexpected(fmt::format("{}: the name is too long for a socket", order.path));
-    std::memcpy(address.sun_path, order.path.c_str(), order.path.size() + 1);
-    Descriptor fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
     if (!fd.is_open())
-        return device_failure(order.path, "no socket", "see the limits of open files");
-    // Whoever has more clients waiting than it takes would hold up the supervisor.
-    ::fcntl(fd.get(), F_SETFL, O_NONBLOCK);
-    if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
         return device_failure(order.path, "watchdog-mux does not answer",
                               "start watchdog-mux.service");
     if (!feed_watchdog(fd.get()))

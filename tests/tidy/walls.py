@@ -25,7 +25,7 @@ MAY_INCLUDE = {
     "base": [],
     "bus": ["threads", "wire"],
     "cli": ["cli_commands"],
-    "cli_client": ["cli_text"],
+    "cli_client": ["cli_text", "service"],
     "cli_commands": ["cli_client", "machine", "rdma", "watchdog"],
     "cli_text": ["config", "incidents", "wire"],
     "config": ["core_cluster"],

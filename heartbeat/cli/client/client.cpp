@@ -1,11 +1,12 @@
 #include "heartbeat/cli/client/client.hpp"
 
+#include "heartbeat/service/local_socket.hpp"
+
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
 #include <sys/socket.h>
 #include <sys/time.h>
-#include <sys/un.h>
 #include <system_error>
 #include <unistd.h>
 #include <utility>
@@ -75,22 +76,10 @@ wire::ErrorReply Client::trouble(int error) const { return refusal(path_.string(
 
 Client::Or<Client> Client::connect(const std::filesystem::path& folder) {
     const std::filesystem::path path = folder / "inquestd.sock";
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    if (path.string().size() >= sizeof address.sun_path) {
-        return tl::unexpected(refusal(path.string(), ENAMETOOLONG));
-    }
-    std::memcpy(address.sun_path, path.c_str(), path.string().size());
-
-    Client client(socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0), path);
-    if (client.socket_ < 0) return tl::unexpected(client.trouble(errno));
-    set_wait(client.socket_, SO_SNDTIMEO, wait_max);  // bounds connect() too, see unix(7)
-    const int connected = repeated([&] {
-        return ::connect(client.socket_, reinterpret_cast<const sockaddr*>(&address),
-                         sizeof address);
-    });
-    if (connected != 0) return tl::unexpected(client.trouble(errno));
-    return client;
+    Descriptor fd = service::connected_socket(path, {.patience = wait_max});
+    if (const int error = errno; !fd.is_open())
+        return tl::unexpected(refusal(path.string(), error));
+    return Client(fd.release(), path);
 }
 
 Client::Or<void> Client::send(const wire::Request& request) {

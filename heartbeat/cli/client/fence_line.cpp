@@ -1,5 +1,7 @@
 #include "heartbeat/cli/client/fence_line.hpp"
 
+#include "heartbeat/service/local_socket.hpp"
+
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
@@ -8,7 +10,6 @@
 #include <string>
 #include <string_view>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <utility>
 
 namespace inquest::cli {
@@ -32,14 +33,8 @@ tl::unexpected<wire::ErrorReply> trouble(const std::filesystem::path& path, int 
 
 Or<FenceLine> FenceLine::connect(const std::filesystem::path& folder) {
     std::filesystem::path path = folder / "fenced.sock";
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    const std::string name = path.string();
-    if (name.size() >= sizeof address.sun_path) return trouble(path, ENAMETOOLONG);
-    std::memcpy(address.sun_path, name.c_str(), name.size() + 1);
-    Descriptor fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
-    if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
-        return trouble(path, errno);
+    Descriptor fd = service::connected_socket(path, {.patience = std::chrono::seconds(5)});
+    if (!fd.is_open()) return trouble(path, errno);
     return FenceLine(std::move(fd), std::move(path));
 }
 

@@ -4,6 +4,7 @@
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/local_socket.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -13,7 +14,6 @@
 #include <cstddef>
 #include <cstring>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <utility>
 #include <vector>
 
@@ -29,23 +29,7 @@ constexpr Duration probe_time = std::chrono::seconds(20);
 constexpr Duration notice_time = std::chrono::seconds(10);
 constexpr std::ptrdiff_t notices_max = 16;
 
-/// Nothing where nobody listens there.
-Descriptor connected(const std::filesystem::path& path) {
-    sockaddr_un address{};
-    address.sun_family = AF_UNIX;
-    const std::string name = path.string();
-    if (name.size() >= sizeof address.sun_path) return {};
-    std::memcpy(address.sun_path, name.c_str(), name.size() + 1);
-    Descriptor fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    const bool done =
-        ::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0;
-    return done ? std::move(fd) : Descriptor();
-}
-
-bool say(int fd, const std::string& text) {
-    const auto sent = ::send(fd, text.data(), text.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-    return sent == static_cast<ssize_t>(text.size());
-}
+bool say(int fd, const std::string& text) { return service::send(fd, text) == service::Sent::all; }
 
 }  // namespace
 
@@ -67,7 +51,7 @@ std::string Fencing::objection_to(const FenceDevice& device, MemberId target) co
 
 bool Fencing::connect() {
     if (line_) return true;
-    Descriptor fd = connected(socket_);
+    Descriptor fd = service::connected_socket(socket_);
     if (fd.get() < 0) {
         trouble_ = fmt::format("inquest-fenced does not listen on {}: start it", socket_.string());
         return false;

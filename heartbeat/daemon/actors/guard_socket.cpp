@@ -7,8 +7,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
-#include <sys/socket.h>
-#include <unistd.h>
 #include <utility>
 
 namespace inquest::daemon {
@@ -23,38 +21,19 @@ constexpr int send_buffer_bytes = 512 * 1024;
 
 GuardSocket::GuardSocket(asio::io_context& io, std::filesystem::path path, Listener listener)
     : io_(io),
-      path_(std::move(path)),
       listener_(std::move(listener)),
-      listening_(io, service::listening_socket(path_, "inquestd").release()),
-      buffer_(wire::guard_message_bytes_max + 1) {
-    accept();
-}
+      acceptor_(io, std::move(path), "inquestd", [this](Descriptor fd) { welcome(std::move(fd)); }),
+      buffer_(wire::guard_message_bytes_max + 1) {}
 
-GuardSocket::~GuardSocket() { ::unlink(path_.c_str()); }
-
-void GuardSocket::accept() {
-    listening_.async_wait(asio::posix::descriptor_base::wait_read,
-                          [this](boost::system::error_code error) {
-                              if (error) return;
-                              const int fd = ::accept4(listening_.native_handle(), nullptr, nullptr,
-                                                       SOCK_NONBLOCK | SOCK_CLOEXEC);
-                              if (fd >= 0) welcome(fd);
-                              accept();
-                          });
-}
-
-void GuardSocket::welcome(int fd) {
+void GuardSocket::welcome(Descriptor fd) {
     // The one before may have ended, and this be its successor.
     hear();
-    if (line_ != nullptr || !service::is_trusted(fd)) {
-        ::close(fd);
+    if (line_ != nullptr || !service::is_trusted(fd.get())) {
         return listener_.refused(line_ != nullptr ? "another guard is there: end that one first"
                                                   : "it does not run as root");
     }
-    const int bytes = send_buffer_bytes;
-    if (::setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof bytes) != 0)
-        ::setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof bytes);
-    line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd);
+    service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
+    line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
     level_ = 0;
     wait();
     listener_.came();
@@ -72,13 +51,11 @@ void GuardSocket::wait() {
 void GuardSocket::hear() {
     const Line line = line_;
     while (line != nullptr && line == line_) {
-        const ssize_t got =
-            ::recv(line->native_handle(), buffer_.data(), buffer_.size(), MSG_DONTWAIT);
-        if (got < 0 && errno == EINTR) continue;
-        if (got < 0 && errno == EAGAIN) return;
-        if (got <= 0) return lose("it has ended");
-        const auto report =
-            wire::decode_guard_report({buffer_.data(), static_cast<std::size_t>(got)});
+        std::size_t length = 0;
+        const service::Received received = service::receive(line->native_handle(), buffer_, length);
+        if (received == service::Received::nothing_yet) return;
+        if (received == service::Received::end) return lose("it has ended");
+        const auto report = wire::decode_guard_report({buffer_.data(), length});
         if (!report)
             return lose("it is not understood: install inquestd and inquest-guardd of one version");
         const auto* hello = std::get_if<wire::PieceWanted>(&*report);
@@ -92,10 +69,8 @@ void GuardSocket::hear() {
 void GuardSocket::say(const wire::GuardOrder& order) {
     if (line_ == nullptr) return;
     const wire::Bytes bytes = wire::encode(order, level_);
-    const ssize_t sent =
-        ::send(line_->native_handle(), bytes.data(), bytes.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
-    const bool is_gone = sent < 0 && errno != EAGAIN && errno != EINTR;
-    if (is_gone) lose(fmt::format("it takes nothing any more ({})", std::strerror(errno)));
+    if (service::send(line_->native_handle(), bytes) == service::Sent::failed)
+        lose(fmt::format("it takes nothing any more ({})", std::strerror(errno)));
 }
 
 void GuardSocket::lose(const std::string& why) {

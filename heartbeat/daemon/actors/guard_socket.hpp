@@ -4,6 +4,7 @@
 // It never waits. What the guard does not take in time is lost, and said again with the next Duty.
 #pragma once
 
+#include "heartbeat/service/acceptor.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -30,7 +31,6 @@ class GuardSocket {
     /// Throws Failure where the socket cannot be made. The caller holds the instance lock, so a
     /// socket that is already there belongs to nobody.
     GuardSocket(boost::asio::io_context& io, std::filesystem::path path, Listener listener);
-    ~GuardSocket();
     GuardSocket(const GuardSocket&) = delete;
     GuardSocket& operator=(const GuardSocket&) = delete;
 
@@ -42,15 +42,13 @@ class GuardSocket {
  private:
     using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
-    void accept();
-    void welcome(int fd);
+    void welcome(Descriptor fd);
     void wait();
     void lose(const std::string& why);
 
     boost::asio::io_context& io_;
-    std::filesystem::path path_;
     Listener listener_;
-    boost::asio::posix::stream_descriptor listening_;
+    service::Acceptor acceptor_;
     Line line_;
     std::uint8_t level_ = 0;  ///< that the guard reads
     wire::Bytes buffer_;

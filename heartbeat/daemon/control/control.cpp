@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <optional>
-#include <sys/socket.h>
-#include <unistd.h>
 #include <utility>
 
 namespace inquest::daemon {
@@ -18,17 +16,6 @@ namespace asio = boost::asio;
 constexpr int send_buffer_bytes = 2 * 1024 * 1024;
 
 }  // namespace
-
-struct Control::Door {
-    Door(asio::io_context& io, std::filesystem::path name, Callers who)
-        : path(std::move(name)),
-          callers(who),
-          listening(io, service::listening_socket(path, "inquestd", who).release()) {}
-
-    std::filesystem::path path;
-    Callers callers;
-    asio::posix::stream_descriptor listening;
-};
 
 struct Control::Client {
     Client(asio::io_context& io, int fd, Callers who) : socket(io, fd), callers(who) {}
@@ -47,39 +34,19 @@ struct Control::Client {
 
 Control::Control(asio::io_context& io, Answers answers) : io_(io), answers_(std::move(answers)) {}
 
-Control::~Control() {
-    for (const auto& door : doors_) ::unlink(door->path.c_str());
-}
-
 void Control::open(std::filesystem::path socket, Callers callers) {
-    doors_.push_back(std::make_unique<Door>(io_, std::move(socket), callers));
-    accept(*doors_.back());
+    acceptors_.push_back(std::make_unique<service::Acceptor>(
+        io_, std::move(socket), "inquestd",
+        [this, callers](Descriptor fd) { welcome(std::move(fd), callers); }, callers));
 }
 
-void Control::accept(Door& door) {
-    door.listening.async_wait(asio::posix::descriptor_base::wait_read,
-                              [this, &door](boost::system::error_code error) {
-                                  if (error) return;
-                                  const int fd = ::accept4(door.listening.native_handle(), nullptr,
-                                                           nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
-                                  if (fd >= 0) welcome(fd, door.callers);
-                                  accept(door);
-                              });
-}
-
-void Control::welcome(int fd, Callers callers) {
+void Control::welcome(Descriptor fd, Callers callers) {
     const auto alike = std::count_if(clients_.begin(), clients_.end(), [&](const Handle& client) {
         return client->callers == callers;
     });
-    if (alike >= clients_max) {
-        ::close(fd);
-        return;
-    }
-    const int bytes = send_buffer_bytes;
-    if (::setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof bytes) != 0) {
-        ::setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof bytes);
-    }
-    clients_.push_back(std::make_shared<Client>(io_, fd, callers));
+    if (alike >= clients_max) return;
+    service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
+    clients_.push_back(std::make_shared<Client>(io_, fd.release(), callers));
     listen_to(clients_.back());
 }
 
@@ -101,13 +68,11 @@ void Control::serve_waiting() {
 /// Reads one request and answers it; a client that hung up, or babbles, is let go.
 void Control::serve(const Handle& client) {
     client->waiting = false;
-    std::string text(wire::request_bytes_max + 1, '\0');
-    const ssize_t length =
-        ::recv(client->socket.native_handle(), text.data(), text.size(), MSG_DONTWAIT | MSG_TRUNC);
-    const bool nothing_yet = length < 0 && (errno == EAGAIN || errno == EINTR);
-    if (!nothing_yet) {
-        if (length <= 0 || static_cast<std::size_t>(length) > text.size()) return part(client);
-        text.resize(static_cast<std::size_t>(length));
+    std::string text;
+    const service::Received received =
+        service::receive_up_to(client->socket.native_handle(), text, wire::request_bytes_max + 1);
+    if (received != service::Received::nothing_yet) {
+        if (received != service::Received::message) return part(client);
         answer(client, text);
     }
     if (!client->gone) listen_to(client);
@@ -200,24 +165,15 @@ void Control::post(const Handle& client, std::string message) {
 }
 
 void Control::flush(const Handle& client) {
-    client->writing = false;
-    while (!client->outbox.empty()) {
-        const std::string& message = client->outbox.front();
-        const ssize_t sent = ::send(client->socket.native_handle(), message.data(), message.size(),
-                                    MSG_DONTWAIT | MSG_NOSIGNAL);
-        if (sent < 0 && errno == EINTR) continue;
-        if (sent < 0 && errno == EAGAIN) {
-            client->writing = true;
-            client->socket.async_wait(asio::posix::descriptor_base::wait_write,
-                                      [this, client](boost::system::error_code error) {
-                                          if (!error && !client->gone) flush(client);
-                                      });
-            return;
-        }
-        if (sent < 0) return part(client);
-        client->outbox.pop_front();
-    }
-    if (client->rest) {
+    const service::Sent sent = service::flush(client->socket.native_handle(), client->outbox);
+    client->writing = sent == service::Sent::no_room;
+    if (sent == service::Sent::failed) return part(client);
+    if (client->writing) {
+        client->socket.async_wait(asio::posix::descriptor_base::wait_write,
+                                  [this, client](boost::system::error_code error) {
+                                      if (!error && !client->gone) flush(client);
+                                  });
+    } else if (client->rest) {
         ask_diary(client, {.reader = client->reader, .since = {}, .rest = client->rest});
     }
 }

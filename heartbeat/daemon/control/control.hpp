@@ -7,6 +7,7 @@
 #pragma once
 
 #include "heartbeat/daemon/events/diary_thread.hpp"
+#include "heartbeat/service/acceptor.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local.hpp"
 
@@ -39,7 +40,6 @@ class Control {
     };
 
     Control(boost::asio::io_context& io, Answers answers);
-    ~Control();
     Control(const Control&) = delete;
     Control& operator=(const Control&) = delete;
 
@@ -56,12 +56,10 @@ class Control {
     void serve_waiting();
 
  private:
-    struct Door;
     struct Client;
     using Handle = std::shared_ptr<Client>;
 
-    void accept(Door& door);
-    void welcome(int fd, Callers callers);
+    void welcome(Descriptor fd, Callers callers);
     void listen_to(const Handle& client);
     void serve(const Handle& client);
     void answer(const Handle& client, const std::string& text);
@@ -74,7 +72,7 @@ class Control {
 
     boost::asio::io_context& io_;
     Answers answers_;
-    std::vector<std::unique_ptr<Door>> doors_;
+    std::vector<std::unique_ptr<service::Acceptor>> acceptors_;
     std::vector<Handle> clients_;
     Reader last_reader_ = 0;
 };
