@@ -76,9 +76,9 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings,
 void Guard::hear(const wire::GuardOrder& order) {
     if (const auto* duty = std::get_if<wire::Duty>(&order)) {
         reconciler_.hear(*duty, read_clocks());
-    } else if (const auto* piece = std::get_if<wire::DomainPiece>(&order)) {
+    } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&order)) {
         reconciler_.hear(*piece, read_clocks());
-    } else if (const auto* wanted = std::get_if<wire::DomainWanted>(&order)) {
+    } else if (const auto* wanted = std::get_if<wire::CandidateWanted>(&order)) {
         ask_for(*wanted);
     }
     act_soon();

@@ -41,7 +41,7 @@ class Guard {
 
     void hear(const wire::GuardOrder& order);
     void see(const Listing& listing);
-    void ask_for(const wire::DomainWanted& wanted);
+    void ask_for(const wire::CandidateWanted& wanted);
     void take(const Candidate& candidate);
     void answer_inquiries();
     /// Soon, once for all that has happened by then.

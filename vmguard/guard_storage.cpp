@@ -14,11 +14,11 @@ namespace {
 constexpr std::size_t inquiries_max = 16;
 
 /// A stopped VM may have its next start on any node, so its firmware state is saved now.
-wire::DomainFound answer_to(const Offer& offer, std::uint32_t offset,
-                            const std::filesystem::path& state) {
-    wire::DomainFound answer = appraised(offer, offset, storage::identify);
+wire::CandidateFound answer_to(const Offer& offer, std::uint32_t offset,
+                               const std::filesystem::path& state) {
+    wire::CandidateFound answer = appraised(offer, offset, storage::identify);
     if (!answer.problems.empty()) return answer;
-    const FirmwareState firmware(state, offer.candidate.xml);
+    const FirmwareState firmware(state, offer.candidate.definition);
     if (firmware.note().empty()) return answer;
     answer.notes.push_back(firmware.note());
     const bool has_no_copy = !offer.agreed || !firmware.missing().empty();
@@ -58,7 +58,7 @@ void Guard::ask_storage(const Tasks& tasks) {
 }
 
 /// inquestd repeats its question until it has the answer.
-void Guard::ask_for(const wire::DomainWanted& wanted) {
+void Guard::ask_for(const wire::CandidateWanted& wanted) {
     if (inquiries_.size() >= inquiries_max) inquiries_.clear();
     if (!inquiries_.emplace(wanted.name, Inquiry{wanted.offset, read_clocks().now}).second) return;
     hypervisor_->find(wanted.name);

@@ -6,7 +6,7 @@
 
 namespace inquest::guests {
 
-/// Parses the XML of every VM.
+/// Parses the definition of every VM.
 domain::Claims agreed_claims(const GuardedVms& vms);
 
 }  // namespace inquest::guests

@@ -35,17 +35,17 @@ std::string other_node(const ClusterState& state, MemberId id) {
 
 /// Compares names; the guard and the ledger's rules compare identities.
 std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUuid& uuid,
-                                           std::string_view xml) {
-    const auto taken =
-        domain::collision(agreed_claims(state.vms), wire::uuid_text(uuid), domain::disks_of(xml),
-                          [](const domain::Source&) { return domain::Identity{}; });
+                                           std::string_view definition) {
+    const auto taken = domain::collision(agreed_claims(state.vms), wire::uuid_text(uuid),
+                                         domain::disks_of(definition),
+                                         [](const domain::Source&) { return domain::Identity{}; });
     if (!taken) return std::nullopt;
     return refused(to_text(*taken), domain::collision_remedy).value();
 }
 
 tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange& change,
                                                       const ClusterState& state,
-                                                      const wire::DomainFound& found) {
+                                                      const wire::CandidateFound& found) {
     VmSettings settings{.priority = change.priority,
                         .group = change.group,
                         .allowed = {},
@@ -54,7 +54,7 @@ tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange&
                         .probes = {},
                         .memory_mib = found.memory_mib,
                         .vcpus = found.vcpus,
-                        .xml = DomainXml(found.xml)};
+                        .definition = VmDefinition(found.definition)};
     if (state.level >= 1) settings.disks = found.disks;
     for (const std::string& node : change.nodes) {
         const auto member = member_of(state, node);
@@ -79,7 +79,7 @@ tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange&
 }  // namespace
 
 VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,
-                     const ThisBoot& here, const wire::DomainFound* found) {
+                     const ThisBoot& here, const wire::CandidateFound* found) {
     if (found == nullptr || !found->problems.empty() || found->uuid == VmUuid{})
         return refused(
             "this node's guard has not shown " + change.vm + " as one that can be guarded",
@@ -95,12 +95,13 @@ VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& stat
     }
     auto settings = settings_of(change, state, *found);
     if (!settings) return tl::unexpected(settings.error());
-    if (auto problem = shared_disk(state, found->uuid, found->xml))
+    if (auto problem = shared_disk(state, found->uuid, found->definition))
         return tl::unexpected(std::move(*problem));
     VmGuarded wanted{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
     if (found->running) wanted.running = VmGuarded::Running{here.self, here.incarnation};
     auto next = next_to_guard(state.vms, wanted);
-    if (auto* part = std::get_if<XmlPart>(&next)) return AskedSentence{std::move(*part), true};
+    if (auto* part = std::get_if<DefinitionPart>(&next))
+        return AskedSentence{std::move(*part), true};
     return AskedSentence{std::get<VmGuarded>(std::move(next)), false};
 }
 

@@ -20,7 +20,7 @@ using VmAnswer = tl::expected<AskedSentence, wire::Complaint>;
 
 /// `found`: the VM as this node's hypervisor has it; nullptr where that is not known.
 VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,
-                     const ThisBoot& here, const wire::DomainFound* found);
+                     const ThisBoot& here, const wire::CandidateFound* found);
 VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& state,
                      const ThisBoot& here);
 VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state);

@@ -7,7 +7,7 @@ namespace inquest::guests {
 
 void DefinitionProposals::take(const wire::DefinitionProposal& proposal) {
     Open& open = open_[proposal.uuid];
-    if (open.proposal.xml != proposal.xml) open.sends_xml = false;
+    if (open.proposal.definition != proposal.definition) open.sends_definition = false;
     open.proposal = proposal;
 }
 
@@ -47,17 +47,18 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
             requests.ask(VmDrifted{vm.uuid, here_.self, boot, vm.epoch, said.drift, said.about});
         return true;
     }
-    if (said.xml.empty() || (vm.settings.xml.text() == said.xml && vm.settings.disks == said.disks))
+    if (said.definition.empty() ||
+        (vm.settings.definition.text() == said.definition && vm.settings.disks == said.disks))
         return false;
     // The state has room for few texts that arrive: a node sends one at a time, and gives way where
     // others have pushed its text out.
-    const auto sends = [](const auto& one) { return one.second.sends_xml; };
-    if (!open.sends_xml && std::any_of(open_.begin(), open_.end(), sends)) return true;
+    const auto sends = [](const auto& one) { return one.second.sends_definition; };
+    if (!open.sends_definition && std::any_of(open_.begin(), open_.end(), sends)) return true;
     auto next = next_to_follow(state.vms, {vm.uuid, here_.self, boot, vm.epoch, said.memory_mib,
-                                           said.vcpus, DomainXml(said.xml), said.disks});
-    const auto* part = std::get_if<XmlPart>(&next);
-    if (open.sends_xml && part != nullptr && part->offset == 0) return false;
-    open.sends_xml = part != nullptr;
+                                           said.vcpus, VmDefinition(said.definition), said.disks});
+    const auto* part = std::get_if<DefinitionPart>(&next);
+    if (open.sends_definition && part != nullptr && part->offset == 0) return false;
+    open.sends_definition = part != nullptr;
     open.request = std::visit([&](auto& body) { return requests.ask(std::move(body)); }, next);
     return true;
 }

@@ -1,5 +1,5 @@
 // Turns the guard's proposals (vmguard/rules/follower.hpp) into entries of the ledger: for each VM
-// first its drift, then the parts of its XML, then its definition.
+// first its drift, then the parts of its definition, then its definition.
 //
 // The guard repeats a proposal each second until it is agreed, so one that fails is dropped here.
 #pragma once
@@ -33,14 +33,14 @@ class DefinitionProposals {
     struct Open {
         wire::DefinitionProposal proposal;
         std::optional<RequestId> request;
-        bool sends_xml = false;
+        bool sends_definition = false;
     };
     bool stands(const ClusterState& state, const wire::DefinitionProposal& proposal);
     /// False: the proposal is agreed on, outdated or refused.
     bool advance(const ClusterState& state, const LedgerRequests& requests, Open& open);
 
     ThisBoot here_;
-    DomainDigests digests_;
+    DefinitionDigests digests_;
     std::map<VmUuid, Open> open_;
     bool is_pressing_ = false;  ///< a request may change the state at once
 };

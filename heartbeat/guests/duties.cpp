@@ -42,12 +42,13 @@ const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint
     return stands ? vm : nullptr;
 }
 
-std::uint64_t DomainDigests::of(const GuardedVm& vm) {
+std::uint64_t DefinitionDigests::of(const GuardedVm& vm) {
     if (known_.size() > guarded_vms_max) known_.clear();
     Known& known = known_[vm.uuid];
-    const DomainXml& xml = vm.settings.xml;
-    if (known.digest == 0 || known.xml != xml || known.probes != vm.settings.probes)
-        known = {xml, vm.settings.probes, wire::domain_digest(xml.text(), vm.settings.probes)};
+    const VmDefinition& definition = vm.settings.definition;
+    if (known.digest == 0 || known.definition != definition || known.probes != vm.settings.probes)
+        known = {definition, vm.settings.probes,
+                 wire::definition_digest(definition.text(), vm.settings.probes)};
     return known.digest;
 }
 
@@ -77,7 +78,7 @@ wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm)
     return wire::WhenIsolated::stop;
 }
 
-wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DomainDigests& digests) {
+wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests) {
     const AgreedMember* self = state.member(here.self);
     wire::Duty duty{.member = here.self,
                     .node = self == nullptr ? "" : self->name,

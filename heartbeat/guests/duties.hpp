@@ -30,13 +30,13 @@ struct ThisBoot {
 };
 
 /// The digests of all that VMs are started from, so that no text is read twice.
-class DomainDigests {
+class DefinitionDigests {
  public:
     std::uint64_t of(const GuardedVm& vm);
 
  private:
     struct Known {
-        DomainXml xml;
+        VmDefinition definition;
         std::vector<std::string> probes;
         std::uint64_t digest = 0;
     };
@@ -54,7 +54,7 @@ wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisB
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
 
 /// Lease, heard failures and heard news are the caller's.
-wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DomainDigests& digests);
+wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests);
 
 /// What whoever gives VMs to members is to know of this one.
 HypervisorSeen hypervisor_seen(const std::optional<wire::Presence>& presence, bool leased);

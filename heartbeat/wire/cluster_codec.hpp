@@ -21,7 +21,7 @@ inline constexpr std::uint8_t entry_version = 8;
 inline constexpr std::uint8_t state_version = 9;
 
 /// The longest entry there can be: a guarded VM with all that may be said of it. A part of a VM's
-/// XML, and an invitation with an address on every path, are almost as long.
+/// definition, and an invitation with an address on every path, are almost as long.
 inline constexpr std::size_t entry_bytes_max = 1000;
 
 /// What is out of its bounds (cluster_state.hpp) has no form: its bytes read as nothing, or as

@@ -30,11 +30,11 @@ constexpr std::size_t failures_known = 2;  ///< enumerators of VmFailure::What
 constexpr std::size_t vetoes = 2;
 
 constexpr Tag tag_of(const Duty*) { return Tag::duty; }
-constexpr Tag tag_of(const DomainPiece*) { return Tag::piece; }
-constexpr Tag tag_of(const DomainWanted*) { return Tag::wanted; }
+constexpr Tag tag_of(const DefinitionPiece*) { return Tag::piece; }
+constexpr Tag tag_of(const CandidateWanted*) { return Tag::wanted; }
 constexpr Tag tag_of(const Presence*) { return Tag::presence; }
 constexpr Tag tag_of(const PieceWanted*) { return Tag::piece_wanted; }
-constexpr Tag tag_of(const DomainFound*) { return Tag::found; }
+constexpr Tag tag_of(const CandidateFound*) { return Tag::found; }
 constexpr Tag tag_of(const Fitness*) { return Tag::fitness; }
 constexpr Tag tag_of(const DefinitionProposal*) { return Tag::proposal; }
 
@@ -102,20 +102,21 @@ void fields(Pack& pack, typename Pack::template Of<Duty>& duty) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<DomainPiece>& piece) {
+void fields(Pack& pack, typename Pack::template Of<DefinitionPiece>& piece) {
     pack.fixed(piece.uuid);
     pack.number(piece.domain);
     pack.list(piece.probes, probe_addresses_max,
               [&](auto& address) { pack.text(address, address_bytes_max); });
-    pack.number(piece.xml_bytes);
+    pack.number(piece.definition_bytes);
     pack.number(piece.offset);
-    pack.long_text(piece.xml, domain_piece_bytes_max);
-    pack.must(piece.xml_bytes <= domain_xml_bytes_max && piece.offset <= piece.xml_bytes &&
-              piece.xml.size() <= piece.xml_bytes - piece.offset);
+    pack.long_text(piece.definition, definition_piece_bytes_max);
+    pack.must(piece.definition_bytes <= definition_bytes_max &&
+              piece.offset <= piece.definition_bytes &&
+              piece.definition.size() <= piece.definition_bytes - piece.offset);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<DomainWanted>& wanted) {
+void fields(Pack& pack, typename Pack::template Of<CandidateWanted>& wanted) {
     pack.text(wanted.name, name_bytes_max);
     pack.number(wanted.offset);
 }
@@ -152,7 +153,7 @@ void fields(Pack& pack, typename Pack::template Of<PieceWanted>& wanted) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<DomainFound>& found) {
+void fields(Pack& pack, typename Pack::template Of<CandidateFound>& found) {
     pack.text(found.name, name_bytes_max);
     pack.list(found.problems, domain_problems_max,
               [&](auto& problem) { pack.text(problem, domain_problem_bytes_max); });
@@ -161,11 +162,12 @@ void fields(Pack& pack, typename Pack::template Of<DomainFound>& found) {
     pack.number(found.memory_mib);
     pack.number(found.vcpus);
     pack.number(found.digest);
-    pack.number(found.xml_bytes);
+    pack.number(found.definition_bytes);
     pack.number(found.offset);
-    pack.long_text(found.xml, domain_piece_bytes_max);
-    pack.must(found.xml_bytes <= domain_xml_bytes_max && found.offset <= found.xml_bytes &&
-              found.xml.size() <= found.xml_bytes - found.offset);
+    pack.long_text(found.definition, definition_piece_bytes_max);
+    pack.must(found.definition_bytes <= definition_bytes_max &&
+              found.offset <= found.definition_bytes &&
+              found.definition.size() <= found.definition_bytes - found.offset);
     if (pack.level() < 1) return;
     disks(pack, found.disks);
     pack.list(found.notes, domain_problems_max,
@@ -194,7 +196,7 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal
     pack.number(proposal.domain);
     pack.word(proposal.drift, vm_drifts);
     pack.text(proposal.about, drift_bytes_max);
-    pack.long_text(proposal.xml, domain_xml_bytes_max);
+    pack.long_text(proposal.definition, definition_bytes_max);
     pack.number(proposal.memory_mib);
     pack.number(proposal.vcpus);
     disks(pack, proposal.disks);
@@ -233,7 +235,7 @@ Presence fitting(Presence presence, std::uint8_t level) {
     return presence;
 }
 
-DomainFound fitting(DomainFound found, std::uint8_t) {
+CandidateFound fitting(CandidateFound found, std::uint8_t) {
     fit(found.problems, domain_problems_max, domain_problem_bytes_max);
     fit(found.notes, domain_problems_max, domain_problem_bytes_max);
     return found;
@@ -286,23 +288,24 @@ Duration remaining(const LeaseTold& lease, const Reading& now) {
     return std::max(Duration::zero(), lease.left - at_most_between(lease.read, now));
 }
 
-std::uint64_t domain_digest(std::string_view xml, const std::vector<std::string>& probes) {
+std::uint64_t definition_digest(std::string_view definition,
+                                const std::vector<std::string>& probes) {
     Digest digest;
-    digest.add(xml);
+    digest.add(definition);
     for (const std::string& address : probes) digest.add(address);
     return digest.value();
 }
 
-DomainPiece piece_of(const GuardedVm& vm, std::uint32_t offset) {
-    const std::string_view xml = vm.settings.xml.text();
-    const auto bytes = static_cast<std::uint32_t>(xml.size());
+DefinitionPiece piece_of(const GuardedVm& vm, std::uint32_t offset) {
+    const std::string_view definition = vm.settings.definition.text();
+    const auto bytes = static_cast<std::uint32_t>(definition.size());
     const std::uint32_t from = std::min(offset, bytes);
     return {.uuid = vm.uuid,
-            .domain = domain_digest(xml, vm.settings.probes),
+            .domain = definition_digest(definition, vm.settings.probes),
             .probes = vm.settings.probes,
-            .xml_bytes = bytes,
+            .definition_bytes = bytes,
             .offset = from,
-            .xml = std::string(xml.substr(from, domain_piece_bytes_max))};
+            .definition = std::string(definition.substr(from, definition_piece_bytes_max))};
 }
 
 Bytes encode(const GuardOrder& order, std::uint8_t level) { return encoded(order, level); }
@@ -315,8 +318,9 @@ std::uint8_t guard_level_of(std::span<const std::byte> bytes) {
 std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes) {
     std::optional<GuardOrder> order;
     if (bytes.size() > guard_message_bytes_max) return order;
-    reads_as<GuardOrder, Duty>(bytes, order) || reads_as<GuardOrder, DomainPiece>(bytes, order) ||
-        reads_as<GuardOrder, DomainWanted>(bytes, order);
+    reads_as<GuardOrder, Duty>(bytes, order) ||
+        reads_as<GuardOrder, DefinitionPiece>(bytes, order) ||
+        reads_as<GuardOrder, CandidateWanted>(bytes, order);
     return order;
 }
 
@@ -325,7 +329,7 @@ std::optional<GuardReport> decode_guard_report(std::span<const std::byte> bytes)
     if (bytes.size() > guard_message_bytes_max) return report;
     reads_as<GuardReport, Presence>(bytes, report) ||
         reads_as<GuardReport, PieceWanted>(bytes, report) ||
-        reads_as<GuardReport, DomainFound>(bytes, report) ||
+        reads_as<GuardReport, CandidateFound>(bytes, report) ||
         reads_as<GuardReport, Fitness>(bytes, report) ||
         reads_as<GuardReport, DefinitionProposal>(bytes, report);
     return report;

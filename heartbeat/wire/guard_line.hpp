@@ -3,11 +3,11 @@
 // /run/inquest/guard.sock, where inquestd listens; one message a packet.
 //
 //   inquestd -> guard   Duty          what shall be: on every change, and at least each second
-//                       DomainPiece   a piece of what a VM is started from
-//                       DomainWanted  is there a domain of that name, and can it be guarded?
+//                       DefinitionPiece   a piece of what a VM is started from
+//                       CandidateWanted  is there a domain of that name, and can it be guarded?
 //   guard -> inquestd   Presence      what is: on every change, and at least each second
 //                       PieceWanted   the guard lacks what it starts a VM from
-//                       DomainFound   the answer, a piece of its XML with each
+//                       CandidateFound   the answer, a piece of its definition with each
 //                       Fitness       what would hinder or harm guarded VMs here: now and then
 //                       Proposal      a VM of this node differs from what is agreed
 //
@@ -44,7 +44,7 @@ inline constexpr std::uint8_t guard_line_level = 1;
 inline constexpr std::size_t guard_message_bytes_max = std::size_t{192} * 1024;
 inline constexpr std::size_t guard_why_bytes_max = 120;
 inline constexpr std::size_t guard_storage_bytes_max = 60;
-inline constexpr std::size_t domain_piece_bytes_max = std::size_t{32} * 1024;
+inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024;
 inline constexpr std::size_t domain_problems_max = 16;
 inline constexpr std::size_t domain_problem_bytes_max = 250;
 inline constexpr std::size_t vm_failures_told_max = 32;
@@ -125,25 +125,25 @@ struct Duty {
 };
 
 /// What VMs are started from is too long for a Duty, and changes seldom.
-struct DomainPiece {
+struct DefinitionPiece {
     VmUuid uuid{};
-    std::uint64_t domain = 0;         ///< domain_digest of the whole
-    std::vector<std::string> probes;  ///< with every piece
-    std::uint32_t xml_bytes = 0;      ///< of the whole
+    std::uint64_t domain = 0;            ///< domain_digest of the whole
+    std::vector<std::string> probes;     ///< with every piece
+    std::uint32_t definition_bytes = 0;  ///< of the whole
     std::uint32_t offset = 0;
-    std::string xml;  ///< at most domain_piece_bytes_max from there
+    std::string definition;  ///< at most domain_piece_bytes_max from there
 
-    friend bool operator==(const DomainPiece&, const DomainPiece&) = default;
+    friend bool operator==(const DefinitionPiece&, const DefinitionPiece&) = default;
 };
 
-struct DomainWanted {
+struct CandidateWanted {
     std::string name;
     std::uint32_t offset = 0;
 
-    friend bool operator==(const DomainWanted&, const DomainWanted&) = default;
+    friend bool operator==(const CandidateWanted&, const CandidateWanted&) = default;
 };
 
-using GuardOrder = std::variant<Duty, DomainPiece, DomainWanted>;
+using GuardOrder = std::variant<Duty, DefinitionPiece, CandidateWanted>;
 
 enum class VmState : std::uint8_t {
     absent,    ///< it does not run here, and nothing hinders it yet
@@ -225,23 +225,24 @@ struct PieceWanted {
 /// Names no VM; `domain` is the newest level that the guard reads.
 inline constexpr PieceWanted guard_hello{.domain = guard_line_level};
 
-/// A domain of this node's hypervisor, its inactive XML as it would be kept in the ledger: without
-/// secrets, and with the mark that it is guarded.
-struct DomainFound {
+/// A domain of this node's hypervisor, its inactive definition as it would be kept in the ledger:
+/// without secrets, and with the mark that it is guarded.
+struct CandidateFound {
     std::string name;
     std::vector<std::string> problems;  ///< why it cannot be guarded; empty: it can
     VmUuid uuid{};                      ///< zero where there is none of that name
     bool running = false;
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
-    std::uint64_t digest = 0;  ///< of the whole XML: pieces of two that differ do not fit together
-    std::uint32_t xml_bytes = 0;
+    std::uint64_t digest =
+        0;  ///< of the whole definition: pieces of two that differ do not fit together
+    std::uint32_t definition_bytes = 0;
     std::uint32_t offset = 0;
-    std::string xml;
+    std::string definition;
     std::vector<AgreedDisk> disks{};   ///< empty: not known
     std::vector<std::string> notes{};  ///< for a person: what other nodes need, or would lack
 
-    friend bool operator==(const DomainFound&, const DomainFound&) = default;
+    friend bool operator==(const CandidateFound&, const CandidateFound&) = default;
 };
 
 /// What would keep a guarded VM from running on this node, or harm it here.
@@ -295,8 +296,8 @@ struct DefinitionProposal {
     std::uint64_t epoch = 0;
     std::uint64_t domain = 0;  ///< domain_digest of the agreed definition that it was compared with
     VmDrift::What drift = VmDrift::What::none;
-    std::string about;  ///< of the drift
-    std::string xml;    ///< to be started from; empty: the agreed definition stays
+    std::string about;       ///< of the drift
+    std::string definition;  ///< to be started from; empty: the agreed definition stays
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
     std::vector<AgreedDisk> disks;
@@ -304,13 +305,15 @@ struct DefinitionProposal {
     friend bool operator==(const DefinitionProposal&, const DefinitionProposal&) = default;
 };
 
-using GuardReport = std::variant<Presence, PieceWanted, DomainFound, Fitness, DefinitionProposal>;
+using GuardReport =
+    std::variant<Presence, PieceWanted, CandidateFound, Fitness, DefinitionProposal>;
 
-/// Of all that a VM is started from: its XML and the addresses that must be silent before.
-std::uint64_t domain_digest(std::string_view xml, const std::vector<std::string>& probes);
+/// Of all that a VM is started from: its definition and the addresses that must be silent before.
+std::uint64_t definition_digest(std::string_view definition,
+                                const std::vector<std::string>& probes);
 
-/// The piece of a VM's XML from `offset` on; an empty one past its end.
-DomainPiece piece_of(const GuardedVm& vm, std::uint32_t offset);
+/// The piece of a VM's definition from `offset` on; an empty one past its end.
+DefinitionPiece piece_of(const GuardedVm& vm, std::uint32_t offset);
 
 /// Texts for people become one line and are cut to their bounds; all else is within them.
 /// A lower level leaves out the fields that it lacks; level 0 has no Proposal.

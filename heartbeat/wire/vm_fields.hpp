@@ -19,31 +19,31 @@ inline constexpr std::size_t two = 2;  ///< enumerators of a yes or no
 // ---- The state's parts --------------------------------------------------------------------------
 
 /// In a sentence, and of what has not come yet: the text is elsewhere.
-inline void named(Writer& writer, const DomainXml& xml) {
-    writer.number(xml.digest());
-    writer.number(xml.bytes());
+inline void named(Writer& writer, const VmDefinition& definition) {
+    writer.number(definition.digest());
+    writer.number(definition.bytes());
 }
 
-inline void named(Reader& reader, DomainXml& xml) {
+inline void named(Reader& reader, VmDefinition& definition) {
     std::uint64_t digest = 0;
     std::uint16_t bytes = 0;
     reader.number(digest);
     reader.number(bytes);
-    reader.must(bytes <= domain_xml_bytes_max);
-    xml = DomainXml::named(digest, bytes);
+    reader.must(bytes <= definition_bytes_max);
+    definition = VmDefinition::named(digest, bytes);
 }
 
-inline void whole(Writer& writer, const DomainXml& xml) {
-    writer.long_text(std::string(xml.text()), domain_xml_bytes_max);
+inline void whole(Writer& writer, const VmDefinition& definition) {
+    writer.long_text(std::string(definition.text()), definition_bytes_max);
 }
 
-inline void whole(Reader& reader, DomainXml& xml) {
+inline void whole(Reader& reader, VmDefinition& definition) {
     std::string text;
-    reader.long_text(text, domain_xml_bytes_max);
-    xml = DomainXml(std::move(text));
+    reader.long_text(text, definition_bytes_max);
+    definition = VmDefinition(std::move(text));
 }
 
-/// All but its XML.
+/// All but its definition.
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
     pack.number(settings.priority);
@@ -64,7 +64,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.fixed(vm.uuid);
     pack.text(vm.name, name_bytes_max);
     fields(pack, vm.settings);
-    whole(pack, vm.settings.xml);
+    whole(pack, vm.settings.definition);
     pack.word(vm.wanted, word_count<Wanted>());
     pack.number(vm.at);
     pack.number(vm.home);
@@ -91,19 +91,19 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
     pack.list(vms.list, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
-    pack.list(vms.arriving, xml_arriving_max, [&](auto& one) {
+    pack.list(vms.arriving, definitions_arriving_max, [&](auto& one) {
         named(pack, one.whole);
-        pack.long_text(one.text, domain_xml_bytes_max);
+        pack.long_text(one.text, definition_bytes_max);
     });
 }
 
 // ---- The sentences ------------------------------------------------------------------------------
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<XmlPart>& part) {
+void fields(Pack& pack, typename Pack::template Of<DefinitionPart>& part) {
     named(pack, part.whole);
     pack.number(part.offset);
-    pack.long_text(part.text, xml_part_bytes_max);
+    pack.long_text(part.text, definition_part_bytes_max);
 }
 
 template <typename Pack>
@@ -111,7 +111,7 @@ void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
     pack.fixed(guarded.uuid);
     pack.text(guarded.name, name_bytes_max);
     fields(pack, guarded.settings);
-    named(pack, guarded.settings.xml);
+    named(pack, guarded.settings.definition);
     pack.optional(guarded.running, [&](auto& running) {
         pack.number(running.member);
         pack.number(running.incarnation);
@@ -167,7 +167,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFollowed>& followed) {
     pack.number(followed.epoch);
     pack.number(followed.memory_mib);
     pack.number(followed.vcpus);
-    named(pack, followed.xml);
+    named(pack, followed.definition);
     disks(pack, followed.disks);
 }
 

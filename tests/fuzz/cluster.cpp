@@ -41,7 +41,7 @@ ClusterState three_members() {
     vm.name = "web";
     vm.settings.memory_mib = 1024;
     vm.settings.vcpus = 2;
-    vm.settings.xml = DomainXml("<domain/>");
+    vm.settings.definition = VmDefinition("<domain/>");
     vm.wanted = Wanted::running;
     vm.owner = VmOwner{MemberId(2), Incarnation(2), 4, 7};
     vm.epoch = 3;

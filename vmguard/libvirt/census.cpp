@@ -16,7 +16,7 @@
 namespace inquest::vmguard {
 namespace {
 
-using Is = DomainSeen::Is;
+using Is = ListedVm::Is;
 
 constexpr Duration traits_last = std::chrono::minutes(1);
 constexpr Duration names_patience = std::chrono::seconds(2);
@@ -105,7 +105,7 @@ Listing Census::take(const Connection& connection) {
     }
     for (int i = 0; i < count; ++i) {
         const virDomainStatsRecord& record = *records[i];
-        DomainSeen seen{.uuid = uuid_of(record.dom), .name = virDomainGetName(record.dom)};
+        ListedVm seen{.uuid = uuid_of(record.dom), .name = virDomainGetName(record.dom)};
         const bool has_id = virDomainGetID(record.dom) != static_cast<unsigned>(-1);
         seen.is =
             judged(parameter(record, "state.state"), parameter(record, "state.reason"), has_id);
@@ -127,7 +127,7 @@ Listing Census::take(const Connection& connection) {
     }
     virDomainStatsRecordListFree(records);
     std::sort(listing.domains.begin(), listing.domains.end(),
-              [](const DomainSeen& a, const DomainSeen& b) { return a.uuid < b.uuid; });
+              [](const ListedVm& a, const ListedVm& b) { return a.uuid < b.uuid; });
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
         listing.trouble = "libvirt has gone while it was asked";

@@ -69,7 +69,7 @@ What device_fault(const std::string& name) {
 
 void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
                    std::set<std::string>& storages) {
-    for (const domain::Disk& disk : domain::disks_of(vm.xml)) {
+    for (const domain::Disk& disk : domain::disks_of(vm.definition)) {
         if (!disk.is_written()) continue;
         const domain::Identity identity = storage::identify(disk.source);
         const std::string name = disk.source.path.empty() ? text_of(disk.source) : disk.source.path;
@@ -135,7 +135,7 @@ ExaminedFaults libvirt_examination(const Connection& connection, const std::vect
     std::set<std::string> storages;
     for (const Examined& vm : vms) {
         if (faults.size() >= wire::vm_faults_told_max) break;
-        const Needs needs = needs_of(vm.xml);
+        const Needs needs = needs_of(vm.definition);
         const auto [machine, is_new_machine] = machines.try_emplace(needs.machine);
         if (is_new_machine) machine->second = fault_of(connection.get(), needs.machine);
         if (const auto& fault = machine->second)
@@ -146,7 +146,7 @@ ExaminedFaults libvirt_examination(const Connection& connection, const std::vect
             if (thing->second) faults.push_back({*thing->second, need.name, vm.uuid});
         }
         examine_disks(vm, faults, storages);
-        if (std::string missing = FirmwareState(state, vm.xml).missing(); !missing.empty())
+        if (std::string missing = FirmwareState(state, vm.definition).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
         for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
     }

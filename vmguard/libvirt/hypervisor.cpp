@@ -86,7 +86,7 @@ Candidate candidate(const Connection& connection, const std::string& name) {
     constexpr unsigned long kib_per_mib = 1024;
     candidate.memory_mib = static_cast<std::uint32_t>(info.maxMem / kib_per_mib);
     candidate.vcpus = info.nrVirtCpu;
-    candidate.xml = xml_of(domain.get(), VIR_DOMAIN_XML_INACTIVE);
+    candidate.definition = xml_of(domain.get(), VIR_DOMAIN_XML_INACTIVE);
     if (candidate.running) candidate.live = xml_of(domain.get(), 0);
     return candidate;
 }

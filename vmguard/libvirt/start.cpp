@@ -22,7 +22,7 @@ bool has_met_a_lock() {
 
 std::string keep_aside(virDomainPtr domain, const Order& order,
                        const std::filesystem::path& state) {
-    if (!order.keeps_replaced || is_same_definition(order.replaces, order.xml)) return "";
+    if (!order.keeps_replaced || is_same_definition(order.replaces, order.definition)) return "";
     const std::string name = fmt::format("{}.{}.xml", virDomainGetName(domain), std::time(nullptr));
     return files::write_private(state / "replaced" / name, order.replaces);
 }
@@ -35,7 +35,7 @@ Outcome libvirt_start(const Connection& connection, const Order& order,
     const Domain before = domain_of(connection, order.uuid);
     if (before && virDomainIsActive(before.get()) == 1) return outcome;
     outcome.trouble = wrong_disk(order, storage::identify);
-    if (outcome.trouble.empty()) outcome.trouble = FirmwareState(state, order.xml).restore();
+    if (outcome.trouble.empty()) outcome.trouble = FirmwareState(state, order.definition).restore();
     if (outcome.trouble.empty() && before) {
         outcome.unanswered = !is_same_definition(definition_of(before.get()), order.replaces);
         outcome.trouble = outcome.unanswered ? "its definition has just been edited"
@@ -43,7 +43,8 @@ Outcome libvirt_start(const Connection& connection, const Order& order,
     }
     if (!outcome.trouble.empty()) return outcome;
 
-    const Domain domain(virDomainDefineXML(connection.get(), order.xml.c_str()), virDomainFree);
+    const Domain domain(virDomainDefineXML(connection.get(), order.definition.c_str()),
+                        virDomainFree);
     if (domain) outcome.defined = definition_of(domain.get());
     constexpr int no = 0;
     // Its disks have gone on since its memory was saved here.

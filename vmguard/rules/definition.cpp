@@ -35,7 +35,7 @@ class Tracker {
         if (takes_over && (runs_ || it_.rests_on == duty_.domain)) it_.since = duty_.since;
         if (ours_ && it_.since == duty_.since) it_.rests_on = duty_.domain;
         // Known edits have migrated along. A disk that is new at this look may be a snapshot.
-        if (domain_.is == DomainSeen::Is::migrated && ours_) it_.pending.clear();
+        if (domain_.is == ListedVm::Is::migrated && ours_) it_.pending.clear();
         read_definition();
         if (ours_ && runs_) follow_running();
         // A change that does not count as an edit may be the pivot of a block job.
@@ -46,8 +46,8 @@ class Tracker {
 
  private:
     const std::string& current() const { return it_.current.empty() ? agreed_ : it_.current; }
-    void become(const std::string& xml) {
-        if (xml != current()) it_.current = as_guarded(xml);
+    void become(const std::string& text) {
+        if (text != current()) it_.current = as_guarded(text);
     }
     bool counts_edits() const {
         // The ledger may still name this node's last boot as the owner.
@@ -164,7 +164,7 @@ class Tracker {
     Definition& it_;
     const wire::VmDuty& duty_;
     const std::string& agreed_;
-    const DomainSeen& domain_;
+    const ListedVm& domain_;
     bool ours_;
     bool runs_;
 };

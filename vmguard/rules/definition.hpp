@@ -40,7 +40,7 @@ using Definitions = std::map<VmUuid, Definition>;
 struct Sighting {
     const wire::VmDuty& duty;
     const std::string& agreed;  ///< its XML
-    const DomainSeen& domain;   ///< off and without XML where libvirt has none
+    const ListedVm& domain;     ///< off and without XML where libvirt has none
 };
 
 void track(Definition& definition, const Sighting& sighting);

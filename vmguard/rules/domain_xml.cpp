@@ -91,8 +91,8 @@ bool drop_passwords(const pugi::xml_node& domain) {
 
 /// Why the text is no domain; empty: it is one.
 std::string mistake_in(const XmlDocument& read, std::size_t bytes) {
-    if (bytes > domain_xml_bytes_max)
-        return fmt::format("its XML has more than {} bytes", domain_xml_bytes_max);
+    if (bytes > definition_bytes_max)
+        return fmt::format("its XML has more than {} bytes", definition_bytes_max);
     if (!read.parsed)
         return fmt::format("its XML does not parse: {} at byte {}", read.parsed.description(),
                            read.parsed.offset);
@@ -152,7 +152,7 @@ std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) {
 }
 
 std::string wrong_disk(const Order& start, const domain::Identify& identify) {
-    for (const domain::Disk& disk : domain::disks_of(start.xml)) {
+    for (const domain::Disk& disk : domain::disks_of(start.definition)) {
         if (disk.is_written() && domain::is_another_disk(identify(disk.source), start.disks))
             return fmt::format(
                 "{} is another disk on this node than the agreed one: fix the mount or the name; "
@@ -162,17 +162,17 @@ std::string wrong_disk(const Order& start, const domain::Identify& identify) {
     return "";
 }
 
-wire::DomainFound found(const Candidate& candidate, std::uint32_t offset) {
-    wire::DomainFound found{.name = candidate.name,
-                            .running = candidate.running,
-                            .memory_mib = candidate.memory_mib,
-                            .vcpus = candidate.vcpus};
+wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
+    wire::CandidateFound found{.name = candidate.name,
+                               .running = candidate.running,
+                               .memory_mib = candidate.memory_mib,
+                               .vcpus = candidate.vcpus};
     if (!candidate.trouble.empty()) {
         found.problems.push_back(candidate.trouble);
         return found;
     }
-    const XmlDocument read(candidate.xml);
-    std::string mistake = mistake_in(read, candidate.xml.size());
+    const XmlDocument read(candidate.definition);
+    std::string mistake = mistake_in(read, candidate.definition.size());
     const auto uuid = parse_uuid(read.root.child_value("uuid"));
     if (mistake.empty() && !uuid) mistake = "its XML has no uuid";
     if (!mistake.empty()) {
@@ -190,15 +190,15 @@ wire::DomainFound found(const Candidate& candidate, std::uint32_t offset) {
             "members: take it away");
     mark(read.root);
     const std::string xml = read.text();
-    if (xml.size() > domain_xml_bytes_max) {
+    if (xml.size() > definition_bytes_max) {
         found.problems.push_back(
-            fmt::format("its XML has more than {} bytes", domain_xml_bytes_max));
+            fmt::format("its XML has more than {} bytes", definition_bytes_max));
         return found;
     }
-    found.digest = wire::domain_digest(xml, {});
-    found.xml_bytes = static_cast<std::uint32_t>(xml.size());
-    found.offset = std::min(offset, found.xml_bytes);
-    found.xml = xml.substr(found.offset, wire::domain_piece_bytes_max);
+    found.digest = wire::definition_digest(xml, {});
+    found.definition_bytes = static_cast<std::uint32_t>(xml.size());
+    found.offset = std::min(offset, found.definition_bytes);
+    found.definition = xml.substr(found.offset, wire::definition_piece_bytes_max);
     return found;
 }
 

@@ -44,6 +44,6 @@ std::string wrong_disk(const Order& start, const domain::Identify& identify);
 
 /// The answer to whoever would have it guarded: all that hinders it, and its XML as the ledger is
 /// to have it. The piece of it is that from `offset` on.
-wire::DomainFound found(const Candidate& candidate, std::uint32_t offset);
+wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset);
 
 }  // namespace inquest::vmguard

@@ -71,37 +71,37 @@ void Follower::saved(const std::string& trouble) {
     save_trouble_ = trouble;
 }
 
-const std::string& Follower::xml(const LocalVm& guest) const {
-    return definition_.unagreed ? definition_.current : guest.text.xml;
+const std::string& Follower::current(const LocalVm& guest) const {
+    return definition_.unagreed ? definition_.current : guest.text.definition;
 }
 
 Order Follower::start(const LocalVm& guest) const {
     // An edit of a disk that was made before a migration is no longer known as one.
     const bool names_other_disks = definition_.rests_on == guest.duty->domain &&
-                                   !differing_disks(look_.domain.defined, xml(guest)).empty();
+                                   !differing_disks(look_.domain.defined, current(guest)).empty();
     return {.deed = Deed::start,
             .uuid = guest.uuid,
-            .xml = xml(guest),
+            .definition = current(guest),
             .replaces = look_.domain.defined,
             .keeps_replaced = definition_.rests_on == 0 || names_other_disks,
             .disks = look_.moved.empty() ? guest.duty->disks : std::vector<AgreedDisk>()};
 }
 
 void Follower::look_at(const LocalVm& guest, const Step& step) {
-    const DomainSeen none;
-    const DomainSeen& domain = guest.domain ? *guest.domain : none;
+    const ListedVm none;
+    const ListedVm& domain = guest.domain ? *guest.domain : none;
     if (look_.duty == guest.duty && look_.domain == domain) return;
     const std::string before = definition_.current;
-    track(definition_, {*guest.duty, guest.text.xml, domain});
+    track(definition_, {*guest.duty, guest.text.definition, domain});
     const bool runs = is_ours(*guest.duty) && !domain.live.empty();
     Look look{.duty = guest.duty,
               .domain = domain,
-              .disks = domain::disks_of(runs ? domain.live : xml(guest)),
-              .agreed_disks = domain::disks_of(guest.text.xml),
-              .moved = moved_disks(guest.text.xml, xml(guest)),
+              .disks = domain::disks_of(runs ? domain.live : current(guest)),
+              .agreed_disks = domain::disks_of(guest.text.definition),
+              .moved = moved_disks(guest.text.definition, current(guest)),
               .jobs = block_jobs(domain.live),
-              .only_live = runs ? only_live(domain.live, xml(guest)) : "",
-              .has_firmware_state = !firmware_files(xml(guest)).empty()};
+              .only_live = runs ? only_live(domain.live, current(guest)) : "",
+              .has_firmware_state = !firmware_files(current(guest)).empty()};
     const bool is_same_owner = look_.duty && look_.duty->since == guest.duty->since;
     if (!is_same_owner || before != definition_.current || look.jobs != look_.jobs)
         changed_ = step.now;
@@ -156,9 +156,9 @@ wire::DefinitionProposal Follower::proposal(const LocalVm& guest, const Step& st
     }
     next.disks = disks_to_agree(guest, step);
     const bool differs = definition_.unagreed || next.disks != duty.disks;
-    if (!differs || xml(guest).size() > domain_xml_bytes_max) return next;
-    next.xml = xml(guest);
-    const Size size = size_of(next.xml);
+    if (!differs || current(guest).size() > definition_bytes_max) return next;
+    next.definition = current(guest);
+    const Size size = size_of(next.definition);
     next.memory_mib = size.memory_mib;
     next.vcpus = size.vcpus;
     return next;
@@ -167,7 +167,7 @@ wire::DefinitionProposal Follower::proposal(const LocalVm& guest, const Step& st
 void Follower::propose(LocalVm& guest, const Step& step) {
     const wire::DefinitionProposal next = proposal(guest, step);
     const Drift agreed = guest.duty->drift;
-    const bool is_owed = next.drift != agreed || !next.xml.empty();
+    const bool is_owed = next.drift != agreed || !next.definition.empty();
     const bool is_due =
         next != proposed_ || (is_owed && step.now >= after(proposed_at_, repeated_after));
     if (is_due && step.tasks.proposals.size() < proposals_max) {
@@ -186,13 +186,13 @@ void Follower::propose(LocalVm& guest, const Step& step) {
 /// Each second while the VM runs, and once more after its end. A VM that migrates takes its state
 /// along.
 void Follower::save_firmware(const LocalVm& guest, const Step& step) {
-    const bool runs = look_.domain.is == DomainSeen::Is::running;
+    const bool runs = look_.domain.is == ListedVm::Is::running;
     if (runs) ran_ = step.now;
-    const bool has_ended = look_.domain.is == DomainSeen::Is::off && ran_ >= save_begun_ &&
+    const bool has_ended = look_.domain.is == ListedVm::Is::off && ran_ >= save_begun_ &&
                            ran_ != Instant() && step.now < after(ran_, agreement_patience);
     const bool is_due = has_ended || (runs && step.now >= after(save_begun_, repeated_after));
     if (!look_.has_firmware_state || is_saving_ || !is_due) return;
-    step.tasks.saves[guest.uuid] = xml(guest);
+    step.tasks.saves[guest.uuid] = current(guest);
     save_begun_ = step.now;
     is_saving_ = true;
 }

@@ -45,7 +45,7 @@ class Follower {
     /// `trouble`: why the firmware state is not saved; empty: it is.
     void saved(const std::string& trouble);
 
-    /// A start of the VM as it is; its XML is not checked yet.
+    /// A start of the VM as it is; its definition is not checked yet.
     Order start(const LocalVm& guest) const;
     /// The disks that it is started from or runs on.
     const std::vector<domain::Disk>& disks() const { return look_.disks; }
@@ -56,7 +56,7 @@ class Follower {
     /// The results of parsing, which is done again only when the duty or the domain has changed.
     struct Look {
         std::optional<wire::VmDuty> duty;
-        DomainSeen domain;
+        ListedVm domain;
         std::vector<domain::Disk> disks;
         std::vector<domain::Disk> agreed_disks;
         std::string moved;
@@ -65,7 +65,7 @@ class Follower {
         bool has_firmware_state = false;
     };
 
-    const std::string& xml(const LocalVm& guest) const;
+    const std::string& current(const LocalVm& guest) const;
     void look_at(const LocalVm& guest, const Step& step);
     bool is_reached(const Step& step) const;
     std::vector<AgreedDisk> disks_to_agree(const LocalVm& guest, const Step& step) const;

@@ -29,7 +29,7 @@ struct Handover {
     friend constexpr bool operator==(const Handover&, const Handover&) = default;
 };
 
-struct DomainSeen {
+struct ListedVm {
     enum class Is : std::uint8_t {
         off,
         migrated,  ///< off here, because somebody moved it to where we know nothing of it
@@ -41,27 +41,28 @@ struct DomainSeen {
     VmUuid uuid{};
     std::string name;
     Is is = Is::off;
-    bool marked = false;     ///< its own XML says that it is guarded
+    bool marked = false;     ///< its own definition says that it is guarded
     bool autostart = false;  ///< the hypervisor would start it by itself
     std::optional<Handover> handover;
-    std::string storage{};     ///< of one that is stuck: the disks that did not answer
-    std::string defined{};     ///< its inactive XML; empty: it is transient
-    std::string live{};        ///< its XML as it runs, read after `defined`; empty: it does not run
+    std::string storage{};  ///< of one that is stuck: the disks that did not answer
+    std::string defined{};  ///< its inactive definition; empty: it is transient
+    std::string
+        live{};  ///< its definition as it runs, read after `defined`; empty: it does not run
     bool interrupted = false;  ///< the hypervisor has left it paused after a call that failed
 
-    friend bool operator==(const DomainSeen&, const DomainSeen&) = default;
+    friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
 
-constexpr bool is_active(DomainSeen::Is is) {
-    return is != DomainSeen::Is::off && is != DomainSeen::Is::migrated;
+constexpr bool is_active(ListedVm::Is is) {
+    return is != ListedVm::Is::off && is != ListedVm::Is::migrated;
 }
 
 /// Everything that is there, at an instant after `asked`.
 struct Listing {
     Instant asked;
-    std::string trouble;              ///< why there is no answer; empty: there is one
-    std::vector<DomainSeen> domains;  ///< ascending by uuid
-    std::uint32_t memory_mib = 0;     ///< of the machine
+    std::string trouble;            ///< why there is no answer; empty: there is one
+    std::vector<ListedVm> domains;  ///< ascending by uuid
+    std::uint32_t memory_mib = 0;   ///< of the machine
     std::uint32_t memory_free_mib = 0;
     std::uint16_t vcpus = 0;
 };
@@ -82,7 +83,7 @@ std::string_view word(Deed deed);
 struct Order {
     Deed deed = Deed::start;
     VmUuid uuid{};
-    std::string xml;          ///< for a start: what it is defined as from now on
+    std::string definition;   ///< for a start: what it is defined as from now on
     std::string to;           ///< for a move: an address of that node
     std::uint64_t epoch = 0;  ///< for a move: that it is owned under here
     /// For a start: the definition that it overwrites. The hypervisor does nothing where it has
@@ -99,24 +100,25 @@ struct Outcome {
     bool locked = false;  ///< because somebody holds its disk
     /// Nobody has answered: whether it was done, the next Listing tells.
     bool unanswered = false;
-    std::string defined{};  ///< of a start: the inactive XML that the hypervisor has made of ours
+    std::string
+        defined{};  ///< of a start: the inactive definition that the hypervisor has made of ours
 };
 
 /// A domain as somebody would have it guarded.
 struct Candidate {
     std::string name;
-    std::string trouble;  ///< why there is none; empty: there is
-    std::string xml;      ///< inactive, without secrets
+    std::string trouble;     ///< why there is none; empty: there is
+    std::string definition;  ///< inactive, without secrets
     bool running = false;
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
-    std::string live{};  ///< its XML as it runs
+    std::string live{};  ///< its definition as it runs
 };
 
 /// A guarded VM of which is asked whether it could run here.
 struct Examined {
     VmUuid uuid{};
-    std::string xml;          ///< that it would be started from
+    std::string definition;   ///< that it would be started from
     bool is_defined = false;  ///< the hypervisor has a domain of it
     bool autostart = false;
     std::vector<AgreedDisk> disks{};  ///< as agreed

@@ -9,7 +9,7 @@
 namespace inquest::vmguard {
 namespace {
 
-using Is = DomainSeen::Is;
+using Is = ListedVm::Is;
 using State = wire::VmState;
 using wire::WhenIsolated;
 
@@ -224,7 +224,7 @@ Judgement foreign(const LocalVm& guest) {
 /// A guest that migrates in carries the mark of its hand-over. Any other was started here by hand.
 Judgement arriving(const LocalVm& guest) {
     if (!guest.is_active()) return as_it_is(guest, "");
-    const DomainSeen& domain = *guest.domain;
+    const ListedVm& domain = *guest.domain;
     const bool is_stray = domain.is == Is::running && !domain.handover && !domain.live.empty() &&
                           domain.live.find(handover_uri) == std::string::npos;
     return is_stray ? foreign(guest) : as_it_is(guest, "it comes in");

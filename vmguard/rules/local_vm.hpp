@@ -46,7 +46,7 @@ struct Ground {
 struct StartText {
     std::uint64_t domain = 0;  ///< its digest
     std::vector<std::string> probes;
-    std::string xml;
+    std::string definition;
     bool complete = false;
 };
 
@@ -67,7 +67,7 @@ struct LocalVm {
     StartText text;
     Holds holds;
 
-    std::optional<DomainSeen> domain;   ///< nothing: the hypervisor has none of that uuid
+    std::optional<ListedVm> domain;     ///< nothing: the hypervisor has none of that uuid
     Instant seen;                       ///< when it was asked
     Instant doubted;                    ///< what was seen before says nothing any more
     std::array<bool, deeds> in_hand{};  ///< [Deed] asked for, and no outcome yet

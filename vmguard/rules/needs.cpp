@@ -157,7 +157,7 @@ std::vector<wire::VmFault> habits_of(const Examined& vm) {
     std::vector<wire::VmFault> habits;
     if (!vm.is_defined) return habits;
     if (vm.autostart) habits.push_back({What::starts_itself, "", vm.uuid});
-    const XmlDocument read(vm.xml);
+    const XmlDocument read(vm.definition);
     for (const Policy& policy : harmful) {
         if (read.root.child_value(policy.event) == policy.action)
             habits.push_back(

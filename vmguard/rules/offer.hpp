@@ -13,14 +13,14 @@
 namespace inquest::vmguard {
 
 struct Offer {
-    Candidate candidate;                            ///< with the XML that the ledger is to have
+    Candidate candidate;  ///< with the definition that the ledger is to have
     std::optional<std::vector<AgreedDisk>> agreed;  ///< nothing: it is not guarded yet
     domain::Claims claims;                          ///< of the guarded VMs
     bool allows_media = false;  ///< a guard of release 0.1 starts no VM that has one
 };
 
-/// With the piece of the XML from `offset` on.
-wire::DomainFound appraised(const Offer& offer, std::uint32_t offset,
-                            const domain::Identify& identify);
+/// With the piece of the definition from `offset` on.
+wire::CandidateFound appraised(const Offer& offer, std::uint32_t offset,
+                               const domain::Identify& identify);
 
 }  // namespace inquest::vmguard

@@ -13,7 +13,7 @@ bool is_worth_telling(const LocalVm& guest) {
 
 /// Between two tries it runs for a moment, and its disks are as they were.
 std::string silent_storage(const LocalVm& guest, Instant now) {
-    const bool is_stuck = guest.domain && guest.domain->is == DomainSeen::Is::stuck;
+    const bool is_stuck = guest.domain && guest.domain->is == ListedVm::Is::stuck;
     const bool is_tried = guest.is_active() && now < after(guest.stuck, storage_settles);
     return is_stuck || is_tried ? guest.storage : "";
 }

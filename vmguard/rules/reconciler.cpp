@@ -11,7 +11,7 @@
 namespace inquest::vmguard {
 namespace {
 
-using Is = DomainSeen::Is;
+using Is = ListedVm::Is;
 
 using namespace std::chrono_literals;
 
@@ -71,7 +71,7 @@ Reconciler::Care& Reconciler::care(const VmUuid& uuid) {
     if (!is_new) return place->second;
     guest.uuid = uuid;
     guest.seen = in_touch_.value_or(Instant());
-    for (const DomainSeen& domain : listing_.domains) {
+    for (const ListedVm& domain : listing_.domains) {
         if (domain.uuid == uuid) guest.domain = domain;
     }
     return place->second;
@@ -136,18 +136,19 @@ void Reconciler::assign(const wire::VmDuty& duty, const Clocks& now) {
     guest.duty = duty;
 }
 
-void Reconciler::hear(const wire::DomainPiece& piece, const Clocks& now) {
+void Reconciler::hear(const wire::DefinitionPiece& piece, const Clocks& now) {
     const auto found = cares_.find(piece.uuid);
     if (found == cares_.end()) return;
     Care& care = found->second;
     StartText& text = care.guest.text;
     if (!care.guest.duty || care.guest.duty->domain != piece.domain) return;
     if (text.domain != piece.domain) text = {.domain = piece.domain, .probes = piece.probes};
-    if (text.complete || piece.offset != text.xml.size()) return;
-    text.xml += piece.xml;
-    text.complete = text.xml.size() == piece.xml_bytes;
+    if (text.complete || piece.offset != text.definition.size()) return;
+    text.definition += piece.definition;
+    text.complete = text.definition.size() == piece.definition_bytes;
     // Pieces of two that differ do not fit together.
-    if (text.complete && wire::domain_digest(text.xml, text.probes) != text.domain) text = {};
+    if (text.complete && wire::definition_digest(text.definition, text.probes) != text.domain)
+        text = {};
     care.fetched = {};
     next_ = now.now;
 }
@@ -160,7 +161,7 @@ void Reconciler::see(const Listing& listing, const Clocks& now) {
     }
     listing_ = listing;
     in_touch_ = listing.asked;
-    for (const DomainSeen& domain : listing.domains) {
+    for (const ListedVm& domain : listing.domains) {
         if (domain.marked && is_active(domain.is)) care(domain.uuid);
     }
     for (auto& [uuid, care] : cares_) {
@@ -168,11 +169,11 @@ void Reconciler::see(const Listing& listing, const Clocks& now) {
         if (listing.asked <= guest.doubted) continue;
         guest.seen = listing.asked;
         guest.domain.reset();
-        for (const DomainSeen& domain : listing.domains) {
+        for (const ListedVm& domain : listing.domains) {
             if (domain.uuid == uuid) guest.domain = domain;
         }
         if (guest.name.empty() && guest.domain) guest.name = guest.domain->name;
-        if (guest.domain && guest.domain->is == DomainSeen::Is::stuck) {
+        if (guest.domain && guest.domain->is == ListedVm::Is::stuck) {
             guest.storage = guest.domain->storage;
             guest.stuck = listing.asked;
         }
@@ -192,7 +193,7 @@ void Reconciler::observe(Care& care, const Clocks& now) {
     }
     if (guest.is_in_hand(Deed::start) || !std::exchange(guest.lives, false)) return;
     const bool shall_run = guest.duty && guest.duty->part == wire::VmPart::run;
-    const bool migrated = guest.domain && guest.domain->is == DomainSeen::Is::migrated;
+    const bool migrated = guest.domain && guest.domain->is == ListedVm::Is::migrated;
     guest.strayed = migrated && !(guest.note && guest.note->what == Noted::leaving);
     if (shall_run && !migrated) fail(care, VmFailure::What::crashed, "it ended by itself", now);
 }
@@ -295,7 +296,7 @@ void Reconciler::fetch(Care& care, const Clocks& now, Tasks& tasks) {
     const LocalVm& guest = care.guest;
     if (now.now < after(care.fetched, ask_again)) return;
     const bool goes_on = guest.text.domain == guest.duty->domain;
-    const std::size_t offset = goes_on ? guest.text.xml.size() : 0;
+    const std::size_t offset = goes_on ? guest.text.definition.size() : 0;
     tasks.wants.push_back({guest.uuid, guest.duty->domain, static_cast<std::uint32_t>(offset)});
     care.fetched = now.now;
 }
@@ -320,7 +321,7 @@ std::optional<std::vector<Examined>> Reconciler::to_examine() const {
         if (!guest.has_text() || !guest.was_listed()) return std::nullopt;
         const bool is_secured = guest.domain && guest.domain->marked;
         vms.push_back({.uuid = uuid,
-                       .xml = guest.text.xml,
+                       .definition = guest.text.definition,
                        .is_defined = guest.domain.has_value(),
                        .autostart = is_secured && guest.domain->autostart,
                        .disks = guest.duty->disks});
@@ -352,9 +353,9 @@ void Reconciler::order(Care& care, Deed deed, const Clocks& now, Tasks& tasks) {
     Order order{.deed = deed, .uuid = guest.uuid};
     if (deed == Deed::start) {
         order = care.follower.start(guest);
-        const auto ready = startable(order.xml, guest.uuid);
+        const auto ready = startable(order.definition, guest.uuid);
         if (!ready) return fail(care, VmFailure::What::start_failed, ready.error(), now);
-        order.xml = *ready;
+        order.definition = *ready;
         care.asked = false;
     }
     if (deed == Deed::move) {
@@ -367,7 +368,7 @@ void Reconciler::order(Care& care, Deed deed, const Clocks& now, Tasks& tasks) {
     }
     if (deed == Deed::resume) guest.resumed = now.now;
     // What crashed and was kept as it was has ended by itself, what we end has not.
-    const bool crashed = guest.domain && guest.domain->is == DomainSeen::Is::crashed;
+    const bool crashed = guest.domain && guest.domain->is == ListedVm::Is::crashed;
     if (deed == Deed::destroy && !crashed) guest.lives = false;
     guest.in_hand[static_cast<std::size_t>(deed)] = true;
     tasks.orders.push_back(std::move(order));

@@ -47,7 +47,7 @@ class Reconciler {
                         const Definitions& definitions = {});
 
     void hear(const wire::Duty& duty, const Clocks& now);
-    void hear(const wire::DomainPiece& piece, const Clocks& now);
+    void hear(const wire::DefinitionPiece& piece, const Clocks& now);
     void see(const Listing& listing, const Clocks& now);
     void done(const Outcome& outcome, const Clocks& now);
     /// The notes of the last Tasks are on the disk; `trouble` says why they are not.

@@ -73,7 +73,7 @@ void Reconciler::claim_disks(Instant now, Tasks& tasks) {
 /// `virsh attach-disk` asks no hook.
 void Reconciler::find_second_writers(Instant now) {
     second_writers_.clear();
-    for (const DomainSeen& other : listing_.domains) {
+    for (const ListedVm& other : listing_.domains) {
         if (other.live.empty()) continue;
         const auto found = domain::collision(*claims_, uuid_text(other.uuid),
                                              domain::disks_of(other.live), identities_.at(now));
@@ -92,13 +92,15 @@ std::optional<Offer> Reconciler::offer(Candidate candidate, Instant asked) const
         const LocalVm& guest = care.guest;
         if (!guest.duty || !guest.domain || guest.domain->name != candidate.name) continue;
         if (!guest.has_text()) return std::nullopt;
-        candidate.xml = offered(care.follower.definition(), guest.text.xml, candidate.xml);
-        const Size size = size_of(candidate.xml);
+        candidate.definition =
+            offered(care.follower.definition(), guest.text.definition, candidate.definition);
+        const Size size = size_of(candidate.definition);
         candidate.memory_mib = size.memory_mib;
         candidate.vcpus = size.vcpus;
         offer.agreed = guest.duty->disks;
     }
-    if (!candidate.live.empty()) candidate.xml = with_disks(candidate.xml, candidate.live);
+    if (!candidate.live.empty())
+        candidate.definition = with_disks(candidate.definition, candidate.live);
     offer.candidate = std::move(candidate);
     offer.claims = claims_.value_or(domain::Claims());
     offer.allows_media = duty_ && duty_->follows;

@@ -24,7 +24,7 @@ struct Tasks {
     std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd
     std::vector<Probe> probes;                        ///< answered by `probed`
     std::vector<domain::Source> sources;              ///< answered by `identified`
-    /// The XML of VMs whose firmware state is to be saved; answered by `saved`.
+    /// The definition of VMs whose firmware state is to be saved; answered by `saved`.
     std::map<VmUuid, std::string> saves;
     std::optional<Notes> notes;  ///< to be on the disk; answered by `noted`
     /// To be on the disk soon; nothing: to be removed.

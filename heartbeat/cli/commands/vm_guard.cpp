@@ -1,6 +1,7 @@
 // inquest vm guard, unguard: a VM becomes the cluster's, or this node's alone again.
 //
-// Steps of `guard`: 1. the guard of this node shows the VM; 2. its XML is agreed on piece by piece;
+// Steps of `guard`: 1. the guard of this node shows the VM; 2. its definition is agreed on piece by
+// piece;
 // 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
 // piece that is missing.
 #include "heartbeat/cli/client/agreeing.hpp"

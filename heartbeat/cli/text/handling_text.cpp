@@ -132,7 +132,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::uuid_taken:
             return {"", "that VM is guarded already, under another name",
                     "`inquest vm unguard` it under the old name first"};
-        case EntryRefusal::no_xml:
+        case EntryRefusal::no_definition:
             return {"", "another VM's XML has come in the way of this one", again};
         case EntryRefusal::owned:
             return {"", "a node owns VMs that it may still run",

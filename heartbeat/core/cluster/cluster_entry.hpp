@@ -283,8 +283,9 @@ using Sentence =
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
                  Condemned, Acquitted, ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed,
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
-                 FenceBegun, FenceResultRecorded, WordWithdrawn, XmlPart, VmGuarded, VmUnguarded,
-                 VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed, VmDrifted>;
+                 FenceBegun, FenceResultRecorded, WordWithdrawn, DefinitionPart, VmGuarded,
+                 VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
+                 VmDrifted>;
 
 struct ClusterEntry {
     /// One sentence. How one of so many kinds is copied, compared and destroyed is compiled once,

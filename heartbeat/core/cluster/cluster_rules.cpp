@@ -294,7 +294,9 @@ Refusal make(ClusterState& state, const SelfFencingSet& said) {
     return set_self_fencing(state, said);
 }
 // vm_rules.hpp has those about guarded VMs.
-Refusal make(ClusterState& state, const XmlPart& said) { return take_xml(state, said); }
+Refusal make(ClusterState& state, const DefinitionPart& said) {
+    return take_definition(state, said);
+}
 Refusal make(ClusterState& state, const VmGuarded& said) { return guard(state, said); }
 Refusal make(ClusterState& state, const VmUnguarded& said) { return unguard(state, said); }
 Refusal make(ClusterState& state, const VmWanted& said) { return want(state, said); }

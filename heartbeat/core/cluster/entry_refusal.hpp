@@ -52,7 +52,7 @@ enum class EntryRefusal : std::uint8_t {
     no_vm,             ///< no VM of that uuid is guarded
     vm_name_taken,     ///< another VM has that name
     uuid_taken,        ///< that VM is guarded under another name
-    no_xml,            ///< what the VM is started from has not come, or not all of it
+    no_definition,     ///< what the VM is started from has not come, or not all of it
     owned,             ///< the boot that owns a VM may still run it
     not_owner,         ///< not the VM's owner, or it speaks of another boot or another epoch
     not_wanted,        ///< the VM is to stay stopped
@@ -110,7 +110,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::no_vm: return "no-vm";
         case EntryRefusal::vm_name_taken: return "vm-name-taken";
         case EntryRefusal::uuid_taken: return "uuid-taken";
-        case EntryRefusal::no_xml: return "no-xml";
+        case EntryRefusal::no_definition: return "no-xml";
         case EntryRefusal::owned: return "owned";
         case EntryRefusal::not_owner: return "not-owner";
         case EntryRefusal::not_wanted: return "not-wanted";

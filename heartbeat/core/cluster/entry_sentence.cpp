@@ -155,7 +155,7 @@ class Teller {
         return fmt::format("{} has not switched {} off, asked by {}: {}", device,
                            name(answered.member), name(answered.by), answered.why);
     }
-    std::string operator()(const XmlPart& part) const {
+    std::string operator()(const DefinitionPart& part) const {
         return fmt::format("took bytes {} to {} of the {} of a VM's XML", part.offset,
                            part.offset + part.text.size(), part.whole.bytes());
     }

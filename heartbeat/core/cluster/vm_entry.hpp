@@ -11,19 +11,19 @@
 
 namespace inquest {
 
-/// An entry has no room for a domain's XML: it comes before VmGuarded, in its order. What is begun
-/// and not ended makes room for what is begun later.
-struct XmlPart {
-    DomainXml whole;  ///< named only
+/// An entry has no room for a domain's definition: it comes before VmGuarded, in its order. What is
+/// begun and not ended makes room for what is begun later.
+struct DefinitionPart {
+    VmDefinition whole;  ///< named only
     std::uint16_t offset = 0;
     std::string text;  ///< from there on, at most xml_part_bytes_max
 
-    friend bool operator==(const XmlPart&, const XmlPart&) = default;
+    friend bool operator==(const DefinitionPart&, const DefinitionPart&) = default;
 };
-inline constexpr std::size_t xml_part_bytes_max = 900;
+inline constexpr std::size_t definition_part_bytes_max = 900;
 
 /// Guards a VM from now on, or says anew what it needs. Its uuid and its name belong together, and
-/// its XML has come before, or is that of a VM.
+/// its definition has come before, or is that of a VM.
 struct VmGuarded {
     /// Where its guest is as this is said.
     struct Running {
@@ -94,7 +94,7 @@ struct VmFailed {
 };
 
 /// The owner's guard has seen the VM run, or be defined, as this: it is started so from now on. Its
-/// XML has come before. What a person says of it (VmGuarded) stays.
+/// definition has come before. What a person says of it (VmGuarded) stays.
 struct VmFollowed {
     VmUuid uuid{};
     MemberId member;
@@ -102,7 +102,7 @@ struct VmFollowed {
     std::uint64_t epoch = 0;
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
-    DomainXml xml;
+    VmDefinition definition;
     std::vector<AgreedDisk> disks;
 
     friend bool operator==(const VmFollowed&, const VmFollowed&) = default;
@@ -120,10 +120,12 @@ struct VmDrifted {
     friend bool operator==(const VmDrifted&, const VmDrifted&) = default;
 };
 
-/// What must be said next so that `wanted`, whose XML has its text, is guarded: its parts one after
-/// the other, and then itself. Asked for until the state shows it.
-std::variant<XmlPart, VmGuarded> next_to_guard(const GuardedVms& vms, const VmGuarded& wanted);
+/// What must be said next so that `wanted`, whose definition has its text, is guarded: its parts
+/// one after the other, and then itself. Asked for until the state shows it.
+std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
+                                                      const VmGuarded& wanted);
 /// The same for a definition that is to be followed.
-std::variant<XmlPart, VmFollowed> next_to_follow(const GuardedVms& vms, const VmFollowed& wanted);
+std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
+                                                        const VmFollowed& wanted);
 
 }  // namespace inquest

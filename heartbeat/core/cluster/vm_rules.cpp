@@ -32,7 +32,7 @@ bool well_formed(const VmSettings& settings) {
     const bool limit_fits =
         settings.restarts.most < vm_failures_max && settings.restarts.window > Duration::zero();
     return settings.group.size() <= name_bytes_max && probes_fit && nodes_fit && limit_fits &&
-           settings.xml.bytes() > 0 && settings.memory_mib > 0 && settings.vcpus > 0 &&
+           settings.definition.bytes() > 0 && settings.memory_mib > 0 && settings.vcpus > 0 &&
            are_in_order(settings.disks);
 }
 
@@ -55,29 +55,30 @@ bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
     return std::any_of(disks.begin(), disks.end(), collides);
 }
 
-// ---- Its XML ------------------------------------------------------------------------------------
+// ---- Its definition
+// ------------------------------------------------------------------------------------
 
-std::size_t xml_bytes(const GuardedVms& vms) {
+std::size_t definition_bytes(const GuardedVms& vms) {
     std::size_t bytes = 0;
-    for (const GuardedVm& vm : vms.list) bytes += vm.settings.xml.bytes();
+    for (const GuardedVm& vm : vms.list) bytes += vm.settings.definition.bytes();
     return bytes;
 }
 
-auto arriving(std::vector<ArrivingXml>& all, const DomainXml& whole) {
+auto arriving(std::vector<ArrivingDefinition>& all, const VmDefinition& whole) {
     return std::find_if(all.begin(), all.end(),
-                        [&](const ArrivingXml& one) { return one.whole == whole; });
+                        [&](const ArrivingDefinition& one) { return one.whole == whole; });
 }
 
 /// The text that a sentence names: one that has come, or that of a VM. Nothing of it is in the
 /// sentence itself, whoever made it.
-DomainXml known_text(const GuardedVms& vms, const DomainXml& named) {
-    for (const ArrivingXml& one : vms.arriving) {
+VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named) {
+    for (const ArrivingDefinition& one : vms.arriving) {
         if (one.whole != named || one.text.size() != named.bytes()) continue;
-        DomainXml whole(one.text);
+        VmDefinition whole(one.text);
         if (whole == named) return whole;
     }
     for (const GuardedVm& vm : vms.list) {
-        if (vm.settings.xml == named) return vm.settings.xml;
+        if (vm.settings.definition == named) return vm.settings.definition;
     }
     return {};
 }
@@ -208,19 +209,20 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
 }
 
 /// The first part begins it, also anew; what was begun longest ago makes room.
-EntryRefusal take_xml(ClusterState& state, const XmlPart& said) {
-    std::vector<ArrivingXml>& all = state.vms.arriving;
+EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said) {
+    std::vector<ArrivingDefinition>& all = state.vms.arriving;
     const std::size_t through = said.offset + said.text.size();
-    if (said.text.empty() || said.text.size() > xml_part_bytes_max || through > said.whole.bytes())
+    if (said.text.empty() || said.text.size() > definition_part_bytes_max ||
+        through > said.whole.bytes())
         return Refusal::malformed;
     auto begun = arriving(all, said.whole);
     if (said.offset == 0) {
         if (begun != all.end()) all.erase(begun);
-        if (all.size() >= xml_arriving_max) all.erase(all.begin());
-        all.push_back({DomainXml::named(said.whole.digest(), said.whole.bytes()), said.text});
+        if (all.size() >= definitions_arriving_max) all.erase(all.begin());
+        all.push_back({VmDefinition::named(said.whole.digest(), said.whole.bytes()), said.text});
         return Refusal::none;
     }
-    if (begun == all.end() || begun->text.size() < said.offset) return Refusal::no_xml;
+    if (begun == all.end() || begun->text.size() < said.offset) return Refusal::no_definition;
     if (begun->text.size() > said.offset) return Refusal::already;
     begun->text += said.text;
     return Refusal::none;
@@ -233,8 +235,8 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     const GuardedVm* namesake = vms.vm(said.name);
     if (namesake != nullptr && namesake->uuid != said.uuid) return Refusal::vm_name_taken;
     VmSettings settings = said.settings;
-    settings.xml = known_text(vms, said.settings.xml);
-    if (!settings.xml.has_text()) return Refusal::no_xml;
+    settings.definition = known_text(vms, said.settings.definition);
+    if (!settings.definition.has_text()) return Refusal::no_definition;
     if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
     GuardedVm* vm = vms.vm(said.uuid);
     if (vm == nullptr) {
@@ -252,10 +254,12 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     if (vm->settings == settings && !adopts) return Refusal::already;
     if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
         return Refusal::owned;
-    if (vm->settings.disks != settings.disks && vm->settings.xml != settings.xml) vm->drift = {};
+    if (vm->settings.disks != settings.disks && vm->settings.definition != settings.definition)
+        vm->drift = {};
     vm->settings = std::move(settings);
-    if (xml_bytes(vms) > domain_xml_bytes_total_max) return Refusal::no_room;
-    if (const auto come = arriving(vms.arriving, said.settings.xml); come != vms.arriving.end())
+    if (definition_bytes(vms) > definition_bytes_total_max) return Refusal::no_room;
+    if (const auto come = arriving(vms.arriving, said.settings.definition);
+        come != vms.arriving.end())
         vms.arriving.erase(come);
     return adopts ? adopt(state, *vm, *said.running) : Refusal::none;
 }
@@ -340,16 +344,17 @@ EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
     settings.memory_mib = said.memory_mib;
     settings.vcpus = said.vcpus;
     settings.disks = said.disks;
-    settings.xml = said.xml;
+    settings.definition = said.definition;
     if (!well_formed(settings)) return Refusal::malformed;
-    settings.xml = known_text(state.vms, said.xml);
-    if (!settings.xml.has_text()) return Refusal::no_xml;
+    settings.definition = known_text(state.vms, said.definition);
+    if (!settings.definition.has_text()) return Refusal::no_definition;
     if (is_written_by_another(state, said.uuid, said.disks)) return Refusal::disk_taken;
     if (vm->settings == settings && vm->drift == VmDrift{}) return Refusal::already;
     vm->settings = std::move(settings);
     vm->drift = {};
-    if (xml_bytes(state.vms) > domain_xml_bytes_total_max) return Refusal::no_room;
-    if (const auto come = arriving(state.vms.arriving, said.xml); come != state.vms.arriving.end())
+    if (definition_bytes(state.vms) > definition_bytes_total_max) return Refusal::no_room;
+    if (const auto come = arriving(state.vms.arriving, said.definition);
+        come != state.vms.arriving.end())
         state.vms.arriving.erase(come);
     return Refusal::none;
 }
@@ -371,29 +376,32 @@ EntryRefusal note_drift(ClusterState& state, const VmDrifted& said) {
 namespace {
 
 /// The part of that text which comes next; nothing where all of it has come.
-std::optional<XmlPart> next_part(const GuardedVms& vms, const DomainXml& xml) {
-    const std::string_view text = xml.text();
-    if (known_text(vms, xml).has_text()) return std::nullopt;
-    const DomainXml whole = DomainXml::named(xml.digest(), xml.bytes());
-    const auto begun = std::find_if(vms.arriving.begin(), vms.arriving.end(),
-                                    [&](const ArrivingXml& one) { return one.whole == whole; });
+std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinition& definition) {
+    const std::string_view text = definition.text();
+    if (known_text(vms, definition).has_text()) return std::nullopt;
+    const VmDefinition whole = VmDefinition::named(definition.digest(), definition.bytes());
+    const auto begun =
+        std::find_if(vms.arriving.begin(), vms.arriving.end(),
+                     [&](const ArrivingDefinition& one) { return one.whole == whole; });
     // Where another text came under that digest it is begun anew.
     const bool goes_on = begun != vms.arriving.end() && begun->text.size() < text.size() &&
                          text.substr(0, begun->text.size()) == begun->text;
     const std::size_t from = goes_on ? begun->text.size() : 0;
-    return XmlPart{whole, static_cast<std::uint16_t>(from),
-                   std::string(text.substr(from, xml_part_bytes_max))};
+    return DefinitionPart{whole, static_cast<std::uint16_t>(from),
+                          std::string(text.substr(from, definition_part_bytes_max))};
 }
 
 }  // namespace
 
-std::variant<XmlPart, VmGuarded> next_to_guard(const GuardedVms& vms, const VmGuarded& wanted) {
-    if (auto part = next_part(vms, wanted.settings.xml)) return std::move(*part);
+std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
+                                                      const VmGuarded& wanted) {
+    if (auto part = next_part(vms, wanted.settings.definition)) return std::move(*part);
     return wanted;
 }
 
-std::variant<XmlPart, VmFollowed> next_to_follow(const GuardedVms& vms, const VmFollowed& wanted) {
-    if (auto part = next_part(vms, wanted.xml)) return std::move(*part);
+std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
+                                                        const VmFollowed& wanted) {
+    if (auto part = next_part(vms, wanted.definition)) return std::move(*part);
     return wanted;
 }
 

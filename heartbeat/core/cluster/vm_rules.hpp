@@ -44,7 +44,7 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
 
 // Each takes a state that it may spoil where it refuses (cluster_rules.hpp).
 
-EntryRefusal take_xml(ClusterState& state, const XmlPart& said);
+EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said);
 /// What becomes of an isolated guest stays as it is while it has an owner, who goes by it.
 EntryRefusal guard(ClusterState& state, const VmGuarded& said);
 EntryRefusal unguard(ClusterState& state, const VmUnguarded& said);

@@ -8,7 +8,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/base/words.hpp"
-#include "heartbeat/core/cluster/domain_xml.hpp"
+#include "heartbeat/core/cluster/vm_definition.hpp"
 
 #include <array>
 #include <chrono>
@@ -23,14 +23,14 @@ namespace inquest {
 
 inline constexpr std::size_t guarded_vms_max = 256;
 /// Of all of them together: a state is a snapshot too.
-inline constexpr std::size_t domain_xml_bytes_total_max = std::size_t{4} * 1024 * 1024;
+inline constexpr std::size_t definition_bytes_total_max = std::size_t{4} * 1024 * 1024;
 inline constexpr std::size_t probe_addresses_max = 8;
 /// Failures are remembered, the newest of them; each limit of restarts is lower.
 inline constexpr std::size_t vm_failures_max = 16;
 /// Disks that one VM writes.
 inline constexpr std::size_t written_disks_max = 20;
 /// Texts that are on their way into the state at one time.
-inline constexpr std::size_t xml_arriving_max = 2;
+inline constexpr std::size_t definitions_arriving_max = 2;
 
 /// The end of the year 9999: what is later is no clock.
 inline constexpr std::int64_t wall_seconds_max = 253'402'300'799;
@@ -79,7 +79,7 @@ struct RestartLimit {
 struct AgreedDisk {
     std::uint64_t disk = 0;
     std::uint64_t storage = 0;
-    bool shareable = false;  ///< its own XML lets other VMs write it too
+    bool shareable = false;  ///< its own definition lets other VMs write it too
 
     friend constexpr auto operator<=>(const AgreedDisk&, const AgreedDisk&) = default;
 };
@@ -94,7 +94,7 @@ struct VmSettings {
     std::vector<std::string> probes;  ///< the guest's own addresses: silent before it starts
     std::uint32_t memory_mib = 0;     ///< > 0
     std::uint16_t vcpus = 0;          ///< > 0
-    DomainXml xml;
+    VmDefinition definition;
     /// Ascending, each once. Empty: not known, so no storage cut frees the VM.
     std::vector<AgreedDisk> disks{};
 
@@ -160,17 +160,17 @@ struct GuardedVm {
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };
 
-/// An XML of which some parts have come.
-struct ArrivingXml {
-    DomainXml whole;   ///< named only
-    std::string text;  ///< so far
+/// A definition of which some parts have come.
+struct ArrivingDefinition {
+    VmDefinition whole;  ///< named only
+    std::string text;    ///< so far
 
-    friend bool operator==(const ArrivingXml&, const ArrivingXml&) = default;
+    friend bool operator==(const ArrivingDefinition&, const ArrivingDefinition&) = default;
 };
 
 struct GuardedVms {
-    std::vector<GuardedVm> list;        ///< ascending by uuid
-    std::vector<ArrivingXml> arriving;  ///< at most xml_arriving_max, the newest last
+    std::vector<GuardedVm> list;               ///< ascending by uuid
+    std::vector<ArrivingDefinition> arriving;  ///< at most xml_arriving_max, the newest last
 
     const GuardedVm* vm(const VmUuid& uuid) const;
     GuardedVm* vm(const VmUuid& uuid);

@@ -81,7 +81,7 @@ void Guarding::take(const wire::PieceWanted& wanted) {
     if (vm != nullptr) socket_.say(wire::piece_of(*vm, wanted.offset));
 }
 
-void Guarding::take(const wire::DomainFound& found) {
+void Guarding::take(const wire::CandidateFound& found) {
     inquiry_.take(found, read_clocks().now);
     if (const auto wanted = inquiry_.due(read_clocks().now)) socket_.say(*wanted);
 }
@@ -96,9 +96,9 @@ const wire::Fitness* Guarding::fitness() const {
     return counts ? &*fitness_ : nullptr;
 }
 
-const wire::DomainFound* Guarding::find(const std::string& name) {
+const wire::CandidateFound* Guarding::find(const std::string& name) {
     const Instant now = read_clocks().now;
-    const wire::DomainFound* found = inquiry_.about(name, now);
+    const wire::CandidateFound* found = inquiry_.about(name, now);
     if (const auto wanted = inquiry_.due(now)) socket_.say(*wanted);
     return found;
 }

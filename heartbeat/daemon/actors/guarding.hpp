@@ -10,7 +10,7 @@
 #include "heartbeat/daemon/actors/guard_socket.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
-#include "heartbeat/guests/domain_inquiry.hpp"
+#include "heartbeat/guests/candidate_inquiry.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
@@ -54,9 +54,11 @@ class Guarding {
     void hear() { socket_.hear(); }
 
     /// What a VM of this node's hypervisor would be guarded with; nullptr while the guard is asked.
-    const wire::DomainFound* find(const std::string& name);
+    const wire::CandidateFound* find(const std::string& name);
     /// The same as it was told last.
-    const wire::DomainFound* found(const std::string& name) const { return inquiry_.known(name); }
+    const wire::CandidateFound* found(const std::string& name) const {
+        return inquiry_.known(name);
+    }
     /// A person has seen that this VM runs nowhere else: no sign of life keeps this ownership of it
     /// from being started.
     void override_veto(const VmUuid& uuid, std::uint64_t epoch) { overridden_[uuid] = epoch; }
@@ -75,7 +77,7 @@ class Guarding {
     void left(const std::string& why);
     void take(const wire::Presence& presence);
     void take(const wire::PieceWanted& wanted);
-    void take(const wire::DomainFound& found);
+    void take(const wire::CandidateFound& found);
     void take(const wire::Fitness& fitness);
     void take(const wire::DefinitionProposal& proposal) { hooks_.proposed(proposal); }
     void tell_duty();
@@ -84,9 +86,9 @@ class Guarding {
     Journal& journal_;
     guests::ThisBoot here_;
     Hooks hooks_;
-    guests::DomainDigests digests_;
+    guests::DefinitionDigests digests_;
     std::map<VmUuid, std::uint64_t> overridden_;  ///< the epochs for which a veto is void
-    guests::DomainInquiry inquiry_;
+    guests::CandidateInquiry inquiry_;
     Instant heard_at_{};                      ///< by the guard that is there
     std::optional<wire::Presence> presence_;  ///< of a guard that is relied on
     std::optional<wire::Fitness> fitness_;

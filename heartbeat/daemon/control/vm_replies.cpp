@@ -104,7 +104,7 @@ ordered_json vm(const guests::VmPicture& picture, const wire::Fitness* fitness,
             {"probes", settings.probes},
             {"memory_mib", settings.memory_mib},
             {"vcpus", settings.vcpus},
-            {"domain", fmt::format("{:016x}", settings.xml.digest())},
+            {"domain", fmt::format("{:016x}", settings.definition.digest())},
             {"storages", storages(fitness, vm)},
             {"findings", findings(picture, vm)},
             {"failures", failures(state, vm)}};
@@ -175,7 +175,7 @@ std::optional<ExplainedVm> explained_vm(const Knowledge& k, const std::string& n
     return ExplainedVm{guests::standing_of(seen, *vm).state, guests::explain_vm(seen, *vm)};
 }
 
-std::string domain_reply(const wire::DomainFound* found) {
+std::string domain_reply(const wire::CandidateFound* found) {
     if (found == nullptr) return dump({{"whole", false}});
     return dump({{"whole", true},
                  {"name", found->name},
@@ -184,7 +184,7 @@ std::string domain_reply(const wire::DomainFound* found) {
                  {"running", found->running},
                  {"memory_mib", found->memory_mib},
                  {"vcpus", found->vcpus},
-                 {"xml_bytes", found->xml_bytes},
+                 {"xml_bytes", found->definition_bytes},
                  {"notes", found->notes},
                  {"problems", found->problems}});
 }

@@ -24,6 +24,6 @@ struct ExplainedVm {
 std::optional<ExplainedVm> explained_vm(const Knowledge& knowledge, const std::string& name);
 
 /// A VM of this node's hypervisor as it would be guarded; nullptr: the guard is being asked.
-std::string domain_reply(const wire::DomainFound* found);
+std::string domain_reply(const wire::CandidateFound* found);
 
 }  // namespace inquest::daemon

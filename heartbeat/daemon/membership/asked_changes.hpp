@@ -23,7 +23,8 @@ struct AskedChange {
 /// Where it is asked.
 struct AskedHere {
     guests::ThisBoot boot;
-    const wire::DomainFound* found = nullptr;  ///< the VM that is meant, as its hypervisor has it
+    const wire::CandidateFound* found =
+        nullptr;  ///< the VM that is meant, as its hypervisor has it
 };
 
 /// Error: a name that nobody has, an address that is none, a path that is not there.

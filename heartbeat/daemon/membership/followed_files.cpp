@@ -33,7 +33,7 @@ void FollowedFiles::list_guarded(const ClusterState& state) {
     Digest digest;
     for (const GuardedVm& vm : state.vms.list) {
         digest.add(vm.uuid);
-        digest.add(vm.settings.xml.digest());
+        digest.add(vm.settings.definition.digest());
         for (const AgreedDisk& disk : vm.settings.disks) digest.add(disk.disk);
     }
     if (std::exchange(guarded_, digest.value()) == digest.value()) return;

@@ -54,7 +54,7 @@ class Membership {
         std::function<void()> agreed;  ///< the agreed state has changed, whatever of it
         /// What a VM of this node's hypervisor would be guarded with; nullptr where it is not
         /// known.
-        std::function<const wire::DomainFound*(const std::string&)> domain;
+        std::function<const wire::CandidateFound*(const std::string&)> domain;
     };
     struct Parts {
         boost::asio::io_context& io;

@@ -70,7 +70,7 @@ VmSettings vm_settings() {
     settings.probes = {"192.0.2.80"};
     settings.memory_mib = 1024;
     settings.vcpus = 2;
-    settings.xml = DomainXml("<domain/>");
+    settings.definition = VmDefinition("<domain/>");
     return settings;
 }
 
@@ -88,7 +88,8 @@ GuardedVm vm() {
 }
 
 std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
-    const DomainXml xml = DomainXml::named(vm_settings().xml.digest(), vm_settings().xml.bytes());
+    const VmDefinition xml =
+        VmDefinition::named(vm_settings().definition.digest(), vm_settings().definition.bytes());
     const MemberId second(2);
     const AgreedPath path{.name = "a", .fate = "sw-a", .port = 7740};
     return {
@@ -127,8 +128,8 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"fence_begun", FenceBegun{second, 8, 1, 0, {MemberId(1)}, 1000}},
         {"fence_answered",
          FenceResultRecorded{second, 8, 9, 0, MemberId(1), FenceStatus::failed, "no route"}},
-        {"xml_part", XmlPart{xml, 0, "<domain/>"}},
-        {"xml_part_later", XmlPart{xml, 3, "main/>"}},
+        {"xml_part", DefinitionPart{xml, 0, "<domain/>"}},
+        {"xml_part_later", DefinitionPart{xml, 3, "main/>"}},
         {"vm_guarded", VmGuarded{web, "web", vm_settings(), {}}},
         {"vm_guarded_running",
          VmGuarded{web, "web", vm_settings(), VmGuarded::Running{second, Incarnation(2)}}},
@@ -176,7 +177,7 @@ ClusterState state() {
         {.part = {FencePart::Kind::device, "pdu"}, .by = MemberId(1), .why = "no route"}};
     result.fences = {{8, MemberId(3), 1000}};
     result.vms.list = {vm()};
-    result.vms.arriving = {{DomainXml::named(5, 9), "<dom"}};
+    result.vms.arriving = {{VmDefinition::named(5, 9), "<dom"}};
     return result;
 }
 

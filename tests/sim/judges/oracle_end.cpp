@@ -58,7 +58,7 @@ bool is_cut_off_late(const World& world, const ClusterState& state, const Guarde
     if (!place || state.member(vm.owner->member)->condemnation) return false;
     const auto& domains = world.host(*place).guard()->hypervisor().domains();
     return vm.owner->incarnation > Incarnation(1) && domains.contains(vm.uuid) &&
-           domains.at(vm.uuid).seen.is == vmguard::DomainSeen::Is::stuck;
+           domains.at(vm.uuid).seen.is == vmguard::ListedVm::Is::stuck;
 }
 
 }  // namespace

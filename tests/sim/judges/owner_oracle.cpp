@@ -62,7 +62,8 @@ Nodes OwnerOracle::writers(const World& world, const VmUuid& vm) const {
     Nodes where = world.executing(vm);
     std::erase_if(where, [&](std::size_t place) {
         const auto& cut = world.host(place).guard()->hypervisor().cut();
-        return !cut.empty() && all_lie_on(cut, images_of(state_.vms.vm(vm)->settings.xml.text()));
+        return !cut.empty() &&
+               all_lie_on(cut, images_of(state_.vms.vm(vm)->settings.definition.text()));
     });
     return where;
 }
@@ -169,7 +170,8 @@ bool OwnerOracle::is_proven(const GuardedVm& vm) const {
     const VmOwner& owner = *vm.owner;
     return std::any_of(proofs_.begin(), proofs_.end(), [&](const Proof& proof) {
         if (proof.member != owner.member) return false;
-        if (proof.storages && !all_lie_on(*proof.storages, images_of(vm.settings.xml.text())))
+        if (proof.storages &&
+            !all_lie_on(*proof.storages, images_of(vm.settings.definition.text())))
             return false;
         return proof.condemnation == 0 ? owner.incarnation <= proof.incarnation
                                        : owner.incarnation == proof.incarnation;

@@ -61,7 +61,7 @@ void Guard::hear(const wire::Duty& duty, Moment now) {
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
 
-void Guard::hear(const wire::DomainPiece& piece, Moment now) {
+void Guard::hear(const wire::DefinitionPiece& piece, Moment now) {
     reconciler_.value().hear(piece, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }

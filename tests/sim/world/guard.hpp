@@ -33,7 +33,7 @@ class Guard {
     void daemon_starts(Moment now);
     void daemon_ends();
     void hear(const wire::Duty& duty, Moment now);
-    void hear(const wire::DomainPiece& piece, Moment now);
+    void hear(const wire::DefinitionPiece& piece, Moment now);
     std::vector<wire::GuardReport> take_reports() { return std::exchange(reports_, {}); }
 
     /// libvirt has sent an event about a domain.

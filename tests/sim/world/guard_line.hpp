@@ -38,7 +38,7 @@ class GuardLine {
     guests::ThisBoot here_;
     guests::VmReports reports_;
     guests::VmView view_;
-    guests::DomainDigests digests_;
+    guests::DefinitionDigests digests_;
     std::optional<wire::Presence> presence_;
     std::optional<HypervisorSeen> news_;
     Instant silent_until_;

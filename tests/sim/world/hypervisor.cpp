@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using vmguard::Deed;
-using Is = vmguard::DomainSeen::Is;
+using Is = vmguard::ListedVm::Is;
 using Operation = vmguard::HookQuestion::Operation;
 
 constexpr Duration order_time = 10ms;
@@ -122,8 +122,8 @@ vmguard::Outcome Hypervisor::start(const vmguard::Order& order, Moment now) {
     const auto find = [this](const domain::Source& source) { return identify(source.path); };
     outcome.trouble = outcome.unanswered ? "its definition has changed" : wrong_disk(order, find);
     if (!outcome.trouble.empty()) return outcome;
-    outcome.trouble = start(order.uuid, order.xml, now);
-    outcome.defined = order.xml;
+    outcome.trouble = start(order.uuid, order.definition, now);
+    outcome.defined = order.definition;
     return outcome;
 }
 

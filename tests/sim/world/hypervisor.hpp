@@ -20,7 +20,7 @@ namespace inquest::sim {
 class Hypervisor {
  public:
     struct Domain {
-        vmguard::DomainSeen seen;
+        vmguard::ListedVm seen;
         Images images;
         std::string mirror;              ///< the target of a block job; empty: no job runs
         Moment pivots_at = end_of_time;  ///< the end of that job

@@ -35,7 +35,7 @@ GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const N
         vm.name = vm_name(number);
         vm.settings.memory_mib = 1024;
         vm.settings.vcpus = 1;
-        vm.settings.xml = DomainXml(domain_text(vm.uuid, vm.name, first_images(number)));
+        vm.settings.definition = VmDefinition(domain_text(vm.uuid, vm.name, first_images(number)));
         vm.settings.disks = agreed_disks(first_images(number));
         vm.wanted = Wanted::running;
         const std::size_t place = (number - 1) % machines.members.size();

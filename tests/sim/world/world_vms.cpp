@@ -127,8 +127,9 @@ std::string World::use_virsh(const Event& event, std::size_t vm, std::size_t pla
     const GuardedVm* founded = founded_.vms.vm(uuid);
     if (founded == nullptr) return "domain not found";
     const auto defined = hypervisor.domains().find(uuid);
-    const std::string xml(defined == hypervisor.domains().end() ? founded->settings.xml.text()
-                                                                : defined->second.seen.defined);
+    const std::string xml(defined == hypervisor.domains().end()
+                              ? founded->settings.definition.text()
+                              : defined->second.seen.defined);
     const std::string image = fmt::format("{}.{}", vm_name(vm), ++images_made_);
     std::string trouble;
     if (event.verb == Verb::virsh_start) {

@@ -44,7 +44,7 @@ class VmWorld : public ArmedWorld {
         VmGuarded wanted{web, "web", {}};
         wanted.settings.memory_mib = 1024;
         wanted.settings.vcpus = 1;
-        wanted.settings.xml = DomainXml(xml);
+        wanted.settings.definition = VmDefinition(xml);
         for (bool guarded = false; !guarded;) {
             const auto next = next_to_guard(state(asked.value).vms, wanted);
             guarded = std::holds_alternative<VmGuarded>(next);
@@ -70,13 +70,13 @@ class VmWorld : public ArmedWorld {
 
 TEST_CASE("agreement: a VM is guarded, with a long XML, and belongs to somebody soon") {
     VmWorld world;
-    const std::string xml(5 * xml_part_bytes_max + 7, 'x');
+    const std::string xml(5 * definition_part_bytes_max + 7, 'x');
     world.guard(world.follower(), xml);
     CHECK(world.owner() == nobody);
     CHECK(world.guards_until(5s, [&] { return world.owner() != nobody; }));
     world.run(1s);
     for (int number = 1; number <= 3; ++number) {
-        CHECK(world.state(number).vms.vm(web)->settings.xml.text() == xml);
+        CHECK(world.state(number).vms.vm(web)->settings.definition.text() == xml);
         CHECK(world.state(number).vms.arriving.empty());
         CHECK(world.member(number).vm_hosts().size() == 3);
     }

@@ -50,7 +50,7 @@ TEST_CASE("compat 0995000: a member's ledger opens, with all that was agreed") {
     CHECK(state.tombstones.size() == 1);
     REQUIRE(state.vms.list.size() == 2);
     for (const GuardedVm& vm : state.vms.list) {
-        CHECK((vm.settings.xml.has_text() && vm.settings.disks.empty()));
+        CHECK((vm.settings.definition.has_text() && vm.settings.disks.empty()));
         CHECK(vm.owner.has_value() == (vm.wanted == Wanted::running));
         CHECK(vm.drift == VmDrift{});
     }

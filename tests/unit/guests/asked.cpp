@@ -14,20 +14,20 @@ using namespace inquest::test;
 
 const ThisBoot n1{id(1), Incarnation(4), 40};
 
-wire::DomainFound domain(int vm, const std::string& disk, std::size_t padding = 0) {
-    wire::DomainFound found{.name = "vm" + std::to_string(vm), .problems = {}};
+wire::CandidateFound domain(int vm, const std::string& disk, std::size_t padding = 0) {
+    wire::CandidateFound found{.name = "vm" + std::to_string(vm), .problems = {}};
     found.uuid = uuid(vm);
     found.memory_mib = 2048;
     found.vcpus = 2;
-    found.xml = "<domain><devices><disk type='file' device='disk'><source file='" + disk +
-                "'/></disk></devices>" + std::string(padding, ' ') + "</domain>";
+    found.definition = "<domain><devices><disk type='file' device='disk'><source file='" + disk +
+                       "'/></disk></devices>" + std::string(padding, ' ') + "</domain>";
     return found;
 }
 
 wire::VmGuardChange change_of(int vm) { return {.vm = "vm" + std::to_string(vm)}; }
 
 /// As a person's command does it: asks until nothing more is to be said. Result: how often.
-int guard_all(VmsTold& told, const wire::VmGuardChange& change, const wire::DomainFound& found) {
+int guard_all(VmsTold& told, const wire::VmGuardChange& change, const wire::CandidateFound& found) {
     for (int sentences = 1;; ++sentences) {
         const VmAnswer next = sentence_of(change, told.told.state, n1, &found);
         REQUIRE(next.has_value());
@@ -44,13 +44,13 @@ TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
     change.nodes = {"n3", "n1", "n3"};
     change.probes = {"192.0.2.80"};
     change.priority = 7;
-    CHECK(guard_all(told, change, domain(1, "/srv/a", 2 * xml_part_bytes_max)) == 4);
+    CHECK(guard_all(told, change, domain(1, "/srv/a", 2 * definition_part_bytes_max)) == 4);
     const VmSettings& settings = told.vm(1).settings;
     CHECK(settings.allowed == std::vector<MemberId>{id(1), id(3)});
     CHECK((settings.priority == 7 && settings.memory_mib == 2048 && settings.vcpus == 2));
     CHECK(settings.probes == change.probes);
     CHECK(told.vm(1).wanted == Wanted::stopped);
-    wire::DomainFound running = domain(2, "/srv/b");
+    wire::CandidateFound running = domain(2, "/srv/b");
     running.running = true;
     guard_all(told, change_of(2), running);
     REQUIRE(told.vm(2).owner);
@@ -60,14 +60,14 @@ TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
 TEST_CASE("asked guests: what cannot be guarded is said before anything is asked for") {
     struct Row {
         const char* why;
-        std::function<void(VmsTold&, wire::VmGuardChange&, wire::DomainFound&)> spoils;
+        std::function<void(VmsTold&, wire::VmGuardChange&, wire::CandidateFound&)> spoils;
         const char* expect;
     };
     const Row rows[] = {
-        {"nobody has shown it", [](VmsTold&, auto&, wire::DomainFound& found) { found.uuid = {}; },
-         "has not shown"},
+        {"nobody has shown it",
+         [](VmsTold&, auto&, wire::CandidateFound& found) { found.uuid = {}; }, "has not shown"},
         {"it has a fault",
-         [](VmsTold&, auto&, wire::DomainFound& found) { found.problems = {"no disk"}; },
+         [](VmsTold&, auto&, wire::CandidateFound& found) { found.problems = {"no disk"}; },
          "has not shown"},
         {"no such node", [](VmsTold&, auto& change, auto&) { change.nodes = {"n9"}; }, "n9"},
         {"no address", [](VmsTold&, auto& change, auto&) { change.probes = {"web"}; }, "web"},
@@ -75,7 +75,7 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
          [](VmsTold& told, auto&, auto&) { guard_all(told, change_of(2), domain(2, "/srv/a")); },
          "vm2 writes to the same disk"},
         {"it runs on another node, which may know better",
-         [](VmsTold& told, auto&, wire::DomainFound& found) {
+         [](VmsTold& told, auto&, wire::CandidateFound& found) {
              guard_all(told, change_of(1), found);
              told.accept(VmWanted{uuid(1), Wanted::running});
              told.accept(given(1, 2));
@@ -86,7 +86,7 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
         CAPTURE(row.why);
         VmsTold told;
         wire::VmGuardChange change = change_of(1);
-        wire::DomainFound found = domain(1, "/srv/a");
+        wire::CandidateFound found = domain(1, "/srv/a");
         row.spoils(told, change, found);
         const VmAnswer answer = sentence_of(change, told.told.state, n1, &found);
         REQUIRE_FALSE(answer.has_value());

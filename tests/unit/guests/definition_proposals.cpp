@@ -39,10 +39,10 @@ struct Proposing {
         {id(3), Incarnation(4), cluster.told.state.member(id(3))->boot_tag}};
     wire::DefinitionProposal snapshot{uuid(1),
                                       1,
-                                      wire::domain_digest("<domain/>", {}),
+                                      wire::definition_digest("<domain/>", {}),
                                       Drift::changing,
                                       "vda",
-                                      std::string(2 * xml_part_bytes_max, 'x'),
+                                      std::string(2 * definition_part_bytes_max, 'x'),
                                       16,
                                       1,
                                       {{7, 8, false}}};
@@ -56,7 +56,7 @@ TEST_CASE("proposals: the mark goes first, and the definition ends it") {
     node.press(1);
     CHECK(node.cluster.vm(1).drift.what == Drift::changing);
     node.press(10);
-    CHECK(node.cluster.vm(1).settings.xml.text() == node.snapshot.xml);
+    CHECK(node.cluster.vm(1).settings.definition.text() == node.snapshot.definition);
     node.proposals.take(node.snapshot);
     node.press(10);
     CHECK(node.cluster.vm(1).drift.what == Drift::none);

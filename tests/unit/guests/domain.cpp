@@ -1,5 +1,5 @@
 // A VM of this node's hypervisor: asked for piece by piece.
-#include "heartbeat/guests/domain_inquiry.hpp"
+#include "heartbeat/guests/candidate_inquiry.hpp"
 
 #include <doctest/doctest.h>
 
@@ -12,17 +12,17 @@ using namespace std::chrono_literals;
 
 const Instant start = Instant{} + 1h;
 
-wire::DomainFound piece(std::uint32_t offset, const std::string& xml, std::uint64_t digest = 7) {
-    wire::DomainFound found{.name = "web", .problems = {}};
+wire::CandidateFound piece(std::uint32_t offset, const std::string& xml, std::uint64_t digest = 7) {
+    wire::CandidateFound found{.name = "web", .problems = {}};
     found.uuid.fill(std::byte{1});
     found.digest = digest;
-    found.xml_bytes = 6;
+    found.definition_bytes = 6;
     found.offset = offset;
-    found.xml = xml;
+    found.definition = xml;
     return found;
 }
 
-std::uint32_t asked_from(DomainInquiry& inquiry, Instant now) {
+std::uint32_t asked_from(CandidateInquiry& inquiry, Instant now) {
     const auto wanted = inquiry.due(now);
     REQUIRE(wanted.has_value());
     CHECK(wanted->name == "web");
@@ -32,14 +32,14 @@ std::uint32_t asked_from(DomainInquiry& inquiry, Instant now) {
 }  // namespace
 
 TEST_CASE("domain inquiry: nobody asks, and nobody is asked") {
-    DomainInquiry inquiry;
+    CandidateInquiry inquiry;
     CHECK_FALSE(inquiry.due(start));
     inquiry.take(piece(0, "abcdef"), start);
     CHECK(inquiry.known("web") == nullptr);
 }
 
 TEST_CASE("domain inquiry: piece after piece, until it is whole") {
-    DomainInquiry inquiry;
+    CandidateInquiry inquiry;
     CHECK(inquiry.about("web", start) == nullptr);
     CHECK(asked_from(inquiry, start) == 0);
     CHECK_FALSE(inquiry.due(start + 100ms));
@@ -49,15 +49,15 @@ TEST_CASE("domain inquiry: piece after piece, until it is whole") {
     CHECK(asked_from(inquiry, start + 1s) == 3);
     inquiry.take(piece(3, "def"), start + 2s);
     CHECK_FALSE(inquiry.due(start + 2s));
-    const wire::DomainFound* whole = inquiry.about("web", start + 2s);
+    const wire::CandidateFound* whole = inquiry.about("web", start + 2s);
     REQUIRE(whole != nullptr);
-    CHECK(whole->xml == "abcdef");
+    CHECK(whole->definition == "abcdef");
     CHECK(inquiry.known("web") == whole);
     CHECK(inquiry.known("db") == nullptr);
 }
 
 TEST_CASE("domain inquiry: a domain that was changed meanwhile is asked for anew") {
-    DomainInquiry inquiry;
+    CandidateInquiry inquiry;
     inquiry.about("web", start);
     inquiry.take(piece(0, "abc"), start);
     inquiry.take(piece(3, "xyz", 8), start);
@@ -66,7 +66,7 @@ TEST_CASE("domain inquiry: a domain that was changed meanwhile is asked for anew
 }
 
 TEST_CASE("domain inquiry: an old answer is no answer, but is known") {
-    DomainInquiry inquiry;
+    CandidateInquiry inquiry;
     inquiry.about("web", start);
     inquiry.take(piece(0, "abcdef"), start);
     CHECK(inquiry.about("web", start + 1s) != nullptr);

@@ -117,7 +117,7 @@ TEST_CASE("duties: all VMs are named, with their owner and what they are started
     paused.probes = {"192.0.2.80"};
     told.accept(guarded(2, paused));
     told.accept(given(1, 2));
-    DomainDigests digests;
+    DefinitionDigests digests;
     const wire::Duty duty = duty_of(told.told.state, n1, digests);
     CHECK((duty.member == id(1) && duty.node == "n1" && duty.incarnation == Incarnation(4)));
     CHECK_FALSE(duty.condemned);
@@ -173,7 +173,7 @@ TEST_CASE("duties: which guests may go on without a lease") {
 TEST_CASE("duties: a condemned boot is told so") {
     VmsTold told = with_one();
     condemn(told.told, 3);
-    DomainDigests digests;
+    DefinitionDigests digests;
     CHECK(duty_of(told.told.state, {id(3), Incarnation(4), kernel}, digests).condemned);
     CHECK_FALSE(duty_of(told.told.state, n1, digests).condemned);
 }

@@ -8,7 +8,7 @@ namespace inquest::vmguard {
 namespace {
 
 using Drift = VmDrift::What;
-using Is = DomainSeen::Is;
+using Is = ListedVm::Is;
 using Part = wire::VmPart;
 using Remark = wire::VmRemark::What;
 
@@ -63,7 +63,7 @@ struct Host {
     void pass(Duration time) {
         for (const Duration ends = clock + time; clock < ends;) {
             clock += 100ms;
-            duty.domain = wire::domain_digest(agreed, {});
+            duty.domain = wire::definition_digest(agreed, {});
             wire::Duty all{.lease = {now().reading(), 5s}, .vms = {duty}, .follows = follows};
             for (const wire::DiskQuestion& question : guard.presence(now()).news.questions) {
                 if (question.source.starts_with("file /srv/"))
@@ -71,7 +71,7 @@ struct Host {
             }
             guard.hear(all, now());
             const auto bytes = static_cast<std::uint32_t>(agreed.size());
-            guard.hear(wire::DomainPiece{web, duty.domain, {}, bytes, 0, agreed}, now());
+            guard.hear(wire::DefinitionPiece{web, duty.domain, {}, bytes, 0, agreed}, now());
             guard.see({.asked = now().now, .domains = {seen, other}}, now());
             carry_out(guard.step(now()));
         }
@@ -86,9 +86,9 @@ struct Host {
         for (const wire::DefinitionProposal& proposal : tasks.proposals) {
             if (!commits) continue;
             marks += proposal.drift == Drift::none ? 0 : 1;
-            duty.drift = proposal.xml.empty() ? proposal.drift : Drift::none;
-            if (proposal.xml.empty()) continue;
-            agreed = proposal.xml;
+            duty.drift = proposal.definition.empty() ? proposal.drift : Drift::none;
+            if (proposal.definition.empty()) continue;
+            agreed = proposal.definition;
             duty.disks = proposal.disks;
         }
         for (const Order& order : tasks.orders) {
@@ -96,9 +96,9 @@ struct Host {
             if (order.deed == Deed::start) {
                 started = order;
                 seen.is = Is::running;
-                seen.live = seen.defined = order.xml;
+                seen.live = seen.defined = order.definition;
             }
-            guard.done({.deed = order.deed, .uuid = web, .defined = order.xml}, now());
+            guard.done({.deed = order.deed, .uuid = web, .defined = order.definition}, now());
         }
     }
 
@@ -112,8 +112,8 @@ struct Host {
     Duration clock = 100s;
     std::string agreed = as_guarded(base);
     wire::VmDuty duty{.uuid = web, .name = "web"};
-    DomainSeen seen{.uuid = web, .name = "web", .marked = true};
-    DomainSeen other{.uuid = mail, .name = "mail"};
+    ListedVm seen{.uuid = web, .name = "web", .marked = true};
+    ListedVm other{.uuid = mail, .name = "mail"};
     Definitions records;
     Order started;
     int marks = 0;
@@ -245,8 +245,8 @@ TEST_CASE("following: a node that comes back with an old definition proposes not
         host.seen.defined = vm(disk("/srv/base"), 32);
         host.pass(1s);
         CHECK(host.remarks(Remark::stray_edit));
-        const auto offer = host.guard.offer({.name = "web", .xml = host.seen.defined}, {});
-        CHECK(first_disk(offer.value().candidate.xml) == "/srv/top");
+        const auto offer = host.guard.offer({.name = "web", .definition = host.seen.defined}, {});
+        CHECK(first_disk(offer.value().candidate.definition) == "/srv/top");
         CHECK(offer->candidate.memory_mib == 32);
     }
     const bool was_edited = host.remarks(Remark::stray_edit);
@@ -347,9 +347,9 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
     };
     for (const Row& row : rows) {
         CAPTURE(row.devices);
-        const Offer offer{.candidate = {.name = "web", .xml = vm(row.devices)},
+        const Offer offer{.candidate = {.name = "web", .definition = vm(row.devices)},
                           .allows_media = true};
-        const wire::DomainFound answer = appraised(offer, 0, identity_of);
+        const wire::CandidateFound answer = appraised(offer, 0, identity_of);
         CHECK(says(answer.problems, row.problem));
         CHECK(says(answer.notes, row.note));
     }

@@ -149,14 +149,14 @@ TEST_CASE("what libvirt would do by itself is found where it has the domain") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        Examined vm{.xml = row.xml, .is_defined = true};
+        Examined vm{.definition = row.xml, .is_defined = true};
         const auto found = habits_of(vm);
         CHECK(std::equal(found.begin(), found.end(), row.habits.begin(), row.habits.end(),
                          [](const wire::VmFault& fault, What what) { return fault.what == what; }));
         vm.is_defined = false;
         CHECK(habits_of(vm).empty());
     }
-    const Examined starts{.xml = domain(""), .is_defined = true, .autostart = true};
+    const Examined starts{.definition = domain(""), .is_defined = true, .autostart = true};
     REQUIRE(habits_of(starts).size() == 1);
     CHECK(habits_of(starts).front().what == What::starts_itself);
 }

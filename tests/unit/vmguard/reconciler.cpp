@@ -6,7 +6,7 @@
 namespace inquest::vmguard {
 namespace {
 
-using Is = DomainSeen::Is;
+using Is = ListedVm::Is;
 using Part = wire::VmPart;
 using State = wire::VmState;
 using wire::WhenIsolated;
@@ -17,7 +17,7 @@ TEST_CASE("a VM that this boot owns is started, once all is there") {
     world.say(Part::run, 4);
     world.settle();
     CHECK(world.done == std::vector{Deed::start});
-    CHECK(world.last.xml.find(mark_uri) != std::string::npos);
+    CHECK(world.last.definition.find(mark_uri) != std::string::npos);
     CHECK(world.seen().state == State::running);
     CHECK(world.seen().epoch == 4);
     CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
@@ -569,7 +569,7 @@ TEST_CASE("what a VM of another node is started from is here before it is needed
     const auto vms = world.reconciler.to_examine();
     REQUIRE(vms.has_value());
     REQUIRE(vms->size() == 1);
-    CHECK(vms->front().xml == xml_of(web));
+    CHECK(vms->front().definition == xml_of(web));
     CHECK(vms->front().is_defined);
     world.say(Part::run, 5, 1h);
     for (int i = 0; i < 5; ++i) CHECK(world.step().wants.empty());

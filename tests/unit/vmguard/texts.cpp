@@ -86,7 +86,7 @@ TEST_CASE("a domain is started only from XML that loses nothing when its node is
         {"cut off", domain("").substr(0, 60), "does not parse"},
         {"no domain", "<network/>", "no domain"},
         {"nothing", "", "does not parse"},
-        {"endless", domain(std::string(domain_xml_bytes_max, ' ')), "more than"},
+        {"endless", domain(std::string(definition_bytes_max, ' ')), "more than"},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -104,20 +104,22 @@ TEST_CASE("a domain is started only from XML that loses nothing when its node is
 }
 
 TEST_CASE("whoever would guard a domain is told all that hinders it") {
-    Candidate candidate{.name = "web", .xml = domain("<graphics type='vnc' passwd='secret'/>")};
+    Candidate candidate{.name = "web",
+                        .definition = domain("<graphics type='vnc' passwd='secret'/>")};
     candidate.live = domain("<disk><driver cache='writeback'/></disk>");
-    const wire::DomainFound hindered = found(candidate, 0);
+    const wire::CandidateFound hindered = found(candidate, 0);
     CHECK(hindered.problems.size() == 2);
-    CHECK(hindered.xml.find("secret") == std::string::npos);
+    CHECK(hindered.definition.find("secret") == std::string::npos);
 
-    candidate = {.name = "web", .xml = domain(""), .running = true, .memory_mib = 2048, .vcpus = 2};
-    const wire::DomainFound whole = found(candidate, 0);
+    candidate = {
+        .name = "web", .definition = domain(""), .running = true, .memory_mib = 2048, .vcpus = 2};
+    const wire::CandidateFound whole = found(candidate, 0);
     CHECK(whole.problems.empty());
     CHECK(whole.uuid == *parse_uuid(web));
-    const wire::DomainFound rest = found(candidate, 10);
-    CHECK(rest.xml == whole.xml.substr(10));
+    const wire::CandidateFound rest = found(candidate, 10);
+    CHECK(rest.definition == whole.definition.substr(10));
     CHECK(rest.digest == whole.digest);
-    CHECK(found(candidate, 1'000'000).xml.empty());
+    CHECK(found(candidate, 1'000'000).definition.empty());
 
     candidate.trouble = "Domain not found";
     CHECK(found(candidate, 0).problems == std::vector<std::string>{"Domain not found"});

@@ -39,7 +39,7 @@ class GuardWorld {
         duty.vms[0].vetoes = vetoes;
         duty.vms[0].to = part == wire::VmPart::leave ? "192.0.2.3" : "";
         duty.vms[0].since = part == wire::VmPart::unowned ? 0 : epoch;
-        duty.vms[0].domain = wire::domain_digest(xml_of(web), probes);
+        duty.vms[0].domain = wire::definition_digest(xml_of(web), probes);
         reconciler.hear(duty, now());
     }
 
@@ -47,7 +47,7 @@ class GuardWorld {
     void show() {
         clock += 1ms;
         Listing listing{.asked = now().now};
-        const std::string silent = is == DomainSeen::Is::stuck ? "vda" : "";
+        const std::string silent = is == ListedVm::Is::stuck ? "vda" : "";
         if (is) listing.domains.push_back({web, "web", *is, marked, false, handover, silent});
         reconciler.see(listing, now());
     }
@@ -59,9 +59,9 @@ class GuardWorld {
         if (tasks.notes) reconciler.noted(notes_fail ? "no space left" : "", now());
         for (const wire::PieceWanted& wanted : tasks.wants) {
             const std::string xml = xml_of(web);
-            reconciler.hear(wire::DomainPiece{wanted.uuid, wanted.domain, probes,
-                                              static_cast<std::uint32_t>(xml.size()), wanted.offset,
-                                              xml.substr(wanted.offset)},
+            reconciler.hear(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
+                                                  static_cast<std::uint32_t>(xml.size()),
+                                                  wanted.offset, xml.substr(wanted.offset)},
                             now());
         }
         for (const Tasks::Probe& probe : tasks.probes) reconciler.probed(probe.uuid, life, now());
@@ -77,10 +77,10 @@ class GuardWorld {
     void finish(Deed deed, const std::string& trouble = "") {
         clock += 1ms;
         if (trouble.empty()) {
-            if (deed == Deed::start || deed == Deed::resume) is = DomainSeen::Is::running;
-            if (deed == Deed::destroy) is = DomainSeen::Is::off;
-            if (deed == Deed::pause) is = DomainSeen::Is::paused;
-            if (deed == Deed::move) is = DomainSeen::Is::migrated;
+            if (deed == Deed::start || deed == Deed::resume) is = ListedVm::Is::running;
+            if (deed == Deed::destroy) is = ListedVm::Is::off;
+            if (deed == Deed::pause) is = ListedVm::Is::paused;
+            if (deed == Deed::move) is = ListedVm::Is::migrated;
             if (deed == Deed::secure || deed == Deed::start) marked = true;
             if (deed == Deed::unmark) marked = false;
         }
@@ -111,7 +111,7 @@ class GuardWorld {
     wire::Vetoes vetoes = wire::Vetoes::heeded;
     std::vector<std::string> probes;
     std::string life;  ///< what answers at its addresses
-    std::optional<DomainSeen::Is> is;
+    std::optional<ListedVm::Is> is;
     bool marked = true;
     std::optional<Handover> handover;
     bool notes_fail = false;

@@ -91,7 +91,7 @@ VmSettings largest_settings() {
     settings.probes.assign(probe_addresses_max, std::string(address_bytes_max, 'a'));
     settings.memory_mib = ~std::uint32_t{0};
     settings.vcpus = 65535;
-    settings.xml = DomainXml("<domain/>");
+    settings.definition = VmDefinition("<domain/>");
     return settings;
 }
 
@@ -117,8 +117,8 @@ GuardedVms guarded_vms() {
         vm.failures.assign(vm_failures_max, {VmFailure::What::crashed, id(i), 7, wall_seconds_max});
         vms.list.push_back(vm);
     }
-    vms.list[0].settings.xml = DomainXml(std::string(domain_xml_bytes_max, 'x'));
-    vms.arriving = {{DomainXml::named(1, 2), "x"}, {DomainXml::named(3, 4), "yz"}};
+    vms.list[0].settings.definition = VmDefinition(std::string(definition_bytes_max, 'x'));
+    vms.arriving = {{VmDefinition::named(1, 2), "x"}, {VmDefinition::named(3, 4), "yz"}};
     return vms;
 }
 
@@ -168,8 +168,8 @@ std::vector<ClusterEntry> one_of_each() {
     add(FenceResultRecorded{id(18), std::uint64_t{1} << 47, std::uint64_t{1} << 48, 255, id(19),
                             FenceStatus::failed, std::string(fence_why_bytes_max, 'w')});
     add(WordWithdrawn{id(20), std::uint64_t{1} << 49, std::string(name_bytes_max, 'q')});
-    add(XmlPart{DomainXml::named(~std::uint64_t{0}, 2000), 1000,
-                std::string(xml_part_bytes_max, '<')});
+    add(DefinitionPart{VmDefinition::named(~std::uint64_t{0}, 2000), 1000,
+                       std::string(definition_part_bytes_max, '<')});
     const VmUuid vm{std::byte{21}};
     add(VmGuarded{vm, std::string(name_bytes_max, 'v'), largest_settings(),
                   VmGuarded::Running{id(22), Incarnation(23)}});
@@ -192,7 +192,7 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmWanted{vm, Wanted::running, id(25), true});
     add(LevelSet{level_read, std::string(release_bytes_max, '1')});
     add(VmFollowed{vm, id(32), Incarnation(33), std::uint64_t{1} << 53, 2048, 2,
-                   DomainXml::named(5, 6), most_disks()});
+                   VmDefinition::named(5, 6), most_disks()});
     add(VmDrifted{vm, id(34), Incarnation(35), std::uint64_t{1} << 54, VmDrift::What::unreachable,
                   std::string(drift_bytes_max, 'd')});
     return all;
@@ -393,7 +393,7 @@ TEST_CASE("cluster codec: a state that no rules can have made is refused") {
     const Row rows[] = {
         {"as it is", [](ClusterState&) {}, true},
         {"a VM twice", [](auto& s) { s.vms.list[1] = s.vms.list[0]; }, false},
-        {"a VM without its XML", [](auto& s) { s.vms.list[0].settings.xml = {}; }, false},
+        {"a VM without its XML", [](auto& s) { s.vms.list[0].settings.definition = {}; }, false},
         {"a failure before all time", [](auto& s) { s.vms.list[0].failures[0].wall_seconds = -1; },
          false},
         {"two members of one id", [](auto& s) { s.members[1].id = s.members[0].id; }, false},

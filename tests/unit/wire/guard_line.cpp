@@ -68,14 +68,14 @@ TEST_CASE("what inquestd tells the guard is the same on both sides") {
         {"nothing is guarded", duty_of(0)},
         {"as much as a cluster guards", duty_of(guarded_vms_max)},
         {"the last piece of a domain",
-         DomainPiece{uuid(1), 9, {"192.0.2.7", "2001:db8::7"}, 12, 9, "</>"}},
-        {"the longest piece", DomainPiece{uuid(1),
-                                          9,
-                                          {},
-                                          domain_xml_bytes_max,
-                                          domain_xml_bytes_max - domain_piece_bytes_max,
-                                          std::string(domain_piece_bytes_max, 'x')}},
-        {"somebody wants to guard it", DomainWanted{"web", 32'768}},
+         DefinitionPiece{uuid(1), 9, {"192.0.2.7", "2001:db8::7"}, 12, 9, "</>"}},
+        {"the longest piece", DefinitionPiece{uuid(1),
+                                              9,
+                                              {},
+                                              definition_bytes_max,
+                                              definition_bytes_max - definition_piece_bytes_max,
+                                              std::string(definition_piece_bytes_max, 'x')}},
+        {"somebody wants to guard it", CandidateWanted{"web", 32'768}},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -98,7 +98,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
         {"all that can be said", presence_of(guarded_vms_max, vm_failures_told_max)},
         {"it lacks a domain", PieceWanted{uuid(3), 77, 32'768}},
         {"there is one",
-         DomainFound{
+         CandidateFound{
              "web", {"disk vda is a local file"}, uuid(3), true, 2048, 4, 77, 12, 9, "</>"}},
         {"a VM has changed",
          DefinitionProposal{
@@ -108,7 +108,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
          Fitness{std::vector<VmFault>(
              vm_faults_told_max,
              {VmFault::What::stays_crashed, std::string(vm_fault_bytes_max, 'f'), uuid(3)})}},
-        {"there is none", DomainFound{.name = "web", .problems = {"no domain has that name"}}},
+        {"there is none", CandidateFound{.name = "web", .problems = {"no domain has that name"}}},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -150,11 +150,11 @@ TEST_CASE("what could mislead the guard is refused") {
         {"a clock before its zero", changed([](Duty& duty) { duty.lease.read.raw = -1ns; })},
         {"a part that is none",
          changed([](Duty& duty) { duty.vms[0].part = static_cast<VmPart>(vm_parts); })},
-        {"a piece past the end", encode(GuardOrder(DomainPiece{uuid(1), 9, {}, 3, 4, ""}))},
+        {"a piece past the end", encode(GuardOrder(DefinitionPiece{uuid(1), 9, {}, 3, 4, ""}))},
         {"a piece longer than the whole",
-         encode(GuardOrder(DomainPiece{uuid(1), 9, {}, 3, 1, "xyz"}))},
+         encode(GuardOrder(DefinitionPiece{uuid(1), 9, {}, 3, 1, "xyz"}))},
         {"a domain that is too long",
-         encode(GuardOrder(DomainPiece{uuid(1), 9, {}, domain_xml_bytes_max + 1, 0, "x"}))},
+         encode(GuardOrder(DefinitionPiece{uuid(1), 9, {}, definition_bytes_max + 1, 0, "x"}))},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -206,22 +206,22 @@ TEST_CASE("a domain comes in pieces that fit together") {
     vm.uuid = uuid(5);
     vm.settings.probes = {"192.0.2.7"};
     std::string xml;
-    for (std::size_t i = 0; i < domain_xml_bytes_max - 7; ++i)
+    for (std::size_t i = 0; i < definition_bytes_max - 7; ++i)
         xml += static_cast<char>('a' + i % 26);
-    vm.settings.xml = DomainXml(xml);
+    vm.settings.definition = VmDefinition(xml);
     std::string whole;
     std::size_t pieces = 0;
     while (whole.size() < xml.size()) {
-        const DomainPiece piece = piece_of(vm, static_cast<std::uint32_t>(whole.size()));
-        REQUIRE_FALSE(piece.xml.empty());
-        CHECK(piece.domain == domain_digest(xml, vm.settings.probes));
-        whole += piece.xml;
+        const DefinitionPiece piece = piece_of(vm, static_cast<std::uint32_t>(whole.size()));
+        REQUIRE_FALSE(piece.definition.empty());
+        CHECK(piece.domain == definition_digest(xml, vm.settings.probes));
+        whole += piece.definition;
         ++pieces;
     }
     CHECK(whole == xml);
     CHECK(pieces == 2);
-    CHECK(piece_of(vm, 1'000'000).xml.empty());
-    CHECK(domain_digest("x", {"a"}) != domain_digest("x", {"b"}));
+    CHECK(piece_of(vm, 1'000'000).definition.empty());
+    CHECK(definition_digest("x", {"a"}) != definition_digest("x", {"b"}));
 }
 
 }  // namespace

@@ -252,13 +252,13 @@ VmFollowed as_it_runs(const VmsTold& guests, const std::string& xml, std::uint64
             .epoch = guests.vm(1).epoch,
             .memory_mib = 2048,
             .vcpus = 2,
-            .xml = DomainXml(xml),
+            .definition = VmDefinition(xml),
             .disks = {{disk, 1, false}}};
 }
 
 std::string_view follow(VmsTold& guests, const VmFollowed& said) {
     auto next = next_to_follow(guests.vms(), said);
-    while (const auto* part = std::get_if<XmlPart>(&next)) {
+    while (const auto* part = std::get_if<DefinitionPart>(&next)) {
         guests.told.accept(*part);
         next = next_to_follow(guests.vms(), said);
     }
@@ -275,7 +275,7 @@ TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
     VmFollowed said = as_it_runs(guests, "<domain>overlay</domain>");
     SUBCASE("taken over") {
         CHECK(follow(guests, said) == "accepted");
-        CHECK(guests.vm(1).settings.xml.text() == "<domain>overlay</domain>");
+        CHECK(guests.vm(1).settings.definition.text() == "<domain>overlay</domain>");
         CHECK(guests.vm(1).settings.memory_mib == 2048);
         CHECK(follow(guests, said) == "already");
     }

@@ -49,15 +49,16 @@ TEST_CASE("guest rules: what is guarded") {
              said.settings.priority = 7;
          },
          "accepted"},
-        {"no XML", [](VmGuarded& said) { said.settings.xml = DomainXml(""); }, "malformed"},
+        {"no XML", [](VmGuarded& said) { said.settings.definition = VmDefinition(""); },
+         "malformed"},
         {"as much XML as may be",
          [](VmGuarded& said) {
-             said.settings.xml = DomainXml(std::string(domain_xml_bytes_max, 'x'));
+             said.settings.definition = VmDefinition(std::string(definition_bytes_max, 'x'));
          },
          "accepted"},
         {"more",
          [](VmGuarded& said) {
-             said.settings.xml = DomainXml(std::string(domain_xml_bytes_max + 1, 'x'));
+             said.settings.definition = VmDefinition(std::string(definition_bytes_max + 1, 'x'));
          },
          "malformed"},
         {"no memory", [](VmGuarded& said) { said.settings.memory_mib = 0; }, "malformed"},
@@ -396,23 +397,24 @@ TEST_CASE("guest rules: failures are remembered, the newest, until a person want
 }
 
 TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
-    const std::string text = std::string(xml_part_bytes_max, 'a') + "b";
+    const std::string text = std::string(definition_part_bytes_max, 'a') + "b";
     VmGuarded said = guarded(1);
-    said.settings.xml = DomainXml(text);
-    const DomainXml whole = DomainXml::named(said.settings.xml.digest(), said.settings.xml.bytes());
-    const XmlPart first{whole, 0, text.substr(0, xml_part_bytes_max)};
-    const XmlPart second{whole, xml_part_bytes_max, "b"};
-    const XmlPart other{DomainXml::named(7, 9), 0, "x"};
-    const XmlPart third{DomainXml::named(8, 9), 0, "x"};
+    said.settings.definition = VmDefinition(text);
+    const VmDefinition whole =
+        VmDefinition::named(said.settings.definition.digest(), said.settings.definition.bytes());
+    const DefinitionPart first{whole, 0, text.substr(0, definition_part_bytes_max)};
+    const DefinitionPart second{whole, definition_part_bytes_max, "b"};
+    const DefinitionPart other{VmDefinition::named(7, 9), 0, "x"};
+    const DefinitionPart third{VmDefinition::named(8, 9), 0, "x"};
     struct Row {
         const char* why;
-        std::vector<XmlPart> before;
+        std::vector<DefinitionPart> before;
         ClusterEntry::Body last;
         std::string_view outcome;
     };
-    XmlPart longer = second;
+    DefinitionPart longer = second;
     longer.text = "bc";
-    XmlPart wrong = second;
+    DefinitionPart wrong = second;
     wrong.text = "c";
     const Row rows[] = {
         {"the first part", {}, first, "accepted"},
@@ -420,7 +422,7 @@ TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
         {"the second one after it", {first}, second, "accepted"},
         {"the second one twice", {first, second}, second, "already"},
         {"more than there is", {first}, longer, "malformed"},
-        {"nothing", {first}, XmlPart{whole, 0, ""}, "malformed"},
+        {"nothing", {first}, DefinitionPart{whole, 0, ""}, "malformed"},
         {"all of it is here", {first, second}, said, "accepted"},
         {"a part is missing", {first}, said, "no-xml"},
         {"it is not the text that was named", {first, wrong}, said, "no-xml"},
@@ -431,10 +433,10 @@ TEST_CASE("guest rules: a domain's XML comes in parts, in their order") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         VmsTold guests;
-        for (const XmlPart& part : row.before) guests.told.accept(part);
+        for (const DefinitionPart& part : row.before) guests.told.accept(part);
         CHECK(guests.tell(row.last) == row.outcome);
         if (!std::holds_alternative<VmGuarded>(row.last) || row.outcome != "accepted") continue;
-        CHECK(guests.vm(1).settings.xml.text() == text);
+        CHECK(guests.vm(1).settings.definition.text() == text);
         CHECK(guests.vms().arriving.empty());
     }
 }
@@ -472,7 +474,7 @@ TEST_CASE("guest rules: whose guest runs already owns it") {
         row.before(guests);
         VmGuarded said = guarded(1);
         const auto next = next_to_guard(guests.vms(), said);
-        if (const auto* part = std::get_if<XmlPart>(&next)) guests.told.accept(*part);
+        if (const auto* part = std::get_if<DefinitionPart>(&next)) guests.told.accept(*part);
         said.running = row.running;
         CHECK(word(guests.told.tell(said_by(id(1), said))) == "malformed");
         CHECK(word(guests.told.tell(said_by(id(3), said))) == row.outcome);

@@ -15,7 +15,7 @@ inline VmSettings vm_settings() {
     VmSettings settings;
     settings.memory_mib = 1024;
     settings.vcpus = 1;
-    settings.xml = DomainXml("<domain/>");
+    settings.definition = VmDefinition("<domain/>");
     return settings;
 }
 
@@ -54,7 +54,7 @@ struct VmsTold {
     std::string_view tell(const VmGuarded& said) {
         const bool is_new = vms().vm(said.uuid) == nullptr;
         auto next = next_to_guard(vms(), said);
-        while (const auto* part = std::get_if<XmlPart>(&next)) {
+        while (const auto* part = std::get_if<DefinitionPart>(&next)) {
             if (part->text.empty()) break;
             told.accept(*part);
             next = next_to_guard(vms(), said);

@@ -10,20 +10,20 @@
 
 namespace inquest::guests {
 
-class DomainInquiry {
+class CandidateInquiry {
  public:
     /// The answer if it is whole and fresh; else nothing, and the guard is being asked.
-    const wire::DomainFound* about(const std::string& name, Instant now);
+    const wire::CandidateFound* about(const std::string& name, Instant now);
     /// The last whole answer about it, however old.
-    const wire::DomainFound* known(const std::string& name) const;
+    const wire::CandidateFound* known(const std::string& name) const;
 
     /// What the guard is to be asked now; nothing where it was asked a moment ago, or has answered.
-    std::optional<wire::DomainWanted> due(Instant now);
-    void take(const wire::DomainFound& piece, Instant now);
+    std::optional<wire::CandidateWanted> due(Instant now);
+    void take(const wire::CandidateFound& piece, Instant now);
 
  private:
     std::string name_;
-    wire::DomainFound so_far_;  ///< its XML as far as it has come
+    wire::CandidateFound so_far_;  ///< its definition as far as it has come
     bool whole_ = false;
     Instant asked_{};
     Instant answered_{};

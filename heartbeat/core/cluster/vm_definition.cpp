@@ -1,4 +1,4 @@
-#include "heartbeat/core/cluster/domain_xml.hpp"
+#include "heartbeat/core/cluster/vm_definition.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
 
@@ -7,8 +7,8 @@
 namespace inquest {
 
 /// A text that is too long is none: no state has room for it.
-DomainXml::DomainXml(std::string text) {
-    if (text.empty() || text.size() > domain_xml_bytes_max) return;
+VmDefinition::VmDefinition(std::string text) {
+    if (text.empty() || text.size() > definition_bytes_max) return;
     Digest digest;
     digest.add(text);
     digest_ = digest.value();
@@ -16,11 +16,11 @@ DomainXml::DomainXml(std::string text) {
     text_ = std::make_shared<const std::string>(std::move(text));
 }
 
-DomainXml DomainXml::named(std::uint64_t digest, std::uint16_t bytes) {
-    DomainXml xml;
-    xml.digest_ = digest;
-    xml.bytes_ = bytes;
-    return xml;
+VmDefinition VmDefinition::named(std::uint64_t digest, std::uint16_t bytes) {
+    VmDefinition definition;
+    definition.digest_ = digest;
+    definition.bytes_ = bytes;
+    return definition;
 }
 
 }  // namespace inquest

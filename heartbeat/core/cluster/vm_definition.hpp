@@ -1,8 +1,9 @@
-// What a VM is started from: the XML of its inactive domain, known by its digest.
+// The text that a VM is started from, known by its digest. Its hypervisor decides on the format,
+// and the core does not read it.
 //
-// A state is copied at each entry, and all XML of a cluster is megabytes: so copies share one text,
-// which nobody changes. An entry has no room for a text either: it names one that came before, in
-// parts (vm_entry.hpp).
+// A state is copied at each entry, and the definitions of a cluster are megabytes: so copies share
+// one text, which nobody changes. An entry has no room for a text either: it names one that came
+// before, in parts (vm_entry.hpp).
 #pragma once
 
 #include <cstddef>
@@ -14,14 +15,14 @@
 namespace inquest {
 
 /// Its length is told in two bytes.
-inline constexpr std::size_t domain_xml_bytes_max = std::size_t{60} * 1024;
+inline constexpr std::size_t definition_bytes_max = std::size_t{60} * 1024;
 
-class DomainXml {
+class VmDefinition {
  public:
-    DomainXml() = default;
-    explicit DomainXml(std::string text);
+    VmDefinition() = default;
+    explicit VmDefinition(std::string text);
     /// One whose text is elsewhere.
-    static DomainXml named(std::uint64_t digest, std::uint16_t bytes);
+    static VmDefinition named(std::uint64_t digest, std::uint16_t bytes);
 
     std::uint64_t digest() const { return digest_; }
     std::uint16_t bytes() const { return bytes_; }  ///< 0: there is none
@@ -30,7 +31,7 @@ class DomainXml {
     std::string_view text() const { return text_ ? std::string_view(*text_) : std::string_view(); }
 
     /// The same text, whether it is here or not.
-    friend bool operator==(const DomainXml& a, const DomainXml& b) {
+    friend bool operator==(const VmDefinition& a, const VmDefinition& b) {
         return a.digest_ == b.digest_ && a.bytes_ == b.bytes_;
     }
 

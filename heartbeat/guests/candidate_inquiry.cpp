@@ -1,0 +1,52 @@
+#include "heartbeat/guests/candidate_inquiry.hpp"
+
+namespace inquest::guests {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// A question or a piece that was lost is asked for again.
+constexpr Duration ask_again = 500ms;
+/// Somebody may change the domain: what was told is not asked for again for so long.
+constexpr Duration fresh_for = 1s;
+
+}  // namespace
+
+const wire::CandidateFound* CandidateInquiry::about(const std::string& name, Instant now) {
+    const bool is_old = whole_ && now - answered_ > fresh_for;
+    if (name != name_ || is_old) {
+        name_ = name;
+        so_far_ = {};
+        whole_ = false;
+        asked_ = {};
+    }
+    return whole_ ? &so_far_ : nullptr;
+}
+
+const wire::CandidateFound* CandidateInquiry::known(const std::string& name) const {
+    return whole_ && name == name_ ? &so_far_ : nullptr;
+}
+
+std::optional<wire::CandidateWanted> CandidateInquiry::due(Instant now) {
+    const bool waits = asked_ != Instant{} && now - asked_ < ask_again;
+    if (name_.empty() || whole_ || waits) return std::nullopt;
+    asked_ = now;
+    return wire::CandidateWanted{name_, static_cast<std::uint32_t>(so_far_.definition.size())};
+}
+
+/// A piece of another definition than those before it: the domain was changed meanwhile, and all is
+/// asked for anew.
+void CandidateInquiry::take(const wire::CandidateFound& piece, Instant now) {
+    if (piece.name != name_ || whole_) return;
+    const bool goes_on = piece.offset == so_far_.definition.size() &&
+                         (piece.offset == 0 || piece.digest == so_far_.digest);
+    std::string definition = goes_on ? so_far_.definition + piece.definition : "";
+    so_far_ = piece;
+    so_far_.offset = 0;
+    so_far_.definition = std::move(definition);
+    asked_ = {};
+    answered_ = now;
+    whole_ = goes_on && so_far_.definition.size() == so_far_.definition_bytes;
+}
+
+}  // namespace inquest::guests
