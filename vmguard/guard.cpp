@@ -23,14 +23,15 @@ constexpr Duration examined_each = 10s;
 
 }  // namespace
 
-Guard::Guard(boost::asio::io_context& io, const Settings& settings,
+Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format& format,
              const MakeHypervisor& make_hypervisor, Log log)
     : io_(io),
+      format_(format),
       log_(std::move(log)),
       state_(settings.state),
       notebook_(settings.run),
       lanes_(io),
-      reconciler_(notebook_.found(), std::chrono::seconds(settings.shutdown_seconds),
+      reconciler_(format, notebook_.found(), std::chrono::seconds(settings.shutdown_seconds),
                   read_definitions(state_)),
       hypervisor_(make_hypervisor({
           .listed = [this](const Listing& listing) { see(listing); },

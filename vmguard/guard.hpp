@@ -28,7 +28,7 @@ class Guard {
     using Log = std::function<void(const std::string&)>;
 
     /// Throws Failure where a part of it cannot begin.
-    Guard(boost::asio::io_context& io, const Settings& settings,
+    Guard(boost::asio::io_context& io, const Settings& settings, const Format& format,
           const MakeHypervisor& make_hypervisor, Log log);
 
  private:
@@ -36,7 +36,7 @@ class Guard {
     struct Inquiry {
         std::uint32_t offset = 0;
         Instant asked;
-        std::optional<Candidate> candidate;  ///< as libvirt has shown it
+        std::optional<Candidate> candidate;  ///< as the hypervisor has shown it
     };
 
     void hear(const wire::GuardOrder& order);
@@ -53,6 +53,7 @@ class Guard {
     void tell();
 
     boost::asio::io_context& io_;
+    const Format& format_;
     Log log_;
     std::filesystem::path state_;
     Notebook notebook_;

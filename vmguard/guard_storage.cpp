@@ -3,7 +3,6 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
 #include "vmguard/guard.hpp"
-#include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/storage/identify.hpp"
 
 #include <fmt/format.h>
@@ -14,17 +13,11 @@ namespace {
 constexpr std::size_t inquiries_max = 16;
 
 /// A stopped VM may have its next start on any node, so its firmware state is saved now.
-wire::CandidateFound answer_to(const Offer& offer, std::uint32_t offset,
-                               const std::filesystem::path& state) {
-    wire::CandidateFound answer = appraised(offer, offset, storage::identify);
+wire::CandidateFound answer_to(const Format& format, const Offer& offer, std::uint32_t offset,
+                               const Hypervisor::StorageJob& adopt_firmware) {
+    wire::CandidateFound answer = appraised(format, offer, offset, storage::identify);
     if (!answer.problems.empty()) return answer;
-    const FirmwareState firmware(state, offer.candidate.definition);
-    if (firmware.note().empty()) return answer;
-    answer.notes.push_back(firmware.note());
-    const bool has_no_copy = !offer.agreed || !firmware.missing().empty();
-    if (const std::string trouble = has_no_copy && firmware.has_place() ? firmware.save() : "";
-        !trouble.empty())
-        answer.notes.back() = "Its firmware state (NVRAM, TPM) cannot be saved: " + trouble;
+    if (std::string note = adopt_firmware(); !note.empty()) answer.notes.push_back(std::move(note));
     return answer;
 }
 
@@ -41,12 +34,13 @@ void Guard::ask_storage(const Tasks& tasks) {
         });
     }
     for (const auto& save : tasks.saves) {
-        lanes_.take(uuid_text(save.first), [this, save, state = state_] {
-            return [this, uuid = save.first, trouble = FirmwareState(state, save.second).save()] {
-                reconciler_.saved(uuid, trouble, read_clocks());
-                act_soon();
-            };
-        });
+        lanes_.take(uuid_text(save.first),
+                    [this, uuid = save.first, job = hypervisor_->firmware_saver(save.second)] {
+                        return [this, uuid, trouble = job()] {
+                            reconciler_.saved(uuid, trouble, read_clocks());
+                            act_soon();
+                        };
+                    });
     }
     for (const auto& record : tasks.definitions) {
         lanes_.take("definitions", [this, record, state = state_] {
@@ -77,12 +71,15 @@ void Guard::answer_inquiries() {
         const std::optional<Offer> offer = reconciler_.offer(*inquiry.candidate, inquiry.asked);
         if (!offer) continue;
         inquiry.candidate.reset();
-        lanes_.take("domain " + name, [this, offer, offset = inquiry.offset, state = state_] {
-            return [this, answer = answer_to(*offer, offset, state)] {
-                inquiries_.erase(answer.name);
-                line_.tell(answer);
-            };
-        });
+        const auto job = hypervisor_->firmware_adopter(
+            offer->candidate.definition, offer->agreed ? Guarded::already : Guarded::not_yet);
+        lanes_.take("domain " + name,
+                    [this, offer, offset = inquiry.offset, job, format = &format_] {
+                        return [this, answer = answer_to(*format, *offer, offset, job)] {
+                            inquiries_.erase(answer.name);
+                            line_.tell(answer);
+                        };
+                    });
     }
 }
 

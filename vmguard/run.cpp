@@ -3,6 +3,7 @@
 #include "heartbeat/service/log_line.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/libvirt/hypervisor.hpp"
+#include "vmguard/libvirt/xml/format.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
@@ -30,7 +31,7 @@ int run(const Settings& settings) {
     });
     run_libvirt_events();
     const Guard guard(
-        io, settings,
+        io, settings, libvirt_xml(),
         [&](const Hypervisor::Hearers& hearers) {
             const LibvirtHypervisor::Settings libvirt{settings.libvirt, settings.move,
                                                       settings.state};

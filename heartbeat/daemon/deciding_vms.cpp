@@ -173,7 +173,7 @@ std::string Deciding::find_domain(const std::string& name) {
     if (!guarding_->has_guard())
         return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
     if (guarding_->presence() && !guarding_->presence()->trouble.empty())
-        return refused(guarding_->presence()->trouble, "see `systemctl status libvirtd`");
+        return refused(guarding_->presence()->trouble, "see `journalctl -u inquest-guardd`");
     return domain_reply(guarding_->find(name));
 }
 

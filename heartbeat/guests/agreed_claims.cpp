@@ -1,6 +1,7 @@
 #include "heartbeat/guests/agreed_claims.hpp"
 
 #include "heartbeat/wire/binary_text.hpp"
+#include "vmguard/domain/back_end.hpp"
 
 namespace inquest::guests {
 
@@ -8,7 +9,9 @@ domain::Claims agreed_claims(const GuardedVms& vms) {
     domain::Claims claims;
     for (const GuardedVm& vm : vms.list) {
         const domain::Claimant claimant{claims, wire::uuid_text(vm.uuid), vm.name};
-        claimant.claim_agreed(vm.settings.disks, domain::disks_of(vm.settings.definition.text()));
+        const std::string_view definition = vm.settings.definition.text();
+        claimant.claim_agreed(vm.settings.disks,
+                              domain::back_end_of(definition).disks_of(definition));
     }
     return claims;
 }

@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/wire/binary_text.hpp"
+#include "vmguard/domain/back_end.hpp"
 
 #include <fmt/format.h>
 
@@ -37,7 +38,7 @@ std::string other_node(const ClusterState& state, MemberId id) {
 std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUuid& uuid,
                                            std::string_view definition) {
     const auto taken = domain::collision(agreed_claims(state.vms), wire::uuid_text(uuid),
-                                         domain::disks_of(definition),
+                                         domain::back_end_of(definition).disks_of(definition),
                                          [](const domain::Source&) { return domain::Identity{}; });
     if (!taken) return std::nullopt;
     return refused(to_text(*taken), domain::collision_remedy).value();

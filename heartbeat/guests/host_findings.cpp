@@ -1,5 +1,7 @@
 #include "heartbeat/guests/host_findings.hpp"
 
+#include "vmguard/domain/back_end.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -53,24 +55,24 @@ std::string listed(std::vector<std::string> names) {
     return others == 0 ? list : fmt::format("{} and {} more", list, others);
 }
 
-HostFinding finding(What what, const std::string& about, const std::string& vms) {
+HostFinding finding(const domain::BackEnd& back_end, What what, const std::string& about,
+                    const std::string& vms) {
     const auto cannot = [&](const std::string& why, std::string remedy) {
         return HostFinding{fmt::format("{} cannot run here: {}", vms, why), std::move(remedy)};
     };
     const auto harmed = [&](const std::string& why) {
-        return HostFinding{fmt::format("{}: {}", vms, why),
-                           "correct that with `virsh edit` on the node that runs it"};
+        return HostFinding{
+            fmt::format("{}: {}", vms, why),
+            fmt::format("correct that with {} on the node that runs it", back_end.remedies.edit)};
     };
     switch (what) {
         case What::no_network:
-            return cannot(fmt::format("libvirt has no network {} on this node", about),
-                          "define it here as on the other nodes: `virsh net-define`");
+            return cannot(fmt::format("{} has no network {} on this node", back_end.name, about),
+                          fmt::format("define it here as on the other nodes: {}",
+                                      back_end.remedies.define_network));
         case What::idle_network:
-            return cannot(
-                fmt::format("the network {} is not started", about),
-                fmt::format("`virsh net-start {0}`, and `virsh net-autostart {0}` for the "
-                            "next boot",
-                            about));
+            return cannot(fmt::format("the network {} is not started", about),
+                          fmt::format(fmt::runtime(back_end.remedies.start_network), about));
         case What::no_link:
             return cannot(fmt::format("this node has no bridge or card {}", about),
                           "set it up here under the same name as on the other nodes");
@@ -78,23 +80,23 @@ HostFinding finding(What what, const std::string& about, const std::string& vms)
             return cannot(fmt::format("{} is not there on this node", about),
                           "mount or install here what the other nodes have");
         case What::own_disk:
-            return cannot(fmt::format("{} is on storage of this node alone", about),
-                          "mount the shared storage there; until then another disk stands in its "
-                          "place");
+            return cannot(
+                fmt::format("{} is on storage of this node alone", about),
+                "mount the shared storage there; until then another disk stands in its place");
         case What::no_volume:
             return cannot(
-                fmt::format("libvirt finds no volume {} on this node", about),
-                "define and start its pool here: `virsh pool-define`, `virsh pool-start`");
+                fmt::format("{} finds no volume {} on this node", back_end.name, about),
+                fmt::format("define and start its pool here: {}", back_end.remedies.define_pool));
         case What::no_secret:
-            return cannot(
-                fmt::format("libvirt lacks the secret {}, which opens its storage", about),
-                "define it here and give it its value: `virsh secret-define`, `virsh "
-                "secret-set-value`");
+            return cannot(fmt::format("{} lacks the secret {}, which opens its storage",
+                                      back_end.name, about),
+                          fmt::format("define it here and give it its value: {}",
+                                      back_end.remedies.define_secret));
         case What::no_machine: return cannot(about, "install the QEMU that the other nodes have");
         case What::no_processor:
-            return cannot(about,
-                          "give it a processor that all nodes have (`virsh edit`: <cpu>), "
-                          "or name the nodes that have it: `--nodes`");
+            return cannot(about, fmt::format("give it a processor that all nodes have ({}), or "
+                                             "name the nodes that have it: `--nodes`",
+                                             back_end.remedies.choose_processor));
         case What::other_disk:
             return cannot(fmt::format("{} is another disk on this node than the agreed one", about),
                           "name the disk by /dev/disk/by-id; if it was replaced, run `inquest vm "
@@ -120,23 +122,25 @@ HostFinding finding(What what, const std::string& about, const std::string& vms)
             return {fmt::format("{}: this node finds no shared copy of its {} state, which a "
                                 "failover would lose",
                                 vms, about),
-                    "mount shared storage at /var/lib/libvirt/inquest/shared on each node, and run "
-                    "the VM where it ran last"};
+                    fmt::format("{}, and run the VM where it ran last",
+                                back_end.remedies.share_firmware_state)};
         case What::starts_itself:
-            return {fmt::format("{}: libvirt would start it by itself at boot", vms),
-                    "`virsh autostart --disable` it: the cluster starts it"};
+            return {fmt::format("{}: {} would start it by itself at boot", vms, back_end.name),
+                    fmt::format("{}: the cluster starts it", back_end.remedies.disable_autostart)};
         case What::outlives_shutdown:
-            return harmed(about +
-                          " has libvirt start it again whenever it is shut down, so that "
-                          "only cutting its power stops it");
+            return harmed(
+                fmt::format("{} has {} start it again whenever it is shut down, so that only "
+                            "cutting its power stops it",
+                            about, back_end.name));
         case What::ends_with_reboot:
             return harmed(about + " ends it whenever it reboots, which counts as a failure");
         case What::restarts_uncounted:
-            return harmed(about + " has libvirt start it again after a crash, past --max-restarts");
+            return harmed(fmt::format("{} has {} start it again after a crash, past --max-restarts",
+                                      about, back_end.name));
         case What::stays_crashed:
             return harmed(about +
-                          " keeps a crashed guest to be looked at, but the cluster ends it "
-                          "and starts it anew: coredump-destroy keeps its memory");
+                          " keeps a crashed guest to be looked at, but the cluster ends it and "
+                          "starts it anew: coredump-destroy keeps its memory");
     }
     return {};
 }
@@ -145,17 +149,24 @@ HostFinding finding(What what, const std::string& about, const std::string& vms)
 
 std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const ClusterState& state,
                                        MemberId self) {
-    std::map<std::pair<What, std::string>, std::vector<std::string>> causes;
+    struct Affected {
+        const domain::BackEnd* back_end = nullptr;
+        std::vector<std::string> vms;
+    };
+    std::map<std::pair<What, std::string>, Affected> causes;
     for (const wire::VmFault& fault : fitness.faults) {
         const GuardedVm* vm = state.vms.vm(fault.vm);
         if (vm == nullptr || (is_lacking(fault.what) && !may_run_at(*vm, self))) continue;
         // A person who names the nodes has looked at their devices.
         if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
-        causes[{fault.what, fault.about}].push_back(vm->name);
+        Affected& affected = causes[{fault.what, fault.about}];
+        affected.back_end = &domain::back_end_of(vm->settings.definition.text());
+        affected.vms.push_back(vm->name);
     }
     std::vector<HostFinding> findings;
-    for (const auto& [cause, names] : causes)
-        findings.push_back(finding(cause.first, cause.second, listed(names)));
+    for (const auto& [cause, affected] : causes)
+        findings.push_back(
+            finding(*affected.back_end, cause.first, cause.second, listed(affected.vms)));
     for (const GuardedVm& vm : state.vms.list) {
         const auto failed = std::find_if(
             vm.failures.rbegin(), vm.failures.rend(),

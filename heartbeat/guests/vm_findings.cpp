@@ -2,6 +2,7 @@
 
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/guests/vm_view.hpp"
+#include "vmguard/domain/back_end.hpp"
 
 #include <fmt/format.h>
 
@@ -10,14 +11,17 @@ namespace {
 
 using Remark = wire::VmRemark::What;
 
+const domain::Remedies& remedies_for(const GuardedVm& vm) {
+    return domain::back_end_of(vm.settings.definition.text()).remedies;
+}
+
 VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
     const std::string node = name_of(state, vm.drift.member);
     if (vm.drift.what == VmDrift::What::unreachable)
         return {"unreachable", node,
                 fmt::format("only {} reaches its disks ({}), so it cannot fail over", node,
                             vm.drift.about),
-                "move them to shared storage: `virsh blockcopy --pivot`, or `virsh blockcommit "
-                "--pivot` for a snapshot"};
+                fmt::format("move them to shared storage: {}", remedies_for(vm).move_disks)};
     const bool is_left = !is_owned(state, vm);
     return {"changing", node,
             fmt::format("its disks are changing on {} ({})", node, vm.drift.about),
@@ -42,11 +46,10 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                 "stray-edit", node,
                 fmt::format("its definition on {} has a change that the cluster has not taken over",
                             node),
-                fmt::format(
-                    "edit it where it runs; `virsh undefine --keep-nvram {0}` on {1} drops the "
-                    "change, and `inquest vm guard {0}` there takes it over while the VM is "
-                    "stopped",
-                    vm.name, node),
+                fmt::format("edit it where it runs; {2} on {1} drops the change, and `inquest vm "
+                            "guard {0}` there takes it over while the VM is stopped",
+                            vm.name, node,
+                            fmt::format(fmt::runtime(remedies_for(vm).drop_edit), vm.name)),
                 false};
         case Remark::not_agreed:
             return {"not-agreed", node,
@@ -58,12 +61,12 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
         case Remark::live_only:
             return {"live-only", node,
                     fmt::format("it runs with {}, which its next start lacks", about),
-                    "make the same change with `--config`, if it is to last", false};
+                    fmt::format("{}, if it is to last", remedies_for(vm).keep_live_change), false};
         case Remark::cached:
             return {"cached", node,
                     fmt::format("{} caches the writes to {}, and may write them after a failover",
                                 node, about),
-                    "attach the disk with `--cache none`, or restart the VM"};
+                    fmt::format("{}, or restart the VM", remedies_for(vm).bypass_cache)};
         case Remark::firmware:
             return {"firmware", node, "another node would start it without its NVRAM or TPM state",
                     about};

@@ -174,8 +174,7 @@ Read read_recovery(const Json& value, Request& request) {
 
 Read read_vm(const Json& value, Request& request) {
     if (!value.is_string() || !is_printable_name(value.get_ref<const std::string&>()))
-        return refused("`vm` is not the name of a VM",
-                       "give the name as `virsh list --all` has it");
+        return refused("`vm` is not the name of a VM", "give the name as the hypervisor lists it");
     request.vm = value.get<std::string>();
     return {};
 }

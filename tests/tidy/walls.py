@@ -62,10 +62,11 @@ MAY_INCLUDE = {
     "sim_story": ["sim_world"],
     "sim_swarm": ["sim_judges"],
     "sim_whatif": ["sim_world"],
-    "sim_world": ["guests", "machine", "vmguard_rules"],
+    "sim_world": ["guests", "libvirt_xml", "machine"],
     "vmguard": ["vmguard_libvirt"],
     "domain": ["core_cluster"],
-    "vmguard_libvirt": ["files", "service", "storage", "vmguard_rules"],
+    "vmguard_libvirt": ["files", "libvirt_xml", "service", "storage"],
+    "libvirt_xml": ["vmguard_rules"],
     "vmguard_rules": ["domain", "wire"],
     "storage": ["domain"],
 }

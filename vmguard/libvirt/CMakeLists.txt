@@ -1,3 +1,5 @@
+add_subdirectory(xml)
+
 inquest_module(inquest_vmguard_libvirt
-               USES inquest_files inquest_service inquest_storage inquest_vmguard_rules
+               USES inquest_files inquest_libvirt_xml inquest_service inquest_storage
                LIBS asio PkgConfig::LIBVIRT fmt::fmt Threads::Threads)

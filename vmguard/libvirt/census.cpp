@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/census.hpp"
 
 #include "heartbeat/service/clocks.hpp"
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 
 #include <algorithm>
 #include <array>

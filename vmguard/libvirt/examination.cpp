@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/examination.hpp"
 
 #include "vmguard/libvirt/firmware_state.hpp"
-#include "vmguard/rules/needs.hpp"
+#include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/rules/note.hpp"
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/shared_file.hpp"

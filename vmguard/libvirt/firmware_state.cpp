@@ -2,8 +2,8 @@
 
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/files/own_file.hpp"
+#include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/rules/hook_question.hpp"
-#include "vmguard/rules/needs.hpp"
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/shared_file.hpp"
 

@@ -2,9 +2,10 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/libvirt/examination.hpp"
+#include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/move.hpp"
 #include "vmguard/libvirt/start.hpp"
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -209,6 +210,24 @@ void LibvirtHypervisor::examine(const std::vector<Examined>& vms) {
         ear->tell(&Hearers::examined,
                   connection ? libvirt_examination(connection, vms, state) : std::nullopt);
     });
+}
+
+Hypervisor::StorageJob LibvirtHypervisor::firmware_saver(const std::string& definition) const {
+    return
+        [definition, state = settings_.state] { return FirmwareState(state, definition).save(); };
+}
+
+Hypervisor::StorageJob LibvirtHypervisor::firmware_adopter(const std::string& definition,
+                                                           Guarded guarded) const {
+    return [definition, guarded, state = settings_.state] {
+        const FirmwareState firmware(state, definition);
+        const std::string note = firmware.note();
+        if (note.empty() || !firmware.has_place()) return note;
+        const bool has_no_copy = guarded == Guarded::not_yet || !firmware.missing().empty();
+        const std::string trouble = has_no_copy ? firmware.save() : "";
+        return trouble.empty() ? note
+                               : "Its firmware state (NVRAM, TPM) cannot be saved: " + trouble;
+    };
 }
 
 }  // namespace inquest::vmguard

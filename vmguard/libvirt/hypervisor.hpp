@@ -35,6 +35,8 @@ class LibvirtHypervisor : public Hypervisor {
     void carry_out(const Order& order) override;
     void find(const std::string& name) override;
     void examine(const std::vector<Examined>& vms) override;
+    StorageJob firmware_saver(const std::string& definition) const override;
+    StorageJob firmware_adopter(const std::string& definition, Guarded guarded) const override;
 
  private:
     struct Ear;  ///< where answers go, until this object ends

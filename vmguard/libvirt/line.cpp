@@ -1,6 +1,6 @@
 #include "vmguard/libvirt/line.hpp"
 
-#include "vmguard/rules/start_failure.hpp"
+#include "vmguard/libvirt/xml/start_failure.hpp"
 
 #include <fmt/format.h>
 

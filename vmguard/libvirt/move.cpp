@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/move.hpp"
 
 #include "vmguard/libvirt/line.hpp"
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 
 #include <memory>
 

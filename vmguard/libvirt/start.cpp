@@ -2,9 +2,9 @@
 
 #include "heartbeat/files/own_file.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
-#include "vmguard/rules/definition_xml.hpp"
-#include "vmguard/rules/domain_xml.hpp"
-#include "vmguard/rules/start_failure.hpp"
+#include "vmguard/libvirt/xml/comparing.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/libvirt/xml/start_failure.hpp"
 #include "vmguard/storage/identify.hpp"
 
 #include <fmt/format.h>

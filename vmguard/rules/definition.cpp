@@ -1,6 +1,6 @@
 #include "vmguard/rules/definition.hpp"
 
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/rules/format.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
 #include <fmt/format.h>
@@ -18,8 +18,9 @@ bool is_drifted(const wire::VmDuty& duty) { return duty.drift != VmDrift::What::
 /// The rules of definition.hpp, applied to one sighting.
 class Tracker {
  public:
-    Tracker(Definition& definition, const Sighting& sighting)
-        : it_(definition),
+    Tracker(const Format& format, Definition& definition, const Sighting& sighting)
+        : format_(format),
+          it_(definition),
           duty_(sighting.duty),
           agreed_(sighting.agreed),
           domain_(sighting.domain),
@@ -47,7 +48,7 @@ class Tracker {
  private:
     const std::string& current() const { return it_.current.empty() ? agreed_ : it_.current; }
     void become(const std::string& text) {
-        if (text != current()) it_.current = as_guarded(text);
+        if (text != current()) it_.current = format_.as_guarded(text);
     }
     bool counts_edits() const {
         // The ledger may still name this node's last boot as the owner.
@@ -58,7 +59,7 @@ class Tracker {
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.
     bool knows_its_drift() const {
-        return it_.drifted || (it_.unagreed && !moved_disks(agreed_, current()).empty());
+        return it_.drifted || (it_.unagreed && !moved_disks(format_, agreed_, current()).empty());
     }
 
     /// No: another node has had the VM, or a person has decided for the agreed definition.
@@ -71,8 +72,8 @@ class Tracker {
     }
 
     void give_up() {
-        const bool is_lost = it_.unagreed && !is_same_definition(it_.current, agreed_);
-        if (is_lost) it_.pending.merge(differing_disks(agreed_, it_.current));
+        const bool is_lost = it_.unagreed && !format_.is_same_definition(it_.current, agreed_);
+        if (is_lost) it_.pending.merge(format_.differing_disks(agreed_, it_.current));
         if (is_lost || !it_.pending.empty()) set_aside();
         it_.current.clear();
         it_.unsure = it_.drifted = false;
@@ -87,12 +88,12 @@ class Tracker {
     /// rewrites a definition that migrates, which is no edit.
     void adopt_running() {
         if (domain_.defined.empty()) return;
-        if (!it_.seen && !domain_.handover) become(with_disks(domain_.defined, current()));
+        if (!it_.seen && !domain_.handover) become(format_.with_disks(domain_.defined, current()));
         it_.seen = domain_.defined;
         it_.stray_edit = false;
         it_.pending.clear();
-        const std::vector<Disk> known = domain::disks_of(current());
-        for (const Disk& disk : domain::disks_of(domain_.defined)) {
+        const std::vector<Disk> known = format_.disks_of(current());
+        for (const Disk& disk : format_.disks_of(domain_.defined)) {
             if (domain::disk_at(known, disk.target) == nullptr) it_.pending.insert(disk.target);
         }
     }
@@ -108,8 +109,8 @@ class Tracker {
         if (defined.empty()) return;
         const std::string before = std::exchange(*it_.seen, defined);
         const bool has_migrated_in = runs_ && !ours_ && domain_.handover;
-        if (!has_migrated_in && !is_same_definition(before, defined)) take_edit(before);
-        if (it_.rests_on == duty_.domain || !is_same_definition(defined, agreed_)) return;
+        if (!has_migrated_in && !format_.is_same_definition(before, defined)) take_edit(before);
+        if (it_.rests_on == duty_.domain || !format_.is_same_definition(defined, agreed_)) return;
         it_.rests_on = duty_.domain;
         it_.stray_edit = false;
         it_.pending.clear();
@@ -117,31 +118,31 @@ class Tracker {
 
     void take_edit(const std::string& before) {
         const std::string& defined = domain_.defined;
-        it_.pending.merge(differing_disks(before, defined));
+        it_.pending.merge(format_.differing_disks(before, defined));
         if (!counts_edits()) return set_aside();
         // A snapshot changes the disks alone. The rest then stays as agreed, without the additions
         // of this node's libvirt, which an older one may not read.
-        if (!is_same_definition(with_disks(before, defined), defined))
-            become(with_disks(defined, current()));
+        if (!format_.is_same_definition(format_.with_disks(before, defined), defined))
+            become(format_.with_disks(defined, current()));
     }
 
     void apply_pending(Targets targets) {
-        become(with_disks(current(), it_.seen.value_or(""), targets));
+        become(format_.with_disks(current(), it_.seen.value_or(""), targets));
         std::erase_if(it_.pending, [&](const std::string& one) { return targets.contains(one); });
     }
 
     void follow_running() {
         const std::string& live = domain_.live;
         if (live.empty()) return;
-        const Targets apart = differing_disks(domain_.defined, live);
+        const Targets apart = format_.differing_disks(domain_.defined, live);
         Targets in_effect = it_.pending;
         std::erase_if(in_effect, [&](const std::string& one) { return apart.contains(one); });
         apply_pending(std::move(in_effect));
-        const Targets moved = differing_disks(current(), live);
-        become(with_disks(current(), live, moved));
-        const std::vector<Disk> defined = domain::disks_of(domain_.defined);
+        const Targets moved = format_.differing_disks(current(), live);
+        become(format_.with_disks(current(), live, moved));
+        const std::vector<Disk> defined = format_.disks_of(domain_.defined);
         it_.unsure = false;
-        for (const Disk& disk : domain::disks_of(live)) {
+        for (const Disk& disk : format_.disks_of(live)) {
             const Disk* edited = domain::disk_at(defined, disk.target);
             // An old file that was defined again names the image below a snapshot.
             const bool is_older =
@@ -155,12 +156,14 @@ class Tracker {
 
     void conclude() {
         it_.epoch = duty_.epoch;
-        it_.unagreed = !is_same_definition(current(), agreed_);
+        it_.unagreed = !format_.is_same_definition(current(), agreed_);
         if (!ours_) return;
-        it_.drifted = is_drifted(duty_) && (it_.unsure || !block_jobs(domain_.live).empty() ||
-                                            !moved_disks(agreed_, current()).empty());
+        it_.drifted =
+            is_drifted(duty_) && (it_.unsure || !block_jobs(format_, domain_.live).empty() ||
+                                  !moved_disks(format_, agreed_, current()).empty());
     }
 
+    const Format& format_;
     Definition& it_;
     const wire::VmDuty& duty_;
     const std::string& agreed_;
@@ -171,8 +174,8 @@ class Tracker {
 
 }  // namespace
 
-void track(Definition& definition, const Sighting& sighting) {
-    Tracker(definition, sighting).look();
+void track(const Format& format, Definition& definition, const Sighting& sighting) {
+    Tracker(format, definition, sighting).look();
 }
 
 void note_written(Definition& definition, const wire::VmDuty& duty, const std::string& defined) {
@@ -183,16 +186,16 @@ void note_written(Definition& definition, const wire::VmDuty& duty, const std::s
     definition.since = duty.since;
 }
 
-std::string offered(const Definition& definition, const std::string& agreed,
+std::string offered(const Format& format, const Definition& definition, const std::string& agreed,
                     const std::string& defined) {
     if (definition.stray_edit)
-        return with_disks(with_disks(defined, agreed), defined, definition.pending);
-    if (definition.rests_on == 0) return with_disks(defined, agreed);
+        return format.with_disks(format.with_disks(defined, agreed), defined, definition.pending);
+    if (definition.rests_on == 0) return format.with_disks(defined, agreed);
     return definition.unagreed ? definition.current : agreed;
 }
 
-std::string moved_disks(std::string_view agreed, std::string_view current) {
-    const std::vector<Disk> before = domain::disks_of(agreed), after = domain::disks_of(current);
+std::string moved_disks(const Format& format, std::string_view agreed, std::string_view current) {
+    const std::vector<Disk> before = format.disks_of(agreed), after = format.disks_of(current);
     std::vector<std::string> moved;
     for (const Disk& disk : after) {
         const Disk* known = domain::disk_at(before, disk.target);
@@ -206,9 +209,9 @@ std::string moved_disks(std::string_view agreed, std::string_view current) {
     return fmt::format("{}", fmt::join(moved, ", "));
 }
 
-std::string block_jobs(std::string_view live) {
+std::string block_jobs(const Format& format, std::string_view live) {
     std::vector<std::string> jobs;
-    for (const Disk& disk : domain::disks_of(live)) {
+    for (const Disk& disk : format.disks_of(live)) {
         if (disk.mirror != domain::Source{})
             jobs.push_back(disk.target + " to " + domain::text_of(disk.mirror));
     }

@@ -9,7 +9,7 @@
 #pragma once
 
 #include "heartbeat/wire/guard_line.hpp"
-#include "vmguard/rules/definition_xml.hpp"
+#include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>
@@ -43,20 +43,20 @@ struct Sighting {
     const ListedVm& domain;     ///< off and without XML where libvirt has none
 };
 
-void track(Definition& definition, const Sighting& sighting);
+void track(const Format& format, Definition& definition, const Sighting& sighting);
 
 /// The guard has defined the VM for a start; `defined` is what libvirt has made of that.
 void note_written(Definition& definition, const wire::VmDuty& duty, const std::string& defined);
 
 /// The XML for `inquest vm guard` of a VM that is guarded already. The command takes a stray edit
 /// over, and never the outdated disks of the definition in which that edit was made.
-std::string offered(const Definition& definition, const std::string& agreed,
+std::string offered(const Format& format, const Definition& definition, const std::string& agreed,
                     const std::string& defined);
 
 /// The disks, without drives, that are new, gone or elsewhere: "vda is file /srv/web.nightly".
-std::string moved_disks(std::string_view agreed, std::string_view current);
+std::string moved_disks(const Format& format, std::string_view agreed, std::string_view current);
 /// The block jobs that may pivot: "a block job copies vda to file /srv/new/web".
-std::string block_jobs(std::string_view live);
+std::string block_jobs(const Format& format, std::string_view live);
 
 std::string to_text(const Definition& definition);
 std::optional<Definition> parse_definition(std::string_view text);

@@ -1,6 +1,6 @@
 // The form of a Definition on the guard's disk: one XML element, in format 1.
+#include "vmguard/domain/xml_document.hpp"
 #include "vmguard/rules/definition.hpp"
-#include "vmguard/rules/xml_document.hpp"
 
 namespace inquest::vmguard {
 namespace {

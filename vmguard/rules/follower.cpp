@@ -1,7 +1,6 @@
 #include "vmguard/rules/follower.hpp"
 
-#include "vmguard/rules/domain_xml.hpp"
-#include "vmguard/rules/needs.hpp"
+#include "vmguard/rules/format.hpp"
 
 #include <fmt/format.h>
 
@@ -75,10 +74,11 @@ const std::string& Follower::current(const LocalVm& guest) const {
     return definition_.unagreed ? definition_.current : guest.text.definition;
 }
 
-Order Follower::start(const LocalVm& guest) const {
+Order Follower::start(const Format& format, const LocalVm& guest) const {
     // An edit of a disk that was made before a migration is no longer known as one.
-    const bool names_other_disks = definition_.rests_on == guest.duty->domain &&
-                                   !differing_disks(look_.domain.defined, current(guest)).empty();
+    const bool names_other_disks =
+        definition_.rests_on == guest.duty->domain &&
+        !format.differing_disks(look_.domain.defined, current(guest)).empty();
     return {.deed = Deed::start,
             .uuid = guest.uuid,
             .definition = current(guest),
@@ -92,16 +92,16 @@ void Follower::look_at(const LocalVm& guest, const Step& step) {
     const ListedVm& domain = guest.domain ? *guest.domain : none;
     if (look_.duty == guest.duty && look_.domain == domain) return;
     const std::string before = definition_.current;
-    track(definition_, {*guest.duty, guest.text.definition, domain});
+    track(step.format, definition_, {*guest.duty, guest.text.definition, domain});
     const bool runs = is_ours(*guest.duty) && !domain.live.empty();
     Look look{.duty = guest.duty,
               .domain = domain,
-              .disks = domain::disks_of(runs ? domain.live : current(guest)),
-              .agreed_disks = domain::disks_of(guest.text.definition),
-              .moved = moved_disks(guest.text.definition, current(guest)),
-              .jobs = block_jobs(domain.live),
-              .only_live = runs ? only_live(domain.live, current(guest)) : "",
-              .has_firmware_state = !firmware_files(current(guest)).empty()};
+              .disks = step.format.disks_of(runs ? domain.live : current(guest)),
+              .agreed_disks = step.format.disks_of(guest.text.definition),
+              .moved = moved_disks(step.format, guest.text.definition, current(guest)),
+              .jobs = block_jobs(step.format, domain.live),
+              .only_live = runs ? step.format.only_live(domain.live, current(guest)) : "",
+              .has_firmware_state = step.format.has_firmware_state(current(guest))};
     const bool is_same_owner = look_.duty && look_.duty->since == guest.duty->since;
     if (!is_same_owner || before != definition_.current || look.jobs != look_.jobs)
         changed_ = step.now;
@@ -114,7 +114,7 @@ bool Follower::is_reached(const Step& step) const {
     const std::set<domain::Source> agreed = sources_of(look_.agreed_disks);
     const std::vector<std::uint64_t>& reached = step.duty.heard.reached;
     bool all = true;
-    for (const domain::Source& source : sources_of(domain::disks_of(definition_.current))) {
+    for (const domain::Source& source : sources_of(step.format.disks_of(definition_.current))) {
         if (agreed.contains(source)) continue;
         const domain::Identity* identity = step.identities.of(source, step.now, new_identity_lasts);
         const std::string name = domain::text_of(source);
@@ -158,7 +158,7 @@ wire::DefinitionProposal Follower::proposal(const LocalVm& guest, const Step& st
     const bool differs = definition_.unagreed || next.disks != duty.disks;
     if (!differs || current(guest).size() > definition_bytes_max) return next;
     next.definition = current(guest);
-    const Size size = size_of(next.definition);
+    const Size size = step.format.size_of(next.definition);
     next.memory_mib = size.memory_mib;
     next.vcpus = size.vcpus;
     return next;
@@ -213,7 +213,7 @@ void Follower::remark(const LocalVm& guest, const Step& step) const {
         say(Remark::not_agreed, look_.moved);
     if (!look_.only_live.empty()) say(Remark::live_only, look_.only_live);
     if (!save_trouble_.empty()) say(Remark::firmware, save_trouble_);
-    const std::vector<std::string> cached = cached_disks(look_.disks);
+    const std::vector<std::string> cached = step.format.cached_disks(look_.disks);
     if (!cached.empty()) say(Remark::cached, fmt::format("{}", fmt::join(cached, ", ")));
 }
 

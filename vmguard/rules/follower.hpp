@@ -27,6 +27,7 @@ inline constexpr Duration agreement_patience = std::chrono::seconds(15);
 class Follower {
  public:
     struct Step {
+        const Format& format;
         Instant now;
         const wire::Duty& duty;
         Identities& identities;
@@ -46,7 +47,7 @@ class Follower {
     void saved(const std::string& trouble);
 
     /// A start of the VM as it is; its definition is not checked yet.
-    Order start(const LocalVm& guest) const;
+    Order start(const Format& format, const LocalVm& guest) const;
     /// The disks that it is started from or runs on.
     const std::vector<domain::Disk>& disks() const { return look_.disks; }
     const std::vector<domain::Disk>& agreed_disks() const { return look_.agreed_disks; }

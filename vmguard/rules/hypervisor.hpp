@@ -1,5 +1,5 @@
 // What a hypervisor is to the guard: a list of what is there, and a few things that can be asked of
-// it. libvirt stands behind it (hypervisor.hpp); another may.
+// it. vmguard/libvirt is one; format.hpp is the pure half of a back end.
 //
 // No call here waits: each answer comes later, on the thread that owns the hearers. A hypervisor
 // that is silent or restarts is not a lost guest, so a Listing that fails says only that.
@@ -126,6 +126,8 @@ struct Examined {
 /// Nothing: the hypervisor has not answered to the end.
 using ExaminedFaults = std::optional<wire::Fitness>;
 
+enum class Guarded : std::uint8_t { not_yet, already };
+
 class Hypervisor {
  public:
     struct Hearers {
@@ -148,6 +150,14 @@ class Hypervisor {
     virtual void find(const std::string& name) = 0;
     /// What keeps them from running here, or would harm them, follows once.
     virtual void examine(const std::vector<Examined>& vms) = 0;
+
+    /// A job that may wait for storage. The guard runs it on another thread, where it may outlive
+    /// the hypervisor.
+    using StorageJob = std::function<std::string()>;
+    /// Saves the VM's NVRAM and TPM state where other nodes find it. Returns the error, if any.
+    virtual StorageJob firmware_saver(const std::string& definition) const = 0;
+    /// The same for `inquest vm guard`. Returns a note for the person, if there is one.
+    virtual StorageJob firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
 };
 
 }  // namespace inquest::vmguard

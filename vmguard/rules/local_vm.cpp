@@ -1,6 +1,6 @@
 #include "vmguard/rules/local_vm.hpp"
 
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/rules/format.hpp"
 
 #include <fmt/format.h>
 
@@ -222,11 +222,11 @@ Judgement foreign(const LocalVm& guest) {
 }
 
 /// A guest that migrates in carries the mark of its hand-over. Any other was started here by hand.
-Judgement arriving(const LocalVm& guest) {
+Judgement arriving(const LocalVm& guest, const Ground& ground) {
     if (!guest.is_active()) return as_it_is(guest, "");
     const ListedVm& domain = *guest.domain;
     const bool is_stray = domain.is == Is::running && !domain.handover && !domain.live.empty() &&
-                          domain.live.find(handover_uri) == std::string::npos;
+                          !ground.format.was_handed_over(domain.live);
     return is_stray ? foreign(guest) : as_it_is(guest, "it comes in");
 }
 
@@ -256,7 +256,7 @@ Judgement by_part(const LocalVm& guest, const Ground& ground) {
         case wire::VmPart::foreign: return foreign(guest);
         case wire::VmPart::unowned: return unowned(guest, ground);
         case wire::VmPart::leave: return left(guest, ground);
-        case wire::VmPart::arrive: return arriving(guest);
+        case wire::VmPart::arrive: return arriving(guest, ground);
     }
     return {};
 }

@@ -7,6 +7,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/wire/guard_line.hpp"
+#include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/note.hpp"
 
@@ -34,6 +35,7 @@ inline constexpr Duration storage_settles = std::chrono::seconds(5);
 
 /// What holds for all guests of this node.
 struct Ground {
+    const Format& format;
     Instant now;
     bool leased = false;
     bool condemned = false;

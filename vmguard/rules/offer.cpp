@@ -1,7 +1,6 @@
 #include "vmguard/rules/offer.hpp"
 
-#include "vmguard/rules/domain_xml.hpp"
-#include "vmguard/rules/needs.hpp"
+#include "vmguard/rules/format.hpp"
 #include "vmguard/rules/note.hpp"
 
 #include <fmt/format.h>
@@ -50,19 +49,19 @@ std::string note_on(const Need& need, const domain::Identify& identify) {
 
 }  // namespace
 
-wire::CandidateFound appraised(const Offer& offer, std::uint32_t offset,
+wire::CandidateFound appraised(const Format& format, const Offer& offer, std::uint32_t offset,
                                const domain::Identify& identify) {
-    wire::CandidateFound answer = found(offer.candidate, offset);
+    wire::CandidateFound answer = format.found(offer.candidate, offset);
     const auto add = [](std::vector<std::string>& texts, std::string text) {
         if (!text.empty()) texts.push_back(std::move(text));
     };
-    const std::vector<domain::Disk> disks = domain::disks_of(offer.candidate.definition);
+    const std::vector<domain::Disk> disks = format.disks_of(offer.candidate.definition);
     for (const domain::Disk& disk : disks)
         add(answer.problems, problem_of(offer, disk, identify(disk.source)));
     if (const auto taken = domain::collision(offer.claims, uuid_text(answer.uuid), disks, identify))
         add(answer.problems, to_text(*taken) + ": " + domain::collision_remedy);
     answer.disks = domain::agreed_disks(disks, identify);
-    for (const Need& need : needs_of(offer.candidate.definition).things)
+    for (const Need& need : format.things_needed(offer.candidate.definition))
         add(answer.notes, note_on(need, identify));
     return answer;
 }

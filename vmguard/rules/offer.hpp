@@ -4,6 +4,7 @@
 
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/domain/claims.hpp"
+#include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>
@@ -20,7 +21,7 @@ struct Offer {
 };
 
 /// With the piece of the definition from `offset` on.
-wire::CandidateFound appraised(const Offer& offer, std::uint32_t offset,
+wire::CandidateFound appraised(const Format& format, const Offer& offer, std::uint32_t offset,
                                const domain::Identify& identify);
 
 }  // namespace inquest::vmguard

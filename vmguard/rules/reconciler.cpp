@@ -1,7 +1,6 @@
 #include "vmguard/rules/reconciler.hpp"
 
-#include "vmguard/rules/domain_xml.hpp"
-#include "vmguard/rules/start_failure.hpp"
+#include "vmguard/rules/format.hpp"
 
 #include <fmt/format.h>
 
@@ -55,8 +54,9 @@ std::string quoted(const std::string& why) {
 
 }  // namespace
 
-Reconciler::Reconciler(const Notes& before, Duration shutdown_grace, const Definitions& definitions)
-    : shutdown_grace_(shutdown_grace), notes_(before), wanted_(before) {
+Reconciler::Reconciler(const Format& format, const Notes& before, Duration shutdown_grace,
+                       const Definitions& definitions)
+    : format_(&format), shutdown_grace_(shutdown_grace), notes_(before), wanted_(before) {
     for (const auto& [uuid, note] : before) {
         LocalVm& guest = care(uuid).guest;
         guest.note = note;
@@ -79,7 +79,8 @@ Reconciler::Care& Reconciler::care(const VmUuid& uuid) {
 
 Ground Reconciler::ground(const Clocks& now) const {
     const bool leased = duty_ && wire::remaining(duty_->lease, now.reading()) > Duration::zero();
-    return {.now = now.now,
+    return {.format = *format_,
+            .now = now.now,
             .leased = leased,
             .condemned = duty_ && duty_->condemned,
             .in_touch = in_touch_ && now.now < after(*in_touch_, touch_lasts),
@@ -202,7 +203,7 @@ void Reconciler::fail(Care& care, VmFailure::What what, const std::string& why, 
     LocalVm& guest = care.guest;
     ++care.failures_in_a_row;
     care.failed = now.now;
-    guest.failure = cause_in(why, wire::guard_why_bytes_max);
+    guest.failure = format_->cause_in(why, wire::guard_why_bytes_max);
     guest.retry_at = after(now.now, retry_after(care.failures_in_a_row));
     if (!guest.duty) return;
     const auto wall = std::chrono::duration_cast<std::chrono::seconds>(now.realtime).count();
@@ -239,7 +240,7 @@ void Reconciler::done(const Outcome& outcome, const Clocks& now) {
     } else if (outcome.locked) {
         guest.failure = "its disk is in use: ";
         guest.failure +=
-            cause_in(outcome.trouble, wire::guard_why_bytes_max - guest.failure.size());
+            format_->cause_in(outcome.trouble, wire::guard_why_bytes_max - guest.failure.size());
         guest.retry_at = after(now.now, lock_asked_again);
     } else if (outcome.deed == Deed::start)
         fail(care, VmFailure::What::start_failed, outcome.trouble, now);
@@ -352,8 +353,8 @@ void Reconciler::order(Care& care, Deed deed, const Clocks& now, Tasks& tasks) {
     if (guest.is_in_hand(deed) || now.now < after(care.refused, ask_again)) return;
     Order order{.deed = deed, .uuid = guest.uuid};
     if (deed == Deed::start) {
-        order = care.follower.start(guest);
-        const auto ready = startable(order.definition, guest.uuid);
+        order = care.follower.start(*format_, guest);
+        const auto ready = format_->startable(order.definition, guest.uuid);
         if (!ready) return fail(care, VmFailure::What::start_failed, ready.error(), now);
         order.definition = *ready;
         care.asked = false;
@@ -400,10 +401,8 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
     }
     if (!duty_) return "inquestd has not said yet whose it is: try again in a moment";
     if (found == cares_.end())
-        return fmt::format(
-            "this node's ledger does not know it; if it is guarded no more: virsh "
-            "metadata DOMAIN {} --config --remove",
-            mark_uri);
+        return "this node's ledger does not know it; if it is guarded no more: " +
+               format_->unmark_command();
     // libvirt asks twice for a guest that migrates in: `migrate`, then `prepare`. `virsh start`
     // asks only the second.
     const auto& duty = found->second.guest.duty;

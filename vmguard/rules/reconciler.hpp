@@ -43,8 +43,9 @@ constexpr std::string_view word(HookQuestion::Operation operation) {
 class Reconciler {
  public:
     /// `before`: what this node's guard had noted in this boot. `definitions`: in any boot.
-    explicit Reconciler(const Notes& before, Duration shutdown_grace = shutdown_grace_default,
-                        const Definitions& definitions = {});
+    Reconciler(const Format& format, const Notes& before,
+               Duration shutdown_grace = shutdown_grace_default,
+               const Definitions& definitions = {});
 
     void hear(const wire::Duty& duty, const Clocks& now);
     void hear(const wire::DefinitionPiece& piece, const Clocks& now);
@@ -103,6 +104,7 @@ class Reconciler {
     void claim_disks(Instant now, Tasks& tasks);
     void find_second_writers(Instant now);
 
+    const Format* format_;
     Duration shutdown_grace_;
     std::map<VmUuid, Care> cares_;
     std::optional<wire::Duty> duty_;

@@ -30,7 +30,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
     if (!duty_) return;
     for (auto& [uuid, care] : cares_) {
         if (care.guest.duty)
-            care.follower.step(care.guest, {now, *duty_, identities_, tasks, news_});
+            care.follower.step(care.guest, {*format_, now, *duty_, identities_, tasks, news_});
         else if (care.forgotten)
             care.follower.forget(uuid, tasks);
     }
@@ -76,7 +76,7 @@ void Reconciler::find_second_writers(Instant now) {
     for (const ListedVm& other : listing_.domains) {
         if (other.live.empty()) continue;
         const auto found = domain::collision(*claims_, uuid_text(other.uuid),
-                                             domain::disks_of(other.live), identities_.at(now));
+                                             format_->disks_of(other.live), identities_.at(now));
         if (found)
             second_writers_.push_back(
                 {*parse_uuid(found->claim.uuid), wire::VmRemark::What::second_writer,
@@ -92,15 +92,15 @@ std::optional<Offer> Reconciler::offer(Candidate candidate, Instant asked) const
         const LocalVm& guest = care.guest;
         if (!guest.duty || !guest.domain || guest.domain->name != candidate.name) continue;
         if (!guest.has_text()) return std::nullopt;
-        candidate.definition =
-            offered(care.follower.definition(), guest.text.definition, candidate.definition);
-        const Size size = size_of(candidate.definition);
+        candidate.definition = offered(*format_, care.follower.definition(), guest.text.definition,
+                                       candidate.definition);
+        const Size size = format_->size_of(candidate.definition);
         candidate.memory_mib = size.memory_mib;
         candidate.vcpus = size.vcpus;
         offer.agreed = guest.duty->disks;
     }
     if (!candidate.live.empty())
-        candidate.definition = with_disks(candidate.definition, candidate.live);
+        candidate.definition = format_->with_disks(candidate.definition, candidate.live);
     offer.candidate = std::move(candidate);
     offer.claims = claims_.value_or(domain::Claims());
     offer.allows_media = duty_ && duty_->follows;

@@ -79,7 +79,7 @@ Or<Json> domain(const Command& command, const std::string& what, Waiting& waitin
         if (!reply || flag_of(*reply, "whole")) return reply;
         if (!waiting.goes_on("inquest-guardd, which asks the hypervisor of this node"))
             return tl::unexpected(
-                waiting.ended(what, "see `systemctl status libvirtd`", wire::Exit::failed));
+                waiting.ended(what, "see `journalctl -u inquest-guardd`", wire::Exit::failed));
     }
 }
 

@@ -1,5 +1,7 @@
 #include "tests/sim/world/guard.hpp"
 
+#include "vmguard/libvirt/xml/format.hpp"
+
 #include <algorithm>
 
 namespace inquest::sim {
@@ -81,7 +83,8 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     }
     if (now < acts_at_) return;
     if (!reconciler_) {
-        reconciler_.emplace(notes_, vmguard::shutdown_grace_default, definitions_);
+        reconciler_.emplace(vmguard::libvirt_xml(), notes_, vmguard::shutdown_grace_default,
+                            definitions_);
         looks_at_ = now;
     }
     act(now);

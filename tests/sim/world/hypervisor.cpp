@@ -1,7 +1,7 @@
 #include "tests/sim/world/hypervisor.hpp"
 
 #include "tests/sim/world/vms.hpp"
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 
 #include <algorithm>
 

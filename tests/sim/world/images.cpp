@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/settings/digest.hpp"
 #include "vmguard/domain/disks.hpp"
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/rules/note.hpp"
 
 #include <fmt/format.h>

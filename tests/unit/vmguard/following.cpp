@@ -1,6 +1,8 @@
 // The guard's rules for a VM that changes: snapshots, pivots and edits.
 #include "tests/unit/vmguard/worlds.hpp"
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/libvirt/xml/comparing.hpp"
+#include "vmguard/libvirt/xml/format.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 
 #include <doctest/doctest.h>
 
@@ -57,7 +59,7 @@ struct Host {
 
     void reboot() {
         end();
-        guard = Reconciler({}, 1s, records);
+        guard = Reconciler(libvirt_xml(), {}, 1s, records);
     }
 
     void pass(Duration time) {
@@ -108,7 +110,7 @@ struct Host {
         return all.size() == 1 && all[0].what == what;
     }
 
-    Reconciler guard{{}, 1s};
+    Reconciler guard{libvirt_xml(), {}, 1s};
     Duration clock = 100s;
     std::string agreed = as_guarded(base);
     wire::VmDuty duty{.uuid = web, .name = "web"};
@@ -349,7 +351,7 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
         CAPTURE(row.devices);
         const Offer offer{.candidate = {.name = "web", .definition = vm(row.devices)},
                           .allows_media = true};
-        const wire::CandidateFound answer = appraised(offer, 0, identity_of);
+        const wire::CandidateFound answer = appraised(libvirt_xml(), offer, 0, identity_of);
         CHECK(says(answer.problems, row.problem));
         CHECK(says(answer.notes, row.note));
     }

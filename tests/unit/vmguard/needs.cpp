@@ -1,5 +1,5 @@
 // What a domain needs of its node, and what libvirt would do with it past its guard.
-#include "vmguard/rules/needs.hpp"
+#include "vmguard/libvirt/xml/needs.hpp"
 
 #include <doctest/doctest.h>
 

@@ -45,14 +45,14 @@ TEST_CASE("nothing starts without a right to it") {
          State::gone},
         {"it was given back before, whatever a lagging ledger says",
          [](GuardWorld& world) {
-             world.reconciler = Reconciler({{web, {4, Noted::ended}}});
+             world.reconciler = Reconciler(libvirt_xml(), {{web, {4, Noted::ended}}});
              world.show();
              world.say(Part::run, 4);
          },
          State::gone},
         {"a newer epoch is known here than this ledger's",
          [](GuardWorld& world) {
-             world.reconciler = Reconciler({{web, {5, Noted::ended}}});
+             world.reconciler = Reconciler(libvirt_xml(), {{web, {5, Noted::ended}}});
              world.show();
              world.say(Part::run, 4);
          },
@@ -215,7 +215,7 @@ TEST_CASE("a guest that somebody migrated past the guard may run on where nobody
     world.is = Is::migrated;
     SUBCASE("the guard sees it") { world.settle(); }
     SUBCASE("the guard was away") {
-        world.reconciler = Reconciler({{web, {4, Noted::begun}}});
+        world.reconciler = Reconciler(libvirt_xml(), {{web, {4, Noted::begun}}});
         world.show();
         world.say(Part::run, 4, 1h);
         world.settle();

@@ -1,4 +1,4 @@
-#include "vmguard/rules/start_failure.hpp"
+#include "vmguard/libvirt/xml/start_failure.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // What the guard reads: notes, a domain's XML, the hook's questions, and packets from the network.
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "vmguard/hook_socket.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/life_packets.hpp"
-#include "vmguard/rules/domain_xml.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/note.hpp"
 

@@ -2,6 +2,7 @@
 // shows, and what came of each task.
 #pragma once
 
+#include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -27,7 +28,7 @@ inline std::string xml_of(const VmUuid& uuid) {
 /// A node whose hypervisor does at once what it is asked, unless a test says otherwise.
 class GuardWorld {
  public:
-    explicit GuardWorld(const Notes& before = {}) : reconciler(before) { show(); }
+    explicit GuardWorld(const Notes& before = {}) : reconciler(libvirt_xml(), before) { show(); }
 
     Clocks now() const { return {at(clock), 1'790'000'000s + clock, clock}; }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "heartbeat/wire/guard_line.hpp"
+#include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>
@@ -13,26 +14,6 @@
 #include <vector>
 
 namespace inquest::vmguard {
-
-/// A thing that the node has, or has not.
-struct Need {
-    enum class Kind : std::uint8_t {
-        network,    ///< of libvirt
-        link,       ///< a bridge or a card
-        file,       ///< or a device
-        disk,       ///< a file on storage that nodes share
-        volume,     ///< `pool/volume`
-        secret,     ///< its uuid, or `ceph/client.libvirt secret`
-        medium,     ///< a file in a drive: an installer, a cloud-init image
-        boot_file,  ///< a kernel, an initrd or a device tree
-        folder,     ///< that the guest mounts, or that has the log of its serial port
-        device,     ///< passed through: `PCI device 0000:01:00.0`, `USB device 046d:c52b`
-    };
-    Kind kind = Kind::network;
-    std::string name;
-
-    friend auto operator<=>(const Need&, const Need&) = default;
-};
 
 /// The machine that QEMU is to be for it. What is empty is libvirt's own choice.
 struct Machine {

@@ -1,8 +1,8 @@
-#include "vmguard/rules/domain_xml.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 
 #include "vmguard/domain/disks.hpp"
+#include "vmguard/domain/xml_document.hpp"
 #include "vmguard/rules/note.hpp"
-#include "vmguard/rules/xml_document.hpp"
 
 #include <fmt/format.h>
 

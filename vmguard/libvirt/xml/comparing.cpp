@@ -1,9 +1,9 @@
-#include "vmguard/rules/definition_xml.hpp"
+#include "vmguard/libvirt/xml/comparing.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
 #include "vmguard/domain/disks.hpp"
-#include "vmguard/rules/domain_xml.hpp"
-#include "vmguard/rules/xml_document.hpp"
+#include "vmguard/domain/xml_document.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
 
 #include <fmt/format.h>
 
@@ -115,10 +115,6 @@ std::string with_disks(std::string_view xml, std::string_view from, const Target
             add(devices, taken);
     }
     return into.text();
-}
-
-std::string with_disks(std::string_view xml, std::string_view from) {
-    return with_disks(xml, from, differing_disks(xml, from));
 }
 
 Size size_of(std::string_view xml) {

@@ -1,4 +1,4 @@
-// A parsed XML text, for the sources of this module alone.
+// A parsed XML text.
 #pragma once
 
 #include <pugixml.hpp>

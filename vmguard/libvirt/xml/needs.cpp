@@ -1,6 +1,6 @@
-#include "vmguard/rules/needs.hpp"
+#include "vmguard/libvirt/xml/needs.hpp"
 
-#include "vmguard/rules/xml_document.hpp"
+#include "vmguard/domain/xml_document.hpp"
 
 #include <fmt/format.h>
 

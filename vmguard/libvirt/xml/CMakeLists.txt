@@ -1,0 +1,3 @@
+inquest_module(inquest_libvirt_xml
+               USES inquest_vmguard_rules
+               LIBS pugixml fmt::fmt)

@@ -1,0 +1,55 @@
+#include "vmguard/libvirt/xml/format.hpp"
+
+#include "vmguard/libvirt/xml/comparing.hpp"
+#include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/libvirt/xml/needs.hpp"
+#include "vmguard/libvirt/xml/start_failure.hpp"
+
+namespace inquest::vmguard {
+namespace {
+
+class LibvirtXml final : public Format {
+ public:
+    std::vector<domain::Disk> disks_of(Text xml) const override { return domain::disks_of(xml); }
+    Size size_of(Text xml) const override { return vmguard::size_of(xml); }
+    std::vector<Need> things_needed(Text xml) const override { return needs_of(xml).things; }
+    bool has_firmware_state(Text xml) const override { return !firmware_files(xml).empty(); }
+    std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) const override {
+        return vmguard::cached_disks(disks);
+    }
+    bool is_same_definition(Text a, Text b) const override {
+        return vmguard::is_same_definition(a, b);
+    }
+    Targets differing_disks(Text a, Text b) const override {
+        return vmguard::differing_disks(a, b);
+    }
+    std::string only_live(Text live, Text xml) const override {
+        return vmguard::only_live(live, xml);
+    }
+    std::string with_disks(Text xml, Text from, const Targets& targets) const override {
+        return vmguard::with_disks(xml, from, targets);
+    }
+    std::string as_guarded(Text xml) const override { return vmguard::as_guarded(xml); }
+    tl::expected<std::string, std::string> startable(Text xml, const VmUuid& uuid) const override {
+        return vmguard::startable(xml, uuid);
+    }
+    wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) const override {
+        return vmguard::found(candidate, offset);
+    }
+    bool was_handed_over(Text live) const override { return live.find(handover_uri) != Text::npos; }
+    std::string cause_in(Text message, std::size_t bytes_max) const override {
+        return vmguard::cause_in(message, bytes_max);
+    }
+    std::string unmark_command() const override {
+        return std::string("virsh metadata DOMAIN ") + mark_uri + " --config --remove";
+    }
+};
+
+}  // namespace
+
+const Format& libvirt_xml() {
+    static constexpr LibvirtXml format;
+    return format;
+}
+
+}  // namespace inquest::vmguard
