@@ -6,12 +6,16 @@
 
 #include <algorithm>
 #include <thread>
+#include <utility>
 
 namespace inquest::cli {
 namespace {
 
 constexpr std::chrono::milliseconds poll{100};
 constexpr std::chrono::seconds moment_after{2};
+constexpr std::chrono::seconds worth_showing{1};
+/// For a wait whose reason keeps changing.
+constexpr std::chrono::seconds silence_max{5};
 
 }  // namespace
 
@@ -25,8 +29,12 @@ Duration Waiting::left() const {
 }
 
 bool Waiting::goes_on(const std::string& blocker) {
-    if (blocker != blocker_) {
-        blocker_ = blocker;
+    const auto now = std::chrono::steady_clock::now();
+    if (blocker_ == shown_) unshown_since_ = now;
+    if (std::exchange(blocker_, blocker) != blocker) since_ = now;
+    if (blocker_ != shown_ &&
+        (now - since_ >= worth_showing || now - unshown_since_ >= silence_max)) {
+        shown_ = blocker_;
         say("waiting for " + clean(blocker_) + " (at most " + phrase(left()) + " more)\n");
     }
     if (left() == Duration::zero()) return false;

@@ -14,7 +14,7 @@ class Waiting {
     /// `timeout` as typed, such as "30s"; what cannot be read was refused before.
     explicit Waiting(const std::string& timeout);
 
-    /// Tells `blocker` where it is another one than before, and waits 100 ms. False when the
+    /// Prints `blocker` once it has lasted a second, and waits 100 ms. False when the
     /// deadline has passed.
     bool goes_on(const std::string& blocker);
 
@@ -31,6 +31,9 @@ class Waiting {
     std::chrono::steady_clock::time_point deadline_;
     Duration timeout_;
     std::string blocker_;
+    std::string shown_;
+    std::chrono::steady_clock::time_point since_;  ///< of `blocker_`
+    std::chrono::steady_clock::time_point unshown_since_;
 };
 
 /// The refusal of a wait that has ended; `why` of the complaint is what it waited for.

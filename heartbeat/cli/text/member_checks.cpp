@@ -59,6 +59,9 @@ struct PathCount {
     bool beats_alone = false;  ///< a disk or a bare link carries nothing else
 };
 
+/// libknet reports this for a link until it has measured it.
+constexpr std::int64_t unmeasured_bytes = 469;
+
 /// What keeps a message of full size from going to that peer in one piece; nothing: nothing does.
 std::optional<std::string> bus_trouble(const Json& ledger, const std::string& peer,
                                        const std::string& path) {
@@ -66,6 +69,8 @@ std::optional<std::string> bus_trouble(const Json& ledger, const std::string& pe
         if (text_of(link, "peer") != peer || text_of(link, "path") != path) continue;
         const auto fits = number_of(link, "mtu").value_or(0);
         if (flag_of(link, "up") && fits >= message_bytes) return std::nullopt;
+        if (flag_of(link, "up") && fits == unmeasured_bytes)
+            return peer + " (the MTU is not measured yet)";
         if (flag_of(link, "up") && fits > 0)
             return peer + " (" + std::to_string(fits) + " bytes fit: look at the MTU)";
     }
