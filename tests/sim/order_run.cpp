@@ -72,7 +72,9 @@ bool rewrite(const Loaded& loaded, const Outcome& outcome) {
     fmt::print("{}: expect.log {}:\n{}", loaded.scenario.name,
                loaded.expected ? "changes" : "is new",
                difference(loaded.expected.value_or(""), outcome.log));
-    return write_file(loaded.log_path, outcome.log);
+    if (!outcome.log.starts_with(loaded.included)) return write_file(loaded.log_path, outcome.log);
+    return write_file(loaded.log_path,
+                      loaded.include_line + outcome.log.substr(loaded.included.size()));
 }
 
 struct Totals {

@@ -33,6 +33,19 @@ void put_folder_in_front(Complaints& complaints, const fs::path& folder) {
     }
 }
 
+std::optional<Complaint> expand_include(Loaded& loaded) {
+    constexpr std::string_view keyword = "include ";
+    std::string& log = *loaded.expected;
+    if (!log.starts_with(keyword)) return std::nullopt;
+    const std::string line = log.substr(0, log.find('\n'));
+    const Text included = read_text(loaded.log_path.parent_path() / line.substr(keyword.size()));
+    if (!included) return included.error();
+    loaded.include_line = line + "\n";
+    loaded.included = *included;
+    log.replace(0, loaded.include_line.size(), loaded.included);
+    return std::nullopt;
+}
+
 tl::expected<Loaded, Complaints> load_folder(const fs::path& folder) {
     Complaints complaints;
     const auto text = [&](const char* name) {
@@ -61,6 +74,8 @@ tl::expected<Loaded, Complaints> load_folder(const fs::path& folder) {
         const Text expected = read_text(loaded.log_path);
         if (!expected) return tl::unexpected(Complaints{expected.error()});
         loaded.expected = *expected;
+        if (const auto complaint = expand_include(loaded))
+            return tl::unexpected(Complaints{*complaint});
     }
     return loaded;
 }

@@ -20,6 +20,9 @@ struct Loaded {
     Form form = Form::bare;
     std::filesystem::path log_path;       ///< of a folder: where its expect.log is, or would be
     std::optional<std::string> expected;  ///< what expect.log holds; nothing: there is none
+    /// A first line `include FILE` of expect.log stands for the lines of that file.
+    std::string include_line{};
+    std::string included{};
 };
 
 /// A file's text, at most 4 MiB; or why there is none.
