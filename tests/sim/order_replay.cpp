@@ -25,6 +25,7 @@ struct Exported {
     std::string headline;
     std::string cluster;
     std::string timeline;
+    std::vector<std::string> nodes;  ///< some may have been removed before the export
 };
 
 void complain(const std::string& file, const std::string& what, const std::string& remedy) {
@@ -41,7 +42,8 @@ std::optional<Exported> read_exported(const std::string& file) {
         const auto json = nlohmann::json::parse(*text);
         if (json.at("inquest-incident") == 1)
             return Exported{json.at("incident").at("headline"), json.at("cluster.toml"),
-                            json.at("timeline")};
+                            json.at("timeline"),
+                            json.at("incident").value("nodes", std::vector<std::string>())};
     } catch (const nlohmann::json::exception&) {
     }
     complain(file, "is no incident of this version", "write one with `inquest incident export`");
@@ -49,7 +51,7 @@ std::optional<Exported> read_exported(const std::string& file) {
 }
 
 std::optional<Scenario> scenario_of(const Exported& exported, const std::string& file) {
-    auto scenario = read_scenario(exported.cluster, exported.timeline);
+    auto scenario = read_scenario(exported.cluster, exported.timeline, exported.nodes);
     if (scenario) return std::move(*scenario);
     for (config::Complaint& complaint : scenario.error()) {
         if (complaint.severity != config::Severity::error) continue;

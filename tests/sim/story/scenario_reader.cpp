@@ -130,6 +130,25 @@ void read_events(const std::vector<Line>& lines, const Names& names, Scenario& s
     if (!events.empty()) scenario.length = events.back().when;
 }
 
+void add_if_missing(ClusterConfig& cluster, const std::string& name) {
+    auto& members = cluster.members;
+    const auto has = [&](auto field, const auto& value) {
+        return std::any_of(members.begin(), members.end(),
+                           [&](const MemberConfig& member) { return member.*field == value; });
+    };
+    if (has(&MemberConfig::name, name) || members.size() >= members_max) return;
+    MemberConfig added{.id = MemberId(1), .name = name, .votes = false};
+    while (has(&MemberConfig::id, added.id)) ++added.id.value;
+    for (std::size_t path = 0; path < cluster.paths.size(); ++path)
+        added.paths.emplace_back(static_cast<std::uint8_t>(path));
+    members.push_back(std::move(added));
+    const std::vector<Problem> found = problems(cluster);
+    const auto is_error = [](const Problem& one) {
+        return one.severity == Problem::Severity::error;
+    };
+    if (std::any_of(found.begin(), found.end(), is_error)) members.pop_back();
+}
+
 }  // namespace
 
 tl::expected<Scenario, Complaints> read_bare_timeline(std::string_view text,
@@ -149,11 +168,13 @@ tl::expected<Scenario, Complaints> read_bare_timeline(std::string_view text,
 }
 
 tl::expected<Scenario, Complaints> read_scenario(std::string_view cluster_toml,
-                                                 std::string_view timeline) {
+                                                 std::string_view timeline,
+                                                 const std::vector<std::string>& nodes) {
     Margin margin("timeline");
     Scenario scenario;
     auto host = config::read_cluster_alone(std::string(cluster_toml));
     if (host) scenario.cluster = std::move(host->cluster);
+    for (const std::string& node : nodes) add_if_missing(scenario.cluster, node);
     if (fits(timeline, margin)) {
         const auto lines = lines_of(timeline);
         const Sorted parts = sorted(lines, margin);

@@ -19,7 +19,9 @@ tl::expected<Scenario, Complaints> read_bare_timeline(std::string_view text,
                                                       const std::string& file);
 
 /// A timeline for the cluster of `cluster_toml`. The files are called cluster.toml and timeline.
+/// Each of `nodes` that the cluster lacks is added, on all paths and without a vote.
 tl::expected<Scenario, Complaints> read_scenario(std::string_view cluster_toml,
-                                                 std::string_view timeline);
+                                                 std::string_view timeline,
+                                                 const std::vector<std::string>& nodes = {});
 
 }  // namespace inquest::sim
