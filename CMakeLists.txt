@@ -7,6 +7,8 @@ project(inquest VERSION 0.2.0 DESCRIPTION "Liveness and failover for KVM cluster
 
 set(INQUEST_SANITIZE "" CACHE STRING "Sanitizers of the whole build, for example address,undefined")
 option(INQUEST_FUZZ "Build the fuzz targets (needs clang)" OFF)
+option(INQUEST_WEB "Build inquest-webd (needs prometheus-cpp)" ON)
+option(INQUEST_TESTS "Build the simulator and the tests (needs INQUEST_WEB)" ON)
 option(INQUEST_UNITY "Compile each module as one file (docs/internals/build.md)" ON)
 
 if(NOT CMAKE_BUILD_TYPE)
@@ -23,7 +25,9 @@ set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
 if(NOT DEFINED CMAKE_CXX_COMPILER_LAUNCHER)
     find_program(INQUEST_CCACHE ccache)
     if(INQUEST_CCACHE)
-        set(CMAKE_CXX_COMPILER_LAUNCHER ${INQUEST_CCACHE})
+        # ccache's manual asks for these settings where headers are precompiled.
+        set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros
+            CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=true ${INQUEST_CCACHE})
     endif()
 endif()
 
@@ -47,12 +51,16 @@ endif()
 if(INQUEST_SANITIZE)
     add_compile_options(-fsanitize=${INQUEST_SANITIZE} -fno-sanitize-recover=all
                         -fno-omit-frame-pointer)
-    add_link_options(-fsanitize=${INQUEST_SANITIZE})
+    add_link_options(-fsanitize=${INQUEST_SANITIZE} $<$<CXX_COMPILER_ID:GNU>:-fuse-ld=gold>)
 else()
     include(CheckCXXCompilerFlag)
-    include(CheckPIESupported)
-    check_pie_supported()
-    set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+    # The same flags for archives and programs, so that they share one precompiled header.
+    set(is_loaded $<STREQUAL:$<TARGET_PROPERTY:TYPE>,MODULE_LIBRARY>)
+    add_compile_options($<$<NOT:${is_loaded}>:-fPIE>)
+    add_link_options($<$<NOT:${is_loaded}>:-pie>)
+    # A module is one object, and a program keeps only the functions that it calls.
+    add_compile_options(-ffunction-sections -fdata-sections)
+    add_link_options(-Wl,--gc-sections)
     add_compile_definitions(_GLIBCXX_ASSERTIONS)
     if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
         add_compile_options(-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
@@ -90,7 +98,6 @@ pkg_check_modules(PUGIXML REQUIRED IMPORTED_TARGET pugixml)
 pkg_check_modules(LIBVIRT REQUIRED IMPORTED_TARGET libvirt)
 # Without these everything else is built and runs, and says so where somebody asks for RDMA.
 pkg_check_modules(VERBS IMPORTED_TARGET libibverbs librdmacm)
-pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 
 # libvirt's hook runs before every start of every domain, and loading a library takes as long as all
 # that it does (vmguard/hook): where pugixml comes as an archive, that is linked.
@@ -111,6 +118,28 @@ target_link_libraries(asio PUBLIC Boost::headers Threads::Threads)
 
 # ---- Modules -----------------------------------------------------------------------------------
 
+# inquest_headers(NAME HEADER...): precompiles these and the commonest headers.
+function(inquest_headers name)
+    file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cpp CONTENT "")
+    add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/empty.cpp)
+    target_precompile_headers(${name} PRIVATE
+        <algorithm> <array> <chrono> <deque> <filesystem> <functional> <map> <memory> <optional>
+        <set> <span> <string> <thread> <variant> <vector> <fmt/format.h> <tl/expected.hpp> ${ARGN})
+endfunction()
+add_compile_definitions($<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
+if(NOT INQUEST_UNITY OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
+endif()
+inquest_headers(standard_headers)
+
+# For code that reads options and files or writes text, where no deadline waits for it.
+set(INQUEST_COLD $<$<NOT:$<CONFIG:Debug>>:-O1>)
+if(INQUEST_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    # The same checks, as calls.
+    set(INQUEST_COLD --param=asan-instrumentation-with-call-threshold=0)
+endif()
+
 # Gives `target` (and whoever links it) the sight of `folder`, a path from the root, and of no
 # other folder.
 function(inquest_view target folder scope)
@@ -129,14 +158,15 @@ function(inquest_unity target group)
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endfunction()
 
-# inquest_module(NAME [USES MODULE...] [LIBS LIBRARY...] [EXCEPT FILE...] [PROGRAM NAME])
+# inquest_module(NAME [COLD] [USES MODULE...] [LIBS LIBRARY...] [EXCEPT FILE...] [PROGRAM NAME])
 #
 # The module of the current folder: a static library of the folder's .cpp files (but those of
 # EXCEPT), or only its headers where there are none. USES names the modules that it may include.
 # LIBS are libraries of others; those who use the module do not see their headers. With PROGRAM the
-# folder's main.cpp becomes an executable of that name, linked to the module.
+# folder's main.cpp becomes an executable of that name, linked to the module. A COLD module is
+# optimised less.
 function(inquest_module name)
-    cmake_parse_arguments(PARSE_ARGV 1 module "" "PROGRAM" "USES;LIBS;EXCEPT")
+    cmake_parse_arguments(PARSE_ARGV 1 module "COLD" "PROGRAM" "USES;LIBS;EXCEPT")
     cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${CMAKE_SOURCE_DIR}
                OUTPUT_VARIABLE folder)
     file(GLOB sources CONFIGURE_DEPENDS *.cpp)
@@ -146,6 +176,10 @@ function(inquest_module name)
     if(sources)
         add_library(${name} STATIC ${sources})
         inquest_unity(${name} module ${sources})
+        target_precompile_headers(${name} REUSE_FROM standard_headers)
+        if(module_COLD OR (INQUEST_SANITIZE AND asio IN_LIST module_LIBS))
+            target_compile_options(${name} PRIVATE ${INQUEST_COLD})
+        endif()
         inquest_view(${name} ${folder} PUBLIC)
         target_link_libraries(${name} PUBLIC ${module_USES} PRIVATE ${module_LIBS})
     else()
@@ -159,6 +193,8 @@ function(inquest_module name)
     if(module_PROGRAM AND EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/main.cpp)
         add_executable(${module_PROGRAM} main.cpp)
         target_link_libraries(${module_PROGRAM} PRIVATE ${name} ${module_LIBS})
+        target_precompile_headers(${module_PROGRAM} REUSE_FROM standard_headers)
+        target_compile_options(${module_PROGRAM} PRIVATE -Og)  # it only reads the options
     endif()
 endfunction()
 
@@ -185,15 +221,18 @@ add_subdirectory(rdma)
 add_subdirectory(heartbeat/cli)
 add_subdirectory(heartbeat/guests)
 add_subdirectory(heartbeat/daemon)
-add_subdirectory(heartbeat/web)
 add_subdirectory(fence)
 add_subdirectory(vmguard/rules)
 add_subdirectory(vmguard)
 
 include(GNUInstallDirs)
 install(TARGETS inquest DESTINATION ${CMAKE_INSTALL_BINDIR})
-install(TARGETS inquestd inquest-fenced inquest-guardd inquest-webd
-        DESTINATION ${CMAKE_INSTALL_SBINDIR})
+install(TARGETS inquestd inquest-fenced inquest-guardd DESTINATION ${CMAKE_INSTALL_SBINDIR})
+if(INQUEST_WEB)
+    pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
+    add_subdirectory(heartbeat/web)
+    install(TARGETS inquest-webd DESTINATION ${CMAKE_INSTALL_SBINDIR})
+endif()
 # libvirt runs every program of this folder; an administrator's own hook is another file.
 # libvirt looks nowhere else, so the prefix does not apply. DESTDIR does.
 install(PROGRAMS $<TARGET_FILE:inquest-hook> DESTINATION /etc/libvirt/hooks/qemu.d RENAME inquest)
@@ -207,5 +246,7 @@ install(FILES packaging/nftables/spare-guests.nft DESTINATION ${CMAKE_INSTALL_DA
 install(FILES packaging/etc/node.toml packaging/etc/cluster.toml
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples)
 
-enable_testing()
-add_subdirectory(tests)
+if(INQUEST_TESTS)
+    enable_testing()
+    add_subdirectory(tests)
+endif()

@@ -319,7 +319,7 @@ void Orders::log(const Order& order, const wire::AgentReport& said) const {
     } else {
         whom = fmt::format("program={}", std::get<wire::FenceNotify>(order.order).program);
     }
-    std::string why = wire::presentable(said.why, wire::fence_why_bytes_max);
+    std::string why = wire::presentable(said.why, wire::agent_why_bytes_max);
     std::replace(why.begin(), why.end(), '"', '\'');
     surroundings_.log(
         fmt::format("order={} asks={} {} answer={} took_ms={} why=\"{}\"", order.id().value,

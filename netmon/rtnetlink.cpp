@@ -27,7 +27,7 @@ constexpr int dump_attempts = 3;
 constexpr std::size_t kept_max = 2048;
 
 /// An optimistic address is tentative too, but can be used.
-AddressState state_of(unsigned flags) {
+AddressState address_state(unsigned flags) {
     if ((flags & IFA_F_DADFAILED) != 0) return AddressState::duplicate;
     if ((flags & IFA_F_OPTIMISTIC) != 0) return AddressState::usable;
     return (flags & IFA_F_TENTATIVE) != 0 ? AddressState::tentative : AddressState::usable;
@@ -46,7 +46,7 @@ std::string text_of(nl_addr* address) {
 Address address_of(rtnl_addr* seen) {
     return {.link = LinkIndex(rtnl_addr_get_ifindex(seen)),
             .text = text_of(rtnl_addr_get_local(seen)),
-            .state = state_of(rtnl_addr_get_flags(seen)),
+            .state = address_state(rtnl_addr_get_flags(seen)),
             .prefix_bits = rtnl_addr_get_prefixlen(seen)};
 }
 

@@ -1,5 +1,5 @@
 // What a member owes to the others as soon as they can hear it: the secret of its invitation, which
-// boot this is, by what terms it holds leases, and that it has no guests once it is condemned. It
+// boot this is, how it fences itself, and that it has no guests once it is condemned. It
 // asks for it like for anything else, until the state shows it.
 #pragma once
 

@@ -2,7 +2,7 @@ add_subdirectory(text)
 add_subdirectory(client)
 add_subdirectory(commands)
 
-inquest_module(inquest_cli
+inquest_module(inquest_cli COLD
                USES inquest_cli_commands
                LIBS PkgConfig::SODIUM nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest)

@@ -34,7 +34,7 @@ class OpenFile {
     int descriptor_;
 };
 
-struct Wanted {
+struct WantedFile {
     const char* name;         ///< in the folder
     const char* how_to_make;  ///< the remedy where it is missing
     mode_t forbidden = 0;     ///< bits of the mode that it must not have
@@ -46,7 +46,7 @@ std::string octal(mode_t mode) {
     return digits;
 }
 
-Text read_file(const std::filesystem::path& folder, const Wanted& wanted) {
+Text read_file(const std::filesystem::path& folder, const WantedFile& wanted) {
     const std::filesystem::path path = folder / wanted.name;
     const auto refused = [&](std::string what, std::string remedy) {
         return tl::unexpected(

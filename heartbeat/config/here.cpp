@@ -13,7 +13,7 @@
 namespace inquest::config {
 namespace {
 
-std::optional<std::string> text_of(const sockaddr* address) {
+std::optional<std::string> address_text(const sockaddr* address) {
     std::array<char, INET6_ADDRSTRLEN> text{};
     if (address == nullptr) return std::nullopt;
     if (address->sa_family == AF_INET) {
@@ -111,7 +111,7 @@ Result<std::vector<LocalAddress>> addresses_here() {
     const std::unique_ptr<ifaddrs, decltype(&freeifaddrs)> owner(list, freeifaddrs);
     std::vector<LocalAddress> here;
     for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
-        if (auto text = text_of(entry->ifa_addr)) here.push_back({entry->ifa_name, *text});
+        if (auto text = address_text(entry->ifa_addr)) here.push_back({entry->ifa_name, *text});
     }
     return here;
 }

@@ -1,3 +1,3 @@
-inquest_module(inquest_endings
+inquest_module(inquest_endings COLD
                USES inquest_core_settings inquest_files
                LIBS fmt::fmt)

@@ -2,6 +2,8 @@
 
 #include "heartbeat/files/reading.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace inquest::endings {
@@ -29,7 +31,7 @@ tl::expected<BootId, std::string> read_boot_id(const std::filesystem::path& etc)
     if (const std::string line = first_line(of_the_kernel); printable(line)) {
         return BootId{line, Kernel::own};
     }
-    return tl::unexpected(std::string(of_the_kernel) + ": cannot be read: mount /proc");
+    return tl::unexpected(fmt::format("{}: cannot be read: mount /proc", of_the_kernel));
 }
 
 }  // namespace inquest::endings

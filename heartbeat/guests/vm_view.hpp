@@ -61,7 +61,7 @@ class VmView {
 
 inline std::string name_of(const ClusterState& state, MemberId member) {
     const AgreedMember* known = state.member(member);
-    return known != nullptr ? known->name : "member-" + std::to_string(member.value);
+    return known != nullptr ? known->name : "a removed node";
 }
 
 }  // namespace inquest::guests

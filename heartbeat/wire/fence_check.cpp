@@ -24,9 +24,9 @@ Json written(const DeviceComplaint& complaint) {
     return {{"device", presentable(complaint.device, fence_word_bytes_max)},
             {"option", presentable(complaint.option, fence_word_bytes_max)},
             {"severity", word(complaint.severity)},
-            {"what", presentable(complaint.what, fence_why_bytes_max)},
-            {"why", presentable(complaint.why, fence_why_bytes_max)},
-            {"remedy", presentable(complaint.remedy, fence_why_bytes_max)}};
+            {"what", presentable(complaint.what, agent_why_bytes_max)},
+            {"why", presentable(complaint.why, agent_why_bytes_max)},
+            {"remedy", presentable(complaint.remedy, agent_why_bytes_max)}};
 }
 
 bool is_node(const Json& value) {
@@ -71,9 +71,9 @@ void read(const Json&, JsonFields& fields, DeviceComplaint& complaint) {
     complaint.device = fields.text("device", 0, fence_word_bytes_max);
     complaint.option = fields.text("option", 0, fence_word_bytes_max);
     complaint.severity = fields.choice<DeviceComplaint::Severity>("severity");
-    complaint.what = fields.text("what", 0, fence_why_bytes_max);
-    complaint.why = fields.text("why", 0, fence_why_bytes_max);
-    complaint.remedy = fields.text("remedy", 0, fence_why_bytes_max);
+    complaint.what = fields.text("what", 0, agent_why_bytes_max);
+    complaint.why = fields.text("why", 0, agent_why_bytes_max);
+    complaint.remedy = fields.text("remedy", 0, agent_why_bytes_max);
 }
 
 template <typename Item>

@@ -48,7 +48,7 @@ Json written(const FenceStep& step) {
     return {{"step", presentable(step.step, step_bytes_max)},
             {"outcome", word(step.outcome)},
             {"took_ms", ms(step.took)},
-            {"why", presentable(step.why, fence_why_bytes_max)}};
+            {"why", presentable(step.why, agent_why_bytes_max)}};
 }
 
 // ---- Reading ------------------------------------------------------------------------------------
@@ -106,7 +106,7 @@ FenceStep read_step(const Json& json, JsonFields& outer) {
     step.step = fields.text("step", 0, step_bytes_max);
     step.outcome = fields.choice<FenceStep::Outcome>("outcome");
     step.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
-    step.why = fields.text("why", 0, fence_why_bytes_max);
+    step.why = fields.text("why", 0, agent_why_bytes_max);
     const std::string mistake = fields.mistake();
     if (!mistake.empty()) outer.refuse("in one of its `steps`: " + mistake);
     return step;
@@ -142,7 +142,7 @@ std::string to_text(const AgentReport& answer) {
     for (std::size_t i = 0; i < told; ++i) steps.push_back(written(answer.steps[i]));
     return on_one_line({{"id", answer.id.value},
                         {"answer", word(answer.answer)},
-                        {"why", presentable(answer.why, fence_why_bytes_max)},
+                        {"why", presentable(answer.why, agent_why_bytes_max)},
                         {"took_ms", ms(answer.took)},
                         {"steps", steps}});
 }
@@ -168,7 +168,7 @@ tl::expected<AgentReport, std::string> parse_agent_report(std::string_view text)
     AgentReport answer;
     answer.id = read_id(fields);
     answer.answer = fields.choice<AgentOutcome>("answer");
-    answer.why = fields.text("why", 0, fence_why_bytes_max);
+    answer.why = fields.text("why", 0, agent_why_bytes_max);
     answer.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
     const auto& steps = fields.list("steps", fence_steps_max);
     answer.steps.reserve(steps.size());

@@ -36,7 +36,7 @@ namespace inquest::wire {
 
 /// A message longer than this is refused unread.
 inline constexpr std::size_t fence_message_bytes_max = 64 * 1024;
-inline constexpr std::size_t fence_why_bytes_max = 400;
+inline constexpr std::size_t agent_why_bytes_max = 400;
 inline constexpr std::size_t fence_steps_max = 16;
 inline constexpr std::size_t notify_variables_max = 32;
 inline constexpr std::size_t notify_value_bytes_max = 1024;
@@ -167,7 +167,7 @@ inline constexpr std::string_view was_off_before = "status said off before anyth
 struct AgentReport {
     AgentJobId id;
     AgentOutcome answer = AgentOutcome::failed;
-    std::string why;  ///< for a person; cut to fence_why_bytes_max
+    std::string why;  ///< for a person; cut to agent_why_bytes_max
     Duration took{};  ///< since the order was received
     std::vector<FenceStep> steps;
 

@@ -33,7 +33,7 @@ bool is_text(const Json& object, const char* name) {
 }
 
 /// Text that came from outside, made fit to stand in a message.
-std::string quoted(const std::string& text) {
+std::string in_quotes(const std::string& text) {
     constexpr std::size_t shown_max = 40;
     return "`" + (text.size() <= shown_max ? text : text.substr(0, shown_max) + "...") + "`";
 }
@@ -67,7 +67,7 @@ Read read_verb(const Json& value, Request& request) {
     if (!value.is_string()) return refused("`verb` is not a string", "use one of " + all_verbs());
     const std::optional<Verb> verb = from_word<Verb>(value.get_ref<const std::string&>());
     if (!verb) {
-        return refused("unknown verb " + quoted(value.get_ref<const std::string&>()),
+        return refused("unknown verb " + in_quotes(value.get_ref<const std::string&>()),
                        "use one of " + all_verbs());
     }
     request.verb = *verb;
@@ -246,7 +246,7 @@ Read read_field(const std::string& name, const Json& value, Request& request) {
     for (const FieldRule& rule : field_rules) {
         if (rule.name == name) return rule.read(value, request);
     }
-    return refused("unknown field " + quoted(name), std::string(versions_remedy));
+    return refused("unknown field " + in_quotes(name), std::string(versions_remedy));
 }
 
 /// Each field is there if its verb needs it, and only where it goes with the verb.

@@ -19,7 +19,7 @@ target_link_libraries(bench_knet PRIVATE PkgConfig::KNET)
 # Static: what it notes is its own beginning, and not how long libraries take to load.
 add_executable(bench_canary canary.cpp)
 set_target_properties(bench_canary PROPERTIES OUTPUT_NAME inquest-bench-canary)
-target_link_options(bench_canary PRIVATE -static)
+target_link_options(bench_canary PRIVATE -no-pie -static)
 
 # Beside the programs, because the folder of the programs is what a lab's nodes see.
 add_library(bench_count_malloc MODULE count_malloc.cpp)

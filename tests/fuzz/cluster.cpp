@@ -49,7 +49,7 @@ ClusterState three_members() {
     return state;
 }
 
-/// The same once the second has terms, and was condemned.
+/// The same once the second has self-fencing times, and was condemned.
 ClusterState one_condemned() {
     ClusterState state = three_members();
     AgreedMember& second = *state.member(MemberId(2));

@@ -33,6 +33,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     // Whatever an agent says, its answer can be read.
     const AgentReport said{.id = AgentJobId(1), .why = std::string(text)};
     const auto heard = parse_agent_report(to_text(said));
-    INQUEST_ASSERT(heard.has_value() && heard->why.size() <= fence_why_bytes_max);
+    INQUEST_ASSERT(heard.has_value() && heard->why.size() <= agent_why_bytes_max);
     return 0;
 }

@@ -2,6 +2,7 @@
 """Would the tests notice a bug in the deciding code? Plants one after the other and runs them.
 
     mutants.py --check                       each mutant of the lists still fits the tree
+    mutants.py --build BUILD --check         ... and writes the mutated sources
     mutants.py --build BUILD                 ... and builds one program that has them all
     mutants.py --build BUILD --run           ... and looks for the first killer of each
     mutants.py --build BUILD --run --note    ... and writes it down, to be tried first next time
@@ -141,6 +142,8 @@ def carry_out(args: argparse.Namespace) -> int:
     entries.applied(args.root, mutants)
     print(f"{len(mutants)} mutants fit the tree")
     if args.check:
+        if args.build:
+            program.generate(args.root, args.build.resolve() / "mutants", mutants)
         return 0
     build = args.build.resolve()
     binary = program.build(args.root, build / "mutants", mutants, args.jobs)

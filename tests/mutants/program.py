@@ -15,7 +15,7 @@ import entries
 FOLDERS = (
     "heartbeat/base", "heartbeat/core", "heartbeat/ledger", "heartbeat/wire",
     "heartbeat/agreement", "heartbeat/config", "heartbeat/guests", "vmguard/domain",
-    "vmguard/rules", "tests/sim",
+    "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
 )
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.
 PAIRS = (
@@ -126,7 +126,7 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 find_program(ccache ccache)
 if(ccache)
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${ccache})
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} ${ccache})
 endif()
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
@@ -137,9 +137,20 @@ pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(PUGIXML REQUIRED IMPORTED_TARGET pugixml)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/*.cpp)
 add_executable(@NAME@ ${sources})
+# A folder is one file, as in the tree's own build.
+set_target_properties(@NAME@ PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+foreach(source ${sources})
+    file(RELATIVE_PATH name ${CMAKE_SOURCE_DIR}/src ${source})
+    string(REGEX REPLACE "wire/(cluster_codec|ledger_codec|ledger_parts)" "codecs/" name ${name})
+    cmake_path(GET name PARENT_PATH group)
+    string(MAKE_C_IDENTIFIER ${group} group)
+    if(NOT name MATCHES "^tests/unit/")
+        set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+    endif()
+endforeach()
 target_include_directories(@NAME@ PRIVATE src)
 # The mutants are written for their effect, not to please a compiler.
-target_compile_options(@NAME@ PRIVATE -O1 -w)
+target_compile_options(@NAME@ PRIVATE -O1 -w -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # Tables of tests take long to optimise, and run once.
 set_source_files_properties(src/mutants/main.cpp @UNITS@ PROPERTIES COMPILE_OPTIONS -O0)
 target_compile_definitions(@NAME@ PRIVATE INQUEST_VERSION="mutants" INQUEST_COMMIT="mutated"

@@ -28,3 +28,8 @@ add_library(inquest-fault-point MODULE fault_point.cpp)
 set_target_properties(inquest-fault-point PROPERTIES
     PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 target_link_libraries(inquest-fault-point PRIVATE ${CMAKE_DL_LIBS})
+
+foreach(probe paths bonds disk bus)
+    target_precompile_headers(inquest-probe-${probe} REUSE_FROM standard_headers)
+    target_compile_options(inquest-probe-${probe} PRIVATE -Og)
+endforeach()

@@ -6,7 +6,7 @@ add_subdirectory(swarm)
 add_subdirectory(whatif)
 add_subdirectory(picture)
 
-inquest_module(inquest_sim
+inquest_module(inquest_sim COLD
                USES inquest_sim_picture inquest_sim_swarm inquest_sim_whatif
                LIBS nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest-sim)

@@ -1,35 +1,80 @@
+# One program a folder, `unit_core_node` for core/node, which links only the modules that it tests.
+# A folder is compiled as one file, so each file keeps its tests in a namespace of its own.
 find_package(doctest REQUIRED)
 
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
-add_executable(inquest_unit ${sources})
-inquest_view(inquest_unit tests/unit PRIVATE)
-target_link_libraries(inquest_unit PRIVATE
-    inquest_ledger inquest_wire inquest_agreement inquest_config inquest_paths
-    inquest_bus inquest_store inquest_netmon inquest_rdma inquest_endings inquest_cli inquest_daemon
-    inquest_guests inquest_domain inquest_machine inquest_threads inquest_incidents inquest_web
-    inquest_fence inquest_vmguard inquest_vmguard_rules inquest_storage inquest_sim inquest_watchdog
-    PkgConfig::SODIUM PkgConfig::PROMETHEUS asio nlohmann_json::nlohmann_json fmt::fmt
-    doctest::doctest)
-# Most of what there is to compile is tables of tests, whose own speed matters to nobody. Under the
-# sanitizers what they call is instrumented in full, and they themselves only for memory: a table of
-# strings takes g++ three times as long otherwise.
-if(INQUEST_SANITIZE)
-    target_compile_options(inquest_unit PRIVATE -O0 -fno-sanitize=undefined)
-    # The worlds in which thousands of lives are led.
-    set_source_files_properties(
-        agreement/lives.cpp agreement/world.cpp ledger/lives.cpp ledger/trouble.cpp ledger/world.cpp
-        PROPERTIES COMPILE_OPTIONS -O1)
-else()
-    target_compile_options(inquest_unit PRIVATE -O0 -g1 -U_FORTIFY_SOURCE)
-endif()
+# The tests are mostly tables, whose own speed does not matter. The sanitizers check the modules in
+# full and the tables only for memory: g++ takes three times as long for them otherwise.
+add_compile_options(-fno-sanitize=undefined)
+add_compile_definitions(DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
+set(unoptimised -O0 -U_FORTIFY_SOURCE)
+inquest_headers(unit_headers <doctest/doctest.h>)
+target_compile_options(unit_headers PRIVATE ${unoptimised})
 
-# Two processes of about the same length: whole clusters that agree, and everything else.
-set(agreeing "agreement:*,ledger:*")
-add_test(NAME unit COMMAND inquest_unit --test-case-exclude=${agreeing})
-add_test(NAME unit_agreeing COMMAND inquest_unit --test-case=${agreeing})
-# Every test passes when none was found, so finding none must fail. The time limit is no judge of
-# speed; it only ends a test that hangs.
-set_tests_properties(unit unit_agreeing PROPERTIES
-    LABELS unit
-    FAIL_REGULAR_EXPRESSION "test cases: +0 "
-    TIMEOUT 1800)
+add_library(unit_main OBJECT main.cpp)
+inquest_view(unit_main tests/unit PUBLIC)
+target_link_libraries(unit_main PUBLIC doctest::doctest fmt::fmt nlohmann_json::nlohmann_json)
+add_custom_target(inquest_unit)
+
+# unit_world(NAME MODULE SOURCE...): a small simulated cluster. It runs long, so it is optimised.
+function(unit_world name module)
+    add_library(${name} STATIC ${ARGN})
+    inquest_view(${name} tests/unit PUBLIC)
+    target_link_libraries(${name} PUBLIC ${module} fmt::fmt)
+    target_precompile_headers(${name} REUSE_FROM standard_headers)
+    set(worlds ${worlds} ${ARGN} PARENT_SCOPE)
+endfunction()
+
+# unit_tests(FOLDER LIBRARY...)
+function(unit_tests folder)
+    string(MAKE_C_IDENTIFIER unit_${folder} name)
+    file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${folder}/*.cpp)
+    list(REMOVE_ITEM sources ${worlds})
+    set(tested ${tested} ${sources} PARENT_SCOPE)
+    add_executable(${name} ${sources})
+    inquest_unity(${name} tests ${sources})
+    target_precompile_headers(${name} REUSE_FROM unit_headers)
+    target_compile_options(${name} PRIVATE ${unoptimised})
+    target_link_libraries(${name} PRIVATE unit_main ${ARGN})
+    add_dependencies(inquest_unit ${name})
+    add_test(NAME ${name} COMMAND ${name})
+    # doctest passes when it finds no test. The time limit only ends a test that hangs.
+    set_tests_properties(${name} PROPERTIES
+        LABELS unit FAIL_REGULAR_EXPRESSION "test cases: +0 " TIMEOUT 3600)
+endfunction()
+
+unit_world(node_world inquest_core_node core/node/cluster.cpp)
+unit_world(ledger_world inquest_sim_judges ledger/world.cpp ledger/trouble.cpp)
+unit_world(agreement_world inquest_sim_world agreement/world.cpp)
+
+unit_tests(agreement inquest_sim_world agreement_world)
+unit_tests(bus inquest_bus)
+unit_tests(cli inquest_cli_commands)
+unit_tests(compat inquest_agreement inquest_store)
+unit_tests(config inquest_config inquest_core_node node_world)
+unit_tests(core/cluster inquest_core_cluster)
+unit_tests(core/detector inquest_core_node node_world)
+unit_tests(core/node inquest_core_node node_world)
+unit_tests(daemon inquest_daemon_events inquest_daemon_membership inquest_daemon_network node_world
+           asio)
+unit_tests(endings inquest_endings)
+unit_tests(fence inquest_fence)
+unit_tests(guests inquest_guests)
+unit_tests(incidents inquest_incidents)
+unit_tests(ledger inquest_sim_judges ledger_world)
+unit_tests(machine inquest_machine)
+unit_tests(netmon inquest_endings inquest_netmon)
+unit_tests(paths inquest_paths)
+unit_tests(rdma inquest_rdma)
+unit_tests(sim inquest_sim_picture inquest_sim_swarm inquest_sim_whatif node_world)
+unit_tests(store inquest_store)
+unit_tests(threads inquest_threads)
+unit_tests(vmguard inquest_vmguard asio)
+unit_tests(watchdog inquest_endings inquest_watchdog)
+unit_tests(web inquest_web asio PkgConfig::PROMETHEUS)
+unit_tests(wire inquest_bus)
+
+file(GLOB_RECURSE forgotten CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
+list(REMOVE_ITEM forgotten main.cpp ${worlds} ${tested})
+if(forgotten)
+    message(FATAL_ERROR "No program runs ${forgotten}: add its folder with unit_tests()")
+endif()

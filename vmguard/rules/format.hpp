@@ -83,6 +83,8 @@ class Format {
     virtual std::string cause_in(Text message, std::size_t bytes_max) const = 0;
     /// The command that takes the guard's mark off a VM.
     virtual std::string unmark_command() const = 0;
+    /// The finding and its remedy for a start about which the hook has not asked.
+    virtual std::string unasked_hook() const = 0;
 
  protected:
     ~Format() = default;

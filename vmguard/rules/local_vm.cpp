@@ -92,8 +92,7 @@ Judgement kept_running(const LocalVm& guest, const Ground& ground) {
     Judgement judgement = as_it_is(guest, "");
     if (guest.domain->is == Is::crashed) return destroyed("it has crashed");
     const bool by_us = guest.note && guest.note->what == Noted::paused;
-    if (guest.past_hook)
-        judgement.why = "libvirt asks no hook: restart libvirtd or virtqemud, its guests go on";
+    if (guest.past_hook) judgement.why = ground.format.unasked_hook();
     if (guest.domain->is == Is::paused && !by_us) judgement.why = "somebody has paused it";
     if (guest.domain->is == Is::paused && by_us) judgement.deed = Deed::resume;
     if (guest.domain->is == Is::stuck || guest.domain->interrupted) {

@@ -48,7 +48,7 @@ void believe(LocalVm& guest, Deed deed) {
     if (deed == Deed::resume) guest.domain->is = Is::running;
 }
 
-std::string quoted(const std::string& why) {
+std::string in_quotes(const std::string& why) {
     return why.empty() ? "" : fmt::format(" why=\"{}\"", why);
 }
 
@@ -284,7 +284,7 @@ Tasks Reconciler::step(const Clocks& now) {
         const bool owned = care.guest.duty && is_ours(*care.guest.duty);
         tasks.lines.push_back(fmt::format(
             "vm={} state={}->{} epoch={}{}", care.guest.name, word(care.told),
-            word(judgement.state), owned ? care.guest.duty->epoch : 0, quoted(judgement.why)));
+            word(judgement.state), owned ? care.guest.duty->epoch : 0, in_quotes(judgement.why)));
         care.told = judgement.state;
         care.why = judgement.why;
     }

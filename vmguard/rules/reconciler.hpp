@@ -84,7 +84,7 @@ class Reconciler {
         Instant failed;   ///< last
         Instant refused;  ///< an order failed then, which was no guest's fault; not at once again
         Instant fetched;  ///< when a piece was asked for last
-        bool asked = false;                ///< the hook has, since the last start was ordered
+        bool asked = false;  ///< the hook has, about the start or the migration in hand
         std::optional<Instant> forgotten;  ///< since when the Duty names it no more
     };
 

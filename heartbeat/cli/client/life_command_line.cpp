@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/grammar.hpp"
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/core/settings/config.hpp"
 
 #include <CLI/CLI.hpp>
 

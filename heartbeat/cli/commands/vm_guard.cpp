@@ -1,7 +1,6 @@
 // inquest vm guard, unguard: a VM becomes the cluster's, or this node's alone again.
 //
-// Steps of `guard`: 1. the guard of this node shows the VM; 2. its definition is agreed on piece by
-// piece;
+// Steps of `guard`: 1. the guard of this node shows the VM; 2. its definition is agreed in pieces;
 // 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
 // piece that is missing.
 #include "heartbeat/cli/client/agreeing.hpp"
@@ -92,11 +91,11 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
     if (!flag_of(domain, "there"))
         return wire::ErrorReply{
             {what, why.empty() ? "the hypervisor of this node has no VM of that name" : why,
-             "run it on a node where `virsh list --all` shows " + name},
+             "run it on a node whose hypervisor lists " + name},
             wire::Exit::failed};
     if (problems.empty()) return std::nullopt;
     return wire::ErrorReply{
-        {what, why, "change that with `virsh edit " + name + "`, and try again"},
+        {what, why, "change that in the definition of " + name + ", and try again"},
         wire::Exit::failed};
 }
 

@@ -199,8 +199,8 @@ struct SelfFencingSet {
     friend bool operator==(const SelfFencingSet&, const SelfFencingSet&) = default;
 };
 
-/// By its terms the condemned incarnation runs nothing any more: the coordinator has known of its
-/// condemnation for so long.
+/// By its self-fencing times the condemned incarnation runs nothing any more: the coordinator has
+/// known of its condemnation for so long.
 struct SelfFenceElapsed {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index

@@ -289,7 +289,7 @@ Refusal make(ClusterState& state, const FenceBegun& said) { return begin_fence(s
 Refusal make(ClusterState& state, const FenceResultRecorded& said) {
     return answer_fence(state, said);
 }
-// self_fencing_rules.hpp has those about terms.
+// self_fencing_rules.hpp has those about self-fencing times.
 Refusal make(ClusterState& state, const SelfFencingSet& said) {
     return set_self_fencing(state, said);
 }

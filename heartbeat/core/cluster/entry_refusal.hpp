@@ -40,7 +40,7 @@ enum class EntryRefusal : std::uint8_t {
     condemned,         ///< what a condemned incarnation has said of itself stays as it is
     old_timing,        ///< it was said under timings that have changed meanwhile
     no_self_fencing,   ///< nothing says when that incarnation resets itself, or it is not trusted
-    too_soon,          ///< the wait was shorter than its terms ask for
+    too_soon,          ///< the wait was shorter than its self-fencing times ask for
     being_fenced,      ///< a device may be switching it off already
     no_device,         ///< there is no fence device of that name
     device_in_use,     ///< a plan names it

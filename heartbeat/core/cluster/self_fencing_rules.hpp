@@ -1,5 +1,6 @@
-// When a node's terms are accepted, and what a change of the cluster's timings makes of them. Each
-// takes a state that it may spoil where it refuses (cluster_rules.hpp works on a copy).
+// When a node's self-fencing times are accepted, and what a change of the cluster's timings makes
+// of them. Each takes a state that it may spoil where it refuses (cluster_rules.hpp works on a
+// copy).
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -13,11 +14,13 @@ namespace inquest {
 /// may be waiting by what it said before.
 EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set);
 
-/// A longer lease than its terms say holds as soon as a node learns that it was agreed on.
+/// A longer lease than its self-fencing times say holds as soon as a node learns that it was agreed
+/// on.
 void lengthen_self_fencing(ClusterState& state);
 
-/// May a guest start on this boot of the member, as far as terms go: has it committed what it goes
-/// by, with the very watchdog that is open? Terms alone say nothing: that watchdog may be closed.
+/// May a guest start on this boot of the member, as far as self-fencing times go: has it committed
+/// what it goes by, with the very watchdog that is open? Self-fencing times alone say nothing: that
+/// watchdog may be closed.
 bool enforces(const AgreedMember& member, Incarnation incarnation,
               const std::optional<Watchdog>& open);
 

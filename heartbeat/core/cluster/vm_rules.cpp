@@ -55,8 +55,7 @@ bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
     return std::any_of(disks.begin(), disks.end(), collides);
 }
 
-// ---- Its definition
-// ------------------------------------------------------------------------------------
+// ---- Its definition -----------------------------------------------------------------------------
 
 std::size_t definition_bytes(const GuardedVms& vms) {
     std::size_t bytes = 0;

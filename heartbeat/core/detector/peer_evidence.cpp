@@ -1,4 +1,5 @@
-// What is taken note of: beats, stalls, and other configurations. Judging is in peer_judgement.cpp.
+// What is taken note of: beats, stalls, and other configurations. Judging is in
+// peer_path_states.cpp.
 #include "heartbeat/core/detector/peer_evidence.hpp"
 
 #include "heartbeat/core/detector/disk_patience.hpp"

@@ -33,7 +33,7 @@ struct AcquitProposal {
     friend bool operator==(const AcquitProposal&, const AcquitProposal&) = default;
 };
 
-/// By its terms the condemned incarnation has reset itself by now.
+/// By its self-fencing times the condemned incarnation has reset itself by now.
 struct ElapsedProposal {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index

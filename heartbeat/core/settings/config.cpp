@@ -52,7 +52,7 @@ std::string key(std::string_view list, std::size_t index, std::string_view field
     return std::string(list) + "." + std::to_string(index + 1) + "." + std::string(field);
 }
 
-std::string quoted(std::string_view name) { return "\"" + std::string(name) + "\""; }
+std::string in_quotes(std::string_view name) { return "\"" + std::string(name) + "\""; }
 
 bool has_ip_network(const ClusterConfig& cluster) {
     return std::any_of(cluster.paths.begin(), cluster.paths.end(),
@@ -81,7 +81,7 @@ void check_name(std::string_view name, std::string where, Findings& findings) {
     }
     std::string what = name.size() > name_length_max
                            ? "is longer than " + std::to_string(name_length_max) + " characters"
-                           : quoted(name) + " is no name";
+                           : in_quotes(name) + " is no name";
     findings.error(std::move(where), std::move(what),
                    "use 1 to 63 of a-z, 0-9 and -, beginning with a letter");
 }
@@ -208,10 +208,10 @@ void check_path_names(const ClusterConfig& cluster, Findings& findings) {
         const PathConfig& path = cluster.paths[i];
         check_name(path.name, key("path", i, "name"), findings);
         if (const std::size_t earlier = names.take(path.name); earlier != i && !path.name.empty()) {
-            findings.error(
-                key("path", i, "name"),
-                quoted(path.name) + " is the name of path " + std::to_string(earlier + 1) + " too",
-                "give each path a name of its own");
+            findings.error(key("path", i, "name"),
+                           in_quotes(path.name) + " is the name of path " +
+                               std::to_string(earlier + 1) + " too",
+                           "give each path a name of its own");
         }
     }
 }
@@ -229,7 +229,7 @@ void check_fates(const ClusterConfig& cluster, Findings& findings) {
         }
         if (const std::size_t earlier = fates.take(path.fate); earlier != i && !path.fate.empty()) {
             findings.warning(key("path", i, "fate"),
-                             path.name + " shares " + quoted(path.fate) + " with " +
+                             path.name + " shares " + in_quotes(path.fate) + " with " +
                                  cluster.paths[earlier].name +
                                  ": they fail together and are one piece of evidence",
                              "lead one of them over something else, or correct its fate");
@@ -276,13 +276,13 @@ void check_member_names(const ClusterConfig& cluster, Findings& findings) {
         check_name(name, key("node", i, "name"), findings);
         if (is_reserved(name)) {
             findings.error(key("node", i, "name"),
-                           quoted(name) + " has a meaning of its own in commands",
+                           in_quotes(name) + " has a meaning of its own in commands",
                            "choose another name");
         }
         if (const std::size_t earlier = names.take(name); earlier != i && !name.empty()) {
             findings.error(
                 key("node", i, "name"),
-                quoted(name) + " is the name of node " + std::to_string(earlier + 1) + " too",
+                in_quotes(name) + " is the name of node " + std::to_string(earlier + 1) + " too",
                 "give each node a name of its own");
         }
     }
@@ -299,7 +299,7 @@ void check_member_ids(const ClusterConfig& cluster, Findings& findings) {
         } else if (earlier != i) {
             findings.error(key("node", i, "id"),
                            std::to_string(id.value) + " is the id of " +
-                               quoted(cluster.members[earlier].name) + " too",
+                               in_quotes(cluster.members[earlier].name) + " too",
                            "give each node an id of its own");
         }
     }

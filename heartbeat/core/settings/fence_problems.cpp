@@ -135,7 +135,7 @@ class Checker {
         const bool plain =
             device.secrets.empty() ||
             (device.secrets.front() != '.' && is_one_line(device.secrets) &&
-             device.secrets.find('/') == std::string::npos && device.secrets.size() <= 63);
+             device.secrets.size() <= 63 && device.secrets.find('/') == std::string::npos);
         if (!plain)
             error(device_key(place, "secrets"),
                   fmt::format("\"{}\" is no name of a file in /etc/inquest/fence", device.secrets),
@@ -186,8 +186,8 @@ class Checker {
                 continue;
             }
             const bool name_fits = !option.name.empty() && is_one_line(option.name) &&
-                                   option.name.find('=') == std::string::npos &&
-                                   option.name.size() <= fence_word_bytes_max;
+                                   option.name.size() <= fence_word_bytes_max &&
+                                   option.name.find('=') == std::string::npos;
             if (!name_fits || !is_one_line(option.value) ||
                 option.value.size() > fence_word_bytes_max)
                 error(where, "is not one line, or too long",

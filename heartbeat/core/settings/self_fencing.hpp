@@ -1,8 +1,9 @@
 // What an incarnation has committed about itself: by it the others know how long a condemned one
 // may still run something (docs/safety.md).
 //
-// Terms belong to one boot. Whoever shortens does so first and says it afterwards; whoever
-// lengthens says it first. So nothing that a node does is ever longer than what its terms say.
+// Self-fencing times belong to one boot. Whoever shortens does so first and says it afterwards;
+// whoever lengthens says it first. So nothing that a node does is ever longer than what its
+// self-fencing times say.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -60,7 +61,8 @@ struct SelfFencing {
 inline constexpr Duration::rep drift_ppm = 1000;
 
 /// From when somebody knows its condemnation to be committed, by their own clock, to when a node
-/// with these terms runs nothing any more, for certain. Pre: both lengths are at most an hour.
+/// with these self-fencing times runs nothing any more, for certain. Pre: both lengths are at most
+/// an hour.
 constexpr Duration self_fence_wait(const SelfFencing& self_fencing, Duration margin) {
     constexpr Duration::rep million = 1'000'000;
     const Duration::rep plain = (self_fencing.lease + self_fencing.watchdog.reset_within).count();

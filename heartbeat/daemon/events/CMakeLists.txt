@@ -1,3 +1,3 @@
-inquest_module(inquest_daemon_events
+inquest_module(inquest_daemon_events COLD
                USES inquest_daemon_host inquest_store
                LIBS nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)

@@ -1,5 +1,5 @@
-// This node's end of one path. Each path kind implements Port, and make_port() is the only place in
-// the daemon that tells the kinds apart. No call waits, except start().
+// This node's end of one path. Each path kind implements Port, and make_port() chooses among
+// them. No call waits, except start().
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"

@@ -1,6 +1,6 @@
 // This node's watchdog and its guests, between the core, the supervisor and the guard.
 //
-//   armed, and a lease is held ──> the supervisor opens the watchdog ──> the core; the terms
+//   armed, and a lease is held ──> the supervisor opens the watchdog ──> the core; the ledger
 //   the core: FeedWatchdog ──────> one byte to the device; a thread of its own waits for a BMC
 //   the guard: what runs ────────> the core
 //

@@ -22,7 +22,7 @@ struct Edit {
     std::size_t number;  ///< in its own text, from 1
 };
 
-Lines lines_of(std::string_view text) {
+Lines split_lines(std::string_view text) {
     Lines lines;
     while (!text.empty()) {
         const std::size_t end = text.find('\n');
@@ -77,7 +77,7 @@ bool near_change(const std::vector<Edit>& edits, std::size_t place) {
 
 std::string difference(std::string_view expected, std::string_view actual) {
     if (expected == actual) return "";
-    const std::vector<Edit> all = edits(lines_of(expected), lines_of(actual));
+    const std::vector<Edit> all = edits(split_lines(expected), split_lines(actual));
     std::string shown;
     bool gap = true;
     for (std::size_t i = 0; i < all.size(); ++i) {

@@ -1,3 +1,3 @@
-inquest_module(inquest_sim_picture
+inquest_module(inquest_sim_picture COLD
                USES inquest_sim_story
                LIBS fmt::fmt)

@@ -1,3 +1,3 @@
-inquest_module(inquest_sim_story
+inquest_module(inquest_sim_story COLD
                USES inquest_sim_world
                LIBS fmt::fmt)

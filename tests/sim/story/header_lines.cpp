@@ -30,13 +30,13 @@ constexpr std::array headers{
     HeaderEntry{"seed", "N", 1},
 };
 
-const HeaderEntry& entry_of(std::string_view word) {
+const HeaderEntry& header_entry(std::string_view word) {
     return *std::find_if(headers.begin(), headers.end(),
                          [&](const HeaderEntry& entry) { return entry.word == word; });
 }
 
 bool is_complete(const Line& line) {
-    return line.words.size() > entry_of(line.words.front()).arguments_min;
+    return line.words.size() > header_entry(line.words.front()).arguments_min;
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ HeaderLines::HeaderLines(std::vector<Line> lines, Margin& margin)
     : lines_(std::move(lines)), margin_(margin) {
     std::array<int, headers.size()> first{};  ///< the line that has the word first; 0: none yet
     for (const Line& each : lines_) {
-        const HeaderEntry& entry = entry_of(each.words.front());
+        const HeaderEntry& entry = header_entry(each.words.front());
         int& before = first[static_cast<std::size_t>(&entry - headers.data())];
         if (!is_complete(each))
             note(each, "is not complete",

@@ -1,3 +1,3 @@
-inquest_module(inquest_sim_whatif
+inquest_module(inquest_sim_whatif COLD
                USES inquest_sim_world
                LIBS nlohmann_json::nlohmann_json fmt::fmt)

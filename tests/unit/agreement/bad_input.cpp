@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace inquest::test {
+namespace inquest::test::bad_input_test {
 
 using namespace agreement;
 
@@ -344,4 +344,4 @@ TEST_CASE("agreement: a snapshot carries a newcomer, and one that was away") {
     CHECK(world.fault() == "");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::bad_input_test

@@ -7,7 +7,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::bus_peers_test {
 
 using namespace agreement;
 using ledger::Index;
@@ -157,4 +157,4 @@ TEST_CASE("introduction: first the secret, then the boot, then nothing") {
     CHECK_FALSE(introduction(state, oneself));
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::bus_peers_test

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::condemnations_test {
 
 using namespace agreement;
 using Stage = KnownCondemnation::Stage;
@@ -190,4 +190,4 @@ TEST_CASE("agreement: a change of voters is not written while a condemnation is 
     CHECK(world.fault() == "");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::condemnations_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::fencing_test {
 namespace {
 
 using namespace agreement;
@@ -290,4 +290,4 @@ TEST_CASE("agreement: nodes of one fate are held, however many may be switched o
     CHECK(world.fault() == "");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::fencing_test

@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::levels_test {
 
 using namespace agreement;
 
@@ -135,4 +135,4 @@ TEST_CASE("agreement: a program that was replaced by an older one finds what it 
     CHECK_FALSE(world.member(1).is_caught_up());
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::levels_test

@@ -9,7 +9,7 @@
 
 #include <algorithm>
 
-namespace inquest::test {
+namespace inquest::test::lives_test {
 
 using namespace agreement;
 
@@ -372,4 +372,4 @@ TEST_CASE("agreement: one seed, one life") {
     CHECK(once.handled == again.handled);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::lives_test

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace inquest::test {
+namespace inquest::test::members_test {
 
 using namespace agreement;
 
@@ -382,4 +382,4 @@ TEST_CASE("agreement: two lost members can be removed, one after the other") {
     CHECK(world.fault() == "");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::members_test

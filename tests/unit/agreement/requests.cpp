@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace inquest::test {
+namespace inquest::test::requests_test {
 
 using namespace agreement;
 
@@ -290,4 +290,4 @@ TEST_CASE("space: a coordinator without room is replaced, and does not lead when
     CHECK(world.fault() == "");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::requests_test

@@ -1,5 +1,5 @@
-// Terms on their way: what a boot owes to say of itself, what a core is told of it, and who makes
-// receipts of it.
+// Self-fencing times on their way: what a boot owes to say of itself, what a core is told of it,
+// and who makes receipts of it.
 #include "heartbeat/agreement/introduction.hpp"
 #include "tests/unit/agreement/armed.hpp"
 
@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::self_fencing_test {
 
 using namespace agreement;
 using Stage = KnownCondemnation::Stage;
@@ -52,7 +52,7 @@ void condemn(ClusterState& state, Receipt receipt = Receipt::none) {
 
 // ---- Worlds -------------------------------------------------------------------------------------
 
-/// In which one has said its terms, and is condemned.
+/// In which one has said its self-fencing times, and is condemned.
 class CondemnedWorld : public ArmedWorld {
  public:
     explicit CondemnedWorld(const std::optional<Watchdog>& watchdog = card) {
@@ -210,7 +210,7 @@ TEST_CASE("introduction: what is owed is accepted, and then it is owed no more")
         told.accept(*said);
     };
     tell();  // its boot
-    tell();  // its terms
+    tell();  // its self-fencing times
     CHECK_FALSE(introduction(told.state, oneself).has_value());
     told.accept(with_lease(told.state, 60s));
     CHECK_MESSAGE(!introduction(told.state, oneself), "a longer lease is in its terms already");
@@ -456,4 +456,4 @@ TEST_CASE("agreement: a condemned node without guests is proven by its own word"
     CHECK(world.fate(world.ask(world.lost, said)) == "refused: already");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::self_fencing_test

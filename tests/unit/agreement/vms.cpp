@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::vms_test {
 namespace {
 
 constexpr VmUuid web{std::byte{1}};
@@ -126,4 +126,4 @@ TEST_CASE("agreement: nobody is given a VM whose guard is silent, or who has no 
     CHECK(world.epoch() == 2);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::vms_test

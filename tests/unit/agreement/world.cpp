@@ -19,9 +19,9 @@ constexpr int wakes_at_once_max = 50;
 
 /// What `inquest init` writes: entries that stand from the beginning, term 1.
 ledger::Restored founded() {
-    ledger::Voters voters;
-    voters.push_back(id(1));
-    ledger::Restored restored = ledger::beginning(voters);
+    ledger::Voters first_voters;
+    first_voters.push_back(id(1));
+    ledger::Restored restored = ledger::beginning(first_voters);
     restored.term = ledger::Term(1);
     restored.vote = id(1);
     for (const ClusterEntry& said : founding()) {

@@ -5,7 +5,7 @@
 // understand the key that signs them. Writes take time; a crash keeps any number of those under
 // way. After each step the members' states are compared wherever they stand at the same place, and
 // it is seen whether so many voters grant leases to a condemned member that it could hold one, and
-// whether a member could hold one that is longer than what its terms say.
+// whether a member could hold one that is longer than what its self-fencing times say.
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"

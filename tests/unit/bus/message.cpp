@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace inquest::bus {
+namespace inquest::bus::message_test {
 namespace {
 
 using Bytes = std::vector<std::byte>;
@@ -178,4 +178,4 @@ TEST_CASE("the links' timers follow from the cluster's") {
 }
 
 }  // namespace
-}  // namespace inquest::bus
+}  // namespace inquest::bus::message_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::cli {
+namespace inquest::cli::command_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -122,4 +122,4 @@ TEST_SUITE("cli command") {
 }
 
 }  // namespace
-}  // namespace inquest::cli
+}  // namespace inquest::cli::command_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::cli {
+namespace inquest::cli::fence_test_test {
 namespace {
 
 using namespace inquest::test;
@@ -107,4 +107,4 @@ TEST_SUITE("cli fence test") {
     }
 }
 
-}  // namespace inquest::cli
+}  // namespace inquest::cli::fence_test_test

@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace inquest::cli {
+namespace inquest::cli::fence_text_test {
 namespace {
 
 Json status(const char* fence) { return Json{{"fence", Json::parse(fence)}}; }
@@ -70,4 +70,4 @@ TEST_SUITE("cli fence text") {
     }
 }
 
-}  // namespace inquest::cli
+}  // namespace inquest::cli::fence_text_test

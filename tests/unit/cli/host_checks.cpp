@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace inquest::cli {
+namespace inquest::cli::host_checks_test {
 namespace {
 
 std::string told(const HostSigns& signs) {
@@ -43,4 +43,4 @@ TEST_CASE("host: its clock and its pressure, as far as the kernel measures it") 
     }
 }
 
-}  // namespace inquest::cli
+}  // namespace inquest::cli::host_checks_test

@@ -17,7 +17,7 @@
 #include <string>
 #include <sys/stat.h>
 
-namespace inquest::cli {
+namespace inquest::cli::life_test {
 namespace {
 
 std::vector<std::string> words_of(const std::string& typed) {
@@ -359,6 +359,9 @@ TEST_SUITE("cli life") {
 
     TEST_CASE("messages that do not fit, another version, and answers that are none") {
         Json ledger = ledger_of_n4("joined", voting);
+        ledger["links"][0]["mtu"] = 469;
+        CHECK(drawn(ledger, status_of_n4("fresh", "fresh"))
+                  .find("n1 (the MTU is not measured yet)") != std::string::npos);
         ledger["links"][0]["mtu"] = 1199;
         CHECK(drawn(ledger, status_of_n4("fresh", "fresh"))
                   .find("no full-size messages with n1 (1199 bytes fit: look at the MTU)") !=
@@ -538,4 +541,4 @@ TEST_SUITE("cli life") {
 }
 
 }  // namespace
-}  // namespace inquest::cli
+}  // namespace inquest::cli::life_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::cli {
+namespace inquest::cli::lldp_test {
 namespace {
 
 constexpr const char* recorded = R"({"lldp": [{"interface": [{"name": "ea", "via": "LLDP",
@@ -143,4 +143,4 @@ TEST_CASE("lldp: whatever a neighbour says, and lldpd with it, does no harm") {
     CHECK(switch_ports(heard(many)).size() == 256);
 }
 
-}  // namespace inquest::cli
+}  // namespace inquest::cli::lldp_test

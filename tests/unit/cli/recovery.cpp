@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace inquest::cli {
+namespace inquest::cli::recovery_test {
 namespace {
 
 constexpr const char* ledger_text = R"({
@@ -140,4 +140,4 @@ TEST_SUITE("cli: recovery") {
 }
 
 }  // namespace
-}  // namespace inquest::cli
+}  // namespace inquest::cli::recovery_test

@@ -15,7 +15,7 @@
 
 #include <string>
 
-namespace inquest::cli {
+namespace inquest::cli::text_test {
 namespace {
 
 const Screen pipe{.width = 120};
@@ -318,4 +318,4 @@ TEST_SUITE("cli text") {
 }
 
 }  // namespace
-}  // namespace inquest::cli
+}  // namespace inquest::cli::text_test

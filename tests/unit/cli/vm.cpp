@@ -9,7 +9,7 @@
 
 #include <string>
 
-namespace inquest::cli {
+namespace inquest::cli::vm_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -219,4 +219,4 @@ TEST_SUITE("cli vm") {
     }
 }
 
-}  // namespace inquest::cli
+}  // namespace inquest::cli::vm_test

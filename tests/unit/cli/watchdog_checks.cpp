@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::cli {
+namespace inquest::cli::watchdog_checks_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -60,4 +60,4 @@ TEST_CASE("doctor: an unfinished, outdated or damaged watchdog test does not pas
 }
 
 }  // namespace
-}  // namespace inquest::cli
+}  // namespace inquest::cli::watchdog_checks_test

@@ -8,7 +8,7 @@
 
 #include <string>
 
-namespace inquest::cli {
+namespace inquest::cli::watchdog_text_test {
 namespace {
 
 const Screen pipe{.width = 200};
@@ -190,4 +190,4 @@ TEST_SUITE("cli condemned text") {
 }
 
 }  // namespace
-}  // namespace inquest::cli
+}  // namespace inquest::cli::watchdog_text_test

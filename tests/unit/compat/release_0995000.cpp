@@ -12,7 +12,7 @@
 #include <algorithm>
 #include <chrono>
 
-namespace inquest::test {
+namespace inquest::test::release_0995000_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -69,4 +69,4 @@ TEST_CASE("compat 0995000: a backup and a token are read") {
     CHECK(token->cluster.name == "lab");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::release_0995000_test

@@ -9,7 +9,7 @@
 
 #include <string>
 
-namespace inquest::config {
+namespace inquest::config::agreed_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -239,4 +239,4 @@ TEST_CASE("a vote that the file would move is only told") {
 }
 
 }  // namespace
-}  // namespace inquest::config
+}  // namespace inquest::config::agreed_test

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::config {
+namespace inquest::config::alerts_test {
 namespace {
 
 const std::string cluster_toml =
@@ -58,4 +58,4 @@ TEST_SUITE("config alerts") {
     }
 }
 
-}  // namespace inquest::config
+}  // namespace inquest::config::alerts_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::config {
+namespace inquest::config::disk_test {
 namespace {
 
 std::string cluster_toml(const std::string& slot_of_second = "slot-2",
@@ -135,4 +135,4 @@ TEST_SUITE("config.disk") {
     }
 }
 
-}  // namespace inquest::config
+}  // namespace inquest::config::disk_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::config {
+namespace inquest::config::fence_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -188,4 +188,4 @@ TEST_SUITE("config fence") {
     }
 }
 
-}  // namespace inquest::config
+}  // namespace inquest::config::fence_test

@@ -8,7 +8,7 @@
 #include <set>
 #include <sstream>
 
-namespace inquest::config {
+namespace inquest::config::fence_objections_test {
 namespace {
 
 const MemberId n1(1);
@@ -105,4 +105,4 @@ TEST_CASE("fence objections: an address belongs to one node, whichever agent ask
 }
 
 }  // namespace
-}  // namespace inquest::config
+}  // namespace inquest::config::fence_objections_test

@@ -10,7 +10,7 @@
 #include <functional>
 #include <string>
 
-namespace inquest::config {
+namespace inquest::config::following_test {
 namespace {
 
 /// `n1`.. on `lan-a`.., each with an address of its own on each path.
@@ -132,4 +132,4 @@ TEST_SUITE("config.following") {
 }
 
 }  // namespace
-}  // namespace inquest::config
+}  // namespace inquest::config::following_test

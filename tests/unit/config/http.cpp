@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-namespace inquest::config {
+namespace inquest::config::http_test {
 namespace {
 
 const std::string cluster_toml =
@@ -66,4 +66,4 @@ TEST_SUITE("config http") {
     }
 }
 
-}  // namespace inquest::config
+}  // namespace inquest::config::http_test

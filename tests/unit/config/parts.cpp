@@ -15,7 +15,7 @@
 #include <string>
 #include <sys/stat.h>
 
-namespace inquest::config {
+namespace inquest::config::parts_test {
 namespace {
 
 TEST_SUITE("config parts") {
@@ -248,4 +248,4 @@ TEST_SUITE("config parts") {
 }
 
 }  // namespace
-}  // namespace inquest::config
+}  // namespace inquest::config::parts_test

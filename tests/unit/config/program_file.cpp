@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-namespace inquest::config {
+namespace inquest::config::program_file_test {
 
 TEST_CASE("program file: only what is there, runs, and is nobody else's to change") {
     char folder[] = "/tmp/inquest-unit-XXXXXX";
@@ -40,4 +40,4 @@ TEST_CASE("program file: only what is there, runs, and is nobody else's to chang
     ::rmdir(folder);
 }
 
-}  // namespace inquest::config
+}  // namespace inquest::config::program_file_test

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::config {
+namespace inquest::config::reader_test {
 namespace {
 
 const std::string node_toml = "node = \"n1\"\n\n[interface]\nlan-a = \"eth0\"\n";
@@ -380,4 +380,4 @@ TEST_SUITE("config reader") {
 }
 
 }  // namespace
-}  // namespace inquest::config
+}  // namespace inquest::config::reader_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest {
+namespace inquest::relations_test {
 namespace {
 
 PathId path_id(std::size_t index) { return PathId(static_cast<std::uint8_t>(index)); }
@@ -325,4 +325,4 @@ TEST_SUITE("config relations") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::relations_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::config {
+namespace inquest::config::watchdog_test {
 namespace {
 
 /// `[watchdog]` stands in line 2, what is written under it begins in line 3.
@@ -303,4 +303,4 @@ TEST_SUITE("config watchdog") {
 }
 
 }  // namespace
-}  // namespace inquest::config
+}  // namespace inquest::config::watchdog_test

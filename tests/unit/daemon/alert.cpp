@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <string>
 
-namespace inquest::daemon {
+namespace inquest::daemon::alert_test {
 
 TEST_CASE("alert: what somebody should look at, and nothing else") {
     using Kind = Transition::Kind;
@@ -96,4 +96,4 @@ TEST_CASE("alert: the environment is in order, on one line each, and says what t
     for (const FenceOption& each : environment) CHECK(each.value.find('\n') == std::string::npos);
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::alert_test

@@ -12,7 +12,8 @@
 
 #include <string>
 
-using namespace inquest;
+namespace inquest::beginning_test {
+
 using namespace inquest::daemon;
 using namespace std::chrono_literals;
 
@@ -238,3 +239,5 @@ TEST_CASE("a small file is written whole, read within its bound, and said to be 
     CHECK(mode == (std::filesystem::perms::owner_read | std::filesystem::perms::owner_write));
     CHECK(files::write_own_file(folder.path() / "no/such", "x", files::Readers::owner).has_value());
 }
+
+}  // namespace inquest::beginning_test

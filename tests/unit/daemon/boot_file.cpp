@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-namespace inquest::daemon {
+namespace inquest::daemon::boot_file_test {
 namespace {
 
 /// A folder of its own for one test, gone afterwards.
@@ -106,4 +106,4 @@ TEST_SUITE("boot file") {
 }
 
 }  // namespace
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::boot_file_test

@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace inquest::daemon {
+namespace inquest::daemon::diary_test {
 namespace {
 
 using endings::clock_at;
@@ -250,4 +250,4 @@ TEST_SUITE("run file") {
 }
 
 }  // namespace
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::diary_test

@@ -8,7 +8,7 @@
 
 #include <string>
 
-namespace inquest::daemon {
+namespace inquest::daemon::fence_networks_test {
 namespace {
 
 using namespace inquest::test;
@@ -80,4 +80,4 @@ TEST_CASE("fence networks: only where nothing but the device could help") {
     }
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::fence_networks_test

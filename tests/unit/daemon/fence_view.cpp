@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::daemon {
+namespace inquest::daemon::fence_view_test {
 namespace {
 
 using namespace inquest::test;
@@ -119,4 +119,4 @@ TEST_CASE("fence view: a change is news once, and names what would not do") {
     CHECK(word(changes[0].to) == "ready");
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::fence_view_test

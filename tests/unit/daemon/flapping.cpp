@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::daemon {
+namespace inquest::daemon::flapping_test {
 
 using namespace std::chrono_literals;
 
@@ -102,4 +102,4 @@ TEST_CASE("flapping: names without end take no memory without end") {
     CHECK(flapping.flapping().size() == 1024);
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::flapping_test

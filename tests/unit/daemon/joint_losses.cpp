@@ -7,7 +7,7 @@
 #include <sstream>
 #include <string>
 
-namespace inquest::daemon {
+namespace inquest::daemon::joint_losses_test {
 
 using namespace std::chrono_literals;
 
@@ -116,4 +116,4 @@ TEST_CASE("joint losses: several times, and seldom one alone") {
     CHECK(found(3, 4).empty());
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::joint_losses_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::daemon {
+namespace inquest::daemon::leg_happening_test {
 
 using namespace std::chrono_literals;
 
@@ -76,4 +76,4 @@ TEST_CASE(
     CHECK_FALSE(nlohmann::json::parse(event_message(happening)).contains("leg"));
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::leg_happening_test

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::daemon {
+namespace inquest::daemon::log_limit_test {
 namespace {
 
 const Instant start = at(std::chrono::seconds(1));
@@ -26,4 +26,4 @@ TEST_CASE("log limit: lines that all differ are limited too") {
 }
 
 }  // namespace
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::log_limit_test

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-namespace inquest::daemon {
+namespace inquest::daemon::path_history_test {
 
 using namespace std::chrono_literals;
 
@@ -154,4 +154,4 @@ TEST_CASE("path history: names become paths and peers, and strangers are left ou
     CHECK(found[0].together == 3);
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::path_history_test

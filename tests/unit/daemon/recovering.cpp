@@ -16,7 +16,7 @@
 
 #include <algorithm>
 
-namespace inquest::daemon {
+namespace inquest::daemon::recovering_test {
 namespace {
 
 const Identity self{.self = MemberId(1), .incarnation = Incarnation(3), .boot_tag = 77};
@@ -347,4 +347,4 @@ TEST_SUITE("daemon: restoring") {
     }
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::recovering_test

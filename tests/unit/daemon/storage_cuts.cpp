@@ -11,7 +11,7 @@
 #include <functional>
 #include <string>
 
-namespace inquest::daemon {
+namespace inquest::daemon::storage_cuts_test {
 namespace {
 
 using namespace inquest::test;
@@ -21,7 +21,7 @@ const Instant start = Instant{} + 1h;
 /// Member 3 is cut off by a switch of its storage network, and switched off by a BMC; it looks
 /// after its own cuts. `boot` is the one that asks.
 struct Node {
-    VmsTold told;
+    test::VmsTold told;
     StorageCuts cuts;
     Instant now = start;
     bool in_touch = true;
@@ -239,4 +239,4 @@ TEST_CASE("storage cuts: a plan that changes while a device is asked") {
     CHECK_FALSE(node.cuts.holds_starts());
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::storage_cuts_test

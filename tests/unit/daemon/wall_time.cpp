@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::daemon {
+namespace inquest::daemon::wall_time_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -29,4 +29,4 @@ TEST_CASE("wall time counts back from both clocks") {
 }
 
 }  // namespace
-}  // namespace inquest::daemon
+}  // namespace inquest::daemon::wall_time_test

@@ -5,7 +5,7 @@
 
 #include <csignal>
 
-namespace inquest::endings {
+namespace inquest::endings::conclusion_test {
 namespace {
 
 constexpr Ending left{Word::left, SIGTERM};
@@ -188,4 +188,4 @@ TEST_SUITE("endings: conclusion") {
 }
 
 }  // namespace
-}  // namespace inquest::endings
+}  // namespace inquest::endings::conclusion_test

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <utmpx.h>
 
-namespace inquest::endings {
+namespace inquest::endings::evidence_test {
 namespace {
 
 constexpr int boot = BOOT_TIME;
@@ -144,4 +144,4 @@ TEST_SUITE("endings: evidence") {
 }
 
 }  // namespace
-}  // namespace inquest::endings
+}  // namespace inquest::endings::evidence_test

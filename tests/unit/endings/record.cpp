@@ -4,7 +4,7 @@
 
 #include <csignal>
 
-namespace inquest::endings {
+namespace inquest::endings::record_test {
 namespace {
 
 std::string replaced(std::string text, const std::string& old, const std::string& by) {
@@ -104,4 +104,4 @@ TEST_SUITE("endings: record") {
 }
 
 }  // namespace
-}  // namespace inquest::endings
+}  // namespace inquest::endings::record_test

@@ -7,7 +7,7 @@
 #include <csignal>
 #include <string>
 
-namespace inquest::fence {
+namespace inquest::fence::agent_call_test {
 namespace {
 
 using How = ProcessEnd::How;
@@ -130,4 +130,4 @@ TEST_CASE("a person is told how it ended, and what it said last") {
 }
 
 }  // namespace
-}  // namespace inquest::fence
+}  // namespace inquest::fence::agent_call_test

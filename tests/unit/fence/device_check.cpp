@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::fence {
+namespace inquest::fence::device_check_test {
 namespace {
 
 using Severity = wire::DeviceComplaint::Severity;
@@ -351,4 +351,4 @@ TEST_CASE("nothing is wrong with these") {
 }
 
 }  // namespace
-}  // namespace inquest::fence
+}  // namespace inquest::fence::device_check_test

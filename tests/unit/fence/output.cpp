@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::fence {
+namespace inquest::fence::output_test {
 namespace {
 
 TEST_CASE("a secret is taken out in every form that an agent may show it in") {
@@ -78,4 +78,4 @@ TEST_CASE("no part of a secret is left where a cut went through it") {
 }
 
 }  // namespace
-}  // namespace inquest::fence
+}  // namespace inquest::fence::output_test

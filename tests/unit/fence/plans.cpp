@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::fence {
+namespace inquest::fence::plans_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -241,4 +241,4 @@ TEST_CASE("a rehearsal tells of every step, the first bad one is its reason") {
 }
 
 }  // namespace
-}  // namespace inquest::fence
+}  // namespace inquest::fence::plans_test

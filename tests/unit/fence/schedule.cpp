@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::fence {
+namespace inquest::fence::schedule_test {
 namespace {
 
 using Kind = Schedule::Kind;
@@ -100,4 +100,4 @@ TEST_CASE("there is an end to what may wait") {
 }
 
 }  // namespace
-}  // namespace inquest::fence
+}  // namespace inquest::fence::schedule_test

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::fence {
+namespace inquest::fence::secrets_test {
 namespace {
 
 TEST_CASE("names and values, comments and blank lines") {
@@ -55,4 +55,4 @@ TEST_CASE("what may be the name of a secrets file") {
 }
 
 }  // namespace
-}  // namespace inquest::fence
+}  // namespace inquest::fence::secrets_test

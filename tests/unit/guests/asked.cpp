@@ -7,7 +7,7 @@
 #include <functional>
 #include <string>
 
-namespace inquest::guests {
+namespace inquest::guests::asked_test {
 namespace {
 
 using namespace inquest::test;
@@ -127,4 +127,4 @@ TEST_CASE("asked guests: what is wanted, and where") {
     CHECK_FALSE(said("vm9", "").has_value());
 }
 
-}  // namespace inquest::guests
+}  // namespace inquest::guests::asked_test

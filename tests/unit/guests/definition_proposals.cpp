@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::definition_proposals_test {
 namespace {
 
 using Drift = VmDrift::What;
@@ -114,4 +114,4 @@ TEST_CASE("disk news: a question goes to the other guards, and its answer back")
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::definition_proposals_test

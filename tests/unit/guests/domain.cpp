@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::guests {
+namespace inquest::guests::domain_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -75,4 +75,4 @@ TEST_CASE("domain inquiry: an old answer is no answer, but is known") {
     CHECK(asked_from(inquiry, start + 11s) == 0);
 }
 
-}  // namespace inquest::guests
+}  // namespace inquest::guests::domain_test

@@ -7,7 +7,7 @@
 
 #include <functional>
 
-namespace inquest::guests {
+namespace inquest::guests::duties_test {
 namespace {
 
 using namespace inquest::test;
@@ -228,4 +228,4 @@ TEST_CASE("duties: a failure is told of the ownership that stands") {
     CHECK_FALSE(failure_of(told.vms(), failure, n1));
 }
 
-}  // namespace inquest::guests
+}  // namespace inquest::guests::duties_test

@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace inquest::guests {
+namespace inquest::guests::findings_test {
 namespace {
 
 using namespace inquest::test;
@@ -77,4 +77,4 @@ TEST_CASE("every fault has a sentence and a remedy") {
 }
 
 }  // namespace
-}  // namespace inquest::guests
+}  // namespace inquest::guests::findings_test

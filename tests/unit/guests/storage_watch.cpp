@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::guests {
+namespace inquest::guests::storage_watch_test {
 namespace {
 
 using namespace inquest::test;
@@ -82,4 +82,4 @@ TEST_CASE("storage: each change is told once") {
     CHECK(changes(1min) == std::vector<std::string>{"n3 well"});
 }
 
-}  // namespace inquest::guests
+}  // namespace inquest::guests::storage_watch_test

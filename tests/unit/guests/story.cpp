@@ -7,7 +7,7 @@
 #include <functional>
 #include <string>
 
-namespace inquest::guests {
+namespace inquest::guests::story_test {
 namespace {
 
 using namespace inquest::test;
@@ -165,4 +165,4 @@ TEST_CASE("guest view: a member's words count for five seconds, and for one boot
     CHECK(view.room(id(1), start) != nullptr);
 }
 
-}  // namespace inquest::guests
+}  // namespace inquest::guests::story_test

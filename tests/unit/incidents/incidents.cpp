@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::incidents {
+namespace inquest::incidents::incidents_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -201,4 +201,4 @@ TEST_SUITE("incidents") {
     }
 }
 
-}  // namespace inquest::incidents
+}  // namespace inquest::incidents::incidents_test

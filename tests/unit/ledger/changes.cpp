@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::changes_test {
 
 using namespace ledger;
 
@@ -252,4 +252,4 @@ TEST_CASE("ledger: a configuration that is truncated is forgotten, compacted or 
     CHECK(world.fate(lost)->outcome == Proposed::Outcome::lost);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::changes_test

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::durability_test {
 
 using namespace ledger;
 
@@ -151,4 +151,4 @@ TEST_CASE("ledger: a run begins with all that is known to be committed") {
     CHECK(one.ledger.next_deadline() > at(0s));
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::durability_test

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::elections_test {
 
 using namespace ledger;
 
@@ -244,4 +244,4 @@ TEST_CASE("ledger: a leader is replaced within three election timeouts, nearly a
     CHECK(late <= 2);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::elections_test

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::lives_test {
 
 TEST_CASE("ledger: whatever happens, it stays safe, and afterwards it goes on") {
     LedgerLife all;
@@ -34,4 +34,4 @@ TEST_CASE("ledger: one seed, one life") {
     CHECK(once.committed == again.committed);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::lives_test

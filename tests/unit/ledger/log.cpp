@@ -6,7 +6,7 @@
 
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::log_test {
 
 using namespace ledger;
 
@@ -126,4 +126,4 @@ TEST_CASE("ledger: the log knows its size") {
     CHECK(log.bytes() == 0);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::log_test

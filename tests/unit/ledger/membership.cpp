@@ -6,7 +6,7 @@
 
 #include <optional>
 
-namespace inquest::test {
+namespace inquest::test::membership_test {
 
 using namespace ledger;
 
@@ -110,4 +110,4 @@ TEST_CASE("ledger: a change is settled when `settled` after it is committed") {
     }
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::membership_test

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::replication_test {
 
 using namespace ledger;
 
@@ -190,4 +190,4 @@ TEST_CASE("ledger: a follower that was gone for long is fed in bounded messages"
     CHECK_MESSAGE(world.audit().violations().empty(), "one of them is the size of messages");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::replication_test

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::snapshots_test {
 
 using namespace ledger;
 
@@ -165,4 +165,4 @@ TEST_CASE("ledger: without snapshots the log is bounded by refusing") {
     }
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::snapshots_test

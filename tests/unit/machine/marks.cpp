@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::machine {
+namespace inquest::machine::marks_test {
 namespace {
 
 const std::string board = "4c4c4544-0042-3510-8050-b4c04f4e3132";
@@ -58,4 +58,4 @@ TEST_CASE("machine: the file says what was noted, and what is wrong with it") {
     CHECK(parse_tie("id = 1\ncolour = red").error() == "line 2: `colour` is no mark");
 }
 
-}  // namespace inquest::machine
+}  // namespace inquest::machine::marks_test

@@ -7,7 +7,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::netmon {
+namespace inquest::netmon::bonds_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -433,4 +433,4 @@ TEST_SUITE("netmon.findings") {
 }
 
 }  // namespace
-}  // namespace inquest::netmon
+}  // namespace inquest::netmon::bonds_test

@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace inquest::netmon {
+namespace inquest::netmon::hca_test {
 namespace {
 
 std::string place(const char* device, const char* port, const char* file) {
@@ -75,4 +75,4 @@ TEST_SUITE("netmon.hca") {
     }
 }
 
-}  // namespace inquest::netmon
+}  // namespace inquest::netmon::hca_test

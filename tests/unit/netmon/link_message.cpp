@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::netmon {
+namespace inquest::netmon::link_message_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -189,4 +189,4 @@ TEST_SUITE("netmon.link_message") {
 }
 
 }  // namespace
-}  // namespace inquest::netmon
+}  // namespace inquest::netmon::link_message_test

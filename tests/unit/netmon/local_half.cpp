@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::netmon {
+namespace inquest::netmon::local_half_test {
 namespace {
 
 constexpr LinkIndex eth0{2};
@@ -272,4 +272,4 @@ TEST_SUITE("netmon.changes") {
 }
 
 }  // namespace
-}  // namespace inquest::netmon
+}  // namespace inquest::netmon::local_half_test

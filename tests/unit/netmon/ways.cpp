@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::netmon {
+namespace inquest::netmon::ways_test {
 namespace {
 
 constexpr LinkIndex eth0{2};
@@ -65,4 +65,4 @@ TEST_SUITE("netmon.ways") {
     }
 }
 
-}  // namespace inquest::netmon
+}  // namespace inquest::netmon::ways_test

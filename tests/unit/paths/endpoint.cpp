@@ -7,7 +7,7 @@
 
 #include <cerrno>
 
-namespace inquest::paths {
+namespace inquest::paths::endpoint_test {
 namespace {
 
 TEST_SUITE("paths.endpoint") {
@@ -129,4 +129,4 @@ TEST_SUITE("paths.complaint") {
 }
 
 }  // namespace
-}  // namespace inquest::paths
+}  // namespace inquest::paths::endpoint_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::paths {
+namespace inquest::paths::frames_test {
 namespace {
 
 using Frame = std::vector<std::byte>;
@@ -89,4 +89,4 @@ TEST_CASE("frames: a leg is never called as its bond, which may have a leg's add
     }
 }
 
-}  // namespace inquest::paths
+}  // namespace inquest::paths::frames_test

@@ -5,7 +5,7 @@
 
 #include <array>
 
-namespace inquest::paths {
+namespace inquest::paths::slot_watch_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -119,4 +119,4 @@ TEST_SUITE("paths.slot_watch") {
     }
 }
 
-}  // namespace inquest::paths
+}  // namespace inquest::paths::slot_watch_test

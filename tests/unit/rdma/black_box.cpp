@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::rdma {
+namespace inquest::rdma::black_box_test {
 namespace {
 
 using Lines = std::vector<std::string>;
@@ -56,4 +56,4 @@ TEST_SUITE("rdma.black_box") {
     }
 }
 
-}  // namespace inquest::rdma
+}  // namespace inquest::rdma::black_box_test

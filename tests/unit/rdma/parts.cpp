@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::rdma {
+namespace inquest::rdma::parts_test {
 namespace {
 
 using Datagram = std::vector<std::byte>;
@@ -119,4 +119,4 @@ TEST_SUITE("rdma.parts") {
     }
 }
 
-}  // namespace inquest::rdma
+}  // namespace inquest::rdma::parts_test

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::rdma {
+namespace inquest::rdma::talk_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -119,4 +119,4 @@ TEST_SUITE("rdma.talk") {
     }
 }
 
-}  // namespace inquest::rdma
+}  // namespace inquest::rdma::talk_test

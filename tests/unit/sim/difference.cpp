@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace inquest::sim {
+namespace inquest::sim::difference_test {
 namespace {
 
 TEST_SUITE("sim.difference") {
@@ -43,4 +43,4 @@ TEST_SUITE("sim.difference") {
 }
 
 }  // namespace
-}  // namespace inquest::sim
+}  // namespace inquest::sim::difference_test

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-namespace inquest::sim {
+namespace inquest::sim::ledger_rooms_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -197,4 +197,4 @@ TEST_SUITE("sim.ledger") {
     }
 }
 
-}  // namespace inquest::sim
+}  // namespace inquest::sim::ledger_rooms_test

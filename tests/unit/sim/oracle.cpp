@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace inquest::sim {
+namespace inquest::sim::oracle_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -336,4 +336,4 @@ TEST_CASE("oracle: agreement, and lost-is-recorded") {
     }
 }
 
-}  // namespace inquest::sim
+}  // namespace inquest::sim::oracle_test

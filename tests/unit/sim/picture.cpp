@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace inquest::sim {
+namespace inquest::sim::picture_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -211,4 +211,4 @@ TEST_CASE("a fault lasts until all that it did is undone") {
     CHECK(troubles.all()[4].to == Duration(8s));
 }
 
-}  // namespace inquest::sim
+}  // namespace inquest::sim::picture_test

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::sim {
+namespace inquest::sim::swarm_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -139,4 +139,4 @@ TEST_CASE("shrinking keeps what breaks the rule and little else") {
     CHECK(shrink(scenario, breaks, 0).events == scenario.events);
 }
 
-}  // namespace inquest::sim
+}  // namespace inquest::sim::swarm_test

@@ -8,7 +8,7 @@
 
 #include <string>
 
-namespace inquest::sim {
+namespace inquest::sim::timeline_complaints_test {
 namespace {
 
 TEST_SUITE("sim.timeline") {
@@ -240,4 +240,4 @@ TEST_SUITE("sim.timeline") {
 }
 
 }  // namespace
-}  // namespace inquest::sim
+}  // namespace inquest::sim::timeline_complaints_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::sim {
+namespace inquest::sim::timeline_read_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -226,4 +226,4 @@ TEST_SUITE("sim.timeline") {
 }
 
 }  // namespace
-}  // namespace inquest::sim
+}  // namespace inquest::sim::timeline_read_test

@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <string>
 
-namespace inquest::sim {
+namespace inquest::sim::timeline_text_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -312,4 +312,4 @@ TEST_SUITE("sim.timeline") {
 }
 
 }  // namespace
-}  // namespace inquest::sim
+}  // namespace inquest::sim::timeline_text_test

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace inquest::sim {
+namespace inquest::sim::whatif_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -381,4 +381,4 @@ TEST_SUITE("sim.whatif.text") {
 }
 
 }  // namespace
-}  // namespace inquest::sim
+}  // namespace inquest::sim::whatif_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::sim {
+namespace inquest::sim::world_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -245,4 +245,4 @@ TEST_SUITE("sim.world") {
 }
 
 }  // namespace
-}  // namespace inquest::sim
+}  // namespace inquest::sim::world_test

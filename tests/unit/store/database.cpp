@@ -3,7 +3,7 @@
 
 #include <sys/stat.h>
 
-namespace inquest::store {
+namespace inquest::store::database_test {
 namespace {
 
 using ledger::Persist;
@@ -208,4 +208,4 @@ TEST_SUITE("store: database") {
 }
 
 }  // namespace
-}  // namespace inquest::store
+}  // namespace inquest::store::database_test

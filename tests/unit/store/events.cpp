@@ -6,7 +6,7 @@
 #include <csignal>
 #include <fcntl.h>
 
-namespace inquest::store {
+namespace inquest::store::events_test {
 namespace {
 
 std::filesystem::path file_of(const StoreFolder& folder) { return folder.path() / "events.db"; }
@@ -182,4 +182,4 @@ TEST_SUITE("store: events") {
 }
 
 }  // namespace
-}  // namespace inquest::store
+}  // namespace inquest::store::events_test

@@ -12,7 +12,7 @@
 #include <sys/mount.h>
 #include <sys/resource.h>
 
-namespace inquest::store {
+namespace inquest::store::ledger_writer_test {
 namespace {
 
 using ledger::Persist;
@@ -276,4 +276,4 @@ TEST_SUITE("store: disks that take no more") {
 }
 
 }  // namespace
-}  // namespace inquest::store
+}  // namespace inquest::store::ledger_writer_test

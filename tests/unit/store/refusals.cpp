@@ -5,7 +5,7 @@
 #include <map>
 #include <sys/stat.h>
 
-namespace inquest::store {
+namespace inquest::store::refusals_test {
 namespace {
 
 using Reason = Refusal::Reason;
@@ -374,4 +374,4 @@ TEST_SUITE("store: any byte") {
 }
 
 }  // namespace
-}  // namespace inquest::store
+}  // namespace inquest::store::refusals_test

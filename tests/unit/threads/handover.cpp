@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::threads {
+namespace inquest::threads::handover_test {
 
 TEST_SUITE("threads.handover") {
     TEST_CASE("the newest wins, and is taken once") {
@@ -49,4 +49,4 @@ TEST_SUITE("threads.handover") {
     }
 }
 
-}  // namespace inquest::threads
+}  // namespace inquest::threads::handover_test

@@ -4,7 +4,7 @@
 
 #include <map>
 
-namespace inquest::domain {
+namespace inquest::domain::domain_claims_test {
 namespace {
 
 using Kind = Identity::Kind;
@@ -78,4 +78,4 @@ TEST_CASE("claims: another domain may not write a disk of a guarded VM") {
 }
 
 }  // namespace
-}  // namespace inquest::domain
+}  // namespace inquest::domain::domain_claims_test

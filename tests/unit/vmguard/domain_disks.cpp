@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::domain {
+namespace inquest::domain::domain_disks_test {
 namespace {
 
 std::string domain_with(const std::string& disks) {
@@ -107,4 +107,4 @@ TEST_CASE("domain disks: what is no domain has none") {
         CHECK(disks_of(none).empty());
 }
 
-}  // namespace inquest::domain
+}  // namespace inquest::domain::domain_disks_test

@@ -6,7 +6,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::vmguard {
+namespace inquest::vmguard::following_test {
 namespace {
 
 using Drift = VmDrift::What;
@@ -358,4 +358,4 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
 }
 
 }  // namespace
-}  // namespace inquest::vmguard
+}  // namespace inquest::vmguard::following_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::vmguard {
+namespace inquest::vmguard::needs_test {
 namespace {
 
 using Kind = Need::Kind;
@@ -162,4 +162,4 @@ TEST_CASE("what libvirt would do by itself is found where it has the domain") {
 }
 
 }  // namespace
-}  // namespace inquest::vmguard
+}  // namespace inquest::vmguard::needs_test

@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::vmguard {
+namespace inquest::vmguard::reconciler_test {
 namespace {
 
 using Is = ListedVm::Is;
@@ -610,4 +610,4 @@ TEST_CASE("a domain loses its mark when it is guarded no more") {
 }
 
 }  // namespace
-}  // namespace inquest::vmguard
+}  // namespace inquest::vmguard::reconciler_test

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::vmguard {
+namespace inquest::vmguard::start_failure_test {
 
 TEST_CASE("start failures: the cause stands behind QEMU's warnings") {
     const std::string qemu = "2026-12-24T10:00:00.000000Z qemu-system-x86_64: ";
@@ -24,4 +24,4 @@ TEST_CASE("start failures: libvirt's own sentences stay whole") {
         CHECK(cause_in(said, 120) == said);
 }
 
-}  // namespace inquest::vmguard
+}  // namespace inquest::vmguard::start_failure_test

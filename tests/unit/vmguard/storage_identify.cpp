@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-namespace inquest::storage {
+namespace inquest::storage::storage_identify_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -99,4 +99,4 @@ TEST_CASE("identities: a volume leads to the file or image behind it") {
 }
 
 }  // namespace
-}  // namespace inquest::storage
+}  // namespace inquest::storage::storage_identify_test

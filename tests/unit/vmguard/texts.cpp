@@ -12,7 +12,7 @@
 #include <span>
 #include <string>
 
-namespace inquest::vmguard {
+namespace inquest::vmguard::texts_test {
 namespace {
 
 const std::string web = "11111111-2222-3333-4444-000000000001";
@@ -180,4 +180,4 @@ TEST_CASE("a guest's answer is told from all other packets") {
 }
 
 }  // namespace
-}  // namespace inquest::vmguard
+}  // namespace inquest::vmguard::texts_test

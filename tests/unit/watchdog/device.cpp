@@ -13,7 +13,7 @@
 #include <unistd.h>
 #include <vector>
 
-namespace inquest::watchdog {
+namespace inquest::watchdog::device_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -256,4 +256,4 @@ TEST_SUITE("watchdog device") {
 }
 
 }  // namespace
-}  // namespace inquest::watchdog
+}  // namespace inquest::watchdog::device_test

@@ -5,7 +5,7 @@
 
 #include <linux/watchdog.h>
 
-namespace inquest::watchdog {
+namespace inquest::watchdog::drivers_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -29,4 +29,4 @@ TEST_CASE("watchdog drivers: other drivers need magic close and a reset") {
 }
 
 }  // namespace
-}  // namespace inquest::watchdog
+}  // namespace inquest::watchdog::drivers_test

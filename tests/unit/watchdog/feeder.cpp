@@ -11,7 +11,7 @@
 #include <string>
 #include <unistd.h>
 
-namespace inquest::watchdog {
+namespace inquest::watchdog::feeder_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -47,4 +47,4 @@ TEST_CASE("watchdog feeder: the next feed reports a failed one") {
 }
 
 }  // namespace
-}  // namespace inquest::watchdog
+}  // namespace inquest::watchdog::feeder_test

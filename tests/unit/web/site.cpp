@@ -10,7 +10,7 @@
 #include <prometheus/text_serializer.h>
 #include <string>
 
-namespace inquest::web {
+namespace inquest::web::site_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -154,4 +154,4 @@ TEST_SUITE("web") {
     }
 }
 
-}  // namespace inquest::web
+}  // namespace inquest::web::site_test

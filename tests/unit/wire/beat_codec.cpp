@@ -1,7 +1,7 @@
 // Beats as bytes and back: sizes, round trips, the one form, and every refusal with its word.
 #include "tests/unit/wire/beats.hpp"
 
-namespace inquest::wire {
+namespace inquest::wire::beat_codec_test {
 namespace {
 
 constexpr std::uint64_t seed = 20261122;
@@ -443,4 +443,4 @@ TEST_CASE("every refusal has a word of its own") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::beat_codec_test

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::wire {
+namespace inquest::wire::change_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -185,4 +185,4 @@ TEST_CASE("an invitation has at most an address for each path there can be") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::change_test

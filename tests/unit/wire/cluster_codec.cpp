@@ -11,7 +11,7 @@
 #include <limits>
 #include <set>
 
-namespace inquest::test {
+namespace inquest::test::cluster_codec_test {
 
 namespace {
 
@@ -211,7 +211,7 @@ ClusterState full_state() {
     for (int i = 1; i <= static_cast<int>(members_max); ++i) {
         state.members.push_back(largest_member(i * 2000));
         const auto number = static_cast<std::size_t>(i);
-        state.members.back().settings =
+        state.members.back().self_fencing =
             SelfFencing{.watchdog = watchdog(number), .lease = Duration(i)};
         state.members.back().fence = largest_plan();
         state.members.back().condemnation = {.index = 77,
@@ -454,4 +454,4 @@ TEST_CASE("cluster codec: damaged bytes are refused, or have one form") {
     CHECK(taken > 1000);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::cluster_codec_test

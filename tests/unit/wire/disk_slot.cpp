@@ -14,7 +14,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::wire {
+namespace inquest::wire::disk_slot_test {
 namespace {
 
 using Block = std::array<std::byte, disk_block_bytes>;
@@ -276,4 +276,4 @@ TEST_SUITE("wire.disk_word") {
     }
 }
 
-}  // namespace inquest::wire
+}  // namespace inquest::wire::disk_slot_test

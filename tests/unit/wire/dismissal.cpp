@@ -6,7 +6,8 @@
 #include <algorithm>
 #include <array>
 
-using namespace inquest;
+namespace inquest::dismissal_test {
+
 using namespace inquest::wire;
 
 namespace {
@@ -86,3 +87,5 @@ TEST_CASE("every changed bit and every other length is refused") {
     for (std::size_t length = 0; length < dismissal_bytes; ++length)
         CHECK_FALSE(decode_dismissal(std::span<const std::byte>(*bytes).first(length), ring));
 }
+
+}  // namespace inquest::dismissal_test

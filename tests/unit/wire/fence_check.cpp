@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::wire {
+namespace inquest::wire::fence_check_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -73,4 +73,4 @@ TEST_CASE("what is no list of devices is refused") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::fence_check_test

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::wire {
+namespace inquest::wire::fence_line_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -178,9 +178,9 @@ TEST_CASE("whatever stands in an answer, it can be read") {
         {"several lines", "a\nb\tc\x7f", "a b c "},
         {"no UTF-8", "a\xff", "a\xef\xbf\xbd"},
         {"UTF-8 stays as it is", "\xc3\xa9teint", "\xc3\xa9teint"},
-        {"too long", std::string(5000, 'x'), std::string(fence_why_bytes_max, 'x')},
-        {"a letter does not fit whole", std::string(fence_why_bytes_max - 1, 'x') + "\xc3\xa9",
-         std::string(fence_why_bytes_max - 1, 'x')},
+        {"too long", std::string(5000, 'x'), std::string(agent_why_bytes_max, 'x')},
+        {"a letter does not fit whole", std::string(agent_why_bytes_max - 1, 'x') + "\xc3\xa9",
+         std::string(agent_why_bytes_max - 1, 'x')},
         {"far more than a message", std::string(200'000, '\xff'), ""},
     };
     for (const Row& row : rows) {
@@ -188,7 +188,7 @@ TEST_CASE("whatever stands in an answer, it can be read") {
         const auto read =
             parse_agent_report(to_text(AgentReport{.id = AgentJobId(1), .why = row.said}));
         REQUIRE_MESSAGE(read.has_value(), read.error());
-        CHECK(read->why.size() <= fence_why_bytes_max);
+        CHECK(read->why.size() <= agent_why_bytes_max);
         if (!row.heard.empty()) CHECK(read->why == row.heard);
     }
 }
@@ -225,4 +225,4 @@ TEST_CASE("a device is asked about the plug of the member that is meant") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::fence_line_test

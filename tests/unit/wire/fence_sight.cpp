@@ -10,7 +10,7 @@
 #include <cstddef>
 #include <string>
 
-namespace inquest::wire {
+namespace inquest::wire::fence_sight_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -60,4 +60,4 @@ TEST_CASE("fence sight: what is cut, longer or absurd is none") {
     }
 }
 
-}  // namespace inquest::wire
+}  // namespace inquest::wire::fence_sight_test

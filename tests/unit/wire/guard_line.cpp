@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::wire {
+namespace inquest::wire::guard_line_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -225,4 +225,4 @@ TEST_CASE("a domain comes in pieces that fit together") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::guard_line_test

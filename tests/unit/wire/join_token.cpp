@@ -9,7 +9,7 @@
 
 #include <string>
 
-namespace inquest::wire {
+namespace inquest::wire::join_token_test {
 namespace {
 
 JoinToken token() {
@@ -137,4 +137,4 @@ TEST_CASE("hexadecimal and base64 have one form") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::join_token_test

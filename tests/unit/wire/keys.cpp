@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace inquest::wire {
+namespace inquest::wire::keys_test {
 namespace {
 
 using namespace std::string_literals;
@@ -156,4 +156,4 @@ TEST_CASE("white space around a boot id does not count") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::keys_test

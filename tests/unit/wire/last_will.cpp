@@ -8,7 +8,8 @@
 #include <functional>
 #include <variant>
 
-using namespace inquest;
+namespace inquest::last_will_test {
+
 using namespace inquest::wire;
 using namespace std::chrono_literals;
 
@@ -106,3 +107,5 @@ TEST_CASE("nothing of a key stays where it was wiped") {
     wipe(bytes);
     CHECK(bytes.empty());
 }
+
+}  // namespace inquest::last_will_test

@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace inquest::wire {
+namespace inquest::wire::ledger_backup_test {
 namespace {
 
 LedgerBackup backup_of(const ClusterState& state) {
@@ -87,4 +87,4 @@ TEST_SUITE("wire: ledger backup") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::ledger_backup_test

@@ -11,7 +11,7 @@
 #include <set>
 #include <string_view>
 
-namespace inquest::wire {
+namespace inquest::wire::ledger_codec_test {
 namespace {
 
 using namespace ledger;
@@ -168,10 +168,10 @@ TEST_CASE("the largest Append that a ledger makes fits one datagram") {
         }
     }
     one.persisted();
-    REQUIRE(one.ledger.role() == Role::leader);
+    REQUIRE(one.ledger.role() == ledger::Role::leader);
     for (const int voter : {2, 3}) one.receive(voter, 1, AppendAccepted{Index{1}});
     one.forget();
-    const Change taken_in{Change::Kind::add_learner, MemberId{500}};
+    const ledger::Change taken_in{ledger::Change::Kind::add_learner, MemberId{500}};
     one.step(ProposeChange{1, taken_in, Bytes(change_bytes_max)});
     const std::vector<Append> appends = one.sent<Append>(2);
     REQUIRE(appends.size() == 1);
@@ -525,4 +525,4 @@ TEST_CASE("more members than a cluster may have are refused, however they are sp
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::ledger_codec_test

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::wire {
+namespace inquest::wire::local_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -251,4 +251,4 @@ TEST_CASE("other replies are no refusals") {
 }
 
 }  // namespace
-}  // namespace inquest::wire
+}  // namespace inquest::wire::local_test

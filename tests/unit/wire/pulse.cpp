@@ -6,7 +6,7 @@
 #include <array>
 #include <chrono>
 
-namespace inquest::wire {
+namespace inquest::wire::pulse_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -73,4 +73,4 @@ TEST_SUITE("wire.pulse") {
     }
 }
 
-}  // namespace inquest::wire
+}  // namespace inquest::wire::pulse_test

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::wire {
+namespace inquest::wire::vm_sight_test {
 namespace {
 
 VmSight sight(std::size_t guests) {
@@ -58,4 +58,4 @@ TEST_CASE("guest sight: anything else is none") {
     CHECK_FALSE(decode_vm_sight(later).has_value());
 }
 
-}  // namespace inquest::wire
+}  // namespace inquest::wire::vm_sight_test

@@ -11,7 +11,8 @@
 #include <string>
 #include <vector>
 
-using namespace inquest;
+namespace inquest::watchdog_line_test {
+
 using namespace inquest::wire;
 using namespace std::chrono_literals;
 
@@ -247,3 +248,5 @@ TEST_SUITE("watchdog line") {
 }
 
 }  // namespace
+
+}  // namespace inquest::watchdog_line_test

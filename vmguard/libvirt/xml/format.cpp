@@ -5,6 +5,8 @@
 #include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
 
+#include <fmt/format.h>
+
 namespace inquest::vmguard {
 namespace {
 
@@ -40,8 +42,11 @@ class LibvirtXml final : public Format {
     std::string cause_in(Text message, std::size_t bytes_max) const override {
         return vmguard::cause_in(message, bytes_max);
     }
+    std::string unasked_hook() const override {
+        return "libvirt asks no hook: restart libvirtd or virtqemud, its guests go on";
+    }
     std::string unmark_command() const override {
-        return std::string("virsh metadata DOMAIN ") + mark_uri + " --config --remove";
+        return fmt::format("virsh metadata DOMAIN {} --config --remove", mark_uri);
     }
 };
 

@@ -11,7 +11,7 @@
 #include <functional>
 #include <set>
 
-namespace inquest::test {
+namespace inquest::test::cluster_rules_test {
 
 namespace {
 
@@ -577,4 +577,4 @@ TEST_CASE("sentences: what an entry says, in the words of before it") {
     for (const Said& said : all) CHECK(sentence(entry(said.body), told.state) == said.expect);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::cluster_rules_test

@@ -41,7 +41,7 @@ inline AgreedMember newcomer(int number) {
     return member;
 }
 
-/// The same member, invited once more on these terms.
+/// The same member, invited once more on these settings.
 inline InvitedAnew anew(const AgreedMember& member) {
     return {.member = member.id,
             .role = member.role,

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::condemnation_rules_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -213,4 +213,4 @@ TEST_CASE("sentences: what a condemnation says") {
           "n3 began incarnation 5, so the condemned one before it runs no more");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::condemnation_rules_test

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::fence_planning_test {
 namespace {
 
 FenceHands hands(std::initializer_list<int> numbers) {
@@ -157,4 +157,4 @@ TEST_CASE("fence planning: a level whose device is done waits for the node's own
     CHECK(next(told, hands({1, 2}), {.begun = 1h}) == "nothing");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::fence_planning_test

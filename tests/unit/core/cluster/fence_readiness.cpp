@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::fence_readiness_test {
 
 TEST_CASE("fence readiness: of the levels, by what was seen") {
     const DeviceSight bmc_ready{"bmc-n3", true};
@@ -65,4 +65,4 @@ TEST_CASE("fence readiness: of the levels, by what was seen") {
     }
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::fence_readiness_test

@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::fence_rules_test {
 namespace {
 
 /// Condemned, and the first level of this plan has begun, every device asked by n1.
@@ -426,4 +426,4 @@ TEST_CASE("fence rules: what could switch off the wrong machine is never agreed 
     CHECK(word(told.tell(StormGuardSet{{.limit = 0, .window = 5min}})) == "unsound");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::fence_rules_test

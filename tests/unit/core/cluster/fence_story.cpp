@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::fence_story_test {
 
 TEST_CASE("fence story: one sentence for each stage") {
     struct Row {
@@ -121,4 +121,4 @@ TEST_CASE("fence story: the tree names the attempt, its level and each device") 
     CHECK(tree->because[2].claim == "it is switched off by bmc-n3, then pdu-a+pdu-b, then self");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::fence_story_test

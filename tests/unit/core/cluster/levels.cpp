@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::levels_test {
 namespace {
 
 /// Guards vm1 with one disk on that storage, and gives it to member 3.
@@ -321,4 +321,4 @@ TEST_CASE("guarded VMs: one that others cannot follow starts there alone, or on 
     }
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::levels_test

@@ -5,7 +5,7 @@
 
 #include <functional>
 
-namespace inquest::test {
+namespace inquest::test::recovery_rules_test {
 
 namespace {
 
@@ -202,4 +202,4 @@ TEST_CASE("cluster rules: what they say to people") {
           "began generation 2 with n2 alone, confirmed by root");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::recovery_rules_test

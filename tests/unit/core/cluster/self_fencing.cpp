@@ -1,5 +1,5 @@
-// Terms: what a boot has committed about itself, the wait that follows from it, and the receipts
-// that rest on it.
+// Self-fencing times: what a boot has committed about itself, the wait that follows from it, and
+// the receipts that rest on it.
 #include "heartbeat/core/settings/self_fencing.hpp"
 
 #include "tests/unit/core/cluster/cluster_states.hpp"
@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace inquest::test {
+namespace inquest::test::self_fencing_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -426,4 +426,4 @@ TEST_CASE("sentences: what is said of terms and receipts") {
     CHECK(sentence(entry(NoVmsDeclared{id(3), 1}), told.state) == "n3 says that it has no guests");
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::self_fencing_test

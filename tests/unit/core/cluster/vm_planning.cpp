@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::vm_planning_test {
 namespace {
 
 constexpr std::int64_t some_time = 10'000;
@@ -266,4 +266,4 @@ TEST_CASE("guest planning: each holdup has a word of its own") {
     CHECK(words.count("?") == 0);
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::vm_planning_test

@@ -8,7 +8,7 @@
 #include <functional>
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::vm_rules_test {
 namespace {
 
 /// vm1 belongs to n3's boot 4 under epoch 1.
@@ -598,4 +598,4 @@ TEST_CASE("guest rules: a guest that keeps running holds its node's fence plan")
     guests.accept(ClusterEntry::Body(FencePlanSet{id(3), plan({"self"})}));
 }
 
-}  // namespace inquest::test
+}  // namespace inquest::test::vm_rules_test

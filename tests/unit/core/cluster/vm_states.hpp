@@ -19,7 +19,7 @@ inline VmSettings vm_settings() {
     return settings;
 }
 
-/// vm<number>, with these terms.
+/// vm<number>, with these settings.
 inline VmGuarded guarded(int number, VmSettings settings = vm_settings()) {
     return {uuid(number), "vm" + std::to_string(number), std::move(settings)};
 }

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest {
+namespace inquest::arrival_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -59,4 +59,4 @@ TEST_SUITE("core.arrival") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::arrival_test

@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace inquest {
+namespace inquest::detector_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -202,4 +202,4 @@ TEST_SUITE("core.detector") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::detector_test

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-namespace inquest {
+namespace inquest::disk_patience_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -129,4 +129,4 @@ TEST_SUITE("core.disk_patience") {
     }
 }
 
-}  // namespace inquest
+}  // namespace inquest::disk_patience_test

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::fault_side_test {
 namespace {
 
 /// A direction that is cut on path lan-a, speaker first.
@@ -104,4 +104,4 @@ TEST_SUITE("core.fault_side") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::fault_side_test

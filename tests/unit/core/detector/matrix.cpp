@@ -8,7 +8,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::matrix_test {
 namespace {
 
 constexpr Duration limit = Timing{}.path_limit;
@@ -202,4 +202,4 @@ TEST_SUITE("core.matrix") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::matrix_test

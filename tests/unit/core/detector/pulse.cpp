@@ -6,7 +6,7 @@
 #include <chrono>
 #include <string_view>
 
-namespace inquest {
+namespace inquest::pulse_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -85,4 +85,4 @@ TEST_SUITE("core.pulse") {
     }
 }
 
-}  // namespace inquest
+}  // namespace inquest::pulse_test

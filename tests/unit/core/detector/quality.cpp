@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace inquest {
+namespace inquest::quality_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -75,4 +75,4 @@ TEST_SUITE("core.quality") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::quality_test

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest {
+namespace inquest::replay_test {
 namespace {
 
 Beat beat(std::uint32_t incarnation, std::uint32_t session, std::uint64_t sequence) {
@@ -51,4 +51,4 @@ TEST_SUITE("core.replay") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::replay_test

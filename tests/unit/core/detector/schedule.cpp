@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest {
+namespace inquest::schedule_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -145,4 +145,4 @@ TEST_SUITE("core.schedule") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::schedule_test

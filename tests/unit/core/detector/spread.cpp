@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest {
+namespace inquest::spread_test {
 
 using namespace std::chrono_literals;
 
@@ -125,4 +125,4 @@ TEST_SUITE("core.spread") {
     }
 }
 
-}  // namespace inquest
+}  // namespace inquest::spread_test

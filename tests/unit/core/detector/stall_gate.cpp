@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest {
+namespace inquest::stall_gate_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -83,4 +83,4 @@ TEST_SUITE("core.stall_gate") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::stall_gate_test

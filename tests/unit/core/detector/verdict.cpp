@@ -9,7 +9,7 @@
 #include <sstream>
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::verdict_test {
 namespace {
 
 /// What n1.. say of the last node, one word each: its paths' letters, `-` for no view; before them
@@ -240,4 +240,4 @@ TEST_SUITE("core.verdict") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::verdict_test

@@ -37,7 +37,7 @@ void operator delete[](void* memory, std::size_t) noexcept { std::free(memory); 
 void operator delete(void* memory, const std::nothrow_t&) noexcept { std::free(memory); }
 void operator delete[](void* memory, const std::nothrow_t&) noexcept { std::free(memory); }
 
-namespace inquest::test {
+namespace inquest::test::allocation_test {
 namespace {
 
 /// Nodes in lockstep, with all memory taken beforehand: what is counted is the core's own.
@@ -162,4 +162,4 @@ TEST_SUITE("core.allocation") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::allocation_test

@@ -9,7 +9,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::attacks_test {
 namespace {
 
 constexpr Timing timing;
@@ -278,4 +278,4 @@ TEST_SUITE("core.attacks") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::attacks_test

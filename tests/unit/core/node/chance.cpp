@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::chance_test {
 namespace {
 
 /// A run of cuts, stalls, restarts and losses drawn from one seed.
@@ -179,4 +179,4 @@ TEST_SUITE("core.chance") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::chance_test

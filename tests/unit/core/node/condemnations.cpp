@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::condemnations_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -272,4 +272,4 @@ TEST_SUITE("core: condemnations") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::condemnations_test

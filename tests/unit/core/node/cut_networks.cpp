@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::cut_networks_test {
 namespace {
 
 std::string n(int number) { return "n" + std::to_string(number); }
@@ -205,4 +205,4 @@ TEST_SUITE("core.cut_networks") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::cut_networks_test

@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::explain_test {
 namespace {
 
 /// Paths named below the node at `depth` of the tree.
@@ -149,4 +149,4 @@ TEST_SUITE("core.explain") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::explain_test

@@ -6,7 +6,7 @@
 #include <variant>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::grants_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -246,4 +246,4 @@ TEST_SUITE("core: grants") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::grants_test

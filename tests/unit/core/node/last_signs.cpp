@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test::machine {
+namespace inquest::test::machine::last_signs_test {
 namespace {
 
 constexpr PathId lan{0};
@@ -87,4 +87,4 @@ TEST_SUITE("core.last_signs") {
     }
 }
 
-}  // namespace inquest::test::machine
+}  // namespace inquest::test::machine::last_signs_test

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-namespace inquest {
+namespace inquest::lease_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -202,4 +202,4 @@ TEST_SUITE("core: lease") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::lease_test

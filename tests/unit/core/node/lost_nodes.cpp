@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::lost_nodes_test {
 namespace {
 
 constexpr Timing timing;
@@ -243,4 +243,4 @@ TEST_SUITE("core.lost_nodes") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::lost_nodes_test

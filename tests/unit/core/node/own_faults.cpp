@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::own_faults_test {
 namespace {
 
 constexpr Timing timing;
@@ -274,4 +274,4 @@ TEST_SUITE("core.own_faults") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::own_faults_test

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-namespace inquest::test {
+namespace inquest::test::reconfigure_members_test {
 namespace {
 
 /// From all at once to one every two thirds of a boot grace.
@@ -231,4 +231,4 @@ TEST_SUITE("core.reconfigure.members") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::reconfigure_members_test

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-namespace inquest::test {
+namespace inquest::test::reconfigure_paths_test {
 namespace {
 
 constexpr Duration aparts[] = {0ms, 30ms, 700ms, 10s};
@@ -269,4 +269,4 @@ TEST_SUITE("core.reconfigure.paths") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::reconfigure_paths_test

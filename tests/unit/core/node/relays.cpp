@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::relays_test {
 namespace {
 
 constexpr Duration interval = Timing{}.beat_interval;
@@ -159,4 +159,4 @@ TEST_SUITE("core.relays") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::relays_test

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <string>
 
-namespace inquest::test {
+namespace inquest::test::restarts_test {
 namespace {
 
 constexpr Timing timing;
@@ -413,4 +413,4 @@ TEST_SUITE("core.restarts") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::restarts_test

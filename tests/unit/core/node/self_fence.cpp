@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::self_fence_test {
 namespace {
 
 using namespace machine;
@@ -174,4 +174,4 @@ TEST_SUITE("core: self-fence") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::self_fence_test

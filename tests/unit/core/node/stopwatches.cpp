@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace inquest {
+namespace inquest::stopwatches_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -179,4 +179,4 @@ TEST_SUITE("core: stopwatches") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::stopwatches_test

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::supervisor_beats_test {
 namespace {
 
 constexpr Timing timing;
@@ -277,4 +277,4 @@ TEST_SUITE("core.keeper") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::supervisor_beats_test

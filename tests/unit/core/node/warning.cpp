@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace inquest {
+namespace inquest::warning_test {
 namespace {
 
 using namespace std::chrono_literals;
@@ -78,4 +78,4 @@ TEST_CASE("warning: it ends a lease before its time, and nothing else") {
 }
 
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::warning_test

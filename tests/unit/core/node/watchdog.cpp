@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::test {
+namespace inquest::test::watchdog_test {
 namespace {
 
 using namespace machine;
@@ -296,4 +296,4 @@ TEST_SUITE("core: length of the lease") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::watchdog_test

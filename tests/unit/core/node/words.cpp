@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace inquest::test {
+namespace inquest::test::words_test {
 namespace {
 
 TEST_SUITE("core.words") {
@@ -123,4 +123,4 @@ TEST_SUITE("core.words") {
 }
 
 }  // namespace
-}  // namespace inquest::test
+}  // namespace inquest::test::words_test

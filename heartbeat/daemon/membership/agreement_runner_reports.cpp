@@ -1,0 +1,109 @@
+// The reports that members exchange beside the ledger: the state of fence devices and of VMs.
+#include "heartbeat/daemon/membership/agreement_runner.hpp"
+#include "heartbeat/service/clocks.hpp"
+
+#include <fmt/format.h>
+
+namespace inquest::daemon {
+
+// ---- Would fencing work? ------------------------------------------------------------------------
+
+/// The others hear of it once, and again after the next probe: what is lost on the way is not sent
+/// again.
+void AgreementRunner::pass_on(const Fenceability& seen) {
+    const Instant now = read_clocks().now;
+    const wire::Bytes body = wire::encode(wire::FenceSight{.device = seen.device.name,
+                                                           .target = seen.target,
+                                                           .ready = seen.ready.value_or(false),
+                                                           .age = now - seen.seen,
+                                                           .held = now - seen.since,
+                                                           .why = seen.why});
+    for (const AgreedMember& member : agreement_.state().members) {
+        if (member.id != identity_.self) bus_->send(member.id, bus::Kind::sight, body);
+    }
+    judge_fencing();
+}
+
+/// VMs that the node had may run elsewhere by now, on the disks that it could write again.
+void AgreementRunner::tell_lifted(const StandingCut& cut, const std::string& why) {
+    Transition told = transition(Transition::Kind::fencing);
+    told.peer = cut.node;
+    told.from = "cut";
+    told.to = why.empty() ? "cut-again" : "lifted";
+    told.reason =
+        why.empty()
+            ? fmt::format("{} had let it back to its storage, and keeps it out again",
+                          cut.device.name)
+            : fmt::format("{} may have let it back to its storage, and does not keep it out: {}",
+                          cut.device.name, why);
+    followers_.tell(told);
+}
+
+void AgreementRunner::take_sight(const bus::Message& message) {
+    const auto sight = wire::decode_fence_sight(message.body);
+    if (!sight) return;
+    view_.take(message.sender, *sight, agreement_.state(), read_clocks().now);
+    judge_fencing();
+}
+
+void AgreementRunner::judge_fencing() {
+    const auto changes = view_.judge(agreement_.state(), probes_.all(), read_clocks().now);
+    for (const FenceView::Change& change : changes) {
+        Transition told = transition(Transition::Kind::fencing);
+        told.peer = change.node;
+        told.from = word(change.from);
+        told.to = word(change.to);
+        if (change.to != FenceReadiness::ready) told.reason = change.why;
+        followers_.tell(told);
+    }
+}
+
+/// Whoever is condemned hears of it from the coordinator, and has no lease soon after.
+void AgreementRunner::see_to_storage() {
+    unfencing_.consider(
+        {.state = agreement_.state(),
+         .in_touch = agreement_.coordinator() != nobody && agreement_.is_caught_up() && leased_(),
+         .guests = guests_,
+         .now = read_clocks().now});
+}
+
+// ---- How the guests fare ------------------------------------------------------------------------
+
+/// A node that does not reach its disks is no place for a VM, however well its hypervisor is.
+void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) {
+    if (presence && presence->trouble.empty()) presence->trouble = unfencing_.trouble();
+    step(guests::hypervisor_seen(presence, leased));
+    reports_.take(presence);
+    reports_.press(agreement_.state());
+    tell_vms(presence ? presence->news : wire::DiskNews());
+}
+
+void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {
+    reports_.propose(proposal);
+    reports_.press(agreement_.state());
+}
+
+/// The others hear of it at once, and again with what the guard says a second later: what is lost
+/// on the way is not sent again.
+void AgreementRunner::tell_vms(const wire::DiskNews& news) {
+    const wire::VmSight sight = reports_.sight();
+    vm_view_.take(identity_.self, sight, read_clocks().now);
+    vm_view_.take_news(identity_.self, news, read_clocks().now);
+    std::vector<wire::Bytes> bodies = wire::encode(sight);
+    for (wire::Bytes& body : wire::encode(news)) bodies.push_back(std::move(body));
+    for (const wire::Bytes& body : bodies) {
+        for (const AgreedMember& member : agreement_.state().members) {
+            if (member.id != identity_.self) bus_->send(member.id, bus::Kind::guests, body);
+        }
+    }
+}
+
+void AgreementRunner::take_vms(const bus::Message& message) {
+    const auto sight = wire::decode_vm_sight(message.body);
+    if (sight) vm_view_.take(message.sender, *sight, read_clocks().now);
+    const auto news = wire::decode_disk_news(message.body);
+    if (news && vm_view_.take_news(message.sender, *news, read_clocks().now))
+        followers_.disk_news();
+}
+
+}  // namespace inquest::daemon
