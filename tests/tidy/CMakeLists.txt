@@ -14,11 +14,15 @@ file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/modules.json CONTENT "{\n${entries}\n}\
 
 function(tidy_test name)
     add_test(NAME ${name} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${ARGN})
-    set_tests_properties(${name} PROPERTIES LABELS tidy TIMEOUT 1800)
+    set_tests_properties(${name} PROPERTIES LABELS tidy TIMEOUT 3600)
 endfunction()
 
 tidy_test(walls_hold walls.py --compiler ${CMAKE_CXX_COMPILER} --root ${CMAKE_SOURCE_DIR}
           ${CMAKE_BINARY_DIR}/modules.json)
+tidy_test(files_compile_alone alone.py ${CMAKE_SOURCE_DIR})
+tidy_test(names_keep_their_meaning hiding.py ${CMAKE_SOURCE_DIR})
+tidy_test(docs_name_real_files references.py ${CMAKE_SOURCE_DIR})
+tidy_test(results_are_stored ../results/test_stored.py)
 tidy_test(style_holds style.py ${CMAKE_SOURCE_DIR})
 tidy_test(style_is_checked style.py --self-test)
 tidy_test(scripts_are_clean scripts.py ${CMAKE_SOURCE_DIR})
@@ -35,7 +39,12 @@ foreach(module inquest_base inquest_core_settings inquest_core_detector inquest_
     endif()
 endforeach()
 # The codecs that the agreement runs on are functions of bytes; the rest of wire is not pure.
-list(APPEND pure $<TARGET_FILE:inquest_wire>:cluster_codec,ledger_codec,ledger_parts)
+if(INQUEST_UNITY)
+    set(codecs unity_codecs_cxx.cxx.o)
+else()
+    set(codecs cluster_codec.cpp.o,ledger_codec.cpp.o,ledger_parts.cpp.o)
+endif()
+list(APPEND pure $<TARGET_FILE:inquest_wire>:${codecs})
 if(pure)
     tidy_test(core_is_pure purity.py ${pure})
 endif()

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs clang-tidy over the files named, and over none twice: a file that passed is remembered.
+"""Runs clang-tidy over the modules named, each as one file. A module that passed is remembered.
 
 What is remembered is a digest of everything that the answer depends on: the file, the headers of
 the tree that it includes, .clang-tidy, the command line and clang-tidy itself. Nothing in it says
@@ -13,6 +13,7 @@ import hashlib
 import json
 import os
 import re
+import shlex
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -23,6 +24,7 @@ from pathlib import Path
 # through so many states at most: with its own limit the codecs alone take it minutes.
 EXTRA = ["-Wno-unknown-warning-option", "-Wno-sign-conversion",
          "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
+KEPT = ("-std", "-D", "-U", "-O")
 DEFAULT_FOLDERS = ["heartbeat/base", "heartbeat/core", "heartbeat/wire"]
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)  # the tree's own, written from its root
 
@@ -32,6 +34,7 @@ class Job:
     """One file, and the digest under which a pass of it is remembered."""
 
     source: Path
+    flags: list[str]
     digest: str
 
 
@@ -68,20 +71,24 @@ def jobs(root: Path, build: Path, folders: list[str]) -> list[Job]:
     found = []
     for entry in json.loads((build / "compile_commands.json").read_text()):
         source = Path(entry["file"])
-        if any(source.is_relative_to(root / folder) for folder in folders):
-            texts = [path.read_bytes() for path in with_headers(root, source)]
-            command = entry["command"].replace(str(root), "")
-            found.append(Job(source, digest(shared, command, *texts)))
+        if any(source.is_relative_to(build / folder) for folder in folders):
+            parts = [Path(name) for name in INCLUDE.findall(source.read_text())]
+            texts = [path.read_bytes() for part in parts for path in with_headers(root, part)]
+            flags = [word for word in shlex.split(entry["command"]) if word.startswith(KEPT)]
+            # The analyser looks into included sources only under this name.
+            unified = source.with_name(f"UnifiedSource_{source.stem}.cpp")
+            unified.write_text("".join(f'#include "{part}"  // NOLINT\n' for part in parts))
+            found.append(Job(unified, [*flags, f"-I{root}"], digest(shared, *flags, *texts)))
     return found
 
 
-def tidy(job: Job, build: Path, passed: Path) -> str:
+def tidy(job: Job, passed: Path) -> str:
     """Nothing where the file passes; what clang-tidy says where it does not."""
     mark = passed / job.digest
     if mark.exists():
         return ""
     extra = [f"--extra-arg={argument}" for argument in EXTRA]
-    command = ["clang-tidy", "--quiet", "-p", str(build), *extra, str(job.source)]
+    command = ["clang-tidy", "--quiet", *extra, str(job.source), "--", *job.flags]
     result = subprocess.run(command, capture_output=True, text=True, check=False)
     if result.returncode == 0:
         mark.touch()
@@ -100,16 +107,16 @@ def main() -> int:
 
     todo = jobs(root, build, arguments.folders)
     if not todo:
-        print("clang-tidy: no file of these folders is in the build, so nothing was shown")
+        print("clang-tidy: the build has no unity file of these folders, so nothing was shown")
         return 1
     passed = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "inquest-tidy"
     passed.mkdir(parents=True, exist_ok=True)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        answers = list(pool.map(lambda job: tidy(job, build, passed), todo))
+        answers = list(pool.map(lambda job: tidy(job, passed), todo))
     wrong = [answer for answer in answers if answer]
     for answer in wrong:
         print(answer)
-    print(f"clang-tidy: {len(todo)} files, {len(wrong)} with findings")
+    print(f"clang-tidy: {len(todo)} modules, {len(wrong)} with findings")
     return 1 if wrong else 0
 
 

@@ -85,9 +85,9 @@ def run(*command: str) -> str:
 
 
 def split(argument: Path) -> tuple[Path, set[str]]:
-    """ARCHIVE, or ARCHIVE:NAME,NAME for a few objects of it alone (name.cpp.o without .cpp.o)."""
+    """ARCHIVE, or ARCHIVE:NAME,NAME for a few objects of it alone."""
     archive, _, names = str(argument).partition(":")
-    return Path(archive), {f"{name}.cpp.o" for name in names.split(",") if name}
+    return Path(archive), {name for name in names.split(",") if name}
 
 
 def read(argument: Path) -> list[Object]:

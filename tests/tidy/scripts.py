@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Lints the tree's Python and shell with flake8, mypy and shellcheck.
+"""Lints the tree's scripts: flake8 and mypy, shellcheck, eslint and TypeScript's check of JSDoc.
 
 Every Python function but a test needs type annotations. The files of scripts_exempt.txt are older
 than this check and are left out. `--self-test` plants each kind of fault and expects a finding.
@@ -11,6 +11,7 @@ import argparse
 import ast
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -24,11 +25,16 @@ EXEMPT = Path(__file__).with_name("scripts_exempt.txt")
 SHARED_FOLDERS = ("tests/rack", "tests/netns")
 FLAKE8 = [sys.executable, "-m", "flake8", "--isolated", f"--max-line-length={COLUMNS_MAX}"]
 MYPY = [sys.executable, "-m", "mypy", "--follow-imports=silent", "--check-untyped-defs"]
+WEB = Path(__file__).resolve().parents[1] / "web"
+TSC = "--noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 --module preserve"
 PLANTED = {
     "unused.py": ("import os\n", "F401"),
     "untyped.py": ("def half(number) -> None:\n    pass\n", "lacks type annotations"),
     "mistyped.py": ('count: int = "one"\n', "Incompatible types"),
     "unquoted": ("#!/bin/sh\nls $1\n", "SC2086"),
+    "unused.js": ("const idle = 1;\n", "no-unused-vars"),
+    "untyped.js": ("export const half = (number) => number / 2;\n", "TS7006"),
+    "mistyped.mjs": ('/** @type {number} */\nexport const count = "one";\n', "TS2322"),
 }
 
 
@@ -37,6 +43,8 @@ def language(file: Path) -> str:
         first = opened.readline(200)
     if file.suffix == ".py" or re.match(rb"#!.*python", first):
         return "python"
+    if file.suffix in (".js", ".mjs"):
+        return "javascript"
     return "shell" if file.suffix == ".sh" or re.match(rb"#!.*\b(ba|da)?sh\b", first) else ""
 
 
@@ -62,10 +70,26 @@ def annotation_faults(root: Path, file: Path) -> Iterator[str]:
             yield f"{file}:{node.lineno}: {node.name} lacks type annotations"
 
 
+def javascript_faults(root: Path, files: list[Path]) -> Iterator[str]:
+    room = Path(subprocess.check_output([WEB / "fetch"], text=True).strip())
+    packages = room / "node_modules"
+    # The configuration finds its imports only beside the packages.
+    config = shutil.copy(WEB / "eslint.config.mjs", room)
+    yield from tool_faults(root, [f"{packages}/.bin/eslint", "--config", config], files)
+    typed = [Path(config) if file.name == Path(config).name else file for file in files]
+    tsc = [f"{packages}/.bin/tsc", *TSC.split(), "--typeRoots", f"{packages}/@types"]
+    # tsc also reports on the exempt files that these import.
+    exempt = tuple(f"{name}(" for name in EXEMPT.read_text().splitlines())
+    for report in tool_faults(root, tsc, typed):
+        yield from (one for one in re.split(r"\n(?! )", report) if not one.startswith(exempt))
+
+
 def faults(root: Path, files: list[Path], cache: Path) -> Iterator[str]:
     python = [file for file in files if language(root / file) == "python"]
     shell = [file for file in files if language(root / file) == "shell"]
     yield from tool_faults(root, ["shellcheck", "--external-sources", "--format=gcc"], shell)
+    scripts = [file for file in files if language(root / file) == "javascript"]
+    yield from javascript_faults(root, scripts)
     yield from tool_faults(root, FLAKE8, python)
     for file in python:
         yield from annotation_faults(root, file)

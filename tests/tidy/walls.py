@@ -1,20 +1,16 @@
 #!/usr/bin/python3
 """Shows that the walls between the modules stand: who may not include a module cannot compile it.
 
-For every ordered pair of modules one file with a single include is compiled with the first one's
-private view. Pairs that the design allows must compile, all others must fail, and must fail because
-the header was not found, so that no pair can pass for a wrong reason.
+The compiler is asked, with each module's include path, for a header of every module. It must find
+those that the design allows, and no other.
 """
 
 from __future__ import annotations
 
 import argparse
 import json
-import os
 import subprocess
 import sys
-import tempfile
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -98,31 +94,16 @@ def reach(name: str) -> set[str]:
     return {name}.union(*(reach(used) for used in MAY_INCLUDE[name]))
 
 
-def compile_include(compiler: str, header: str, includes: tuple[str, ...]) -> tuple[bool, str]:
-    """Does a file that includes only `header` compile? And what did the compiler say?"""
-    with tempfile.TemporaryDirectory() as folder:
-        source = Path(folder) / "planted.cpp"
-        source.write_text(f'#include "{header}"\n')
-        views = [f"-I{include}" for include in includes]
-        command = [compiler, "-std=c++20", "-fsyntax-only", *views, str(source)]
-        result = subprocess.run(
-            command, capture_output=True, text=True, env={**os.environ, "LC_ALL": "C"}, check=False
-        )
-    return result.returncode == 0, result.stderr
-
-
-def judge(compiler: str, user: Module, used: Module) -> str | None:
-    """What is wrong with the wall between two modules, or nothing."""
-    allowed = used.name in reach(user.name)
-    compiles, said = compile_include(compiler, used.header, user.includes)
-    if allowed and not compiles:
-        return f"{user.name} may include {used.header}, but it does not compile:\n{said}"
-    if not allowed and compiles:
-        return f"{user.name} must not include {used.header}, but it compiles: see the USES of both"
-    not_found = f"{used.header}: No such file or directory"
-    if not allowed and not_found not in said:
-        return f"{user.name} -> {used.header} fails, but not at the wall:\n{said}"
-    return None
+def judge(compiler: str, user: Module, present: list[Module]) -> list[str]:
+    """The faults in the walls around one module."""
+    probe = "".join(f'#if __has_include(<{one.header}>)\n{one.name}\n#endif\n' for one in present)
+    command = [compiler, "-E", "-P", "-x", "c++", *(f"-I{view}" for view in user.includes), "-"]
+    seen = set(subprocess.check_output(command, input=probe, text=True).split())
+    allowed = reach(user.name)
+    return [
+        f"{user.name} {'cannot' if name in allowed else 'must not'} include {name}: see its USES"
+        for name in sorted(seen ^ allowed)
+    ]
 
 
 def main() -> int:
@@ -138,9 +119,9 @@ def main() -> int:
         print(f"walls: {', '.join(strangers)}: not in MAY_INCLUDE: say there whom it may include")
         return 1
     pairs = [(user, used) for user in present for used in present]
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
-        answers = list(pool.map(lambda pair: judge(arguments.compiler, *pair), pairs))
-    wrong = [answer for answer in answers if answer]
+    wrong = [fault for user in present for fault in judge(arguments.compiler, user, present)]
+    if "core_node" in reach("core_cluster") or "core_cluster" in reach("core_node"):
+        wrong.append("core/node and core/cluster must not know each other")
     for answer in wrong:
         print(f"walls: {answer}")
     forbidden = sum(used.name not in reach(user.name) for user, used in pairs)

@@ -1,0 +1,32 @@
+#!/usr/bin/python3
+"""Checks that the source files and pages which the documentation names exist."""
+
+from __future__ import annotations
+
+import re
+import sys
+from pathlib import Path
+
+from style import tree
+
+SOURCE = re.compile(r"`(?:\.\./)*([a-z0-9_/]+\.(?:[ch]pp|py))`")
+LINK = re.compile(r"\]\(([^:)#]+)[)#]")
+
+
+def main() -> int:
+    root = Path(sys.argv[1])
+    files = tree(root)
+    # A page may leave out the folders in front of a name.
+    known = {"/".join(file.parts[first:]) for file in files for first in range(len(file.parts))}
+    faults = []
+    for page in (file for file in files if file.suffix == ".md"):
+        text = (root / page).read_text(encoding="utf-8")
+        missing = [name for name in SOURCE.findall(text) if name not in known]
+        missing += [name for name in LINK.findall(text) if not (root / page.parent / name).exists()]
+        faults += [f"{page}: there is no {name}" for name in missing]
+    print(*faults, sep="\n")
+    return 1 if faults else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
