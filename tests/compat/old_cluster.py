@@ -1,0 +1,144 @@
+"""Today's programs on the files that a release's cluster left. Each check yields what is lost."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import lzma
+import re
+import shutil
+import tarfile
+import tempfile
+import tomllib
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import monitoring
+import power
+from check import ask, await_all, eventually
+from guests import await_boot, expect_no_twins
+from laboratory import Lab
+from plan import DISK_INSIDE, Plan
+
+EVER = "--since 2020-01-01T00:00:00Z"
+# The command behind each file of json/; an underscore stands for a blank in the others.
+COMMANDS = {
+    "disk_status": f"disk status {DISK_INSIDE}",
+    "events_since_1h": f"events {EVER}",
+    "history_n4": f"history n4 {EVER}",
+    "incident_list": f"incident list {EVER}",
+    "report": f"report {EVER}",
+    "status_matrix": "status --matrix",
+    "whyrebooted": "why-rebooted",
+}
+# These exist only after a heartbeat was refused, which this cluster does not cause.
+AFTER_A_REFUSAL = (".refused.replayed", ".beat.refused")
+VM_SETTINGS = (
+    "name uuid wanted priority group nodes on_isolation restarts window_ms probes memory_mib vcpus"
+).split()
+
+
+def boot(lab: Lab, release: Path, binaries: Path) -> None:
+    """Returns when the VMs of the old ledger run again."""
+    plan = Plan(nodes=3, disk=True, vms=2, members="nobody", binaries=str(binaries))
+    lab.up(plan)
+    with power.disk(lab.name).open("r+b") as disk:
+        disk.write(lzma.decompress((release / "disk.img.xz").read_bytes()))
+    for node in plan.node_names():
+        home = power.home(lab.record(), node)
+        with tempfile.TemporaryDirectory() as old, tarfile.open(release / f"{node}.tar.gz") as tar:
+            tar.extractall(old)
+            Path(old, "etc/inquest/boot-id").unlink()
+            shutil.copytree(f"{old}/etc/inquest", home / "etc", dirs_exist_ok=True)
+            shutil.copytree(f"{old}/var/lib/inquest", home / "state", dirs_exist_ok=True)
+    for node in plan.node_names():
+        lab.start(node)
+    await_all(lab, "alive")
+    # The recording stopped vm1 last of all; vm2 must come back by itself.
+    lab.must("n1", "inquest", "vm", "start", "vm1")
+    for guest in plan.guest_names():
+        await_boot(lab, guest, 1, bound=180)
+    eventually(
+        lambda: {vm["state"] for vm in ask(lab, "n1", "vm", "list")["vms"]} == {"running"},
+        "n1 shows both VMs as running",
+    )
+    expect_no_twins(lab)
+    lab.serve_pages("n1")
+
+
+def both(release: Path, lab: Lab, name: str) -> tuple[list[Any], list[Any]]:
+    """The JSON lines of one command, then and today."""
+    words = COMMANDS.get(name, name.replace("_", " ")).split()
+    then = (release / f"json/{name}.json").read_text().splitlines()
+    today = lab.run("n1", "inquest", *words, "--json").out.splitlines()
+    return list(map(json.loads, then)), list(map(json.loads, today))
+
+
+def fields(value: Any, path: str = "") -> Iterator[str]:
+    """Each field by its path, and again with its type unless it is null."""
+    yield path
+    if isinstance(value, dict):
+        for name, inner in value.items():
+            if not f"{path}.{name}".endswith(AFTER_A_REFUSAL):
+                yield from fields(inner, f"{path}.{name}")
+    elif isinstance(value, list):
+        for inner in value:
+            yield from fields(inner, f"{path}[]")
+    elif value is not None:
+        yield f"{path} as {type(value).__name__}"
+
+
+def json_fields(release: Path, lab: Lab) -> Iterator[str]:
+    for file in sorted((release / "json").iterdir()):
+        then, today = both(release, lab, file.stem)
+        yield from (f"{file.stem}: {one}" for one in sorted({*fields(then)} - {*fields(today)}))
+
+
+def agreed_state(release: Path, lab: Lab) -> Iterator[str]:
+    (then,), (today,) = both(release, lab, "vm_list")
+    for before, now in zip(then["vms"], today["vms"], strict=True):
+        yield from (f"{before['name']}: {key}" for key in VM_SETTINGS if before[key] != now[key])
+    if then["armed"] != today["armed"]:
+        yield "armed"
+    with tarfile.open(release / "n1.tar.gz") as tar:
+        file = tar.extractfile("etc/inquest/cluster.toml")
+        assert file
+        written = tomllib.load(file)
+    shown = tomllib.loads(ask(lab, "n1", "config", "show")["cluster_toml"])
+    yield from (f"cluster.toml: {key}" for key in written if written[key] != shown.get(key))
+
+
+def past_events(release: Path, lab: Lab) -> Iterator[str]:
+    for name in ("events_since_1h", "history_n4"):
+        then, today = both(release, lab, name)
+        for event in then:
+            if not any(event.items() <= kept.items() for kept in today):
+                yield f"{name}: {event}"
+
+
+def series(text: str) -> set[str]:
+    """The type of each metric, and each name with each of its labels."""
+    found = set(re.findall(r"^# TYPE (.*)", text, re.MULTILINE))
+    for name, labels in re.findall(r"^(\w+)(.*)", text, re.MULTILINE):
+        found |= {name, *(f"{name}{{{label}}}" for label in re.findall(r'(\w+)="', labels))}
+    return found
+
+
+def metrics(release: Path, _: Lab) -> Iterator[str]:
+    today = monitoring.get(monitoring.address("n1"), "/metrics")[1].decode()
+    yield from sorted(series((release / "metrics.txt").read_text()) - series(today))
+
+
+def routes(release: Path, _: Lab) -> Iterator[str]:
+    for line in (release / "routes.txt").read_text().splitlines():
+        route = line.split()[0]
+        connection = http.client.HTTPConnection(monitoring.address("n1"), timeout=60)
+        connection.request("GET", route)
+        answer = connection.getresponse()
+        connection.close()
+        if (today := f"{route} {answer.status} {answer.getheader('Content-Type')}") != line:
+            yield today
+
+
+CHECKS = (agreed_state, past_events, json_fields, metrics, routes)
