@@ -1,10 +1,9 @@
 #!/usr/bin/python3
-"""./dev demo: three real nodes, what goes wrong in a network, and what Inquest says of it; then
-three bare nodes become a cluster, a fourth one comes, goes and comes again, two of them are
-condemned, one loses its daemon, and one resets itself; at last real guests survive their node.
+"""./dev demo: real guests on three nodes survive a dead switch and a dead node. With --all follow
+the faults of a network and the life of a cluster.
 
-The daemons, beats, cuts and the power cut are real, in network namespaces of their own. Takes
-about three minutes and leaves nothing behind (with --keep: leaves the lab running).
+The daemons, hypervisors, cuts and the power cut are real, in network namespaces of their own. The
+demo leaves nothing behind (with --keep: it leaves the lab with the guests running).
 """
 
 from __future__ import annotations
@@ -23,8 +22,6 @@ from plan import Plan
 from shell import LabError
 
 NAME = "demo"
-LIFE_NAME = "demolife"
-GUESTS_NAME = "demoguests"
 
 
 def play(lab: Lab, stage: Stage, steps: list[tuple[str, str, Step]], first: int) -> list[Result]:
@@ -66,26 +63,25 @@ def summarise(stage: Stage, results: list[Result]) -> None:
     stage.heading("Summary")
     for number, result in enumerate(results, 1):
         word = stage.paint("ok", "32") if result.good else stage.paint("NO", "1;31")
-        print(
-            f"{number}. {result.step:<30} {word}\n"
-            f"     expected  {result.expected}\n     seen      {result.seen}"
-            + (f"\n               {result.remark}" if result.remark else "")
-        )
+        print(f"{number:2}. {word}  {result.step}" + ("" if result.good else f": {result.seen}"))
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev demo", description=__doc__)
+    parser.add_argument("--all", action="store_true", help="the whole tour")
     parser.add_argument("--keep", action="store_true", help="leave the lab running afterwards")
     parser.add_argument("--bin", default="", metavar="DIR", help="binaries (default build/bin)")
     parser.add_argument(
         "--web", action="store_true", help="serve the status page from the beginning, and --keep"
     )
+    parser.add_argument("--name", default=NAME, help=argparse.SUPPRESS)
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    lab = Lab(NAME)
+    lab = Lab(args.name)
     keep = False
+    print("Starting three nodes with libvirt, and making them a cluster ...", flush=True)
     try:
-        lab.up(Plan(nodes=3, paths=2, binaries=args.bin, cluster="demo"))
+        lab.up(Plan(nodes=3, binaries=args.bin, cluster="demo", members="ledger", vms=2))
     except LabError as failure:
         print(f"demo: {failure}", file=sys.stderr)
         return 1
@@ -95,15 +91,18 @@ def main() -> int:
         stage = Stage(lab)
         if args.web:
             stage.tell(f"Look on in a browser: http://{lab.serve_pages('n1')['n1']}/")
-        results = play(lab, stage, STEPS, 1)
-        bare = Plan(nodes=4, binaries=args.bin, members="nobody")
-        results += play_apart(LIFE_NAME, bare, LIFE, stage, len(results) + 1)
-        guarded = Plan(nodes=3, binaries=args.bin, members="ledger", vms=2)
-        results += play_apart(GUESTS_NAME, guarded, GUEST_STEPS, stage, len(results) + 1)
+        results = play(lab, stage, GUEST_STEPS, 1)
+        if args.all:
+            plain = Plan(nodes=3, binaries=args.bin, cluster="demo")
+            results += play_apart(f"{args.name}net", plain, STEPS, stage, len(results) + 1)
+            bare = Plan(nodes=4, binaries=args.bin, members="nobody")
+            results += play_apart(f"{args.name}life", bare, LIFE, stage, len(results) + 1)
         summarise(stage, results)
         keep = args.keep or args.web
         if keep:
             tell_how_to_go_on(stage)
+        elif not args.all:
+            stage.tell("Next: `./dev demo --all` for the whole tour, `--keep` to try it yourself.")
         return 0 if all(result.good for result in results) else 1
     except KeyboardInterrupt:
         print("\nended; the lab is taken down", file=sys.stderr)
@@ -119,7 +118,7 @@ def main() -> int:
 def tell_how_to_go_on(stage: Stage) -> None:
     stage.heading("The lab is still running")
     for words, does in (
-        (f"--name {NAME} start n3", "boot n3 again"),
+        (f"--name {NAME} kill n2", "cut the power of n2"),
         (f"--name {NAME} exec n1 -- inquest status --matrix --watch", "look on"),
         (f"--name {NAME} cut n2 lan-a --out", "cut something yourself"),
         (f"--name {NAME} heal all", "and heal it"),

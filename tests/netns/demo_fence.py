@@ -33,14 +33,13 @@ def switched_off_by_its_bmc(lab: Lab, stage: Stage) -> tuple[str, str]:
             start_fenced(lab, node)
         shown = lab.must("n1", "inquest", "config", "show").out
         Path(inside(lab, "n1", "/etc/inquest/wanted.toml")).write_text(with_bmc(shown, bmc))
-        stage.command("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
+        lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
         stage.command("n1", "inquest", "fence", "test", "n3")
         stage.tell("Now both cables of n3 fail, and it runs on, with whatever it has:")
         for path in ("lan-a", "lan-b"):
             lab.cut("n3", path)
         await_verdict(lab, OTHERS, "n3", "fenced")
-        stage.explain("n3")
-        stage.command("n1", "inquest", "events", "--since", "15s")
+        stage.events("condemned n3|bmc-n3|n3: fenced", 4)
         power = "has no power" if not is_on(lab, "n3") else "runs on"
         bmc.power = True
     lab.heal_all()

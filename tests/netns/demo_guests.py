@@ -1,8 +1,10 @@
-"""The demo's last part: real guests of real hypervisors, guarded by three nodes."""
+"""The demo's story: real guests of real hypervisors, guarded by three nodes."""
 
 from __future__ import annotations
 
 import datetime
+import re
+import textwrap
 import time
 
 from check import await_all, events
@@ -20,7 +22,7 @@ def whereabouts(lab: Lab) -> str:
     return " and ".join(f"{guest} on {where}" for guest, where in found.items())
 
 
-def switch_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
+def guests_run(lab: Lab, stage: Stage) -> tuple[str, str]:
     stage.tell(
         "Each node has a libvirtd of its own; the disks of two small guests are shared. The guests "
         "write on them ten times a second. They run already, and are guarded now:"
@@ -28,7 +30,14 @@ def switch_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
     for node, guest in (("n3", "vm1"), ("n2", "vm2")):
         start_guarded(lab, node, guest)
     stage.command("n1", "inquest", "vm", "list")
-    stage.tell("The switch of lan-a loses power:")
+    return whereabouts(lab), ""
+
+
+def switch_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
+    stage.tell(
+        "The switch of lan-a loses power. The heartbeats on lan-b show that every node is alive, "
+        "so Inquest reports the fault and does nothing else."
+    )
     lab.cut_switch("sw-a")
     time.sleep(5)
     stage.command("n1", "inquest", "status")
@@ -43,7 +52,7 @@ def times(lab: Lab, since: float, ticked: float) -> str:
     steps = {
         "n3 is lost": lambda e: e["event"] == "verdict" and (e["peer"], e["to"]) == ("n3", "lost"),
         "a majority condemns it": lambda e: e["reason"].startswith("condemned n3,"),
-        "it is proven off": lambda e: e["event"] == "verdict" and e["to"] == "fenced",
+        "its power is confirmed off": lambda e: e["event"] == "verdict" and e["to"] == "fenced",
         "vm1 has a new owner": lambda e: e["reason"].startswith("vm1 belongs to"),
     }
     told = [(seconds_of(event) - since, event) for event in events(lab, "n1")]
@@ -59,7 +68,7 @@ def seconds_of(event: dict) -> float:
 
 
 def node_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
-    stage.tell("n3 loses power, and vm1 with it. Nobody may start vm1 before n3 is proven off.")
+    stage.tell("n3 loses power, and vm1 with it. No node may start vm1 before n3 is proven off.")
     await_all(lab, "alive")
     since = lab.kill("n3")
     await_boot(lab, "vm1", 2)
@@ -73,27 +82,28 @@ def node_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
 
 
 def wrong_node(lab: Lab, stage: Stage) -> tuple[str, str]:
-    stage.tell("n3 has power again. It takes nothing back that it lost, and nobody can make it:")
+    stage.tell("n3 has power again, and an administrator starts vm1 there by hand:")
     lab.start("n3")
     await_all(lab, "alive")
-    stage.tell("n3# virsh start vm1")
+    print(stage.paint("\nn3# virsh start vm1", "1"))
     done = virsh(lab, "n3", "start", "vm1")
-    stage.tell(done.err)
+    print(textwrap.indent(re.sub(r"internal error: .*status 1:", "...", done.err).strip(), "  "))
     said = "refused" if done.code != 0 else "STARTED"
     where = "one node" if len(hosts(lab, "vm1")) == 1 else whereabouts(lab)
     return f"{said}; vm1 runs on {where}", ""
 
 
 GUEST_STEPS: list[tuple[str, str, Step]] = [
+    ("two guests run on three nodes", "vm1 on n3 and vm2 on n2", guests_run),
     (
-        "a switch dies below running guests",
+        "a switch dies, and nothing happens",
         "vm1 on n3 and vm2 on n2; 0 nodes switched off",
         switch_dies,
     ),
     (
-        "their node dies, and a guest runs elsewhere",
+        "a node dies, is fenced, and its guest runs elsewhere",
         "vm1 runs on another node, started once, never on two",
         node_dies,
     ),
-    ("somebody starts it on the wrong node", "refused; vm1 runs on one node", wrong_node),
+    ("a second start on the wrong node is refused", "refused; vm1 runs on one node", wrong_node),
 ]

@@ -87,7 +87,7 @@ def cut_off_and_acquitted(lab: Lab, stage: Stage) -> tuple[str, str]:
     for path in ("lan-a", "lan-b"):
         lab.cut("n3", path)
     await_condemned(lab, "n3", True)
-    stage.command("n3", "inquest", "explain", "n3")
+    stage.explain("n3", "n3")
     lab.heal_all()
     await_condemned(lab, "n3", False)
     await_all(lab, "alive", [*ALL, "n4"])
@@ -106,7 +106,7 @@ def daemon_dies(lab: Lab, stage: Stage) -> tuple[str, str]:
     # The next run of its daemon is told when its first beat comes.
     eventually(lambda: "daemon has restarted" in last_member_event(lab, "n2"), "n2 has a daemon")
     await_all(lab, "alive", [*ALL, "n4"])
-    stage.command("n1", "inquest", "events", "--since", "10s")
+    stage.events("(verdict|member) n2", 3)
     told = [e for e in verdict_changes(lab, "n1", before) if e["peer"] == "n2"]
     words = ", then ".join(e["to"] for e in told)
     why = next((e["reason"] for e in told if e["to"] == "degraded"), "")
@@ -118,28 +118,25 @@ def guest_ends_with_its_lease(lab: Lab, stage: Stage) -> tuple[str, str]:
         "n3 gets a watchdog, and a guest: a program says on the guard's line that one runs. Leases "
         "are cut to 5 s, so that you need not wait for long."
     )
-    stage.must(
+    lab.must(
         "n1",
         "sh",
         "-c",
         "inquest config show | sed 's/^lease = .*/lease = \"5s\"/' > /etc/inquest/wanted.toml",
     )
-    stage.command("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
+    lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
     with Mux(lab, "n3", client_timeout=3.5, device_timeout=1) as mux:
         name_watchdog(lab, "n3", "3500ms", "1s")
         lab.stop_daemon("n3")
         lab.start("n3")
         eventually(lambda: status(lab, "n3")["terms"], "n3 has said by what it goes")
         guard = guard_of(lab, "n3", "some")
-        stage.command("n3", "inquest", "status")
+        stage.command("n3", "inquest", "status", only="^.*(Lease|Watchdog):.*")
         stage.tell("Now n3 is cut off from everybody, and its guest runs on:")
         for path in ("lan-a", "lan-b"):
             lab.cut("n3", path)
         await_condemned(lab, "n3", True)
-        stage.tell("n3 knows who has granted it until when, and the others when it is safe:")
         stage.explain("n3", "n3")
-        stage.command("n1", "inquest", "status")
-        stage.explain("n3")
         eventually(lambda: mux.cut_at, "the watchdog resets n3")
         reset_at = datetime.datetime.fromtimestamp(mux.cut_at, datetime.UTC)
         stage.tell(
@@ -148,7 +145,7 @@ def guest_ends_with_its_lease(lab: Lab, stage: Stage) -> tuple[str, str]:
         )
         eventually(lambda: receipt(lab, "n3") == "self_fence_elapsed", "n1 takes it for off")
         guard.die()
-    stage.command("n1", "inquest", "events", "--since", "20s")
+    stage.events("condemned n3|n3 runs nothing|n3: fenced", 3)
     proven = next(
         e["time"] for e in reversed(events(lab, "n1")) if "n3 runs nothing any more" in e["reason"]
     )

@@ -94,7 +94,7 @@ def observer_frozen(lab: Lab, stage: Stage) -> tuple[str, str]:
     lab.resume("n1")
     await_all(lab, "alive")
     stays(lab, 2, lambda: accusations(lab, "n1", before), "n1 accused somebody after it woke")
-    stage.command("n1", "inquest", "events", "--since", "10s")
+    stage.events("stall", 2)
     wrong = accusations(lab, "n1", before)
     return f"n1 accused {len(wrong)} nodes after it woke; {all_say(lab)}", ""
 

@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
+import re
 import shutil
+import subprocess
 import sys
+import termios
 import textwrap
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from check import Failed, verdicts
+from check import Failed, events, verdicts
 from laboratory import Lab
 
 ALL = ["n1", "n2", "n3"]
@@ -47,25 +51,44 @@ class Stage:
     def tell(self, text: str) -> None:
         print(textwrap.fill(" ".join(text.split()), self.width), flush=True)
 
-    def command(self, node: str, *argv: str) -> None:
-        """Shows a command and what the node answers. On a terminal it has the colours of a
-        terminal."""
-        print(self.paint(f"\n{node}# {' '.join(argv)}", "1"), flush=True)
-        if self.colour:
-            # With the terminal itself as stdout, `inquest` draws as it does for everybody.
-            line, environment = self.lab.command(node, list(argv))
-            if (child := os.spawnvpe(os.P_WAIT, line[0], line, environment)) in (0, 3, 4):
-                return
-            raise Failed(f"{node}: {' '.join(argv)}: exit code {child}")
-        answer = self.lab.run(node, *argv)
-        print(textwrap.indent((answer.out + answer.err).rstrip(), "  "), flush=True)
+    def command(self, node: str, *argv: str, only: str = "") -> None:
+        """Shows a command and what the node answers: all, or the parts that match `only`."""
+        note = "   # an excerpt" if only else ""
+        print(self.paint(f"\n{node}# {' '.join(argv)}", "1") + note, flush=True)
+        said = self.on_terminal(node, list(argv))
+        if only:
+            said = "\n".join(found[0] for found in re.finditer(only, said, re.MULTILINE))
+        if not said:
+            raise Failed(f"{node}: {' '.join(argv)}: there is nothing to show")
+        print(textwrap.indent(said.rstrip(), "  "), flush=True)
+
+    def on_terminal(self, node: str, argv: list[str]) -> str:
+        """`inquest` draws with colours, and to the stage's width, only on a terminal."""
+        line, environment = self.lab.command(node, argv)
+        if not self.colour:
+            environment["NO_COLOR"] = "1"
+        ours, its = os.openpty()
+        termios.tcsetwinsize(its, (24, self.width - 2))
+        said = b""
+        with subprocess.Popen(line, env=environment, stdout=its, stderr=its) as child:
+            os.close(its)
+            with contextlib.suppress(OSError):
+                while more := os.read(ours, 4096):
+                    said += more
+        os.close(ours)
+        text = said.decode(errors="replace").replace("\r", "")
+        if child.returncode not in (0, 3, 4):
+            raise Failed(f"{node}: {' '.join(argv)}: exit code {child.returncode}: {text}")
+        return text
 
     def must(self, node: str, *argv: str, text: str = "") -> str:
-        """Shows a command that has to succeed, and what it says on the way."""
-        print(self.paint(f"\n{node}# {' '.join(argv)}", "1"), flush=True)
+        """Shows a command that has to succeed, and the first line of its result."""
+        print(self.paint(f"{node}# {' '.join(argv)}", "1"), flush=True)
         done = self.lab.must(node, *argv, text=text)
-        shown = done.err.rstrip() or done.out.rstrip()
-        print(textwrap.indent(shown, "  "), flush=True)
+        said = (done.err if "invite" in argv else done.out + done.err).splitlines()
+        results = [line for line in said if line and not line.startswith((" ", "waiting for"))]
+        for line in results[:1]:
+            print(f"  {textwrap.shorten(line, self.width - 2, placeholder=' ...')}", flush=True)
         return done.out
 
     def invite_and_join(self, host: str, node: str) -> None:
@@ -74,10 +97,21 @@ class Stage:
         self.must(node, "inquest", "join", "-", text=token)
 
     def matrix(self, node: str = "n1") -> None:
-        self.command(node, "inquest", "status", "--matrix")
+        self.command(node, "inquest", "status", "--matrix", only=r"^.*[|\u2502].*")
 
     def explain(self, peer: str, node: str = "n1") -> None:
-        self.command(node, "inquest", "explain", peer)
+        """The verdict and its rule."""
+        self.command(node, "inquest", "explain", peer, only=r"(?<=\n\n)(.+\n)+(?=\n.*because)")
+
+    def events(self, about: str, last: int) -> None:
+        """The last events of n1 whose kind and text match."""
+        print(self.paint("\nn1# inquest events", "1") + "   # an excerpt")
+        lines = [
+            f"{e['time'][11:21]} {e['event']} {e['peer']}: {e['to']} {e['reason']}"
+            for e in events(self.lab, "n1")
+        ]
+        for line in [line for line in lines if re.search(about, line)][-last:]:
+            print(f"  {textwrap.shorten(line, self.width - 2, placeholder=' ...')}", flush=True)
 
     def outcome(self, result: Result) -> None:
         mark = (
@@ -85,9 +119,11 @@ class Stage:
             if result.good
             else self.paint("NOT AS EXPECTED", "1;31")
         )
-        print(f"\nexpected: {result.expected}\nseen:     {result.seen}   [{mark}]", flush=True)
+        print(f"\nseen: {result.seen}   [{mark}]", flush=True)
+        if not result.good:
+            print(f"expected: {result.expected}")
         if result.remark:
-            print(f"          {result.remark}")
+            print(f"      {result.remark}")
         if self.colour:
             time.sleep(READING_SECONDS)
 
