@@ -4,7 +4,31 @@
 passed=0
 failed=0
 not_run=()
-is_whole_test=
+stored_options=()
+
+# The tiers in labs mostly wait, so those that only compute run beside them. The fuzzers come last:
+# they get their time by the clock, and need the processors for themselves.
+lab_tiers=(netns compat dashboards rack)
+computing_tiers=(scenarios tidy unit sim mutants model)
+all_tiers=("${lab_tiers[@]}" "${computing_tiers[@]}" fuzz)
+
+# The sections of packaging/packages.txt that a tier needs.
+sections_of() {
+    [[ $1 == model ]] || echo build programs
+    case $1 in
+        tidy) echo format tidy javascript ;;
+        netns) echo lab guests bmc netns ;;
+        compat) echo lab guests ;;
+        dashboards) echo lab guests prometheus browser javascript ;;
+        rack) echo lab guests bmc rack ;;
+        model | fuzz) echo "$1" ;;
+    esac
+}
+
+ensure_tiers() {
+    local tier
+    ensure "$(for tier; do sections_of "$tier"; done | xargs)"
+}
 
 # count NAME COMMAND...: one check, its words shown only when it fails.
 count() {
@@ -27,7 +51,8 @@ tier_tidy() {
     count "format" format --check
     local name
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
-        scripts_are_checked scripts_are_clean hook_is_installed; do
+        scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
+        files_compile_alone names_keep_their_meaning results_are_stored docs_name_real_files; do
         count "$name" ctest_one "$name"
     done
     count "clang-tidy" /usr/bin/python3 tests/tidy/clang_tidy.py --root "$root" --build "$build"
@@ -129,15 +154,6 @@ tier_sim() {
     count "the same under the sanitizers" same_traces every checked
 }
 
-# One line a mutant: who killed it. A survivor is a failure.
-tier_mutants() {
-    local log=$logs/mutants.log ended=0
-    mkdir -p "$logs"
-    /usr/bin/python3 tests/mutants/mutants.py --build "$build" --run 2>&1 |
-        tee "$log" | grep -vE '^[0-9]+ passed, [0-9]+ failed$' || ended=${PIPESTATUS[0]}
-    take_count "$log" "$ended" tests/mutants/mutants.py
-}
-
 # take_count LOG ENDED NAME: adds what a runner's closing line `N passed, M failed` says.
 take_count() {
     local closing
@@ -152,54 +168,51 @@ take_count() {
     failed=$((failed + ${closing%% *}))
 }
 
-# Ends like the mutants; the limits are memory and depth, so a slow machine changes no answer.
-tier_model() {
-    local log=$logs/model.log ended=0
-    /usr/bin/python3 tests/model/model.py --build "$build" --quick --jobs 2 2>&1 |
-        tee "$log" | grep --line-buffered -vE '^[0-9]+ passed, [0-9]+ failed$' ||
-        ended=${PIPESTATUS[0]}
-    take_count "$log" "$ended" tests/model/model.py
+# runner NAME SCRIPT ARGUMENT...: a Python program that ends with `N passed, M failed`.
+runner() {
+    local log=$logs/$1.log ended=0
+    shift
+    /usr/bin/python3 "$@" 2>&1 | tee "$log" |
+        grep --line-buffered -vE '^[0-9]+ passed, [0-9]+ failed$' || ended=${PIPESTATUS[0]}
+    take_count "$log" "$ended" "$1"
 }
 
-# The lab's runner prints a line per test and ends with `N passed, M failed`, which is counted here.
+tier_mutants() {
+    build_quietly programs || { failed=$((failed + 1)) && return; }
+    runner mutants tests/results/stored.py mutants "${stored_options[@]}"
+}
+
+tier_model() { runner model tests/results/stored.py model "${stored_options[@]}"; }
+
 tier_netns() {
     build_quietly programs || { failed=$((failed + 1)) && return; }
-    # Labs mostly wait.
-    [[ -z $is_whole_test ]] || build_ahead
-    local log=$logs/netns.log ended=0
-    /usr/bin/python3 tests/netns/run.py 2>&1 | tee "$log" |
-        grep --line-buffered -vE '^[0-9]+ passed, [0-9]+ failed$' || ended=${PIPESTATUS[0]}
-    take_count "$log" "$ended" tests/netns/run.py
+    runner netns tests/netns/run.py
+}
+
+tier_compat() {
+    build_quietly programs || { failed=$((failed + 1)) && return; }
+    PYTHONPATH=tests/netns runner compat tests/compat/releases.py
 }
 
 # The page in a browser, the alerts and dashboards with samples, and then all of them beside a lab.
 tier_dashboards() {
     build_quietly programs || { failed=$((failed + 1)) && return; }
-    # Where Node.js has come with an npm of its own, Debian's package would be in its way.
-    command -v npm >/dev/null || install_packages npm
     count "alerts, rules and dashboards" tests/dashboards/run
     local log=$logs/page.log ended=0
     tests/web/run --quick >"$log" 2>&1 || ended=$?
     grep -E '^FAIL' "$log" || true
     take_count "$log" "$ended" tests/web/run
-    log=$logs/story.log ended=0
-    /usr/bin/python3 tests/dashboards/story.py 2>&1 | tee "$log" |
-        grep --line-buffered -vE '^[0-9]+ passed, [0-9]+ failed$' || ended=${PIPESTATUS[0]}
-    take_count "$log" "$ended" tests/dashboards/story.py
+    runner story tests/dashboards/story.py
 }
 
-# Ends like the lab.
 tier_rack() {
     build_quietly programs || { failed=$((failed + 1)) && return; }
-    local log=$logs/rack.log ended=0
-    /usr/bin/python3 tests/rack/command.py test --smoke 2>&1 | tee "$log" |
-        grep --line-buffered -vE '^[0-9]+ passed, [0-9]+ failed$' || ended=${PIPESTATUS[0]}
-    take_count "$log" "$ended" tests/rack/command.py
+    runner rack tests/rack/command.py test --smoke
 }
 
 # Why a tier cannot run on this machine; nothing where it can.
 obstacle() {
-    [[ $1 == netns || $1 == dashboards ]] || return 0
+    [[ $1 == netns || $1 == compat || $1 == dashboards ]] || return 0
     [[ $EUID -eq 0 ]] || echo "network namespaces need root: use sudo ./dev test $1"
     [[ $EUID -ne 0 ]] || unshare --net --mount --pid --fork true 2>/dev/null ||
         echo "this machine does not let root make network namespaces"
@@ -217,30 +230,57 @@ run_tier() {
     fi
 }
 
-verb_test() {
-    local tier why tiers=("$@")
-    if [[ $# -eq 0 ]]; then
-        is_whole_test=yes
-        tiers=(tidy netns unit scenarios sim mutants model fuzz dashboards rack)
-    fi
-    for tier in "${tiers[@]}"; do
-        case $tier in
-            tidy | unit | scenarios | sim | mutants | model | fuzz | netns | dashboards | rack) ;;
-            *) die_usage "test: no tier $tier: see ./dev test --help" ;;
-        esac
-    done
-    ensure build test
-    mkdir -p "$logs"
-    for tier in "${tiers[@]}"; do
+# Runs in the background at the lowest priority, and leaves its counts in a file.
+compute_beside() {
+    local tier
+    renice -n 19 "$BASHPID" >/dev/null
+    for tier in "${computing_tiers[@]}"; do run_tier "$tier"; done
+    build_quietly fuzz || true
+    echo "$passed passed, $failed failed" >"$logs/computing.count"
+}
+
+run_all_tiers() {
+    local tier why beside ended=0
+    build_quietly programs || { failed=1 && return; }
+    # Two tiers would fetch at once. They report a failure themselves.
+    tests/web/fetch >/dev/null || true
+    : >"$logs/computing.count"
+    # A process group of its own, so that it ends whole when this run is interrupted.
+    set -m
+    compute_beside </dev/null >"$logs/computing.log" 2>&1 &
+    beside=$!
+    set +m
+    # shellcheck disable=SC2064
+    trap "kill -- -$beside 2>/dev/null" EXIT
+    say "running ${computing_tiers[*]} meanwhile; their lines follow after the labs"
+    for tier in "${lab_tiers[@]}"; do
         why=$(obstacle "$tier")
-        if [[ -z $why ]]; then
-            run_tier "$tier"
-        elif [[ $# -gt 0 ]]; then
-            die "test: $tier cannot run: $why"
-        else
-            not_run+=("$tier: $why")
-        fi
+        if [[ -z $why ]]; then run_tier "$tier"; else not_run+=("$tier: $why"); fi
     done
+    tail -n +1 -f --pid "$beside" "$logs/computing.log"
+    wait "$beside" || ended=$?
+    trap - EXIT
+    take_count "$logs/computing.count" "$ended" "${computing_tiers[*]}"
+    run_tier fuzz
+}
+
+verb_test() {
+    local tier why tiers=()
+    for tier; do
+        if [[ $tier == --fresh || $tier == --store ]]; then
+            stored_options+=("$tier")
+            continue
+        fi
+        [[ " ${all_tiers[*]} " == *" $tier "* ]] ||
+            die_usage "test: no tier $tier: see ./dev test --help"
+        why=$(obstacle "$tier")
+        [[ -z $why ]] || die "test: $tier cannot run: $why"
+        tiers+=("$tier")
+    done
+    mkdir -p "$logs"
+    ensure_tiers "${tiers[@]:-${all_tiers[@]}}"
+    [[ ${#tiers[@]} -gt 0 ]] || run_all_tiers
+    for tier in "${tiers[@]}"; do run_tier "$tier"; done
     for why in "${not_run[@]}"; do echo "NOT RUN: tier $why"; done
     echo "$passed passed, $failed failed"
     [[ $failed -eq 0 ]]

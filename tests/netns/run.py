@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""./dev test netns: runs the tests of this folder, two at once, each with a lab of its own.
+"""./dev test netns: runs the tests of this folder, five at once, each with a lab of its own.
 
 Every test runs in a process of its own, so that one which hangs is ended at its bound and its lab
-is taken down all the same. On failure the nodes' logs are shown. A lab mostly waits, so that two
+is taken down all the same. On failure the nodes' logs are shown. A lab mostly waits, so that five
 of them leave each other enough of two cores. What fails beside another lab is run once more when
-the machine is its own: if it passes then, it is named as unsteady, with what it said at first.
+no other lab runs: if it passes then, it is named as unsteady, with what it said at first.
 """
 
 from __future__ import annotations
@@ -30,18 +30,18 @@ HERE = FilePath(__file__).resolve().parent
 LOG_LINES = 40
 
 running: set[subprocess.Popen] = set()  # whoever ends this run ends them too
-AT_ONCE = 2
+AT_ONCE = 5
 
 
 def discover() -> dict[str, Callable]:
-    """All tests by name (`verdicts.kill_is_lost`), slow ones last."""
+    """All tests by name (`verdicts.kill_is_lost`), long ones first."""
     found: dict[str, Callable] = {}
     for file in sorted(HERE.glob("test_*.py")):
         module = importlib.import_module(file.stem)
         for name, value in vars(module).items():
             if name.startswith("test_") and getattr(value, "__module__", "") == file.stem:
                 found[f"{file.stem.removeprefix('test_')}.{name.removeprefix('test_')}"] = value
-    return dict(sorted(found.items(), key=lambda item: wanted(item[1]).slow))
+    return dict(sorted(found.items(), key=lambda item: -wanted(item[1]).bound))
 
 
 def wanted(test: Callable) -> Needs:
@@ -130,7 +130,7 @@ def main() -> int:
     parser.add_argument("--list", action="store_true", help="show the tests' names and do nothing")
     parser.add_argument("--quick", action="store_true", help="leave out the slow tests")
     parser.add_argument(
-        "--jobs", type=int, default=AT_ONCE, metavar="N", help="so many at once (default 2)"
+        "--jobs", type=int, default=AT_ONCE, metavar="N", help="so many at once (default 5)"
     )
     parser.add_argument("--one", metavar="NAME", help=argparse.SUPPRESS)
     args = parser.parse_args()
