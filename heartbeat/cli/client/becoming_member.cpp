@@ -117,7 +117,7 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         checks = member_checks(*ledger, *status, INQUEST_VERSION);
         blocked = blocker(checks);
         if (blocked.empty() && verdict(checks) == wire::Exit::healthy) break;
-        if (blocked.empty()) blocked = "the paths that do not work yet";
+        if (blocked.empty()) blocked = "the paths that do not work yet" + shortcomings(checks);
     } while (waiting.goes_on(blocked));
     show(command, checks);
     if (is_settled(checks)) return verdict(checks);

@@ -228,8 +228,11 @@ std::string blocker(const Checks& checks) {
     const auto missing = std::find_if(checks.begin(), checks.end(), [](const MemberCheck& check) {
         return check.state == State::missing;
     });
-    if (missing == checks.end()) return "";
-    std::string text = missing->what;
+    return missing == checks.end() ? "" : missing->what + shortcomings(checks);
+}
+
+std::string shortcomings(const Checks& checks) {
+    std::string text;
     for (const MemberCheck& check : checks) {
         if (check.state == State::worse) text += "; " + check.name + ": " + check.what;
     }

@@ -31,6 +31,8 @@ bool is_settled(const std::vector<MemberCheck>& checks);
 
 /// The first that is missing, in words; empty where none is.
 std::string blocker(const std::vector<MemberCheck>& checks);
+/// "; path lan-a: no beats from n3" for each check that is worse than it should be.
+std::string shortcomings(const std::vector<MemberCheck>& checks);
 
 std::string checks_text(const Screen& screen, const std::vector<MemberCheck>& checks);
 Json checks_json(const std::vector<MemberCheck>& checks);
