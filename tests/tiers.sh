@@ -133,25 +133,33 @@ swarm() {
     "$program" swarm --keep "$build/found" "$@"
 }
 
+# trace NAME PROGRAM AUTHENTICATION: the logs of the first seeds; none where the run fails.
+trace() {
+    swarm "$2" --seeds 24 --from 1 --authenticate "$3" --trace >"$logs/trace-$1" \
+        2>"$logs/trace-$1.errors" || rm "$logs/trace-$1"
+}
+
 # Two runs of the same seeds must be the same to the byte, whatever was built how.
-same_traces() {
-    local -n first=$1 second=$2
-    swarm "${first[@]}" --trace >"$logs/trace-1" && swarm "${second[@]}" --trace >"$logs/trace-2" &&
-        [[ -s $logs/trace-1 ]] && cmp "$logs/trace-1" "$logs/trace-2"
+same_trace() {
+    cat "$logs"/trace-{first,"$1"}.errors
+    [[ -s $logs/trace-first ]] && cmp "$logs"/trace-{first,"$1"}
 }
 
 tier_sim() {
     build_quietly programs || { failed=$((failed + 1)) && return; }
     build_quietly asan || { failed=$((failed + 1)) && return; }
-    local seeds=${SIM_SEEDS-300} few=(--seeds 24 --from 1)
-    local every=("$build/bin/inquest-sim" "${few[@]}" --authenticate every)
-    local sampled=("$build/bin/inquest-sim" "${few[@]}" --authenticate sampled)
-    local checked=("$build/asan/bin/inquest-sim" "${few[@]}" --authenticate every)
+    local seeds=${SIM_SEEDS-300} slowest
+    trace sanitized "$build/asan/bin/inquest-sim" every &
+    slowest=$!
+    trace first "$build/bin/inquest-sim" every
+    trace second "$build/bin/inquest-sim" every
+    trace sampled "$build/bin/inquest-sim" sampled
     count "swarm of $seeds seeds" swarm "$build/bin/inquest-sim" --seeds "$seeds" --jobs "$(nproc)"
     tail -n 3 "$logs/swarm-of-$seeds-seeds.log"
-    count "two runs of a seed are the same" same_traces every every
-    count "the same with authentication sampled" same_traces every sampled
-    count "the same under the sanitizers" same_traces every checked
+    wait "$slowest"
+    count "two runs of a seed are the same" same_trace second
+    count "the same with authentication sampled" same_trace sampled
+    count "the same under the sanitizers" same_trace sanitized
 }
 
 # take_count LOG ENDED NAME: adds what a runner's closing line `N passed, M failed` says.
