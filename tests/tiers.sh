@@ -93,10 +93,10 @@ fuzz_one() {
 # All targets, as many at once as there are processors. A line for each, and why where one failed.
 tier_fuzz() {
     build_quietly fuzz || { failed=$((failed + 1)) && return; }
-    local target name ended targets=("$build"/fuzz/bin/fuzz_*)
+    local target name ended begun=0 targets=("$build"/fuzz/bin/fuzz_*)
     rm -f "$logs"/fuzz_*.ended
     for target in "${targets[@]}"; do
-        while [[ $(builtin jobs -rp | wc -l) -ge $(nproc) ]]; do wait -n || true; done
+        if ((++begun > $(nproc))); then wait -n || true; fi
         (
             ended=0
             fuzz_one "$target" >"$logs/${target##*/}.run" 2>&1 || ended=$?

@@ -6,7 +6,7 @@ find_package(doctest REQUIRED)
 # full and the tables only for memory: g++ takes three times as long for them otherwise.
 add_compile_options(-fno-sanitize=undefined)
 add_compile_definitions(DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
-set(unoptimised -O0 -U_FORTIFY_SOURCE)
+set(unoptimised -O0 -g0 -U_FORTIFY_SOURCE)
 inquest_headers(unit_headers <doctest/doctest.h>)
 target_compile_options(unit_headers PRIVATE ${unoptimised})
 
