@@ -29,7 +29,7 @@ void Deciding::wait_for_supervisor() {
                                   });
 }
 
-/// Whose supervisor has died dies too, a moment later: it is not listened to any more.
+/// The daemon stops listening to a dead supervisor, and dies a moment later.
 void Deciding::hear_supervisor() {
     char byte = 0;
     if (::recv(supervisor_.fd(), &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT) == 0) return;

@@ -17,7 +17,7 @@ namespace inquest::daemon {
 /// A machine that loses its power is known to have lived until at most this long before.
 inline constexpr Duration alive_interval = std::chrono::seconds(10);
 
-/// Whoever catches a fatal signal tells the supervisor at the other end of this line first; -1:
+/// The handler of a fatal signal tells the supervisor at the other end of this line first; -1:
 /// nobody. The line is kept open until the end. Once, before catch_fatal_signals().
 void tell_supervisor_of_death(int line);
 

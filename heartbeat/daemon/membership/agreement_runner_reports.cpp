@@ -58,7 +58,7 @@ void AgreementRunner::judge_fencing() {
     }
 }
 
-/// Whoever is condemned hears of it from the coordinator, and has no lease soon after.
+/// A condemned node hears of it from the coordinator, and has no lease soon after.
 void AgreementRunner::see_to_storage() {
     unfencing_.consider(
         {.state = agreement_.state(),

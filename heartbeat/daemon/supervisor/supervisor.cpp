@@ -211,7 +211,7 @@ void Supervisor::obey(const wire::WatchdogOrder& order) {
     watchdog_mark_->clear();
 }
 
-/// The supervisor of before has died with it open: opening it once more would feed it, and nobody
+/// The previous supervisor has died with it open: opening it once more would feed it, and nobody
 /// has allowed that.
 void Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
     if (watchdog_) return tell_of_watchdog(watchdog_->told);

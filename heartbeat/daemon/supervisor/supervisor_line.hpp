@@ -27,7 +27,7 @@ class SupervisorLine {
     int fd() const { return line_.get(); }
     bool is_there() const { return line_.is_open(); }
     /// From now on this holds, and nothing that was left before. False where the supervisor did not
-    /// take it: what it has is of before.
+    /// take it: it keeps the previous one.
     bool leave(std::optional<wire::LastWillMessage>&& last_will);
 
     /// False where it was not taken.
