@@ -240,6 +240,7 @@ install(FILES packaging/systemd/inquestd.service packaging/systemd/inquest-fence
               packaging/systemd/inquest-guardd.service packaging/systemd/inquest-webd.service
         DESTINATION lib/systemd/system)
 install(FILES packaging/systemd/system.conf.d/inquest.conf DESTINATION lib/systemd/system.conf.d)
+install(FILES packaging/needrestart/inquest.conf DESTINATION /etc/needrestart/conf.d)
 install(DIRECTORY dashboards/web DESTINATION ${CMAKE_INSTALL_DATADIR}/inquest
         PATTERN README.md EXCLUDE)
 install(FILES packaging/nftables/spare-guests.nft DESTINATION ${CMAKE_INSTALL_DATADIR}/inquest)

@@ -128,13 +128,13 @@ Step ProbePlan::begin(Duration left) { return RunAgent{AgentAction::status, left
 
 Step ProbePlan::heard(const ProcessEnd& end, Duration left) {
     if (is_confirming_) {
-        if (end.was_good()) return Conclude{AgentOutcome::ready, "status says off"};
+        if (end.was_good()) return Conclude{AgentOutcome::ready, wire::status_off};
         return Conclude{AgentOutcome::failed,
                         described(fmt::format("{}, and monitor", doubt), end)};
     }
     switch (status_word(end)) {
-        case StatusWord::on: return Conclude{AgentOutcome::ready, "status says on"};
-        case StatusWord::off: return Conclude{AgentOutcome::ready, "status says off"};
+        case StatusWord::on: return Conclude{AgentOutcome::ready, wire::status_on};
+        case StatusWord::off: return Conclude{AgentOutcome::ready, wire::status_off};
         case StatusWord::off_by_code_alone:
             is_confirming_ = true;
             return RunAgent{AgentAction::monitor, left};

@@ -166,7 +166,8 @@ void check_shared(const Table& table, std::span<const PathOnLink> paths, Finding
             if (common.empty()) continue;
             found.push_back({fmt::format("{} and {}", paths[i].path, paths[j].path),
                              common + ": they fail together",
-                             "two paths are worth two only over different cards and switches"});
+                             "two paths are worth two only over different cards and switches",
+                             true});
         }
     }
 }

@@ -17,6 +17,7 @@ struct Finding {
     std::string name;  ///< what it is about: "bond0"
     std::string what;
     std::string remedy;
+    bool joins_paths = false;  ///< one fault would take two paths
 };
 
 /// A path and the link that bears it.

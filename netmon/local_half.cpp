@@ -79,14 +79,6 @@ Fault fault_of(const Address* address) {
     return Fault::no_address;
 }
 
-/// "192.0.2.1 is not on eth1", and where it is instead.
-std::string misplaced(const Table& table, const Link& link, std::string_view text) {
-    const Address* elsewhere = address_anywhere(table, text);
-    const Link* other = elsewhere == nullptr ? nullptr : table.link(elsewhere->link);
-    if (other == nullptr) return fmt::format("{} is not on {}", text, link.name);
-    return fmt::format("{} is not on {} but on {}", text, link.name, other->name);
-}
-
 std::string said_of(Fault fault, const Link& link) {
     const std::string& name = link.name;
     if (fault == Fault::switched_off)
@@ -126,7 +118,7 @@ std::string reason_of(const Cause& cause, const Table& table, const Link& link) 
     return reason;
 }
 
-std::string reason_of(Fault fault, const Table& table, const Link& link, std::string_view text) {
+std::string reason_of(Fault fault, const Link& link, std::string_view text) {
     switch (fault) {
         case Fault::none:
         case Fault::no_interface:
@@ -134,7 +126,7 @@ std::string reason_of(Fault fault, const Table& table, const Link& link, std::st
         case Fault::no_carrier:
         case Fault::dormant:
         case Fault::not_changed_over: break;
-        case Fault::no_address: return misplaced(table, link, text);
+        case Fault::no_address: return fmt::format("{} is not on {}", text, link.name);
         case Fault::address_tentative:
             return fmt::format("{} on {} is tentative, the kernel looks for duplicates", text,
                                link.name);
@@ -150,15 +142,17 @@ Judgement judge_on(const Table& table, const Link& link, std::string_view text) 
     const Cause cause = cause_of(table, link);
     const LinkIndex usable_on = address_fault == Fault::none ? link.index : no_link;
     if (cause.fault != Fault::none) return {cause.fault, usable_on, reason_of(cause, table, link)};
-    return {address_fault, usable_on, reason_of(address_fault, table, link, text)};
+    return {address_fault, usable_on, reason_of(address_fault, link, text)};
 }
 
 }  // namespace
 
 const Link* link_of(const Table& table, const Wanted& wanted) {
-    if (!wanted.interface.empty()) return table.link(wanted.interface);
+    const Link* named = wanted.interface.empty() ? nullptr : table.link(wanted.interface);
+    if (named != nullptr && address_on(table, named->index, wanted.address) != nullptr)
+        return named;
     const Address* address = address_anywhere(table, wanted.address);
-    return address == nullptr ? nullptr : table.link(address->link);
+    return address == nullptr ? named : table.link(address->link);
 }
 
 Judgement judge(const Table& table, const Wanted& wanted) {

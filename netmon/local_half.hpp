@@ -16,7 +16,7 @@ namespace inquest::netmon {
 /// The local half of one path, as configured.
 struct Wanted {
     PathId path;
-    std::string interface;  ///< empty: the one that carries the address
+    std::string interface;  ///< where the address is expected; the path follows it to another one
     std::string address;    ///< canonical; empty: it needs none
 
     friend bool operator==(const Wanted&, const Wanted&) = default;

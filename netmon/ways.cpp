@@ -98,6 +98,7 @@ const Link* link_of_path(std::span<const PathOnLink> paths, const std::string& n
 struct Complaint {
     std::string what;
     std::string remedy;
+    bool joins_paths = false;
 
     auto operator<=>(const Complaint&) const = default;
 };
@@ -110,7 +111,8 @@ Complaint complaint_about(const Table& table, const Link& own, const Way& way) {
         return {fmt::format("what the members agree on leaves by {} and not by {}, on the way to",
                             by->name, own.name),
                 "give each path a network of its own: two interfaces in one network share the "
-                "first one's cable"};
+                "first one's cable",
+                true};
     if (!way.router.empty())
         return {fmt::format("router {} stands on the way to", way.router),
                 "connect them without it, or know that it takes the path along when it fails"};
@@ -160,7 +162,7 @@ std::vector<Finding> findings_of_ways(const Table& table, std::span<const PathOn
     std::vector<Finding> found;
     for (const auto& [about, names] : peers)
         found.push_back({about.first, fmt::format("{} {}", about.second.what, listed(names)),
-                         about.second.remedy});
+                         about.second.remedy, about.second.joins_paths});
     return found;
 }
 

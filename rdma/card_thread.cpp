@@ -217,13 +217,28 @@ class CardThread {
             give_up(CardTrouble::card_lost, error);
             return false;
         }
-        const bool is_up = port.state == IBV_PORT_ACTIVE;
-        if (is_up && datagrams_) tell(CardTrouble::none);
-        if (!is_up && datagrams_) tell(CardTrouble::port_down);
-        // What a port can do is known once it is up.
-        if (!is_up && !datagrams_) give_up(CardTrouble::port_down);
-        return is_up || datagrams_ != nullptr;
+        gids_ = port.gid_tbl_len;
+        // The next bind finds the port that carries the address by then, as after a bond's
+        // failover.
+        if (port.state != IBV_PORT_ACTIVE) give_up(CardTrouble::port_down);
+        return port.state == IBV_PORT_ACTIVE;
     }
+
+    /// Is the GID to which the path is bound still in the port's table?
+    bool has_its_gid() const {
+        const ibv_gid& bound = for_datagrams_->route.addr.addr.ibaddr.sgid;
+        for (int index = 0; index < gids_; ++index) {
+            ibv_gid gid{};
+            if (ibv_query_gid(for_datagrams_->verbs, for_datagrams_->port_num, index, &gid) == 0 &&
+                std::equal(std::begin(gid.raw), std::end(gid.raw), std::begin(bound.raw)))
+                return true;
+        }
+        return false;
+    }
+
+    /// The next round opens a new queue pair. Its new number makes the peers resolve this node
+    /// again, for their address handles hold its old MAC or LID.
+    void bind_again() { close(); }
 
     bool hear_of_card() {
         bool is_time = now_ - port_looked_at_ >= port_looked_at_every;
@@ -236,11 +251,14 @@ class CardThread {
                 give_up(CardTrouble::card_lost);
                 return false;
             }
-            // Whoever has another address now is asked for it; this also holds for the way there.
-            const bool is_moved = what == IBV_EVENT_LID_CHANGE || what == IBV_EVENT_GID_CHANGE ||
-                                  what == IBV_EVENT_SM_CHANGE || what == IBV_EVENT_PKEY_CHANGE ||
-                                  what == IBV_EVENT_CLIENT_REREGISTER;
-            if (is_moved) {
+            const bool has_moved = what == IBV_EVENT_LID_CHANGE || what == IBV_EVENT_PKEY_CHANGE ||
+                                   (what == IBV_EVENT_GID_CHANGE && !has_its_gid());
+            if (has_moved && event.element.port_num == for_datagrams_->port_num) {
+                bind_again();
+                return false;
+            }
+            if (what == IBV_EVENT_SM_CHANGE || what == IBV_EVENT_CLIENT_REREGISTER ||
+                what == IBV_EVENT_GID_CHANGE) {
                 for (const auto& peer : peers_) peer->known.has_asked();
             }
             is_time = true;
@@ -253,6 +271,7 @@ class CardThread {
     void take(const News& news) {
         const Topic& topic = *static_cast<const Topic*>(news.context);
         if (news.what == RDMA_CM_EVENT_DEVICE_REMOVAL) return give_up(CardTrouble::card_lost);
+        if (news.what == RDMA_CM_EVENT_ADDR_CHANGE) return bind_again();
         if (news.what == RDMA_CM_EVENT_CONNECT_REQUEST) return take_request(news);
         switch (topic.of) {
             case Topic::Of::listening: return take_exhibit_news(news);
@@ -538,6 +557,7 @@ class CardThread {
     Instant not_before_{};
     Instant port_looked_at_{};
     Instant emptied_{};
+    int gids_ = 0;  ///< places in the GID table of the port
     std::uint64_t read_number_ = 0;
     Callers callers_;
 

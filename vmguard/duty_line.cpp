@@ -74,6 +74,7 @@ void DutyLine::part(const std::string& why) {
     boost::system::error_code ignored;
     socket_->close(ignored);
     socket_.reset();
+    hearers_.lost();
     again_.expires_after(connect_again);
     again_.async_wait([this](boost::system::error_code error) {
         if (!error) connect();

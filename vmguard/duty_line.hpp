@@ -21,6 +21,7 @@ class DutyLine {
     struct Hearers {
         std::function<void(const wire::GuardOrder&)> order;
         std::function<void()> connected;
+        std::function<void()> lost;
         std::function<void(const std::string&)> log;
     };
 

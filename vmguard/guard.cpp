@@ -60,6 +60,11 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
                      examined_at_ = {};
                      act_soon();
                  },
+             .lost =
+                 [this] {
+                     reconciler_.lose_daemon();
+                     act_soon();
+                 },
              .log = log_}),
       hook_(
           io, settings.run / "guard-hook.sock",
@@ -74,8 +79,30 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
     act_soon();
 }
 
+void Guard::shut_down() {
+    reconciler_.shut_down(read_clocks());
+    act_soon();
+}
+
+bool Guard::has_handed_over() const { return reconciler_.has_handed_over(read_clocks()); }
+
+void Guard::leave() {
+    reconciler_.lose_daemon();
+    mark_idle();
+}
+
+/// A hypervisor that falls silent takes nothing back: the hook refuses every start meanwhile.
+void Guard::mark_idle() {
+    if (reconciler_.is_idle(read_clocks()))
+        notebook_.mark_idle(true);
+    else if (told_ && told_->guests == RunningVms::some)
+        notebook_.mark_idle(false);
+}
+
 void Guard::hear(const wire::GuardOrder& order) {
     if (const auto* duty = std::get_if<wire::Duty>(&order)) {
+        if (!notebook_.mark_idle(false))
+            return log_("duty=ignored why=\"guard.idle cannot be removed\"");
         reconciler_.hear(*duty, read_clocks());
     } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&order)) {
         reconciler_.hear(*piece, read_clocks());
@@ -108,6 +135,7 @@ void Guard::act() {
         hypervisor_->look();
     }
     carry_out(reconciler_.step(read_clocks()));
+    mark_idle();
     answer_inquiries();
     examine();
     tell();

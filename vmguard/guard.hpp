@@ -31,6 +31,12 @@ class Guard {
     Guard(boost::asio::io_context& io, const Settings& settings, const Format& format,
           const MakeHypervisor& make_hypervisor, Log log);
 
+    /// systemd stops the machine: every guest moves or ends.
+    void shut_down();
+    bool has_handed_over() const;
+    /// The process ends next. Without guests it leaves the mark that lets inquestd disarm.
+    void leave();
+
  private:
     /// `inquest vm guard` asks about a domain.
     struct Inquiry {
@@ -49,6 +55,7 @@ class Guard {
     void act();
     void carry_out(const Tasks& tasks);
     void ask_storage(const Tasks& tasks);
+    void mark_idle();
     void examine();
     void tell();
 

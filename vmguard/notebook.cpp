@@ -2,6 +2,7 @@
 
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/failure.hpp"
+#include "heartbeat/wire/guard_line.hpp"
 
 #include <fstream>
 #include <iterator>
@@ -28,6 +29,16 @@ std::string Notebook::write(const Notes& notes) const {
 
 std::string Notebook::write(const domain::Claims& claims) const {
     return files::write_private(folder_ / "guard.disks", to_text(claims));
+}
+
+bool Notebook::mark_idle(bool is_idle) {
+    if (marked_idle_ == is_idle) return true;
+    const std::filesystem::path file = folder_ / wire::guard_idle_file;
+    std::error_code error;
+    if (!is_idle) std::filesystem::remove(file, error);
+    const bool is_done = is_idle ? files::write_private(file, "").empty() : !error;
+    marked_idle_ = is_done ? std::optional(is_idle) : std::nullopt;
+    return is_done;
 }
 
 }  // namespace inquest::vmguard

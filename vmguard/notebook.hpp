@@ -9,6 +9,7 @@
 #include "vmguard/rules/note.hpp"
 
 #include <filesystem>
+#include <optional>
 #include <string>
 
 namespace inquest::vmguard {
@@ -23,11 +24,14 @@ class Notebook {
     std::string write(const Notes& notes) const;
     /// The same for the claims that libvirt's hook reads.
     std::string write(const domain::Claims& claims) const;
+    /// Makes or removes wire::guard_idle_file. False: the file is not as it should be.
+    bool mark_idle(bool is_idle);
 
  private:
     std::filesystem::path folder_;
     service::InstanceLock lock_;
     Notes found_;
+    std::optional<bool> marked_idle_;  ///< by this process
 };
 
 }  // namespace inquest::vmguard

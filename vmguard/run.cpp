@@ -1,6 +1,7 @@
 #include "vmguard/run.hpp"
 
 #include "heartbeat/service/log_line.hpp"
+#include "heartbeat/service/program_output.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/libvirt/hypervisor.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
@@ -19,6 +20,23 @@ namespace {
 
 void say(const std::string& text) { service::log_line("inquest-guardd", text); }
 
+/// A restart, a stop and an upgrade send the same SIGTERM as a shutdown. Only systemd knows which.
+bool is_machine_stopping() {
+    return service::output_of({"systemctl", "is-system-running"}, std::chrono::seconds(20)).text ==
+           "stopping\n";
+}
+
+/// The rules limit the time. systemd's own limit only ends a guard that hangs.
+void hand_over(boost::asio::io_context& io, Guard& guard) {
+    say("machine=stopping: moving or shutting down the guarded VMs");
+    guard.shut_down();
+    io.restart();
+    do {
+        ::sd_notify(0, "EXTEND_TIMEOUT_USEC=60000000\nSTATUS=handing the guarded VMs over");
+        io.run_for(std::chrono::milliseconds(500));
+    } while (!guard.has_handed_over());
+}
+
 }  // namespace
 
 int run(const Settings& settings) {
@@ -30,7 +48,7 @@ int run(const Settings& settings) {
         if (!error) io.stop();
     });
     run_libvirt_events();
-    const Guard guard(
+    Guard guard(
         io, settings, libvirt_xml(),
         [&](const Hypervisor::Hearers& hearers) {
             const LibvirtHypervisor::Settings libvirt{settings.libvirt, settings.move,
@@ -42,6 +60,8 @@ int run(const Settings& settings) {
     ::sd_notify(0, "READY=1");
     io.run();
     ::sd_notify(0, "STOPPING=1");
+    if (is_machine_stopping()) hand_over(io, guard);
+    guard.leave();
     say("guardd=stopped");
     return 0;
 }

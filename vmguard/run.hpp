@@ -14,8 +14,8 @@ struct Settings {
     unsigned shutdown_seconds = 60;             ///< for a guest that is asked to shut down
 };
 
-/// Serves until SIGTERM or SIGINT, and returns the exit code. Guests go on. Throws Failure while it
-/// starts.
+/// Serves until SIGTERM or SIGINT, and returns the exit code. Guests go on, unless systemd stops
+/// the machine: then they are handed over first. Throws Failure while it starts.
 int run(const Settings& settings);
 
 }  // namespace inquest::vmguard

@@ -16,9 +16,7 @@ namespace {
 /// The end of the year 9999, in seconds since 1970: what is later is no clock.
 constexpr std::int64_t last_day_seconds = 253'402'300'799;
 
-/// A node on other hardware waits until its former machine is condemned, and no coordinator
-/// condemns itself. So its ledger wakes late: any other voter campaigns first, and replaces it as
-/// the leader.
+/// The deadline of a ledger that lets the other voters campaign first.
 Instant yielding(Instant due, const Settings& settings) {
     return after(due, 2 * settings.ledger.election_max);
 }
@@ -72,6 +70,7 @@ Agreement::Agreement(const Settings& settings, ledger::Restored restored, Cluste
       begun_before_(now),
       opened_(now) {
     remember_hash();
+    time_fences();
     durable_ = {state_.index, state_.hash};
     search_log();
 }
@@ -93,6 +92,7 @@ void Agreement::tell_coordinator(Instant now, Actions& out) {
     if (leader == told_coordinator_ && (leader == nobody || term == told_term_)) return;
     told_coordinator_ = leader;
     told_term_ = term;
+    coordinator_since_ = now;
     for (auto& [id, request] : open_) request.next_try = now;
     out.emplace_back(CoordinatorChanged{leader, term});
 }
@@ -101,7 +101,8 @@ Instant Agreement::next_deadline() const {
     if (part_ == Part::ended) return never;
     if (has_new_orders_) return now_;
     Instant next = frozen() ? never : ledger_.next_deadline();
-    if (is_on_another_machine()) next = yielding(next, settings_);
+    if (yields()) next = yielding(next, settings_);
+    if (!frozen()) next = std::min(next, witness_.next_deadline());
     if (coordinator() != nobody)
         next = std::min(next, coordinates() ? coordinate_due_ : report_due_);
     if (hypervisor_ && !frozen()) next = std::min(next, room_due_);
@@ -117,12 +118,12 @@ Instant Agreement::next_deadline() const {
 void Agreement::on(const Wake& wake, Instant now, Actions& out) {
     wall_seconds_ = wake.wall_seconds;
     wall_read_at_ = now;
-    const bool yields =
-        is_on_another_machine() && now < yielding(ledger_.next_deadline(), settings_);
-    if (!frozen() && !yields) step_ledger(now, ledger::Wake{}, out);
+    const bool waits = yields() && now < yielding(ledger_.next_deadline(), settings_);
+    if (!frozen() && !waits) step_ledger(now, ledger::Wake{}, out);
     try_open_requests(now, out);
     order_devices(out);
     if (frozen()) return;
+    heed_contacts(now, out);
     tell_room(now, out);
     coordinate(now, out);
     report(now, out);
@@ -152,7 +153,7 @@ void Agreement::on(const Heard& heard, Instant now, Actions& out) {
             const auto message =
                 wire::decode(heard.body, {heard.from, settings_.ledger.self, sort});
             if (!message) break;
-            if (is_above(*message)) return;
+            if (ignores(*message) || is_above(*message)) return;
             step_ledger(now, ledger::Received{*message}, out);
             if (shows_nothing_newer(*message, ledger_))
                 has_new_orders_ = has_new_orders_ || awaits_any_device(state_);
@@ -165,6 +166,8 @@ void Agreement::on(const Heard& heard, Instant now, Actions& out) {
                 return take_report(heard.from, *report, now, out);
             if (const auto* room = std::get_if<VmRoom>(&*request))
                 return take_room(heard.from, *room, now);
+            if (const auto* seen = std::get_if<SeenOff>(&*request))
+                return witness_.take(*seen, state_, now);
             if (const auto* told = std::get_if<LevelTold>(&*request)) {
                 if (coordinates() && state_.member(heard.from) != nullptr)
                     reads_[heard.from] = {told->level, now};
@@ -270,6 +273,7 @@ void Agreement::applied(const ledger::Entry& entry, Actions& out) {
     if (coordinates() && std::holds_alternative<FenceBegun>(read->body)) has_new_orders_ = true;
     if (const auto* begun = std::get_if<IncarnationBegun>(&read->body))
         if (told.outcome == EntryRefusal::none) begun_[begun->member] = now_;
+    if (std::holds_alternative<FenceBegun>(read->body)) time_fences();
     // A VM may be free by now, and nobody waits for the next round.
     if (!state_.vms.list.empty()) coordinate_due_ = now_;
     if (std::holds_alternative<VmGiven>(read->body)) vms_changed_at_ = state_.index;
@@ -308,6 +312,7 @@ void Agreement::replaced(const ledger::Snapshot& snapshot, Actions& out) {
     vms_changed_at_ = state_.index;
     begun_.clear();
     begun_before_ = now_;
+    time_fences();
     forget_strangers();
     remember_hash();
     out.emplace_back(StateReplaced{});

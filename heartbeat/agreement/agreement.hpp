@@ -15,6 +15,7 @@
 
 #include "heartbeat/agreement/fencing.hpp"
 #include "heartbeat/agreement/messages.hpp"
+#include "heartbeat/agreement/power_witness.hpp"
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -71,7 +72,7 @@ struct SpaceTold {
 /// every change and each second: what is older than room_age_max counts as none, and nobody is
 /// given a VM.
 using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, SpaceTold, Proposals, FenceResult,
-                           HypervisorSeen>;
+                           HypervisorSeen, Contacts, PowerResult>;
 
 // ---- What goes out ------------------------------------------------------------------------------
 
@@ -134,7 +135,7 @@ struct Outdated {
 
 using Action = std::variant<ledger::Persist, SendMessage, Applied, StateReplaced, KeysChanged,
                             Answered, CoordinatorChanged, Dismissed, Diverged, Unreadable, Outdated,
-                            FenceRequest, DropFence>;
+                            FenceRequest, DropFence, PowerQuery>;
 using Actions = std::vector<Action>;
 
 // ---- The state machine --------------------------------------------------------------------------
@@ -209,6 +210,10 @@ class Agreement {
     /// goes by new ones as soon as `settled` is appended, and before it acknowledges that; so it is
     /// with who is condemned.
     LedgerTold told() const;
+    const Contacts& contacts() const { return contacts_; }
+    /// For FenceBegun and HoldLifted: the age of the limiting_fence() since this node applied it,
+    /// or since it started. Nothing at level 0, and where no fence limits.
+    std::optional<Duration> last_fence_age(std::uint64_t condemnation, Instant now) const;
     const Refusals& refusals() const { return refusals_; }
     /// What a device has answered to this node, as long as the state does not show it: to be asked
     /// for like anything else.
@@ -243,6 +248,14 @@ class Agreement {
     void on(const Proposals& proposals, Instant now, Actions& out);
     void on(const FenceResult& reply, Instant now, Actions& out);
     void on(const HypervisorSeen& seen, Instant now, Actions& out);
+
+    // Heartbeats (agreement_contacts.cpp).
+    void on(const Contacts& contacts, Instant now, Actions& out);
+    void on(const PowerResult& result, Instant now, Actions& out);
+    void heed_contacts(Instant now, Actions& out);
+    bool is_dispensable() const;
+    bool yields() const;
+    bool ignores(const ledger::Message& message);
 
     // The ledger.
     void step_ledger(Instant now, const ledger::Event& event, Actions& out);
@@ -291,7 +304,10 @@ class Agreement {
 
     // Condemnations.
     void search_log();
-    void condemn(const CondemnProposal& proposal, const Proposals& all, Instant now, Actions& out);
+    bool has_evidence(const AgreedMember& member, const CondemnProposal& proposal, Cause cause,
+                      Instant now) const;
+    void condemn(const CondemnProposal& proposal, Cause cause, const Proposals& all, Instant now,
+                 Actions& out);
     void prove(const ElapsedProposal& proposal, Instant now, Actions& out);
     bool has_had_its_time(MemberId member, Instant now) const;
     bool is_on_another_machine() const;
@@ -307,6 +323,7 @@ class Agreement {
                                               Instant now) const;
     bool has_a_wish_to_fulfil(MemberId member, const Proposals& proposals, Instant now);
     void fence(const Proposals& proposals, Instant now, Actions& out);
+    void time_fences();
     void order_devices(Actions& out);
 
     // Guests.
@@ -394,6 +411,13 @@ class Agreement {
     };
     std::map<MemberId, ToldRoom> rooms_;
     Instant opened_;
+
+    Contacts contacts_;
+    Instant steps_down_at_{};           ///< not before
+    Instant coordinator_since_ = now_;  ///< or since when there is none
+    MemberId last_resort_;              ///< followed though it is lost
+    PowerWitness witness_{settings_.ledger.self};
+    std::map<std::uint64_t, Instant> fenced_at_;  ///< by the condemnation's index
     ledger::Index searched_;
     ledger::Term searched_term_;
 

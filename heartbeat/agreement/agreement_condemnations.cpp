@@ -2,7 +2,9 @@
 // told of those that stand.
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/wire/cluster_codec.hpp"
 
 #include <algorithm>
@@ -16,13 +18,37 @@ KnownCondemnation::Stage stage_of(const Condemnation& condemnation) {
     return condemnation.hold == Hold::none ? Stage::committed : Stage::held;
 }
 
+/// Is the node proven off, or does a person have it switched off?
+bool is_accounted_for(const Condemnation& condemnation) {
+    return condemnation.receipt != Receipt::none || !condemnation.wished_by.empty();
+}
+
+/// Does that member's absence suggest a common cause? A node without VMs that went missing alone
+/// stays condemned without a receipt, perhaps for weeks, and must not hold every later failover.
+bool is_missed_too(const ClusterState& state, const AgreedMember& other,
+                   const Proposals& proposals) {
+    if (other.condemnation) {
+        const Hold hold = other.condemnation->hold;
+        const auto& levels = other.fence.levels;
+        const bool is_spared = std::any_of(levels.begin(), levels.end(), has_device) &&
+                               !is_proof_awaited(state, other);
+        const bool went_alone = hold == Hold::none || hold == Hold::storm;
+        return !is_accounted_for(*other.condemnation) && !(went_alone && is_spared);
+    }
+    const auto is_it = [&](const CondemnProposal& proposal) { return proposal.member == other.id; };
+    return ledger::contains(proposals.lost, other.id) ||
+           (std::any_of(proposals.if_owner.begin(), proposals.if_owner.end(), is_it) &&
+            owns_any(state, other.id));
+}
+
 KnownCondemnation known(const AgreedMember& member, Duration margin) {
     const Condemnation& condemnation = *member.condemnation;
     KnownCondemnation known{.member = member.id,
                             .incarnation = condemnation.incarnation,
                             .index = condemnation.index,
                             .stage = stage_of(condemnation),
-                            .receipt = condemnation.receipt};
+                            .receipt = condemnation.receipt,
+                            .cause = condemnation.cause};
     if (proves_itself(member))
         known.self_fence_wait = self_fence_wait(*member.self_fencing, margin);
     return known;
@@ -126,7 +152,11 @@ void Agreement::on(const Proposals& proposals, Instant now, Actions& out) {
     }
     for (const ElapsedProposal& proposal : proposals.elapsed) prove(proposal, now, out);
     for (const CondemnProposal& proposal : proposals.condemn)
-        condemn(proposal, proposals, now, out);
+        condemn(proposal, Cause::silence, proposals, now, out);
+    for (const CondemnProposal& proposal : proposals.if_off)
+        condemn(proposal, Cause::power_off, proposals, now, out);
+    for (const CondemnProposal& proposal : proposals.if_owner)
+        condemn(proposal, Cause::no_lease, proposals, now, out);
     fence(proposals, now, out);
 }
 
@@ -134,8 +164,9 @@ void Agreement::on(const Proposals& proposals, Instant now, Actions& out) {
 /// ledger would still call it their owner until it has followed: so it follows first.
 bool Agreement::knows_its_losses(MemberId member, Instant now) const {
     const AgreedMember* known = state_.member(member);
+    // A person's wish may have replaced a condemnation that had its receipt.
     const bool is_proven =
-        known != nullptr && known->condemnation && known->condemnation->receipt != Receipt::none;
+        known != nullptr && known->condemnation && is_accounted_for(*known->condemnation);
     return !is_proven || state_.vms.list.empty() || member == settings_.ledger.self ||
            follows(member, vms_changed_at_, now);
 }
@@ -156,43 +187,53 @@ bool Agreement::has_had_its_time(MemberId member, Instant now) const {
     return now >= after(since, state_.timing.condemn_after);
 }
 
-void Agreement::condemn(const CondemnProposal& proposal, const Proposals& all, Instant now,
-                        Actions& out) {
+bool Agreement::has_evidence(const AgreedMember& member, const CondemnProposal& proposal,
+                             Cause cause, Instant now) const {
+    switch (cause) {
+        case Cause::silence: return has_had_its_time(member.id, now);
+        case Cause::power_off: return witness_.is_off(state_, member, now - proposal.silence);
+        case Cause::no_lease: break;
+    }
+    // Without a coordinator the member could neither report a new boot nor follow the voters.
+    return owns_any(state_, member.id) && has_had_its_time(member.id, now) &&
+           now >= after(coordinator_since_, own_report_time);
+}
+
+void Agreement::condemn(const CondemnProposal& proposal, Cause cause, const Proposals& all,
+                        Instant now, Actions& out) {
     const AgreedMember* member = state_.member(proposal.member);
     const bool is_asked = std::any_of(
         appended_.begin(), appended_.end(),
         [&](const KnownCondemnation& known) { return known.member == proposal.member; });
-    if (member == nullptr || is_asked || !has_had_its_time(proposal.member, now)) return;
+    if (member == nullptr || is_asked || !has_evidence(*member, proposal, cause, now)) return;
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
     entry.body = Condemned{.member = proposal.member,
                            .incarnation = member->incarnation,
                            .hold = hold_for(*member, all, now),
                            .silence = proposal.silence,
                            .witnesses = proposal.witnesses,
-                           .wall_seconds = wall_seconds(now)};
-    if (check(state_, entry) == EntryRefusal::none) propose(entry, now, out);
+                           .wall_seconds = wall_seconds(now),
+                           .cause = cause};
+    if (check(state_, entry) != EntryRefusal::none) return;
+    propose(entry, now, out);
+    search_log();
 }
 
-/// The guard against fence storms. The others that are missed now, and those that are condemned and
-/// not proven off, are counted with it; who is proven off, or is being switched off by a person's
-/// wish, is missed for a reason that is known.
+/// The guard against fence storms.
 Hold Agreement::hold_for(const AgreedMember& member, const Proposals& proposals,
                          Instant now) const {
     std::size_t missed = 1;
     bool same_fate = false;
     for (const AgreedMember& other : state_.members) {
-        if (other.id == member.id) continue;
-        const bool known = other.condemnation && (other.condemnation->receipt != Receipt::none ||
-                                                  !other.condemnation->wished_by.empty());
-        const bool gone = other.condemnation || ledger::contains(proposals.lost, other.id);
-        if (!gone || known) continue;
+        if (other.id == member.id || !is_missed_too(state_, other, proposals)) continue;
         ++missed;
         same_fate =
             same_fate || (!member.fence.fate.empty() && other.fence.fate == member.fence.fate);
     }
     if (missed > state_.storm.limit) return Hold::too_many;
     if (same_fate) return Hold::same_fate;
-    return storm_rages(state_, 0, wall_seconds(now)) ? Hold::storm : Hold::none;
+    return storm_rages(state_, 0, wall_seconds(now), last_fence_age(0, now)) ? Hold::storm
+                                                                             : Hold::none;
 }
 
 }  // namespace inquest::agreement

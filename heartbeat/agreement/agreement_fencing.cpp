@@ -56,6 +56,21 @@ FenceWaits Agreement::waits_for(const Condemnation& condemnation, Instant now) {
     return waits;
 }
 
+/// Starts a stopwatch for each fence of the state that has none.
+void Agreement::time_fences() {
+    std::map<std::uint64_t, Instant> timed;
+    for (const RecentFence& recent : state_.fences)
+        timed[recent.condemnation] =
+            fenced_at_.try_emplace(recent.condemnation, now_).first->second;
+    fenced_at_ = std::move(timed);
+}
+
+std::optional<Duration> Agreement::last_fence_age(std::uint64_t condemnation, Instant now) const {
+    const RecentFence* limiting = limiting_fence(state_, condemnation);
+    if (state_.level < 1 || limiting == nullptr) return std::nullopt;
+    return now - fenced_at_.at(limiting->condemnation);
+}
+
 /// The entry that would be accepted now, if there is any.
 std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
                                                      const Proposals& proposals,
@@ -64,9 +79,10 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
     if (condemnation.hold == Hold::storm) {
         entry.body = HoldLifted{target.id, condemnation.index, HoldLifted::Because::storm_over,
-                                entry.wall_seconds};
+                                entry.wall_seconds, last_fence_age(condemnation.index, now)};
     } else if (auto begun = next_fence(state_, target, proposals.fit, waits)) {
         begun->wall_seconds = entry.wall_seconds;
+        begun->last_fence_age = last_fence_age(condemnation.index, now);
         entry.body = std::move(*begun);
     } else {
         return std::nullopt;

@@ -39,4 +39,20 @@ struct FenceResult {
     std::string why;  ///< it failed
 };
 
+/// Ask this device for the node's power state, and nothing more; answer with a PowerResult.
+struct PowerQuery {
+    FenceDevice device;
+    MemberId target;
+    std::string node;  ///< the target's name
+};
+
+enum class Power : std::uint8_t { unknown, on, off };
+
+/// The answer to a PowerQuery, or to a routine probe of the device.
+struct PowerResult {
+    std::string device;
+    MemberId target;
+    Power power = Power::unknown;
+};
+
 }  // namespace inquest::agreement

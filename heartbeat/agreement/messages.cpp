@@ -10,6 +10,7 @@ constexpr std::uint8_t an_entry = 1;
 constexpr std::uint8_t a_report = 2;
 constexpr std::uint8_t a_room = 3;
 constexpr std::uint8_t a_level = 4;
+constexpr std::uint8_t a_seen_off = 5;
 constexpr std::uint8_t a_reply = 1;
 constexpr std::uint8_t a_clock = 2;
 
@@ -32,6 +33,13 @@ void fields(Pack& pack, typename Pack::template Of<VmRoom>& room) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<LevelTold>& told) {
     pack.number(told.level);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<SeenOff>& seen) {
+    pack.number(seen.member);
+    pack.number(seen.incarnation);
+    pack.text(seen.device, fence_name_bytes_max);
 }
 
 template <typename Pack>
@@ -78,6 +86,9 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* room = std::get_if<VmRoom>(&request)) {
         writer.number(a_room);
         fields(writer, *room);
+    } else if (const auto* seen = std::get_if<SeenOff>(&request)) {
+        writer.number(a_seen_off);
+        fields(writer, *seen);
     } else {
         writer.number(a_level);
         fields(writer, std::get<LevelTold>(request));
@@ -90,6 +101,7 @@ std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     if (kind == a_report) return decode_as<Report, Request>(bytes.subspan(2));
     if (kind == a_room) return decode_as<VmRoom, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelTold, Request>(bytes.subspan(2));
+    if (kind == a_seen_off) return decode_as<SeenOff, Request>(bytes.subspan(2));
     if (kind != an_entry) return std::nullopt;
     const auto entry = wire::decode_entry(bytes.subspan(2));
     return entry ? std::optional<Request>(*entry) : std::nullopt;

@@ -33,8 +33,17 @@ struct LevelTold {
     friend bool operator==(const LevelTold&, const LevelTold&) = default;
 };
 
+/// This device has just reported "off", and had reported "on" while that boot was heard.
+struct SeenOff {
+    MemberId member;
+    Incarnation incarnation;
+    std::string device;
+
+    friend bool operator==(const SeenOff&, const SeenOff&) = default;
+};
+
 /// A member asks, or reports; its room it tells to all, since any of them may have to decide next.
-using Request = std::variant<ClusterEntry, Report, VmRoom, LevelTold>;
+using Request = std::variant<ClusterEntry, Report, VmRoom, LevelTold, SeenOff>;
 
 /// The coordinator's word on a request that is not handled: it would be refused, or waits.
 struct Reply {

@@ -41,17 +41,13 @@ std::set<PathId> left_out(std::span<const Peer> peers) {
 
 Ground survey(std::span<const Peer> peers, std::uint16_t port) {
     Ground ground;
-    bool one_is_here = false;
     for (const auto& [address, error] : tried(peers, port)) {
-        if (error == 0) {
-            one_is_here = true;
-        } else if (error == EADDRNOTAVAIL) {
+        if (error == EADDRNOTAVAIL) {
             ground.warnings.push_back(address_complaint(address, port, error));
-        } else {
+        } else if (error != 0) {
             return {address_complaint(address, port, error), {}};
         }
     }
-    if (!one_is_here && !ground.warnings.empty()) ground.problem = ground.warnings.front();
     for (const PathId path : left_out(peers)) {
         ground.warnings.push_back(
             fmt::format("bus: path {} of the configuration carries no messages: knet has room for "
@@ -70,8 +66,9 @@ std::string address_complaint(const std::string& address, std::uint16_t port, in
             return fmt::format("bus: {} port {}: in use by another program: `ss -ulpn` shows which",
                                address, port);
         case EADDRNOTAVAIL:
-            return fmt::format("bus: {}: not an address of this node: look at `ip address`",
-                               address);
+            return fmt::format(
+                "bus: {}: not a usable address of this node yet: the bus takes it when it comes",
+                address);
         default:
             return fmt::format("bus: {} port {}: {}: look at `ip address` and the kernel's log",
                                address, port, std::strerror(error));

@@ -4,7 +4,6 @@
 #include "heartbeat/cli/client/client.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
-#include "heartbeat/cli/client/program_output.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
@@ -24,6 +23,7 @@
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
+#include "heartbeat/service/program_output.hpp"
 
 #include <chrono>
 #include <cstdio>
@@ -122,8 +122,8 @@ wire::Exit run_config_check(const Command& command) {
 
 /// At which switches this node's paths end, where lldpd listens.
 void add_switches(const Command& command, Json& checks) {
-    const ProgramOutput answer =
-        output_of({"lldpcli", "-f", "json0", "show", "neighbors"}, std::chrono::seconds(2));
+    const service::ProgramOutput answer = service::output_of(
+        {"lldpcli", "-f", "json0", "show", "neighbors"}, std::chrono::seconds(2));
     if (answer.is_late)
         checks.push_back(doctor_check(
             "lldpd", "warning", "it does not answer: whether paths share a switch is not known",
@@ -192,6 +192,7 @@ wire::Exit run(const Command& command) {
         case Verb::disarm: return run_armed(command);
         case Verb::maintenance: return run_maintenance(command);
         case Verb::confirm_off: return run_confirm_off(command);
+        case Verb::readdress: return run_readdress(command);
         case Verb::release: return run_release(command);
         case Verb::fence_status: return run_fence_status(command);
         case Verb::fence_test: return run_fence_test(command);

@@ -152,10 +152,8 @@ class Comparison {
         }
         if (addresses == agreed.addresses) return;
         complain(node_key(place, "address"),
-                 member.name + " has other addresses, and a member's addresses stay as they are",
-                 fmt::format("run `inquest remove {0}`, reset it, and invite {0} with its new "
-                             "addresses",
-                             member.name));
+                 member.name + " has other addresses, and a file does not change them",
+                 fmt::format("run `inquest readdress {} PATH=ADDRESS`", member.name));
     }
 
     void complain(std::string where, std::string what, std::string remedy) {
@@ -249,7 +247,7 @@ std::vector<std::string> effects(const ClusterState& state, const Wanted::Change
     if (set.path.value < state.paths.size()) return told(state.paths[set.path.value], set.settings);
     return {fmt::format(
         "path {} ({}, depends on {}{}) is new, and no member has an address "
-        "on it yet: only nodes that are invited from now on can use it",
+        "on it yet: `inquest readdress` gives them one",
         set.settings.name, word(set.settings.kind), set.settings.fate,
         !has_port(set.settings.kind) ? "" : fmt::format(", port {}", set.settings.port))};
 }

@@ -67,20 +67,23 @@ Complaint wrong_node(const HostConfig& config, const Endpoint& other) {
             "set node = \"" + name + "\", or put the right file there"};
 }
 
-std::optional<Complaint> misplaced(const HostConfig& config, const Endpoint& end,
-                                   const Here& here) {
+std::optional<Complaint> misplaced(const HostConfig& config, const Endpoint& end, const Here& here,
+                                   Severity of_absence) {
     const std::string& path = config.cluster.paths[end.path.value].name;
     const Interface& wanted = config.interfaces[end.path.value];
     const std::vector<std::string> found = carriers(here, end.address);
     const std::string key = "interface." + path;
     if (found.empty() && wanted.name.empty()) {
-        return Complaint{Severity::error,
-                         "cluster.toml",
-                         end.line,
-                         end.key,
-                         "no interface of this host has the address " + end.address.text,
-                         "correct it; or, if its interface is absent only today, name that under "
-                         "[interface] in node.toml"};
+        return Complaint{
+            of_absence,
+            "cluster.toml",
+            end.line,
+            end.key,
+            "no interface of this host has the address " + end.address.text,
+            of_absence == Severity::warning
+                ? "the path is blind until an interface has it"
+                : "correct it; or, if its interface is absent only today, name that under "
+                  "[interface] in node.toml"};
     }
     if (found.empty()) {
         return Complaint{Severity::warning,
@@ -95,7 +98,7 @@ std::optional<Complaint> misplaced(const HostConfig& config, const Endpoint& end
         return std::nullopt;
     }
     return Complaint{
-        Severity::error,
+        Severity::warning,
         "node.toml",
         wanted.line,
         key,
@@ -111,20 +114,44 @@ Result<std::vector<LocalAddress>> addresses_here() {
     const std::unique_ptr<ifaddrs, decltype(&freeifaddrs)> owner(list, freeifaddrs);
     std::vector<LocalAddress> here;
     for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
-        if (auto text = address_text(entry->ifa_addr)) here.push_back({entry->ifa_name, *text});
+        const std::string label = entry->ifa_name;  // "eth0:1" for an alias
+        if (auto text = address_text(entry->ifa_addr))
+            here.push_back({label.substr(0, label.find(':')), *text,
+                            address_text(entry->ifa_netmask).value_or("")});
     }
     return here;
 }
 
-Complaints misplaced(const HostConfig& config, const std::vector<LocalAddress>& here) {
+Complaints misplaced(const HostConfig& config, const std::vector<LocalAddress>& here,
+                     Absent absent) {
     if (const Endpoint* other = other_node(config, here)) return {wrong_node(config, *other)};
+    const bool is_this_host =
+        std::any_of(config.endpoints.begin(), config.endpoints.end(), [&](const Endpoint& end) {
+            return used(config, end) && !carriers(here, end.address).empty();
+        });
+    const Severity of_absence =
+        is_this_host && absent == Absent::tolerated ? Severity::warning : Severity::error;
     Complaints complaints;
     for (const Endpoint& end : config.endpoints) {
         if (!used(config, end)) continue;
-        if (auto complaint = misplaced(config, end, here)) complaints.push_back(*complaint);
+        if (auto complaint = misplaced(config, end, here, of_absence))
+            complaints.push_back(*complaint);
     }
     sort_by_place(complaints);
     return complaints;
+}
+
+bool is_in_subnet(const LocalAddress& local, const std::string& address) {
+    const int family = local.address.find(':') == std::string::npos ? AF_INET : AF_INET6;
+    std::array<unsigned char, sizeof(in6_addr)> own{}, mask{}, other{};
+    if (inet_pton(family, local.address.c_str(), own.data()) != 1 ||
+        inet_pton(family, local.netmask.c_str(), mask.data()) != 1 ||
+        inet_pton(family, address.c_str(), other.data()) != 1)
+        return false;
+    for (std::size_t i = 0; i < mask.size(); ++i) {
+        if (((own[i] ^ other[i]) & mask[i]) != 0) return false;
+    }
+    return true;
 }
 
 }  // namespace inquest::config

@@ -14,14 +14,21 @@ namespace inquest::config {
 struct LocalAddress {
     std::string interface;
     std::string address;  ///< canonical, as in Address::text
+    std::string netmask{};
 };
 
 /// The addresses of all local interfaces (getifaddrs), IPv4 and IPv6.
 Result<std::vector<LocalAddress>> addresses_here();
 
-/// What of this node's addresses is not where it should be. An address that is on no interface is
-/// an error, for the files may be another host's; but where node.toml names the interface it is a
-/// fault of the day, so a warning: the daemon starts and the path is blind until it is back.
-Complaints misplaced(const HostConfig& config, const std::vector<LocalAddress>& here);
+bool is_in_subnet(const LocalAddress& local, const std::string& address);
+
+/// `init` and `join` refuse an absent address, which is most likely a typing mistake.
+enum class Absent : std::uint8_t { tolerated, refused };
+
+/// The addresses of this node that are not where they should be. An absent one is an error only if
+/// the files may be another host's: the host has none of them, and node.toml names no interface.
+/// Otherwise the daemon starts, and the path is blind until the address comes.
+Complaints misplaced(const HostConfig& config, const std::vector<LocalAddress>& here,
+                     Absent absent = Absent::tolerated);
 
 }  // namespace inquest::config

@@ -67,7 +67,8 @@ Deciding::Deciding(Parts parts)
       identity_(parts.identity),
       journal_(parts.journal),
       supervisor_(std::move(parts.supervisor)),
-      enforcing_({supervisor_, parts.journal, parts.state, parts.boot_id}),
+      enforcing_(
+          {supervisor_, parts.journal, parts.state, parts.boot_id, parts.run, parts.identity}),
       io_(1),
       traffic_(config_, std::move(parts.membership.files.keyring)),
       node_(config_.cluster, parts.identity, read_clocks().now),
@@ -78,6 +79,7 @@ Deciding::Deciding(Parts parts)
     // A reader of the log that goes away is no reason to stop.
     ::signal(SIGPIPE, SIG_IGN);
     actions_.reserve(actions_reserved);
+    node_.step(read_clocks().now, LeaseInherited{enforcing_.lease_file().inherited()}, actions_);
     links_ = std::make_unique<Links>(
         io_, journal_, Links::Interest{traffic_.wanted(), destinations_of(config_)},
         Links::Hooks{.ready =
@@ -168,11 +170,11 @@ int Deciding::run() {
         journal_.say(Level::warning, fmt::format("{} refused: {}: {}", privilege.name,
                                                  privilege.what, privilege.remedy));
     }
-    journal_.say(Level::notice,
-                 fmt::format("inquestd {} runs on {}: cluster {}, {} nodes, {} paths, observing",
-                             INQUEST_VERSION, node_.roster().name(node_.roster().self()),
-                             config_.cluster.name, config_.cluster.members.size(),
-                             config_.cluster.paths.size()));
+    journal_.say(
+        Level::notice,
+        fmt::format("inquestd {} runs on {}: cluster {}, {} nodes, {} paths", INQUEST_VERSION,
+                    node_.roster().name(node_.roster().self()), config_.cluster.name,
+                    config_.cluster.members.size(), config_.cluster.paths.size()));
     read_links();
     links_->begin();
     wait_for_signal();
@@ -182,9 +184,9 @@ int Deciding::run() {
     membership_->begin(node_.roster().name(node_.roster().self()));
     vms_told();
     arm();
-    journal_.notify("READY=1\nSTATUS=observing");
+    journal_.notify("READY=1");
     io_.run();
-    enforcing_.leave();
+    leave_watchdog();
     journal_.notify("STOPPING=1");
     journal_.say(Level::notice, failed_ ? "inquestd ends" : "inquestd has left");
     return failed_ ? 1 : 0;
@@ -203,6 +205,7 @@ void Deciding::wait_for_timer() {
 /// The six lines around the core.
 void Deciding::wake() {
     if (silent_) return;
+    take_watchdog();
     const Clocks clocks = read_clocks();
     links_->tend(clocks.now);
     traffic_.reopen(clocks.now, node_, actions_);
@@ -214,7 +217,9 @@ void Deciding::wake() {
     // A guest that has just been begun counts before the watchdog is fed.
     guarding_->hear();
     node_.step(clocks.now, Wake{clocks.raw}, actions_);
+    if (enforcing_.watchdog() || armed_ == Armed::yes) hand_lease_on();
     carry_out(clocks);
+    membership_->follow(node_.contacts());
     traffic_.show_pulse({.member = identity_.self,
                          .incarnation = identity_.incarnation,
                          .session = identity_.session,
@@ -228,6 +233,7 @@ void Deciding::wake() {
     tell_storage(clocks);
     for (const Transition& calm : history_.tend(clocks)) tell(calm, clocks);
     pat_systemd(clocks.now);
+    show_state();
     control_->serve_waiting();
     if (const auto dismissal = traffic_.take_dismissal())
         membership_->dismissed(dismissal->sender, dismissal->index);
@@ -369,6 +375,7 @@ void Deciding::reconfigure(HostFiles files) {
         told.push_back(std::move(difference));
     config_ = std::move(files.config);
     node_.step(clocks.now, Reconfigured{config_.cluster}, actions_);
+    hand_lease_on();
     traffic_.reconfigure(config_, clocks.now);
     traffic_.set_keys(std::move(files.keyring));
     tell_supervisor();
@@ -403,7 +410,7 @@ void Deciding::leave(int signal) {
     if (silent_) return io_.stop();
     const Clocks clocks = read_clocks();
     ends_at_ = clocks.now + 2 * config_.cluster.timing.beat_interval;
-    journal_.say(Level::notice, "told to stop: saying goodbye");
+    journal_.say(Level::notice, "shutting down, notifying peers");
     node_.step(clocks.now, Leave{}, actions_);
     tell_supervisor();
     carry_out(clocks);
@@ -413,6 +420,7 @@ void Deciding::ledger_told(const LedgerTold& told) {
     armed_ = told.armed ? Armed::yes : Armed::no;
     traffic_.tell_condemned(told);
     node_.step(read_clocks().now, told, actions_);
+    hand_lease_on();
     arm();
 }
 
@@ -420,7 +428,21 @@ void Deciding::ledger_told(const LedgerTold& told) {
 void Deciding::fall_silent() {
     silent_ = true;
     tell_supervisor();
-    enforcing_.leave();
+    leave_watchdog();
+}
+
+/// The line of `systemctl status`.
+void Deciding::show_state() {
+    std::size_t heard = 0;
+    for (std::size_t place = 0; place < node_.roster().size(); ++place) {
+        const Verdict verdict = node_.verdict(place);
+        heard += verdict == Verdict::alive || verdict == Verdict::degraded ? 1 : 0;
+    }
+    const ShownState state{armed_, heard, node_.roster().size()};
+    if (std::exchange(shown_state_, state) == state) return;
+    journal_.notify(fmt::format("STATUS={}, {} of {} nodes alive",
+                                armed_ == Armed::yes ? "armed" : "observing", heard,
+                                node_.roster().size()));
 }
 
 void Deciding::pat_systemd(Instant now) {

@@ -71,6 +71,7 @@ class Deciding {
     void tell_last_words(const Clocks& clocks);
     PulseWaits owed(Instant now) const;
     void arm();
+    void show_state();
     void pat_systemd(Instant now);
     void leave(int signal);
     void reloaded(Reload::Files files);
@@ -80,6 +81,9 @@ class Deciding {
     void tell_supervisor();
     void wait_for_supervisor();
     void hear_supervisor();
+    void take_watchdog();
+    void leave_watchdog();
+    void hand_lease_on();
     void vms_told();
     std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
     void tell_findings(const AgreementRunner& runner, const Clocks& clocks);
@@ -126,6 +130,8 @@ class Deciding {
     bool failed_ = false;
     Duration systemd_interval_{};
     Instant systemd_patted_{};
+    using ShownState = std::tuple<Armed, std::size_t, std::size_t>;  ///< alive nodes, all nodes
+    ShownState shown_state_{};
     bool leaving_ = false;
     std::uint64_t turns_ = 0;  ///< of wake(), for whoever reads this node's pulse
     Instant ends_at_ = never;

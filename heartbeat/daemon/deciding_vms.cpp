@@ -33,11 +33,27 @@ void Deciding::wait_for_supervisor() {
 void Deciding::hear_supervisor() {
     char byte = 0;
     if (::recv(supervisor_.fd(), &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT) == 0) return;
-    while (const auto opened = enforcing_.take_news()) {
-        node_.step(read_clocks().now, *opened, actions_);
-        vms_told();
-    }
+    enforcing_.hear_supervisor();
     wait_for_supervisor();
+}
+
+void Deciding::take_watchdog() {
+    const auto opened = enforcing_.take_news();
+    if (!opened) return;
+    node_.step(read_clocks().now, *opened, actions_);
+    vms_told();
+}
+
+void Deciding::leave_watchdog() {
+    const AgreementRunner* runner = membership_->runner();
+    const bool owns =
+        runner != nullptr && !silent_ && owns_any(runner->agreement().state(), identity_.self);
+    enforcing_.leave(owns, node_.lease().remaining(read_clocks().reading()));
+}
+
+/// A lease that has become shorter is in the file before any member hears of that.
+void Deciding::hand_lease_on() {
+    enforcing_.lease_file().write(node_.lease().ending(read_clocks().reading()));
 }
 
 /// What runs here, and what watches it, as far as it is known.
@@ -113,6 +129,11 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
                 [this] {
                     return membership_->runner()->vm_view().news_for(identity_.self,
                                                                      read_clocks().now);
+                },
+            .vote_needed =
+                [this] {
+                    return membership_->runner()->vm_view().is_another_stopping(identity_.self,
+                                                                                read_clocks().now);
                 }});
 }
 
@@ -132,7 +153,8 @@ std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) 
     const bool is_news = enforcing_.guests() != before || outlive != vms_outlive_lease_;
     vms_outlive_lease_ = outlive;
     if (is_news) vms_told();
-    membership_->take(problem ? std::nullopt : presence, lease_told().left > Duration::zero());
+    membership_->take(problem ? std::nullopt : presence,
+                      !leaving_ && lease_told().left > Duration::zero());
     return problem.value_or("");
 }
 
@@ -146,8 +168,7 @@ bool Deciding::has_lease() const {
 wire::LeaseTold Deciding::lease_told() const {
     wire::LeaseTold told{.read = read_clocks().reading()};
     const AgreementRunner* runner = membership_->runner();
-    if (runner == nullptr || membership_->removed() || leaving_ || runner->awaits_storage())
-        return told;
+    if (runner == nullptr || membership_->removed() || runner->awaits_storage()) return told;
     const AgreedMember* self = runner->agreement().state().member(identity_.self);
     if (self != nullptr && enforces(*self, identity_.incarnation, enforcing_.watchdog()))
         told.left = std::min(node_.lease().remaining(told.read), wire::lease_told_max);

@@ -29,7 +29,7 @@ int main(int argc, char** argv) {
     }
     try {
         if (alone) return inquest::daemon::run(folders, inquest::Descriptor());
-        return inquest::daemon::keep([&](inquest::Descriptor supervisor) {
+        return inquest::daemon::keep(folders.run, [&](inquest::Descriptor supervisor) {
             return inquest::daemon::run(folders, std::move(supervisor));
         });
     } catch (const std::exception& failure) {

@@ -56,6 +56,7 @@ tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange&
                         .memory_mib = found.memory_mib,
                         .vcpus = found.vcpus,
                         .definition = VmDefinition(found.definition)};
+    settings.shutdown_timeout = change.shutdown_timeout;
     if (state.level >= 1) settings.disks = found.disks;
     for (const std::string& node : change.nodes) {
         const auto member = member_of(state, node);

@@ -101,7 +101,8 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDi
              .to = leaves ? address_of(state, vm.at) : "",
              .since = owner == nullptr ? 0 : vm.owner->index,
              .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
-             .disks = vm.settings.disks});
+             .disks = vm.settings.disks,
+             .shutdown_timeout = vm.settings.shutdown_timeout});
     }
     return duty;
 }
@@ -115,6 +116,11 @@ HypervisorSeen hypervisor_seen(const std::optional<wire::Presence>& presence, bo
     for (const wire::VmSeen& vm : presence->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }
+    if (!presence->shuts_down) return seen;
+    // It takes only a guest that has migrated in already, and shuts that one down in order.
+    seen.memory_free_mib = 0;
+    seen.ready = seen.ready && std::any_of(presence->vms.begin(), presence->vms.end(),
+                                           [](const wire::VmSeen& vm) { return vm.epoch == 0; });
     return seen;
 }
 
@@ -146,8 +152,9 @@ std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureS
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);
     if (vm == nullptr) return std::nullopt;
     const auto is_it = [&](const VmFailure& noted) {
-        return noted.what == failure.what && noted.epoch == vm->epoch &&
-               noted.wall_seconds == failure.wall_seconds;
+        constexpr auto unstarted = VmFailure::What::start_failed;
+        return (noted.what == unstarted) == (failure.what == unstarted) &&
+               noted.epoch == vm->epoch && noted.wall_seconds == failure.wall_seconds;
     };
     if (std::any_of(vm->failures.begin(), vm->failures.end(), is_it)) return std::nullopt;
     return VmFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,

@@ -7,6 +7,8 @@ namespace {
 
 /// Requests under way at one time: an agreement takes milliseconds, and others ask too.
 constexpr std::size_t releases_max = 16;
+/// A UPS shuts all nodes down at once: the others have reported that by then.
+constexpr Duration others_report_within = std::chrono::milliseconds(900);
 
 }  // namespace
 
@@ -26,6 +28,18 @@ void VmReports::press(const ClusterState& state) {
     press_failure(state);
 }
 
+void VmReports::hand_over(const ClusterState& state, const std::vector<VmHost>& hosts,
+                          Instant now) {
+    if (!presence_ || !presence_->shuts_down) return;
+    if (!shuts_down_since_) shuts_down_since_ = now;
+    if (now < after(*shuts_down_since_, others_report_within)) return;
+    std::erase_if(departing_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const VmWanted& wanted : plan_departures(state, hosts, here_.self)) {
+        if (departing_.size() >= releases_max) return;
+        if (!departing_.contains(wanted.uuid)) departing_[wanted.uuid] = requests_.ask(wanted);
+    }
+}
+
 bool VmReports::is_waiting(RequestId request) const {
     const auto handling = requests_.handling(request);
     return handling && handling->stage == agreement::Handling::Stage::waiting;
@@ -36,7 +50,8 @@ void VmReports::press_releases(const ClusterState& state) {
     for (const wire::VmSeen& seen : presence_->vms) {
         if (releasing_.size() >= releases_max) return;
         if (releasing_.contains(seen.uuid)) continue;
-        const auto release = release_of(state.vms, seen, here_);
+        auto release = release_of(state.vms, seen, here_);
+        if (release && state.level >= 1) release->how = seen.why;
         if (release) releasing_[seen.uuid] = requests_.ask(*release);
     }
 }
@@ -58,6 +73,8 @@ void VmReports::press_failure(const ClusterState& state) {
         if (owed) {
             if (state.level >= 1 && failure.what == VmFailure::What::start_failed)
                 owed->why = failure.why;
+            if (state.level < 1 && failure.what == VmFailure::What::shut_down)
+                owed->what = VmFailure::What::crashed;
             failing_ = Failure{failure.number, requests_.ask(*owed)};
             return;
         }
@@ -72,8 +89,8 @@ wire::VmSight VmReports::sight() const {
         sight.trouble = "inquest-guardd does not run";
         return sight;
     }
-    sight.ready = presence_->trouble.empty();
-    sight.trouble = presence_->trouble;
+    sight.trouble = presence_->shuts_down ? wire::shutting_down : presence_->trouble;
+    sight.ready = sight.trouble.empty();
     sight.memory_mib = presence_->memory_mib;
     sight.memory_free_mib = presence_->memory_free_mib;
     sight.vcpus = presence_->vcpus;

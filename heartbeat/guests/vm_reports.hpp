@@ -5,6 +5,7 @@
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_planning.hpp"
 #include "heartbeat/guests/definition_proposals.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/wire/guard_line.hpp"
@@ -31,6 +32,9 @@ class VmReports {
     /// Asks for what the state does not show yet. To be called whenever either may have changed.
     void press(const ClusterState& state);
 
+    /// While the machine shuts down, asks for another node for each of its VMs.
+    void hand_over(const ClusterState& state, const std::vector<VmHost>& hosts, Instant now);
+
     /// What the other members are told.
     wire::VmSight sight() const;
     /// The highest number of a failure that is dealt with.
@@ -47,6 +51,8 @@ class VmReports {
     DefinitionProposals proposals_;
     std::optional<wire::Presence> presence_;
     std::map<VmUuid, RequestId> releasing_;  ///< what is under way
+    std::map<VmUuid, RequestId> departing_;
+    std::optional<Instant> shuts_down_since_;
     struct Failure {
         std::uint32_t number = 0;
         RequestId request;

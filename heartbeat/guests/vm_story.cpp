@@ -36,12 +36,13 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
     // person has switched off is heard until it is off.
     const AgreedMember* member = picture.state.member(id);
     if (member != nullptr && member->condemnation && member->condemnation->wished_by.empty())
-        return {
-            "unknown",
-            fmt::format("{0} is lost: {1} starts elsewhere as soon as it is proven that {0} runs "
-                        "it no more, see `inquest explain {0}`",
-                        owner, vm.name),
-            ""};
+        return {"unknown",
+                fmt::format(
+                    "{0} {2}: {1} starts elsewhere as soon as it is proven that {0} runs "
+                    "it no more, see `inquest explain {0}`",
+                    owner, vm.name,
+                    member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
+                ""};
     const wire::VmSeen* seen = picture.view.guest(id, vm.uuid, picture.now);
     if (seen != nullptr && seen->epoch == vm.epoch) return as_told(*seen);
     const VmView::Room* room = picture.view.room(id, picture.now);
@@ -59,8 +60,11 @@ std::string reason_of(const VmPicture& picture, const GuardedVm& vm, const Waiti
 }
 
 std::string last_reason(const ClusterState& state, const GuardedVm& vm) {
-    if (vm.failures.empty() || vm.failures.back().why.empty()) return "";
+    if (vm.failures.empty()) return "";
     const VmFailure& last = vm.failures.back();
+    if (last.what == VmFailure::What::shut_down)
+        return fmt::format("; it {} (`inquest vm stop` keeps it off)", predicate(last.what));
+    if (last.why.empty()) return "";
     return fmt::format("; on {}: {}", name_of(state, last.member), last.why);
 }
 
@@ -190,11 +194,10 @@ Explanation explain_vm(const VmPicture& picture, const GuardedVm& vm) {
             claim(member.name + " " + (against.empty() ? "could run it" : against)));
     }
     for (const VmFailure& failure : vm.failures) {
-        told.because.push_back(claim(fmt::format(
-            "it {} on {} under ownership {}{}",
-            failure.what == VmFailure::What::crashed ? "crashed" : "could not be started",
-            name_of(state, failure.member), failure.epoch,
-            failure.why.empty() ? "" : ": " + failure.why)));
+        told.because.push_back(
+            claim(fmt::format("it {} on {} under ownership {}{}", predicate(failure.what),
+                              name_of(state, failure.member), failure.epoch,
+                              failure.why.empty() ? "" : ": " + failure.why)));
     }
     return told;
 }

@@ -103,4 +103,15 @@ MemberId VmView::stray(const VmUuid& uuid, Instant now) const {
     return nobody;
 }
 
+bool VmView::is_another_stopping(MemberId self, Instant now) const {
+    for (const auto& [member, told] : told_) {
+        if (member == self || told.room.trouble != wire::shutting_down) continue;
+        for (const auto& [uuid, sighting] : told.guests) {
+            if (guest(member, uuid, now) != nullptr && wire::may_run(sighting.seen.state))
+                return true;
+        }
+    }
+    return false;
+}
+
 }  // namespace inquest::guests

@@ -40,6 +40,8 @@ class VmView {
     const wire::VmSeen* guest(MemberId member, const VmUuid& uuid, Instant now) const;
     /// Who says that the VM runs there though nobody gave it to that member; nobody: nobody does.
     MemberId stray(const VmUuid& uuid, Instant now) const;
+    /// Does a member other than `self` shut down, and still run a guest?
+    bool is_another_stopping(MemberId self, Instant now) const;
     /// The questions and answers of the other members' guards, for the guard of `self`.
     wire::DiskNews news_for(MemberId self, Instant now) const;
     std::vector<std::pair<MemberId, wire::VmRemark>> remarks(const VmUuid& uuid, Instant now) const;

@@ -40,6 +40,10 @@ struct SnapshotTaken {
     Bytes bytes;
 };
 
-using Event = std::variant<Received, Wake, Persisted, Propose, ProposeChange, SnapshotTaken>;
+/// A leader becomes a follower, so that the others elect a new one.
+struct StepDown {};
+
+using Event =
+    std::variant<Received, Wake, Persisted, Propose, ProposeChange, SnapshotTaken, StepDown>;
 
 }  // namespace inquest::ledger

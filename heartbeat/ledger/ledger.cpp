@@ -8,13 +8,6 @@
 namespace inquest::ledger {
 namespace {
 
-/// Messages of lower terms that want an answer, so that their sender learns of the higher term.
-bool is_request(const Message& message) {
-    return std::holds_alternative<VoteRequest>(message.body) ||
-           std::holds_alternative<Append>(message.body) ||
-           std::holds_alternative<SnapshotChunk>(message.body);
-}
-
 /// Can every number in it be counted on from, and is no entry of a later term than its sender's?
 bool counts_soundly(const Message& message) {
     if (message.term.value > number_max) return false;

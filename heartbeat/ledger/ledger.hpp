@@ -101,6 +101,7 @@ class Ledger {
     void on(const Propose& proposal);
     void on(const ProposeChange& proposal);
     void on(const SnapshotTaken& taken);
+    void on(const StepDown&);
 
     // Messages, of this term.
     void on(const Message& message, const VoteRequest& request);

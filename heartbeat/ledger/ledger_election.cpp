@@ -26,6 +26,10 @@ void Ledger::enter(Term term) {
     become(Role::follower, nobody);
 }
 
+void Ledger::on(const StepDown&) {
+    if (role_ == Role::leader) become(Role::follower, nobody);
+}
+
 void Ledger::put_off_election() {
     election_due_ = after(now_, settings_.election_min +
                                     random_.below(settings_.election_max - settings_.election_min));

@@ -149,4 +149,11 @@ inline constexpr std::size_t chunk_room_bytes =
     chunk_message_bytes_max - envelope_bytes_max - chunk_header_bytes - membership_bytes_max;
 static_assert(chunk_room_bytes <= 0xffff, "the length has its room");
 
+/// Does a leader or a candidate send it, and want an answer?
+inline bool is_request(const Message& message) {
+    return std::holds_alternative<VoteRequest>(message.body) ||
+           std::holds_alternative<Append>(message.body) ||
+           std::holds_alternative<SnapshotChunk>(message.body);
+}
+
 }  // namespace inquest::ledger

@@ -99,15 +99,20 @@ Endpoint endpoint_of(const sockaddr* address) {
     return endpoint;
 }
 
-/// The interface that carries `local` now.
-Result<std::string> interface_of(const Endpoint& local) {
+/// The interface that carries `local` now; `expected` if that one does, or none does.
+Result<std::string> interface_of(const Endpoint& local, const std::string& expected) {
     ifaddrs* list = nullptr;
     if (::getifaddrs(&list) != 0) return failed(errno);
     const std::unique_ptr<ifaddrs, decltype(&::freeifaddrs)> owner(list, ::freeifaddrs);
+    std::string found;
     for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
-        if (endpoint_of(entry->ifa_addr).address() == local.address()) return entry->ifa_name;
+        if (endpoint_of(entry->ifa_addr).address() != local.address()) continue;
+        const std::string_view label = entry->ifa_name;  // "eth0:1" for an alias
+        const std::string_view name = label.substr(0, label.find(':'));
+        if (found.empty() || name == expected) found = name;
     }
-    return failed(EADDRNOTAVAIL);
+    if (found.empty() && expected.empty()) return failed(EADDRNOTAVAIL);
+    return found.empty() ? expected : found;
 }
 
 /// All options before the address: from then on the socket hears, and its stamps must be right.
@@ -231,8 +236,7 @@ void SocketPath::close() {
 Result<Descriptor> SocketPath::open_udp() {
     const Result<Endpoint> local = Endpoint::parse(options_.address, options_.port);
     if (!local) return tl::unexpected(local.error());
-    Result<std::string> interface = options_.interface;
-    if (interface->empty()) interface = interface_of(*local);
+    Result<std::string> interface = interface_of(*local, options_.interface);
     if (!interface) return tl::unexpected(interface.error());
     Result<Descriptor> socket = make_socket(*local, *interface);
     if (socket) interface_ = std::move(*interface);

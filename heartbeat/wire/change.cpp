@@ -91,15 +91,24 @@ Json written(const StormGuardChange& change) {
 }
 
 Json written(const VmGuardChange& change) {
-    return {{"kind", "vm-guard"},
-            {"vm", change.vm},
-            {"priority", change.priority},
-            {"group", change.group},
-            {"nodes", change.nodes},
-            {"on_isolation", word(change.on_isolation)},
-            {"restarts", change.restarts.most},
-            {"window_ns", ns(change.restarts.window)},
-            {"probes", change.probes}};
+    Json fields = {{"kind", "vm-guard"},
+                   {"vm", change.vm},
+                   {"priority", change.priority},
+                   {"group", change.group},
+                   {"nodes", change.nodes},
+                   {"on_isolation", word(change.on_isolation)},
+                   {"restarts", change.restarts.most},
+                   {"window_ns", ns(change.restarts.window)},
+                   {"probes", change.probes}};
+    if (change.shutdown_timeout != Duration::zero())
+        fields["shutdown_timeout_ns"] = ns(change.shutdown_timeout);
+    return fields;
+}
+Json written(const AddressChange& change) {
+    return {{"kind", "address"},
+            {"node", change.node},
+            {"path", change.path},
+            {"address", change.address}};
 }
 Json written(const VmUnguardChange& change) { return {{"kind", "vm-unguard"}, {"vm", change.vm}}; }
 Json written(const VmWantChange& change) {
@@ -113,7 +122,7 @@ Json written(const VmWantChange& change) {
 
 // ---- Reading ------------------------------------------------------------------------------------
 
-constexpr std::array<std::string_view, 18> kinds{"invite",
+constexpr std::array<std::string_view, 19> kinds{"invite",
                                                  "remove",
                                                  "arm",
                                                  "maintenance",
@@ -130,7 +139,8 @@ constexpr std::array<std::string_view, 18> kinds{"invite",
                                                  "switch-off",
                                                  "vm-guard",
                                                  "vm-unguard",
-                                                 "vm-want"};
+                                                 "vm-want",
+                                                 "address"};
 /// "bmc-n3+pdu-a+pdu-b+self".
 constexpr std::size_t level_bytes_max = fence_parts_max * (fence_name_bytes_max + 1);
 
@@ -224,6 +234,12 @@ void read(Fields& fields, VmGuardChange& change) {
     change.restarts.most = static_cast<std::uint8_t>(fields.number("restarts", 0, vm_failures_max));
     change.restarts.window = fields.length("window_ns");
     change.probes = fields.list("probes", probe_addresses_max, address_bytes_max);
+    change.shutdown_timeout = fields.length_if_any("shutdown_timeout_ns");
+}
+void read(Fields& fields, AddressChange& change) {
+    change.node = fields.text("node", name_bytes_max);
+    change.path = fields.text("path", name_bytes_max);
+    change.address = fields.text("address", address_bytes_max);
 }
 void read(Fields& fields, VmUnguardChange& change) {
     change.vm = fields.text("vm", name_bytes_max);

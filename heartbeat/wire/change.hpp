@@ -163,8 +163,17 @@ struct VmGuardChange {
     OnIsolation on_isolation = OnIsolation::automatic;
     RestartLimit restarts;
     std::vector<std::string> probes;
+    Duration shutdown_timeout{};  ///< zero: the default of the guard
 
     friend bool operator==(const VmGuardChange&, const VmGuardChange&) = default;
+};
+
+struct AddressChange {
+    std::string node;
+    std::string path;
+    std::string address;
+
+    friend bool operator==(const AddressChange&, const AddressChange&) = default;
 };
 
 struct VmUnguardChange {
@@ -186,6 +195,6 @@ using Change =
     std::variant<InviteChange, RemoveChange, ArmChange, MaintenanceChange, RekeyChange,
                  TimingChange, PathChange, ConfirmOffChange, ReleaseChange, FenceDeviceChange,
                  FenceDeviceDropChange, FencePlanChange, StormGuardChange, WithdrawWordChange,
-                 SwitchOffChange, VmGuardChange, VmUnguardChange, VmWantChange>;
+                 SwitchOffChange, VmGuardChange, VmUnguardChange, VmWantChange, AddressChange>;
 
 }  // namespace inquest::wire

@@ -56,6 +56,10 @@ class Fields {
         return least;
     }
 
+    Duration length_if_any(const char* name) {
+        return object_.contains(name) ? length(name) : Duration::zero();
+    }
+
     Duration length(const char* name) {
         return Duration(static_cast<Duration::rep>(number(name, 0, length_ns_max)));
     }

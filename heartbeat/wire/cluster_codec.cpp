@@ -121,6 +121,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.optional(condemnation.attempt, [&](auto& attempt) { fields(pack, attempt); });
     if (pack.level() < 1) return;
     pack.list(condemnation.cut, storages_cut_max, [&](auto& storage) { pack.number(storage); });
+    pack.word(condemnation.cause, word_count<Cause>());
 }
 
 template <typename Pack>
@@ -360,6 +361,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemned>& condemned) {
     electorate(pack, condemned.witnesses);
     pack.number(condemned.wall_seconds);
     pack.text(condemned.person, name_bytes_max);
+    if (pack.level() >= 1) pack.word(condemned.cause, word_count<Cause>());
 }
 
 template <typename Pack>
@@ -381,6 +383,8 @@ void fields(Pack& pack, typename Pack::template Of<HoldLifted>& lifted) {
     pack.number(lifted.condemnation);
     pack.word(lifted.because, two);
     pack.number(lifted.wall_seconds);
+    if (pack.level() >= 1)
+        pack.optional(lifted.last_fence_age, [&](auto& age) { pack.length(age); });
 }
 
 template <typename Pack>
@@ -433,6 +437,8 @@ void fields(Pack& pack, typename Pack::template Of<FenceBegun>& begun) {
     pack.number(begun.level);
     pack.list(begun.by, fence_parts_max, [&](auto& member) { pack.number(member); });
     pack.number(begun.wall_seconds);
+    if (pack.level() >= 1)
+        pack.optional(begun.last_fence_age, [&](auto& age) { pack.length(age); });
 }
 
 template <typename Pack>
@@ -457,6 +463,13 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<LevelSet>& set) {
     pack.number(set.level);
     pack.text(set.release, release_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<AddressSet>& set) {
+    pack.number(set.member);
+    pack.number(set.address.path);
+    pack.text(set.address.address, address_bytes_max);
 }
 
 constexpr std::size_t sentences = std::variant_size_v<Sentence>;

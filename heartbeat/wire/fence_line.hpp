@@ -164,6 +164,10 @@ constexpr std::string_view word(FenceStep::Outcome outcome) {
 /// `why` of an `off` for which nothing had to be done.
 inline constexpr std::string_view was_off_before = "status said off before anything was switched";
 
+/// `why` of a probe that is `ready`.
+inline constexpr const char* status_on = "status says on";
+inline constexpr const char* status_off = "status says off";
+
 struct AgentReport {
     AgentJobId id;
     AgentOutcome answer = AgentOutcome::failed;

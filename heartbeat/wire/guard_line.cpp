@@ -26,7 +26,7 @@ enum class Tag : std::uint8_t {
 };
 constexpr std::uint8_t tags_of_a_level = 16;
 
-constexpr std::size_t failures_known = 2;  ///< enumerators of VmFailure::What
+constexpr std::size_t failure_kinds_of_level_0 = 2;
 constexpr std::size_t vetoes = 2;
 
 constexpr Tag tag_of(const Duty*) { return Tag::duty; }
@@ -84,6 +84,9 @@ void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
     if (pack.level() < 1) return;
     pack.word(vm.drift, vm_drifts);
     disks(pack, vm.disks);
+    pack.length(vm.shutdown_timeout);
+    pack.must(vm.shutdown_timeout >= Duration::zero() &&
+              vm.shutdown_timeout <= shutdown_timeout_max);
 }
 
 template <typename Pack>
@@ -99,6 +102,7 @@ void fields(Pack& pack, typename Pack::template Of<Duty>& duty) {
     if (pack.level() < 1) return;
     pack.word(duty.follows, truth_values);
     news(pack, duty.heard);
+    pack.word(duty.vote_needed, truth_values);
 }
 
 template <typename Pack>
@@ -126,7 +130,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFailureSeen>& failure) {
     pack.number(failure.number);
     pack.fixed(failure.uuid);
     pack.number(failure.epoch);
-    pack.word(failure.what, failures_known);
+    pack.word(failure.what, pack.level() < 1 ? failure_kinds_of_level_0 : vm_failure_kinds);
     pack.number(failure.wall_seconds);
     pack.text(failure.why, failure_bytes_max(pack.level()));
 }
@@ -142,7 +146,9 @@ void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
     pack.list(presence.failures, vm_failures_told_max,
               [&](auto& failure) { fields(pack, failure); });
     pack.must(ascend(presence.vms));
-    if (pack.level() >= 1) news(pack, presence.news);
+    if (pack.level() < 1) return;
+    news(pack, presence.news);
+    pack.word(presence.shuts_down, truth_values);
 }
 
 template <typename Pack>
@@ -228,7 +234,11 @@ Presence fitting(Presence presence, std::uint8_t level) {
         fit(vm.storage, guard_storage_bytes_max);
     }
     shorten(presence.failures, vm_failures_told_max);
-    for (VmFailureSeen& failure : presence.failures) fit(failure.why, failure_bytes_max(level));
+    for (VmFailureSeen& failure : presence.failures) {
+        fit(failure.why, failure_bytes_max(level));
+        if (level < 1 && failure.what == VmFailure::What::shut_down)
+            failure.what = VmFailure::What::crashed;
+    }
     shorten(presence.news.questions, disk_questions_max);
     shorten(presence.news.remarks, vm_remarks_max);
     for (VmRemark& remark : presence.news.remarks) fit(remark.about, vm_remark_bytes_max);

@@ -48,6 +48,11 @@ inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024
 inline constexpr std::size_t domain_problems_max = 16;
 inline constexpr std::size_t domain_problem_bytes_max = 250;
 inline constexpr std::size_t vm_failures_told_max = 32;
+/// A file beside the socket. While it exists no guarded VM runs on this node, and none starts: the
+/// guard makes it when it is without guests and without inquestd, and removes it before it heeds
+/// the next Duty.
+inline constexpr const char* guard_idle_file = "guard.idle";
+
 /// No lease is longer.
 inline constexpr Duration lease_told_max = std::chrono::hours(1);
 
@@ -91,6 +96,7 @@ struct VmDuty {
     std::uint64_t since = 0;
     VmDrift::What drift = VmDrift::What::none;  ///< as agreed, if it has drifted on this node
     std::vector<AgreedDisk> disks{};            ///< as agreed
+    Duration shutdown_timeout{};                ///< zero: the guard's default
 
     friend bool operator==(const VmDuty&, const VmDuty&) = default;
 };
@@ -120,6 +126,8 @@ struct Duty {
     std::vector<VmDuty> vms;           ///< every guarded VM of the cluster, ascending by uuid
     bool follows = false;              ///< the cluster's level lets definitions follow their VMs
     DiskNews heard{};                  ///< questions and answers of the other nodes' guards
+    /// Another node shuts its guests down, and needs this node's vote for its lease meanwhile.
+    bool vote_needed = false;
 
     friend bool operator==(const Duty&, const Duty&) = default;
 };
@@ -210,6 +218,7 @@ struct Presence {
     std::vector<VmSeen> vms;  ///< ascending by uuid; those that a Duty named or that run
     std::vector<VmFailureSeen> failures;  ///< ascending by number
     DiskNews news{};
+    bool shuts_down = false;  ///< systemd stops the machine: the guard hands its VMs over
 
     friend bool operator==(const Presence&, const Presence&) = default;
 };

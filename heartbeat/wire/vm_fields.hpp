@@ -56,7 +56,9 @@ void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
               [&](auto& address) { pack.text(address, address_bytes_max); });
     pack.number(settings.memory_mib);
     pack.number(settings.vcpus);
-    if (pack.level() >= 1) disks(pack, settings.disks);
+    if (pack.level() < 1) return;
+    disks(pack, settings.disks);
+    pack.length(settings.shutdown_timeout);
 }
 
 template <typename Pack>
@@ -86,6 +88,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.word(vm.drift.what, vm_drifts);
     pack.number(vm.drift.member);
     pack.text(vm.drift.about, drift_bytes_max);
+    pack.text(vm.last_stop, last_stop_bytes_max);
 }
 
 template <typename Pack>
@@ -146,6 +149,7 @@ void fields(Pack& pack, typename Pack::template Of<VmReleased>& released) {
     pack.number(released.member);
     pack.number(released.incarnation);
     pack.number(released.epoch);
+    if (pack.level() >= 1) pack.text(released.how, last_stop_bytes_max);
 }
 
 template <typename Pack>

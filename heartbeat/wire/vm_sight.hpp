@@ -47,4 +47,7 @@ std::optional<VmSight> decode_vm_sight(std::span<const std::byte> bytes);
 std::vector<Bytes> encode(const DiskNews& all);
 std::optional<DiskNews> decode_disk_news(std::span<const std::byte> bytes);
 
+/// The `trouble` of a node whose machine stops.
+inline constexpr const char* shutting_down = "its machine is shutting down";
+
 }  // namespace inquest::wire

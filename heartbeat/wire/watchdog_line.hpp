@@ -1,9 +1,8 @@
-// What the daemon and its supervisor say to each other of the watchdog, on the line between them.
+// The messages about the watchdog, between the daemon, its supervisor and the holder.
 //
-// The supervisor opens it once for the life of the boot: the kernel counts opening and closing as
-// feeding, and only the daemon, which knows of leases, may feed. So the daemon asks, and the
-// supervisor hands it the open descriptor along with its answer; and again to each daemon that
-// follows.
+// The kernel counts opening and closing as feeding, so the device is opened once. The daemon asks
+// its supervisor, which opens it and leaves it with the holder. The holder hands the descriptor to
+// each daemon that connects. It outlives upgrades: WatchdogIsOpen and CloseWatchdog never change.
 #pragma once
 
 #include "heartbeat/core/settings/self_fencing.hpp"

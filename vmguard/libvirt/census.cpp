@@ -112,6 +112,8 @@ Listing Census::take(const Connection& connection) {
         if (seen.is == Is::stuck) seen.storage = failed_disks_of(seen.uuid, listing.asked);
         seen.interrupted =
             seen.is == Is::paused && parameter(record, "state.reason") == paused_by_failed_call;
+        seen.shut_down =
+            seen.is == Is::off && parameter(record, "state.reason") == VIR_DOMAIN_SHUTOFF_SHUTDOWN;
         // What is handed over is paused, and no event tells when that is done.
         if (seen.is == Is::paused) look_again_at(seen.uuid);
         const Traits traits = traits_of(record.dom, seen.uuid, listing.asked);

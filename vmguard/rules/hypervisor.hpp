@@ -49,6 +49,7 @@ struct ListedVm {
     std::string
         live{};  ///< its definition as it runs, read after `defined`; empty: it does not run
     bool interrupted = false;  ///< the hypervisor has left it paused after a call that failed
+    bool shut_down = false;    ///< it is off because its own operating system switched it off
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };

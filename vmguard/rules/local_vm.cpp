@@ -1,5 +1,6 @@
 #include "vmguard/rules/local_vm.hpp"
 
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "vmguard/rules/format.hpp"
 
 #include <fmt/format.h>
@@ -153,13 +154,44 @@ Judgement ended(const LocalVm& guest) {
             .note = Note{guest.duty->since, Noted::ended}};
 }
 
+std::string with_move_failure(const std::string& lead, const LocalVm& guest, const Ground& ground) {
+    return lead +
+           ground.format.cause_in(guest.move_failure, wire::guard_why_bytes_max - lead.size());
+}
+
+constexpr const char* restart_warning = "no live migration, so it will restart: ";
+
+/// For the ledger; empty where the guest has ended or moved as it was asked to.
+std::string how_it_ended(const LocalVm& guest, const Ground& ground) {
+    const std::string cut =
+        fmt::format("its power was cut after {}", text(shutdown_timeout(guest, ground)));
+    if (!guest.move_failure.empty())
+        return with_move_failure(guest.ignored_button ? cut + "; no live migration: "
+                                                      : "shut down, as live migration failed: ",
+                                 guest, ground);
+    return guest.ignored_button ? cut + ": it ignored the power button" : "";
+}
+
+/// Counts down in steps, since each new text is a line in the log.
+std::string shutdown_progress(const LocalVm& guest, const Ground& ground, Duration left) {
+    const Duration timeout = shutdown_timeout(guest, ground);
+    if (timeout - left < shutdown_asked_again)
+        return guest.move_failure.empty() ? "it was asked to shut down"
+                                          : with_move_failure(restart_warning, guest, ground);
+    constexpr Duration minute = std::chrono::minutes(1);
+    const Duration step = left > minute ? minute : shutdown_asked_again;
+    return fmt::format("it has not obeyed the power button yet: its power is cut in {}",
+                       text((left + step - Duration(1)) / step * step));
+}
+
 Judgement shut_down(const LocalVm& guest, const Ground& ground) {
-    Judgement judgement{.state = State::stopping, .why = "it was asked to shut down"};
     const bool can_listen = guest.domain->is == Is::running;
     const Instant patience_ends =
-        after(guest.shutdown_begun.value_or(ground.now), ground.shutdown_grace);
+        after(guest.shutdown_begun.value_or(ground.now), shutdown_timeout(guest, ground));
     if (!can_listen || ground.now >= patience_ends)
         return destroyed(can_listen ? "it did not shut down in time" : "it cannot shut down");
+    Judgement judgement{.state = State::stopping,
+                        .why = shutdown_progress(guest, ground, patience_ends - ground.now)};
     const Instant ask_again =
         guest.shutdown_begun ? after(guest.shutdown_asked, shutdown_asked_again) : ground.now;
     if (ground.now >= ask_again) judgement.deed = Deed::shut_down;
@@ -189,6 +221,7 @@ Judgement run(const LocalVm& guest, const Ground& ground) {
     // Whoever is condemned starts nothing any more, so what is off here may begin elsewhere.
     if (ground.condemned || has_left(guest)) return ended(guest);
     if (!ground.leased) return {.state = State::absent, .why = "there is no lease"};
+    if (!ground.attended) return {.state = State::absent, .why = "it waits for inquestd"};
     return brought_up(guest, ground);
 }
 
@@ -205,6 +238,7 @@ Judgement left(const LocalVm& guest, const Ground& ground) {
     Judgement judgement = as_it_is(guest, "it moves to " + guest.duty->to);
     if (guest.move_again && ground.now < *guest.move_again) {
         judgement.again = *guest.move_again;
+        judgement.why = with_move_failure(restart_warning, guest, ground);
         return judgement;
     }
     if (guest.note == leaving)
@@ -241,14 +275,31 @@ Judgement left_alone(const LocalVm& guest, const Ground& ground) {
     return as_it_is(guest, "this node's ledger lags behind what is noted here");
 }
 
+/// The machine shuts down. Nothing: the guest's ordinary rule holds.
+std::optional<Judgement> evicted(const LocalVm& guest, const Ground& ground) {
+    const Duration waited = ground.now - *guest.evicted;
+    if (guest.duty->part == wire::VmPart::run) {
+        const bool may_move = ground.attended && guest.is_active() && !guest.shutdown_begun &&
+                              waited < destination_awaited;
+        if (may_move || guest.is_in_hand(Deed::move)) return std::nullopt;
+        return stopped(guest, ground);
+    }
+    const bool is_stranded =
+        !is_ours(*guest.duty) && guest.duty->part != wire::VmPart::foreign && guest.is_active();
+    if (is_stranded && waited >= shutdown_timeout(guest, ground)) return stopped(guest, ground);
+    return std::nullopt;
+}
+
 Judgement by_part(const LocalVm& guest, const Ground& ground) {
     const wire::VmDuty& duty = *guest.duty;
     if (guest.behind) return left_alone(guest, ground);
     if (is_ours(duty) && guest.is_ending(duty.since)) {
         if (guest.is_active()) return destroyed("it runs under an epoch that has ended");
-        if (guest.has_ended(duty.since) && !guest.may_run()) return {.state = State::gone};
+        if (guest.has_ended(duty.since) && !guest.may_run())
+            return {.state = State::gone, .why = how_it_ended(guest, ground)};
         return ended(guest);
     }
+    if (auto judgement = guest.evicted ? evicted(guest, ground) : std::nullopt) return *judgement;
     switch (duty.part) {
         case wire::VmPart::run: return run(guest, ground);
         case wire::VmPart::stop: return stopped(guest, ground);
@@ -274,6 +325,11 @@ std::string_view word(Deed deed) {
         case Deed::unmark: return "unmark";
     }
     return "?";
+}
+
+Duration shutdown_timeout(const LocalVm& guest, const Ground& ground) {
+    const Duration own = guest.duty->shutdown_timeout;
+    return own > Duration::zero() ? own : ground.shutdown_grace;
 }
 
 Judgement judge(const LocalVm& guest, const Ground& ground) {
@@ -302,6 +358,7 @@ std::string refusal_to_start(const LocalVm& guest, const Ground& ground) {
     if (ground.condemned) return "this node is condemned";
     if (!ground.leased) return "this node has no lease";
     if (guest.is_in_hand(Deed::start)) return "";
+    if (guest.evicted) return "this node is shutting down";
     const std::string why = judge(guest, ground).why;
     return "inquest starts it by itself" + (why.empty() ? "" : ": " + why);
 }

@@ -22,6 +22,8 @@ namespace inquest::vmguard {
 
 /// From the first request to shut down to the end of patience.
 inline constexpr Duration shutdown_grace_default = std::chrono::seconds(60);
+/// While the machine shuts down, a guest waits so long for a node to move to.
+inline constexpr Duration destination_awaited = std::chrono::seconds(8);
 /// A guest that was booting heard nothing, so it is asked again.
 inline constexpr Duration shutdown_asked_again = std::chrono::seconds(10);
 /// What the guest's addresses have said is true for so long.
@@ -42,6 +44,7 @@ struct Ground {
     bool in_touch = false;  ///< the hypervisor answers
     std::string unwritten;  ///< why nothing can be noted; empty: it can
     Duration shutdown_grace = shutdown_grace_default;
+    bool attended = true;  ///< false: inquestd has gone since its last Duty, so nothing starts
 };
 
 /// What a VM is started from, as far as it has come.
@@ -86,6 +89,10 @@ struct LocalVm {
     bool locked = false;  ///< it was that somebody holds its disk
     std::optional<Instant> shutdown_begun;
     Instant shutdown_asked;
+    bool ignored_button = false;  ///< so its power was cut
+    std::string move_failure;     ///< the hypervisor's reason
+    /// The machine shuts down: since when this guest has waited for a destination, or an owner.
+    std::optional<Instant> evicted;
     Instant resumed;      ///< last tried
     std::string storage;  ///< the disks that did not answer last
     Instant stuck;        ///< last seen so
@@ -129,6 +136,9 @@ struct Judgement {
     bool probe = false;        ///< are its addresses silent?
     Instant again = never;     ///< when to judge anew though nothing has happened
 };
+
+/// From the power button to the power cut. Pre: the guest has a duty.
+Duration shutdown_timeout(const LocalVm& guest, const Ground& ground);
 
 Judgement judge(const LocalVm& guest, const Ground& ground);
 

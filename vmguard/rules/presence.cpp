@@ -48,6 +48,7 @@ wire::Presence Reconciler::presence(const Clocks& now) const {
         presence.trouble = "the hypervisor has not answered yet";
     presence.failures = failures_;
     presence.news = news_;
+    presence.shuts_down = handing_over_.has_value();
     return presence;
 }
 

@@ -85,13 +85,15 @@ Ground Reconciler::ground(const Clocks& now) const {
             .condemned = duty_ && duty_->condemned,
             .in_touch = in_touch_ && now.now < after(*in_touch_, touch_lasts),
             .unwritten = write_trouble_,
-            .shutdown_grace = shutdown_grace_};
+            .shutdown_grace = shutdown_grace_,
+            .attended = attended_};
 }
 
 // ---- What is heard ------------------------------------------------------------------------------
 
 void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
     duty_ = duty;
+    attended_ = true;
     for (auto& [uuid, care] : cares_) {
         const bool is_named =
             std::binary_search(duty.vms.begin(), duty.vms.end(), wire::VmDuty{.uuid = uuid},
@@ -124,9 +126,14 @@ void Reconciler::assign(const wire::VmDuty& duty, const Clocks& now) {
         const auto& handover = guest.domain ? guest.domain->handover : std::nullopt;
         if (handover && !handover->complete) guest.doubted = now.now;
     }
-    const bool shall_run = duty.part == wire::VmPart::run;
+    if (handing_over_ && is_new) guest.evicted = now.now;
+    const bool shall_run = duty.part == wire::VmPart::run && !handing_over_;
     const bool goes_elsewhere = guest.duty && guest.duty->to != duty.to;
-    if (is_new || shall_run) guest.shutdown_begun.reset();
+    if (is_new || shall_run) {
+        guest.shutdown_begun.reset();
+        guest.ignored_button = false;
+        guest.move_failure.clear();
+    }
     if (shall_run || goes_elsewhere) {
         guest.stays = false;
         guest.move_again.reset();
@@ -196,7 +203,11 @@ void Reconciler::observe(Care& care, const Clocks& now) {
     const bool shall_run = guest.duty && guest.duty->part == wire::VmPart::run;
     const bool migrated = guest.domain && guest.domain->is == ListedVm::Is::migrated;
     guest.strayed = migrated && !(guest.note && guest.note->what == Noted::leaving);
-    if (shall_run && !migrated) fail(care, VmFailure::What::crashed, "it ended by itself", now);
+    if (!shall_run || migrated || handing_over_) return;
+    if (guest.domain && guest.domain->shut_down)
+        fail(care, VmFailure::What::shut_down, "it was shut down from inside", now);
+    else
+        fail(care, VmFailure::What::crashed, "it ended by itself", now);
 }
 
 void Reconciler::fail(Care& care, VmFailure::What what, const std::string& why, const Clocks& now) {
@@ -218,6 +229,7 @@ void Reconciler::done(const Outcome& outcome, const Clocks& now) {
     guest.in_hand[static_cast<std::size_t>(outcome.deed)] = false;
     if (changes_what_runs(outcome.deed)) guest.doubted = now.now;
     if (guest.duty && !outcome.defined.empty()) care.follower.written(guest, outcome.defined);
+    if (outcome.deed == Deed::move && !outcome.unanswered) guest.move_failure = outcome.trouble;
     if (outcome.trouble.empty()) {
         believe(guest, outcome.deed);
         if (outcome.deed == Deed::start) guest.past_hook = !care.asked;
@@ -275,6 +287,7 @@ Tasks Reconciler::step(const Clocks& now) {
     next_ = after(now.now, step_at_least_each);
     if (ground.leased)
         next_ = std::min(next_, after(now.now, wire::remaining(duty_->lease, now.reading())));
+    if (handing_over_ && is_handing_over(ground)) handing_over_ = now.now;
     follow_disks(now.now, tasks);
     for (auto& [uuid, care] : cares_) {
         const Judgement judgement = judge(care.guest, ground);
@@ -368,6 +381,9 @@ void Reconciler::order(Care& care, Deed deed, const Clocks& now, Tasks& tasks) {
         if (!guest.shutdown_begun) guest.shutdown_begun = now.now;
     }
     if (deed == Deed::resume) guest.resumed = now.now;
+    if (deed == Deed::destroy && guest.shutdown_begun)
+        guest.ignored_button =
+            now.now - *guest.shutdown_begun >= shutdown_timeout(guest, ground(now));
     // What crashed and was kept as it was has ended by itself, what we end has not.
     const bool crashed = guest.domain && guest.domain->is == ListedVm::Is::crashed;
     if (deed == Deed::destroy && !crashed) guest.lives = false;
@@ -389,6 +405,8 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
     if (!is_guarded) return "";
     switch (question.operation) {
         case HookQuestion::Operation::migrate:
+            if (handing_over_) return "this node is shutting down";
+            if (!attended_) return "inquestd does not run here";
             if (found != cares_.end() && found->second.guest.duty &&
                 found->second.guest.duty->part == wire::VmPart::arrive) {
                 found->second.asked = true;

@@ -60,6 +60,15 @@ class Reconciler {
     /// `trouble`: why its firmware state is not saved; empty: it is.
     void saved(const VmUuid& uuid, const std::string& trouble, const Clocks& now);
 
+    /// The line to inquestd has closed: no guest starts before the next Duty.
+    void lose_daemon() { attended_ = false; }
+    /// Is it certain that no guarded VM runs here, and that none starts before the next Duty?
+    bool is_idle(const Clocks& now) const;
+    /// systemd stops the machine: every guest moves or ends, and is released.
+    void shut_down(const Clocks& now);
+    /// The machine shuts down, and the guard has nothing left to wait for.
+    bool has_handed_over(const Clocks& now) const;
+
     Tasks step(const Clocks& now);
     /// The VMs of the cluster, to be asked whether they could run here; nothing while the text of
     /// one is missing.
@@ -99,6 +108,8 @@ class Reconciler {
     void fetch_ahead(const Clocks& now, Tasks& tasks);
     void write_notes(const Clocks& now, Tasks& tasks);
 
+    // reconciler_shutdown.cpp
+    bool is_handing_over(const Ground& ground) const;
     // reconciler_disks.cpp
     void follow_disks(Instant now, Tasks& tasks);
     void claim_disks(Instant now, Tasks& tasks);
@@ -109,9 +120,11 @@ class Reconciler {
     std::map<VmUuid, Care> cares_;
     std::optional<wire::Duty> duty_;
     Listing listing_;
-    std::optional<Instant> in_touch_;  ///< when the newest good listing was asked
-    Notes notes_;                      ///< on the disk
-    Notes wanted_;                     ///< to be there
+    bool attended_ = true;
+    std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
+    std::optional<Instant> in_touch_;      ///< when the newest good listing was asked
+    Notes notes_;                          ///< on the disk
+    Notes wanted_;                         ///< to be there
     std::optional<Notes> writing_;
     Instant write_at_;  ///< not before
     std::string write_trouble_;

@@ -5,9 +5,12 @@
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/text/member_checks.hpp"
+#include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 
@@ -81,14 +84,37 @@ std::string complaints_of(const NodeFiles& files) {
     const auto read = config::read({files.node, files.cluster});
     config::Complaints complaints = read ? config::Complaints{} : read.error();
     if (read) {
-        if (const auto here = config::addresses_here()) complaints = misplaced(*read, *here);
+        if (const auto here = config::addresses_here())
+            complaints = misplaced(*read, *here, config::Absent::refused);
     }
     std::string text;
     for (const config::Complaint& complaint : complaints) {
-        if (complaint.severity == config::Severity::error)
-            text += (text.empty() ? "" : "; ") + complaint.what;
+        if (complaint.severity != config::Severity::error) continue;
+        // Other remedies speak of the files, which the person has not written.
+        const bool is_of_name = complaint.remedy == name_rule;
+        text += (text.empty() ? "" : "; ") + complaint.what +
+                (is_of_name ? " (" + complaint.remedy + ")" : "");
     }
     return text;
+}
+
+/// As dotted keys in front of the first table, so that lines appended later stay top-level keys.
+void name_interfaces(NodeFiles& files) {
+    const auto read = config::read({files.node, files.cluster});
+    const auto here = config::addresses_here();
+    if (!read || !here) return;
+    std::string lines;
+    for (const config::Endpoint& end : read->endpoints) {
+        const auto local = std::find_if(
+            here->begin(), here->end(),
+            [&](const config::LocalAddress& one) { return one.address == end.address.text; });
+        if (end.member == read->self && local != here->end())
+            lines += fmt::format("interface.{} = '{}'\n", read->cluster.paths[end.path.value].name,
+                                 local->interface);
+    }
+    std::string named = files.node;
+    named.insert(std::min(named.find("\n["), named.size()), lines);
+    if (config::read({named, files.cluster})) files.node = std::move(named);
 }
 
 wire::Exit become_member(const Command& command, const std::string& uuid) {
@@ -120,6 +146,8 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         if (blocked.empty()) blocked = "the paths that do not work yet" + shortcomings(checks);
     } while (waiting.goes_on(blocked));
     show(command, checks);
+    if (const Or<Json> status = ask(command.run, {.verb = wire::Verb::status}))
+        say(warnings_text(screen_here(), *status));
     if (is_settled(checks)) return verdict(checks);
     const bool leaderless = blocked.starts_with("a coordinator");
     return refused(waiting.ended("this node is no full member yet", next,

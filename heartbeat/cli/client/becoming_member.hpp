@@ -18,4 +18,7 @@ std::string complaints_of(const NodeFiles& files);
 /// `uuid` in hexadecimal: the cluster that this node is to be a member of.
 wire::Exit become_member(const Command& command, const std::string& uuid);
 
+/// Adds to node.toml the interface that carries each of this node's addresses.
+void name_interfaces(NodeFiles& files);
+
 }  // namespace inquest::cli

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <fstream>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <system_error>
@@ -24,6 +25,15 @@ void set_wait(int socket, int option, std::chrono::seconds wait) {
     setsockopt(socket, SOL_SOCKET, option, &length, sizeof length);
 }
 
+/// Does the process exist that the lock beside the socket names?
+bool is_locked(const std::filesystem::path& socket) {
+    long pid = 0;
+    std::ifstream(socket.parent_path() / "inquestd.lock") >> pid;
+    std::string name;
+    std::ifstream("/proc/" + std::to_string(pid) + "/comm") >> name;
+    return name == "inquestd";
+}
+
 /// Why the daemon cannot be asked, in the words of a person who has to do something about it.
 wire::ErrorReply refusal(const std::string& path, int error) {
     const std::string why = path + ": " + std::generic_category().message(error);
@@ -31,6 +41,9 @@ wire::ErrorReply refusal(const std::string& path, int error) {
         case ENOENT:
         case ECONNREFUSED:
         case ENOTDIR:
+            if (is_locked(path))
+                return {{"inquestd is starting or stopping", why, "try again in a moment"},
+                        wire::Exit::failed};
             return {{"inquestd is not running", why,
                      "systemctl start inquestd; journalctl -u inquestd says why it ended"},
                     wire::Exit::failed};

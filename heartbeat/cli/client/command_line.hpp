@@ -43,6 +43,7 @@ enum class Verb : std::uint8_t {
     maintenance,
     confirm_off,
     release,
+    readdress,
     fence_status,
     fence_test,
     fence_off,

@@ -81,6 +81,8 @@ void describe_invite(CLI::App& app, Command& command) {
                   "PATH=ADDR, once for each path that the node is on; on a disk "
                   "a slot that nobody else has, as in san=slot-2");
     add_role(invite, typed);
+    invite->add_flag("--force", typed.anyway,
+                     "invite even if two paths share a subnet or an interface");
     invite->add_flag("--no-vote", typed.no_vote, "it never votes");
     invite->add_option("--expires", typed.expires, "how long the token can be used")
         ->check(is_length)
@@ -102,6 +104,20 @@ void describe_join(CLI::App& app, Command& command) {
     add_devices(join, typed);
     add_start(join, typed);
     add_timeout(join, typed);
+}
+
+void describe_readdress(CLI::App& app, Command& command) {
+    LifeOptions& typed = command.life;
+    CLI::App* readdress = add_verb(app, command, "readdress", Verb::readdress,
+                                   "change a member's address on one path",
+                                   "Example:\n  inquest readdress n2 lan-b=198.51.100.22\n"
+                                   "Run it on any member, before or after you configure the "
+                                   "address on the node. Another network "
+                                   "must\nconnect the node meanwhile. It also gives a member its "
+                                   "first address on a new path.");
+    readdress->add_option("node", typed.name, "the node's name")->required();
+    readdress->add_option("address", typed.addresses, "PATH=ADDR")->required()->expected(1);
+    add_timeout(readdress, typed);
 }
 
 void describe_going(CLI::App& app, Command& command) {
@@ -328,6 +344,7 @@ void describe_life(CLI::App& app, CLI::App& config, Command& command) {
     describe_init(app, command);
     describe_invite(app, command);
     describe_join(app, command);
+    describe_readdress(app, command);
     describe_going(app, command);
     describe_recovery(app, command);
     describe_ledger(app, command);

@@ -23,7 +23,7 @@ struct LifeOptions {
     bool no_vote = false;
     bool no_start = false;
     bool yes = false;
-    bool anyway = false;    ///< arm: though a fence device is not ready
+    bool anyway = false;    ///< arm: though a fence device is not ready; invite: --force
     bool revoke = false;    ///< confirm-off: the word is taken back
     bool on = false;        ///< maintenance
     bool keep_vms = false;  ///< maintenance: guarded VMs stay where they are

@@ -208,7 +208,7 @@ std::vector<std::filesystem::path> manifest(const Folders& folders) {
             {"begin", "recover", "restore", "ledger.db", "events.db", "member", "removed", "boot",
              "machine", "run", "guarded", "guarded-disks", "watchdog.test", "inquestd.log"},
             found);
-    collect(folders.run, {"inquestd.sock", "inquestd.lock"}, found);
+    collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease"}, found);
     collect(folders.etc / "keys", {"cluster.keys"}, found);
     collect(folders.etc, {"node.toml"}, found);
     return found;

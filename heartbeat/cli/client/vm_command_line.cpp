@@ -28,6 +28,13 @@ std::string limit_problem(const std::string& typed) {
 
 const CLI::Validator is_limit(limit_problem, "K/TIME", "limit");
 
+std::string day_problem(const std::string& typed) {
+    const auto length = config::parse_duration(typed);
+    return length && *length > shutdown_timeout_max ? "is longer than 24h" : "";
+}
+
+const CLI::Validator fits_a_day(day_problem, "", "day");
+
 void add_name(CLI::App* verb, VmOptions& typed) {
     verb->add_option("name", typed.name, "the VM's name")->required();
 }
@@ -78,6 +85,11 @@ void describe_guard(CLI::App& vm, Command& command) {
                      "answers; `none` for none")
         ->take_all()
         ->allow_extra_args(false);
+    guard
+        ->add_option("--shutdown-timeout", typed.shutdown_timeout,
+                     "time from the power button to the power cut, at most 24h; 60s at first")
+        ->check(is_length)
+        ->check(fits_a_day);
     add_timeout(guard, typed);
 }
 
@@ -100,10 +112,11 @@ void describe_running(CLI::App& vm, Command& command) {
                     "start it from the disks that were agreed on last, though it has newer ones");
     start->add_option("--confirm", command.life.confirm,
                       "with --override-veto: the VM's name once more, for scripts");
-    CLI::App* stop = add_verb(
-        vm, command, "stop", Verb::vm_stop, "shut a guarded VM down, and keep it so",
-        "The guest is asked to shut down, and is switched off if it does not in a minute. It stays "
-        "stopped\nwhatever fails, until `inquest vm start`.");
+    CLI::App* stop =
+        add_verb(vm, command, "stop", Verb::vm_stop, "shut a guarded VM down, and keep it so",
+                 "The guest is asked to shut down, and is switched off after its "
+                 "--shutdown-timeout. It stays "
+                 "stopped\nwhatever fails, until `inquest vm start`.");
     CLI::App* move = add_verb(
         vm, command, "move", Verb::vm_move, "have a guarded VM run on another node",
         "Where libvirt can move it as it runs, its guest notices little (inquest-guardd --move); "

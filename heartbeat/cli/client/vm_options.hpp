@@ -16,9 +16,10 @@ struct VmOptions {
     std::optional<std::string> on_isolation;  ///< guard
     std::optional<std::string> max_restarts;  ///< guard: so many in such a time, "3/1h"
     std::vector<std::string> probes;          ///< guard: the guest's own addresses, or "none" alone
-    std::string to;                           ///< move: the node
-    bool override_veto = false;               ///< start: though it gives signs of life elsewhere
-    bool from_agreed = false;                 ///< start: though it has gone on to other disks
+    std::optional<std::string> shutdown_timeout;  ///< guard
+    std::string to;                               ///< move: the node
+    bool override_veto = false;  ///< start: though it gives signs of life elsewhere
+    bool from_agreed = false;    ///< start: though it has gone on to other disks
     std::string timeout = "2m";
 };
 

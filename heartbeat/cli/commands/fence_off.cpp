@@ -81,13 +81,10 @@ Or<void> may_switch_off(const Command& command, const std::string& name) {
     const Json* peer = peer_of(*status, name);
     if (peer == nullptr)
         return refusal(name, "there is no node " + name, "see `inquest status` for their names");
-    if (const Json& stands = object_of(*peer, "condemned"); !stands.empty()) {
-        const std::string next = flag_of(stands, "held") ? "`inquest release " + name +
-                                                               "` lets "
-                                                               "its devices be asked"
-                                                         : "see `inquest explain " + name + "`";
-        return refusal(name, "it is condemned already, and the cluster sees to it", next);
-    }
+    const Json& stands = object_of(*peer, "condemned");
+    if (number_of(stands, "attempts").value_or(0) > 0 || !text_of(stands, "wished_by").empty())
+        return refusal(name, "it is condemned already, and the cluster sees to it",
+                       "see `inquest explain " + name + "`");
     const std::string prompt = fmt::format(
         "{0} is {1}. It will lose its power: what runs on it ends there, without a shutdown.\n"
         "Type the node's name ({0}) to switch it off: ",
@@ -111,7 +108,7 @@ Or<Json> switch_off(const Command& command, const std::string& name) {
             const Json stands = peer == nullptr ? Json::object() : object_of(*peer, "condemned");
             receipt = text_of(stands, "receipt");
             if (stands.empty() || !receipt.empty()) break;
-            blocker = text_of(stands, "fencing");
+            blocker = "the proof: " + text_of(stands, "fencing");
         }
         if (!waiting.goes_on(blocker))
             return tl::unexpected(waiting.ended(

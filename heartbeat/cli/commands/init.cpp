@@ -27,7 +27,7 @@ ClusterState founded(const Command& command, const std::vector<PlacedAddress>& a
                      const ClusterUuid& uuid) {
     const LifeOptions& typed = command.life;
     ClusterState state{.name = typed.cluster, .uuid = uuid, .generation = 1};
-    if (typed.profile == "fast") state.timing = Timing::fast();
+    state.timing = typed.profile == "fast" ? Timing::fast() : Timing::founding();
     AgreedMember first{.id = MemberId(1),
                        .name = typed.name,
                        .role = from_word<Role>(typed.role).value(),
@@ -102,6 +102,7 @@ wire::Exit run_init(const Command& command) {
                     .node = node_toml(command.life.name, *devices)};
     if (const std::string why = complaints_of(files); !why.empty())
         return refused("nothing is begun", why, "correct what was typed");
+    name_interfaces(files);
     const auto written = write_node_files(folders(command), files);
     wire::wipe(files.keys);
     if (!written) return refused({written.error(), wire::Exit::failed});

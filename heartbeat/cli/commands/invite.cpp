@@ -9,6 +9,7 @@
 #include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/config/here.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 
 #include <chrono>
@@ -76,6 +77,42 @@ std::optional<std::string> output_trouble(const LifeOptions& typed) {
     return std::nullopt;
 }
 
+/// The subnet or interface that two paths share though their fates differ; empty: none.
+std::string shared_by(const Json& one, const Json& other, const wire::InviteChange& change) {
+    const auto first = change.addresses.find(text_of(one, "name"));
+    const auto second = change.addresses.find(text_of(other, "name"));
+    if (first == change.addresses.end() || second == change.addresses.end()) return "";
+    if (text_of(one, "fate") == text_of(other, "fate")) return "";
+    for (const config::LocalAddress& local :
+         config::addresses_here().value_or(std::vector<config::LocalAddress>{})) {
+        if (local.interface != "lo" && is_in_subnet(local, first->second) &&
+            is_in_subnet(local, second->second))
+            return "are in one subnet, so Linux sends both over one card";
+    }
+    const std::string interface = text_of(object_of(one, "local"), "interface");
+    const bool are_udp = text_of(one, "kind") == "udp" && text_of(other, "kind") == "udp";
+    const bool is_shared = !interface.empty() && interface != "lo" &&
+                           interface == text_of(object_of(other, "local"), "interface");
+    return are_udp && is_shared ? "both go over " + interface + " on this node" : "";
+}
+
+/// Two paths that look redundant, and fail together.
+std::optional<std::string> false_redundancy(const Command& command,
+                                            const wire::InviteChange& change) {
+    const Or<Json> reply = ask(command, {.verb = wire::Verb::paths});
+    if (!reply) return std::nullopt;
+    const Json& paths = list_of(*reply, "paths");
+    for (std::size_t second = 0; second < paths.size(); ++second) {
+        for (std::size_t first = 0; first < second; ++first) {
+            if (const std::string why = shared_by(paths[first], paths[second], change);
+                !why.empty())
+                return text_of(paths[first], "name") + " and " + text_of(paths[second], "name") +
+                       " " + why;
+        }
+    }
+    return std::nullopt;
+}
+
 /// Beats that a node cannot hear on a path are no fault of anybody, but seldom meant.
 void warn_of_paths_left_out(const Command& command, const wire::InviteChange& change) {
     const Or<Json> known = ledger(command);
@@ -92,6 +129,8 @@ void warn_of_paths_left_out(const Command& command, const wire::InviteChange& ch
 
 wire::Exit run_invite(const Command& command) {
     const LifeOptions& typed = command.life;
+    if (!is_valid_name(typed.name))
+        return refused("nobody is invited", "\"" + clean(typed.name) + "\" is no name", name_rule);
     const auto addresses = parse_addresses(typed.addresses);
     std::string wrong = addresses ? "" : addresses.error();
     wire::InviteChange change{.name = typed.name,
@@ -107,6 +146,10 @@ wire::Exit run_invite(const Command& command) {
                        wire::Exit::usage);
     if (const auto why = output_trouble(typed))
         return refused("nobody is invited", *why, "give another FILE", wire::Exit::usage);
+    if (const auto why = typed.anyway ? std::nullopt : false_redundancy(command, change))
+        return refused(
+            typed.name + " is not invited", *why,
+            "give each path its own subnet and card (`inquest readdress`), or add --force");
     warn_of_paths_left_out(command, change);
     Waiting waiting(typed.timeout);
     const Or<Agreed> agreed = agree(command, change, typed.name + " is not invited", waiting);

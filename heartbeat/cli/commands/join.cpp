@@ -160,6 +160,7 @@ wire::Exit run_join(const Command& command) {
         if (const auto stopped = stop_daemon(folders(command), waiting); !stopped)
             return refused(stopped.error());
     }
+    name_interfaces(files);
     const auto written = write_node_files(folders(command), files);
     wire::wipe(files.keys);
     if (!written) return refused({written.error(), wire::Exit::failed});

@@ -10,6 +10,7 @@ wire::Exit run_init(const Command& command);
 wire::Exit run_invite(const Command& command);
 wire::Exit run_join(const Command& command);
 wire::Exit run_leave(const Command& command);
+wire::Exit run_readdress(const Command& command);
 wire::Exit run_remove(const Command& command);
 wire::Exit run_reset_node(const Command& command);
 wire::Exit run_confirm_machine(const Command& command);

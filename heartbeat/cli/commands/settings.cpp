@@ -3,6 +3,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
+#include "heartbeat/cli/text/status_text.hpp"
 
 #include <optional>
 
@@ -22,10 +23,8 @@ wire::Exit set(const Command& command, const wire::Change& change, const std::st
 }
 
 /// What could switch nobody off on the day on which it must; nothing where none is known to fail.
-std::optional<std::string> unfenceable(const Command& command) {
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
-    if (!status) return std::nullopt;
-    for (const Json& one : list_of(*status, "fence")) {
+std::optional<std::string> unfenceable(const Json& status) {
+    for (const Json& one : list_of(status, "fence")) {
         const auto ready = one.find("ready");
         if (ready == one.end() || !ready->is_boolean() || ready->get<bool>()) continue;
         return text_of(one, "device") + " could not switch " + text_of(one, "node") +
@@ -38,9 +37,15 @@ std::optional<std::string> unfenceable(const Command& command) {
 
 wire::Exit run_armed(const Command& command) {
     if (command.verb == Verb::arm) {
-        if (const auto why = unfenceable(command); why && !command.life.anyway)
+        const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+        if (!status) return refused(status.error());
+        if (const auto why = unfenceable(*status); why && !command.life.anyway)
             return refused("the cluster is not armed", *why,
                            "mend that, see `inquest fence status`, or run `inquest arm --anyway`");
+        say(warnings_text(screen_here(), *status));
+        if (list_of(*status, "fence").empty())
+            say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
+                "lost node off.\n");
         return set(command, wire::ArmChange{Armed::yes}, "the cluster is armed",
                    ": a node that is lost for long enough is condemned; a watchdog that node.toml "
                    "names is opened with the next lease (`inquest doctor` on that node says so)");

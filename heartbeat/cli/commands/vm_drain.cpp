@@ -30,9 +30,18 @@ std::string still_there(const Json& reply, const std::vector<Departure>& leaving
     for (const Departure& one : leaving) {
         const Json* vm = vm_of(reply, one.vm);
         if (!one.to.empty() && vm != nullptr && text_of(*vm, "owner") == one.from)
-            return one.vm + " to leave " + one.from;
+            return vm_blocker(*vm, {Awaited::State::runs, one.to}).value_or("");
     }
     return "";
+}
+
+void warn_of_restarts(const Command& command, const std::vector<Departure>& moved) {
+    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    for (const Departure& one : moved) {
+        const Json* vm = reply && !one.to.empty() ? vm_of(*reply, one.vm) : nullptr;
+        const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
+        if (!last.empty()) say("warning: " + one.vm + ": " + last + "\n");
+    }
 }
 
 /// What cannot go now is said at the end. `what`: that not all have gone.
@@ -55,6 +64,7 @@ wire::Exit move(const Command& command, const std::vector<Departure>& leaving,
         if (!waiting.goes_on(blocker))
             return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
     }
+    warn_of_restarts(command, leaving);
     if (stay.empty()) return wire::Exit::healthy;
     return refused(what, stay + " could not move now",
                    "`inquest explain VM` says why; then give the command again, or "

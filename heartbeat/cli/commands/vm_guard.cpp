@@ -8,6 +8,7 @@
 #include "heartbeat/cli/client/vm_command_line.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/config/duration.hpp"
 
 #include <algorithm>
 #include <array>
@@ -50,6 +51,7 @@ wire::VmGuardChange as_before(const std::string& name, const Json* vm) {
     change.restarts.most = static_cast<std::uint8_t>(number_of(*vm, "restarts").value_or(3));
     change.restarts.window = age_of(*vm, "window_ms").value_or(change.restarts.window);
     change.probes = texts_of(*vm, "probes");
+    change.shutdown_timeout = age_of(*vm, "shutdown_timeout_ms").value_or(Duration::zero());
     return change;
 }
 
@@ -60,6 +62,8 @@ wire::VmGuardChange wanted(const VmOptions& typed, const Json* before) {
     if (typed.nodes)
         change.nodes = *typed.nodes == "all" ? std::vector<std::string>() : split(*typed.nodes);
     if (typed.on_isolation) change.on_isolation = way_of(*typed.on_isolation);
+    if (typed.shutdown_timeout)
+        change.shutdown_timeout = *config::parse_duration(*typed.shutdown_timeout);
     if (typed.max_restarts)
         change.restarts = restart_limit(*typed.max_restarts).value_or(change.restarts);
     if (typed.probes == std::vector<std::string>{"none"})

@@ -60,6 +60,9 @@ wire::Exit have(const Command& command, const wire::VmWantChange& change, const 
     else
         print(change.vm +
               (owner.empty() ? " is stopped, and stays so\n" : " runs on " + owner + "\n"));
+    if (const std::string last = text_of(*vm, "last_stop");
+        !last.empty() && agreed->news == Agreed::News::yes)
+        say("warning: " + change.vm + ": " + last + "\n");
     return wire::Exit::healthy;
 }
 

@@ -1,11 +1,11 @@
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
 
-#include "heartbeat/cli/client/program_output.hpp"
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/endings/boot_id.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
 
@@ -108,7 +108,8 @@ Json watchdog_checks(const fs::path& etc, const fs::path& state) {
     const auto boot = endings::read_boot_id(etc).value_or(endings::BootId{});
     std::error_code error;
     if (boot.kernel == endings::Kernel::own && fs::is_directory("/run/systemd/system", error))
-        checks.push_back(systemd_watchdog_check(output_of({"systemctl", "show"}, 10s).text));
+        checks.push_back(
+            systemd_watchdog_check(service::output_of({"systemctl", "show"}, 10s).text));
     const auto order = watchdog::order_for(*config->watchdog, config->cluster.timing);
     checks.push_back(recorded_check(state / watchdog::measurement_file,
                                     watchdog::settings_of(order), boot.text));

@@ -88,6 +88,7 @@ std::string remarks(const Json& peer) {
         text += (text.empty() ? "condemned at " : "; condemned at ") + text_of(stands, "time");
         if (const std::string person = text_of(stands, "wished_by"); !person.empty())
             text += " by the wish of " + person;
+        if (text_of(stands, "cause") == "no-lease") text += " as an owner without a lease";
         text += proof_text(peer, stands);
     }
     return text;
@@ -142,6 +143,17 @@ std::string census(const Json& status) {
     return text;
 }
 
+const char* armed_text(const Json& status) {
+    const Json& devices = list_of(status, "fence");
+    const auto may_work = [](const Json& device) {
+        return !device.contains("ready") || device["ready"] != false;
+    };
+    if (devices.empty()) return "armed (lost nodes are condemned; there is no fence device)";
+    return std::any_of(devices.begin(), devices.end(), may_work)
+               ? "armed (lost nodes are condemned, and switched off by their fence devices)"
+               : "armed (lost nodes are condemned; no fence device works)";
+}
+
 std::string headline(const Screen& screen, const Json& status) {
     if (flag_of(status, "removed")) {
         return paragraph("",
@@ -155,10 +167,8 @@ std::string headline(const Screen& screen, const Json& status) {
         "Cluster " + paint(screen, Tone::strong, text_of(status, "cluster")) + " seen from " +
         paint(screen, Tone::strong, text_of(status, "node")) + ": " +
         (quorate ? paint(screen, Tone::good, "quorate") : paint(screen, Tone::bad, "NO QUORUM")) +
-        ", " +
-        (armed ? "armed (lost nodes are condemned, and switched off by their fence devices)"
-               : "observing (verdicts are only recorded)") +
-        ", " + census(status) + ".";
+        ", " + (armed ? armed_text(status) : "observing (verdicts are only recorded)") + ", " +
+        census(status) + ".";
     if (flag_of(status, "ledger")) {
         const std::string coordinator = text_of(status, "coordinator");
         text +=
@@ -255,7 +265,7 @@ std::string own_trouble(const Screen& screen, const Json& status) {
         const std::string why =
             person.empty()
                 ? " the others have missed it (entry " + text_of(stands, "entry") +
-                      "), and grant it no lease until they hear it."
+                      "), and grant it no lease until they reach it."
                 : " " + person + " wants it switched off (entry " + text_of(stands, "entry") + ").";
         text +=
             paragraph("", paint(screen, Tone::bad, node + " is CONDEMNED:") + why, screen.width);
@@ -292,11 +302,15 @@ bool is_at_ease(const Json& vm) {
 std::string vms_text(const Screen& screen, const Json& status) {
     std::map<std::string, std::size_t> counts;
     std::map<std::string, std::string> names;
+    std::string reasons;
     for (const Json& vm : list_of(status, "vms")) {
         const std::string state = text_of(vm, "state");
         ++counts[state];
         std::string& named = names[state];
         if (!is_at_ease(vm)) named += (named.empty() ? "" : ", ") + text_of(vm, "name");
+        if (const std::string why = text_of(vm, "why");
+            !why.empty() && (state == "failed" || state == "stopping"))
+            reasons += paragraph("  " + text_of(vm, "name") + ": ", why, screen.width);
     }
     std::string text;
     for (const auto& [state, count] : counts) {
@@ -304,7 +318,7 @@ std::string vms_text(const Screen& screen, const Json& status) {
         text += (text.empty() ? "" : ", ") + std::to_string(count) + " " +
                 (is_well ? state : paint(screen, Tone::bad, state) + " (" + names[state] + ")");
     }
-    return text.empty() ? "" : paragraph("", "VMs: " + text + ".", screen.width);
+    return text.empty() ? "" : paragraph("", "VMs: " + text + ".", screen.width) + reasons;
 }
 
 }  // namespace
@@ -334,7 +348,7 @@ std::string status_text(const Screen& screen, const Json& status) {
     return headline(screen, status) + vms_text(screen, status) + lease_text(screen, status) +
            watchdog_text(screen, status) + own_trouble(screen, status) +
            part_trouble(screen, status) + recovery_text(screen, status) +
-           flapping_text(screen, status) + "\n" +
+           flapping_text(screen, status) + warnings_text(screen, status) + "\n" +
            table(screen, {peers, roles, verdicts, times, paths, reasons});
 }
 
@@ -350,6 +364,25 @@ wire::Exit status_exit(const Json& status) {
     const bool vms_run = std::all_of(vms.begin(), vms.end(), is_at_ease);
     const bool testifies = text_of(status, "cannot_testify").empty();
     return healthy && testifies && vms_run ? wire::Exit::healthy : wire::Exit::degraded;
+}
+
+std::string warnings_text(const Screen& screen, const Json& status) {
+    std::string text;
+    const auto warn = [&](const std::string& what) {
+        text += paragraph("", paint(screen, Tone::warning, "Warning:") + " " + what + ".",
+                          screen.width);
+    };
+    for (const Json& shared : list_of(status, "shared_paths"))
+        warn(text_of(shared, "name") + ": " + text_of(shared, "what") + ": " +
+             text_of(shared, "remedy"));
+    for (const Json& node : list_of(status, "fenceable")) {
+        const std::string state = text_of(node, "state"), name = text_of(node, "node");
+        if (state == "unfenceable")
+            warn("no fence device would switch " + name + " off: see `inquest fence status`");
+        if (state == "later-level")
+            warn("the first fence level of " + name + " would fail: see `inquest fence status`");
+    }
+    return text;
 }
 
 }  // namespace inquest::cli

@@ -20,4 +20,8 @@ std::string faults_text(const Screen& screen, const Json& status);
 /// `alive` or `left`, or this node cannot testify; else healthy.
 wire::Exit status_exit(const Json& status);
 
+/// Weaknesses that cost nothing until the next fault: paths that fail together, and nodes that no
+/// fence device would switch off. `join` and `arm` repeat them.
+std::string warnings_text(const Screen& screen, const Json& status);
+
 }  // namespace inquest::cli

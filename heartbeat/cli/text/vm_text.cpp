@@ -1,6 +1,8 @@
 #include "heartbeat/cli/text/vm_text.hpp"
 
 #include "heartbeat/cli/text/table.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
+#include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 
 #include <algorithm>
@@ -38,9 +40,17 @@ std::string painted_state(const Screen& screen, const Json& vm) {
 
 std::string vm_remarks(const Json& vm) {
     std::string text = text_of(vm, "why");
+    if (const std::string last = text_of(vm, "last_stop"); text.empty() && !last.empty())
+        text = "last stop: " + last;
     if (const std::string storage = text_of(vm, "storage"); !storage.empty())
         text += (text.empty() ? "" : "; ") + ("its disk " + storage + " does not answer");
     return text;
+}
+
+/// Empty where the default of the guard holds.
+std::string timeout_text(const Json& vm) {
+    const Duration timeout = age_of(vm, "shutdown_timeout_ms").value_or(Duration::zero());
+    return timeout == Duration::zero() ? "" : text(timeout);
 }
 
 std::string findings(const Screen& screen, const Json& vm) {
@@ -72,10 +82,10 @@ std::string failures(const Json& vm) {
     std::string text;
     for (const Json& failure : list_of(vm, "failures")) {
         const std::string why = text_of(failure, "why");
-        text +=
-            "  " + text_of(failure, "time") + "  " +
-            (text_of(failure, "what") == "crashed" ? "crashed on " : "could not be started on ") +
-            text_of(failure, "node") + (why.empty() ? "" : ": " + why) + "\n";
+        const auto what = from_word<VmFailure::What>(text_of(failure, "what"))
+                              .value_or(VmFailure::What::start_failed);
+        text += "  " + text_of(failure, "time") + "  " + std::string(predicate(what)) + " on " +
+                text_of(failure, "node") + (why.empty() ? "" : ": " + why) + "\n";
     }
     return text.empty() ? "" : "Failures since it was last started by a person:\n" + text;
 }
@@ -133,6 +143,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
         {"nodes", or_none(comma_list(list_of(vm, "nodes")), "all")},
         {"when isolated", text_of(vm, "on_isolation")},
         {"restarts", "at most " + text_of(vm, "restarts") + " in " + window},
+        {"shutdown timeout", timeout_text(vm)},
         {"probes", or_none(comma_list(list_of(vm, "probes")), "none")},
         {"storages", comma_list(list_of(vm, "storages"))},
         {"domain", text_of(vm, "domain")},
@@ -150,13 +161,15 @@ std::optional<std::string> vm_blocker(const Json& vm, const Awaited& awaited) {
     const std::string owner = text_of(vm, "owner");
     const std::string why = vm_remarks(vm);
     const std::string name = text_of(vm, "name");
+    const std::string progress = why.empty() ? "" : ": " + why;
     if (awaited.state == Awaited::State::stopped) {
         if (owner.empty() && state == "stopped") return std::nullopt;
-        return state == "unknown" ? "news of " + name + ": " + why
-                                  : name + " to end" + (owner.empty() ? "" : " on " + owner);
+        return state == "unknown"
+                   ? "news of " + name + ": " + why
+                   : name + " to end" + (owner.empty() ? "" : " on " + owner) + progress;
     }
     if (!awaited.on.empty() && !owner.empty() && owner != awaited.on && state != "unknown")
-        return name + " to leave " + owner;
+        return name + " to leave " + owner + progress;
     if (state == "running" && !owner.empty()) return std::nullopt;
     if (state == "waiting" || (state == "failed" && owner.empty()))
         return "a place for " + name + ": " + why;

@@ -18,9 +18,18 @@ bool says_more(const Said&) {
 bool says_more(const Invited& said) { return said.member.machine != MachineId{}; }
 bool says_more(const IncarnationBegun& said) { return said.machine != MachineId{}; }
 bool says_more(const FenceDeviceSet& said) { return !said.device.covers.empty(); }
-bool says_more(const VmGuarded& said) { return !said.settings.disks.empty(); }
+bool says_more(const VmGuarded& said) {
+    return !said.settings.disks.empty() || said.settings.shutdown_timeout != Duration::zero();
+}
 bool says_more(const VmWanted& said) { return said.from_agreed; }
-bool says_more(const VmFailed& said) { return !said.why.empty(); }
+bool says_more(const VmFailed& said) {
+    return !said.why.empty() || said.what == VmFailure::What::shut_down;
+}
+bool says_more(const VmReleased& said) { return !said.how.empty(); }
+bool says_more(const Condemned& said) { return said.cause != Cause::silence; }
+bool says_more(const HoldLifted& said) { return said.last_fence_age.has_value(); }
+bool says_more(const FenceBegun& said) { return said.last_fence_age.has_value(); }
+bool says_more(const AddressSet&) { return true; }
 bool says_more(const LevelSet&) { return true; }
 bool says_more(const VmFollowed&) { return true; }
 bool says_more(const VmDrifted&) { return true; }

@@ -143,6 +143,7 @@ struct Condemned {
     Electorate witnesses;  ///< the voters that testified to it, ascending: a majority
     std::int64_t wall_seconds = 0;
     std::string person{};  ///< who wants it switched off; empty: it was silent
+    Cause cause = Cause::silence;
 
     friend bool operator==(const Condemned&, const Condemned&) = default;
 };
@@ -183,7 +184,8 @@ struct HoldLifted {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
     Because because = Because::person;
-    std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock
+    std::int64_t wall_seconds = 0;             ///< since 1970, by the coordinator's clock
+    std::optional<Duration> last_fence_age{};  ///< as in FenceBegun
 
     friend bool operator==(const HoldLifted&, const HoldLifted&) = default;
 };
@@ -252,6 +254,8 @@ struct FenceBegun {
     std::uint8_t level = 0;          ///< its place in the plan
     std::vector<MemberId> by;        ///< who asks each device of the level, in its order
     std::int64_t wall_seconds = 0;
+    /// Of the limiting_fence(), by the coordinator's stopwatch; from level 1 on.
+    std::optional<Duration> last_fence_age{};
 
     friend bool operator==(const FenceBegun&, const FenceBegun&) = default;
 };
@@ -278,6 +282,14 @@ struct LevelSet {
 };
 inline constexpr std::size_t release_bytes_max = 31;
 
+/// A member has this address on a path from now on.
+struct AddressSet {
+    MemberId member;
+    PathAddress address;
+
+    friend bool operator==(const AddressSet&, const AddressSet&) = default;
+};
+
 using Sentence =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
@@ -285,7 +297,7 @@ using Sentence =
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
                  FenceBegun, FenceResultRecorded, WordWithdrawn, DefinitionPart, VmGuarded,
                  VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
-                 VmDrifted>;
+                 VmDrifted, AddressSet>;
 
 struct ClusterEntry {
     /// One sentence. How one of so many kinds is copied, compared and destroyed is compiled once,

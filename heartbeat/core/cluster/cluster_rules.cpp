@@ -146,6 +146,17 @@ Refusal make(ClusterState& state, const InvitedAnew& anew) {
     return refusal;
 }
 
+Refusal make(ClusterState& state, const AddressSet& set) {
+    AgreedMember* member = state.member(set.member);
+    if (member == nullptr) return Refusal::no_member;
+    std::vector<PathAddress>& all = member->addresses;
+    if (std::find(all.begin(), all.end(), set.address) != all.end()) return Refusal::already;
+    std::erase_if(all, [&](const PathAddress& old) { return old.path == set.address.path; });
+    const auto is_later = [&](const PathAddress& other) { return set.address.path < other.path; };
+    all.insert(std::find_if(all.begin(), all.end(), is_later), set.address);
+    return check_addresses(state, set.member, all);
+}
+
 Refusal make(ClusterState& state, const Joined& joined) {
     AgreedMember* member = state.member(joined.member);
     if (member == nullptr) return Refusal::no_member;
@@ -384,7 +395,8 @@ constexpr bool shapes_configuration =
     std::is_same_v<Body, PathSet> || std::is_same_v<Body, TimingSet> ||
     std::is_same_v<Body, Invited> || std::is_same_v<Body, InvitedAnew> ||
     std::is_same_v<Body, Founded> || std::is_same_v<Body, FenceDeviceSet> ||
-    std::is_same_v<Body, FencePlanSet> || std::is_same_v<Body, StormGuardSet>;
+    std::is_same_v<Body, FencePlanSet> || std::is_same_v<Body, StormGuardSet> ||
+    std::is_same_v<Body, AddressSet>;
 
 Refusal make(ClusterState& state, const ClusterEntry& entry) {
     if (entry.request != RequestId{} && state.request(entry.request) != nullptr)

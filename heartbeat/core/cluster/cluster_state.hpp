@@ -10,6 +10,7 @@
 #include "heartbeat/core/cluster/entry_refusal.hpp"
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
+#include "heartbeat/core/settings/cause.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/core/settings/grant.hpp"
 #include "heartbeat/core/settings/level.hpp"
@@ -107,6 +108,7 @@ struct Condemnation {
     std::optional<FenceAttempt> attempt;  ///< the last of them; none: it may be acquitted
     /// Storages that devices keep it from, ascending: its VMs on these alone are free.
     std::vector<std::uint64_t> cut{};
+    Cause cause = Cause::silence;
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
 };

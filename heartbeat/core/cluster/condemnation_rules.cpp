@@ -29,17 +29,25 @@ bool are_a_majority(const ClusterState& state, const Electorate& witnesses) {
 EntryRefusal check_silence(const ClusterState& state, const Condemned& condemned) {
     if (state.armed == Armed::no) return Refusal::not_armed;
     if (condemned.silence <= Duration::zero()) return Refusal::malformed;
+    if (condemned.cause == Cause::no_lease && !owns_any(state, condemned.member))
+        return Refusal::not_owner;
     return are_a_majority(state, condemned.witnesses) ? Refusal::none : Refusal::unsound;
 }
 
 /// A person needs neither; but there must be something that can do what they want.
 EntryRefusal check_wish(const AgreedMember& member, const Condemned& condemned) {
     const bool says_more = condemned.silence != Duration::zero() || !condemned.witnesses.empty() ||
-                           condemned.hold != Hold::none;
+                           condemned.hold != Hold::none || condemned.cause != Cause::silence;
     if (says_more || condemned.person.size() > name_bytes_max) return Refusal::malformed;
     const auto& levels = member.fence.levels;
     return std::any_of(levels.begin(), levels.end(), has_device) ? Refusal::none
                                                                  : Refusal::no_switch;
+}
+
+/// `inquest fence off` also reaches a condemned node for which the cluster has asked no device.
+bool replaces(const ClusterState& state, const Condemned& condemned, const Condemnation& stands) {
+    return state.level >= 1 && !condemned.person.empty() && stands.wished_by.empty() &&
+           !stands.attempt;
 }
 
 /// The member's condemnation at that index; nothing where another one stands, or none.
@@ -76,18 +84,20 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
     if (member->maintenance == Maintenance::on) return Refusal::in_maintenance;
     if (member->boot_tag == 0 || member->incarnation != condemned.incarnation)
         return Refusal::old_incarnation;
-    if (member->condemnation)
+    if (member->condemnation && !replaces(state, condemned, *member->condemnation))
         return condemned.person.empty() ? Refusal::already : Refusal::condemned;
     const Refusal refusal =
         condemned.person.empty() ? check_silence(state, condemned) : check_wish(*member, condemned);
     if (refusal != Refusal::none) return refusal;
+    if (member->condemnation) keep_proof(state, member->id);
     member->condemnation = Condemnation{.index = state.index,
                                         .incarnation = condemned.incarnation,
                                         .hold = condemned.hold,
                                         .silence = condemned.silence,
                                         .witnesses = condemned.witnesses,
                                         .wall_seconds = condemned.wall_seconds,
-                                        .wished_by = condemned.person};
+                                        .wished_by = condemned.person,
+                                        .cause = condemned.cause};
     // Who wanted a VM to run there wants it to run, above all: it goes on where it is.
     for (GuardedVm& vm : state.vms.list) {
         if (vm.at == member->id) vm.at = nobody;
@@ -131,7 +141,8 @@ EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
     Condemnation* stands = standing(state.member(lifted.member), lifted.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
     const bool by_person = lifted.because == HoldLifted::Because::person;
-    const bool rages = storm_rages(state, stands->index, lifted.wall_seconds);
+    const bool rages =
+        storm_rages(state, stands->index, lifted.wall_seconds, lifted.last_fence_age);
     // Also one that is held by nothing but a storm that broke loose since it was condemned.
     const bool waits = stands->hold != Hold::none || (by_person && rages && !stands->hold_lifted);
     if (!waits) return Refusal::already;

@@ -77,6 +77,12 @@ class Teller {
         return fmt::format("{} began incarnation {}{}", name(begun.member), begun.incarnation.value,
                            condemned ? ", so the condemned one before it runs no more" : "");
     }
+    std::string operator()(const AddressSet& set) const {
+        const std::size_t path = set.address.path.value;
+        return fmt::format(
+            "{} has the address {} on {}", name(set.member), set.address.address,
+            path < before_.paths.size() ? before_.paths[path].name : "an unknown path");
+    }
     std::string operator()(const InvitedAnew& anew) const {
         return fmt::format("invited {} anew", name(anew.member));
     }
@@ -93,9 +99,13 @@ class Teller {
         std::vector<std::string> witnesses;
         for (const MemberId witness : condemned.witnesses) witnesses.push_back(name(witness));
         return fmt::format(
-            "condemned {}, incarnation {}: silent on every path for {}, {} testif{}{}",
-            name(condemned.member), condemned.incarnation.value, phrase(condemned.silence),
-            listing(witnesses), witnesses.size() == 1 ? "ies" : "y", why_held(condemned.hold));
+            "condemned {}, incarnation {}: {} for {}, {} testif{}{}{}", name(condemned.member),
+            condemned.incarnation.value,
+            condemned.cause == Cause::no_lease ? "owns VMs and was granted no lease"
+                                               : "silent on every path",
+            phrase(condemned.silence), listing(witnesses), witnesses.size() == 1 ? "ies" : "y",
+            condemned.cause == Cause::power_off ? ", and its fence devices see it off" : "",
+            why_held(condemned.hold));
     }
     std::string operator()(const Acquitted& acquitted) const {
         return fmt::format("acquitted {}: it was heard{}", name(acquitted.member),
@@ -181,14 +191,12 @@ class Teller {
                            given.epoch);
     }
     std::string operator()(const VmReleased& released) const {
-        return fmt::format("{} has released {}: its guest is gone there", name(released.member),
-                           name(released.uuid));
+        return fmt::format("{} has released {}: {}", name(released.member), name(released.uuid),
+                           released.how.empty() ? "its guest is gone there" : released.how);
     }
     std::string operator()(const VmFailed& failed) const {
-        return fmt::format(
-            "{} {} on {}{}", name(failed.uuid),
-            failed.what == VmFailure::What::crashed ? "has crashed" : "did not start",
-            name(failed.member), failed.why.empty() ? "" : ": " + failed.why);
+        return fmt::format("{} {} on {}{}", name(failed.uuid), predicate(failed.what),
+                           name(failed.member), failed.why.empty() ? "" : ": " + failed.why);
     }
     std::string operator()(const LevelSet& set) const {
         return fmt::format("all members run {} or later: its rules count from now on", set.release);

@@ -1,5 +1,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
 #include <algorithm>
 
 namespace inquest {
@@ -7,18 +9,13 @@ namespace {
 
 using Kind = FencePart::Kind;
 
-bool may_run(const FenceDevice& device, MemberId hand) {
-    return device.run_by.empty() ||
-           std::find(device.run_by.begin(), device.run_by.end(), hand) != device.run_by.end();
-}
-
 /// The one whose turn it is among those that may: with each attempt another one, since what failed
 /// from one place may work from another.
 MemberId hand_for(const FenceDevice& device, const AgreedMember& target, const FenceHands& hands) {
     const std::uint16_t turn = target.condemnation->attempts;
     std::vector<MemberId> fit;
     for (const MemberId hand : hands) {
-        if (hand != target.id && may_run(device, hand)) fit.push_back(hand);
+        if (hand != target.id && may_ask(device, hand)) fit.push_back(hand);
     }
     return fit.empty() ? nobody : fit[turn % fit.size()];
 }
@@ -94,6 +91,18 @@ bool awaits_device(const FenceAttempt& attempt) {
     });
 }
 
+bool is_proof_awaited(const ClusterState& state, const AgreedMember& member) {
+    const Condemnation& stands = *member.condemnation;
+    // At level 0 a person could not have a condemned node switched off afterwards.
+    if (state.level < 1 || !stands.wished_by.empty() || !stands.cut.empty()) return true;
+    return owns_any(state, member.id) || (stands.attempt && awaits_device(*stands.attempt));
+}
+
+bool may_ask(const FenceDevice& device, MemberId member) {
+    return device.run_by.empty() ||
+           std::find(device.run_by.begin(), device.run_by.end(), member) != device.run_by.end();
+}
+
 Duration fence_pause(int rounds) {
     Duration pause = fence_pause_first;
     for (int round = 1; round < rounds && pause < fence_pause_longest; ++round) pause *= 2;
@@ -106,7 +115,10 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
     const Condemnation& condemnation = *target.condemnation;
     if (condemnation.receipt != Receipt::none || condemnation.hold != Hold::none)
         return std::nullopt;
+    if (!is_proof_awaited(state, target)) return std::nullopt;
     if (!condemnation.attempt) {
+        if (condemnation.cause == Cause::no_lease && waits.condemned < own_report_time)
+            return std::nullopt;
         // The delay is for nodes that miss each other; a person misses nobody.
         const bool waits_longer = waits.condemned < target.fence.delay;
         if (waits_longer && condemnation.wished_by.empty()) return std::nullopt;

@@ -32,6 +32,8 @@ struct FenceWaits {
 
 /// What a member that asks a device may need beyond the device's own time-out to say so.
 inline constexpr Duration fence_answer_time{std::chrono::seconds(5)};
+/// A node without a lease may still reach the ledger, and report that its guests have ended.
+inline constexpr Duration own_report_time{std::chrono::seconds(5)};
 inline constexpr Duration fence_pause_first{std::chrono::seconds(10)};
 inline constexpr Duration fence_pause_longest{std::chrono::minutes(5)};
 
@@ -45,6 +47,12 @@ bool awaits_device(const FenceAttempt& attempt);
 inline bool has_come_to_nothing(const FenceAttempt& attempt) {
     return has_failed(attempt) && !awaits_device(attempt);
 }
+
+/// Does a VM or a person wait for the proof that this condemned member is off?
+bool is_proof_awaited(const ClusterState& state, const AgreedMember& member);
+
+/// May that member ask this device?
+bool may_ask(const FenceDevice& device, MemberId member);
 
 /// Before a plan is begun once more; it has been tried `rounds` times.
 Duration fence_pause(int rounds);

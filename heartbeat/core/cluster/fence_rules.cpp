@@ -15,13 +15,12 @@ namespace {
 using Refusal = EntryRefusal;
 using Kind = FencePart::Kind;
 
-bool may_ask(const ClusterState& state, const FenceDevice& device, MemberId asker,
-             MemberId target) {
+bool is_fit_to_ask(const ClusterState& state, const FenceDevice& device, MemberId asker,
+                   MemberId target) {
     const AgreedMember* member = state.member(asker);
     if (member == nullptr || asker == target) return false;
     if (member->standing != AgreedMember::Standing::joined) return false;
-    return device.run_by.empty() ||
-           std::find(device.run_by.begin(), device.run_by.end(), asker) != device.run_by.end();
+    return may_ask(device, asker);
 }
 
 /// The level's parts as tasks, each device with who asks it; nothing where that does not add up.
@@ -36,7 +35,7 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state, const 
             if (device == nullptr || asked >= begun.by.size()) return std::nullopt;
             task.by = begun.by[asked++];
             task.proves = device->proves;
-            if (!may_ask(state, *device, task.by, begun.member)) return std::nullopt;
+            if (!is_fit_to_ask(state, *device, task.by, begun.member)) return std::nullopt;
         }
         tasks.push_back(std::move(task));
     }
@@ -150,7 +149,17 @@ void forget_in_devices(ClusterState& state, MemberId gone) {
 
 // ---- What is done -------------------------------------------------------------------------------
 
-bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds) {
+const RecentFence* limiting_fence(const ClusterState& state, std::uint64_t condemnation) {
+    std::size_t counted = 0;
+    for (auto fence = state.fences.rbegin(); fence != state.fences.rend(); ++fence) {
+        if (fence->condemnation != condemnation && ++counted == state.storm.limit) return &*fence;
+    }
+    return nullptr;
+}
+
+bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds,
+                 std::optional<Duration> age) {
+    if (age) return limiting_fence(state, condemnation) != nullptr && *age <= state.storm.window;
     const std::int64_t window = std::chrono::ceil<std::chrono::seconds>(state.storm.window).count();
     const auto lately =
         std::count_if(state.fences.begin(), state.fences.end(), [&](const RecentFence& fence) {
@@ -171,7 +180,8 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     if (stands->hold != Hold::none) return Refusal::storm;
     if (begun.number != stands->attempts + 1) return Refusal::no_attempt;
     if (stands->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
-    if (!stands->hold_lifted && !is_wished && storm_rages(state, stands->index, begun.wall_seconds))
+    if (!stands->hold_lifted && !is_wished &&
+        storm_rages(state, stands->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
     const FencePlan& plan = state.member(begun.member)->fence;
     if (begun.level >= plan.levels.size()) return Refusal::malformed;

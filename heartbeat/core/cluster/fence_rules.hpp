@@ -23,9 +23,14 @@ void forget_in_devices(ClusterState& state, MemberId gone);
 
 // ---- What is done -------------------------------------------------------------------------------
 
-/// Were as many others switched off lately as the guard allows? A clock that was set back makes it
-/// wait longer, never shorter.
-bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds);
+/// The fence whose age decides whether another may begin: the oldest of the last `limit`, without
+/// that of this condemnation. nullptr: there have been fewer.
+const RecentFence* limiting_fence(const ClusterState& state, std::uint64_t condemnation);
+
+/// Were as many others switched off lately as the guard allows? `age` is that of limiting_fence().
+/// Entries of level 0 carry none, and are judged by the clock of day.
+bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds,
+                 std::optional<Duration> age);
 
 /// In an armed cluster, of a condemnation that nothing holds and nothing has proven, as the next
 /// attempt, by members that may. A person's wish needs no armed cluster, and is no part of a storm.

@@ -69,6 +69,10 @@ std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
     if (state.armed == Armed::no && !is_wished)
         return "no device is asked: the cluster is not armed";
     if (member.maintenance == Maintenance::on) return "no device is asked: it is in maintenance";
+    if (!is_proof_awaited(state, member))
+        return fmt::format(
+            "no device is asked: it owns no guarded VM (`inquest fence off {}` asks one)",
+            member.name);
     return "a device is about to be asked";
 }
 

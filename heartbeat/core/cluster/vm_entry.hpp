@@ -76,6 +76,7 @@ struct VmReleased {
     MemberId member;
     Incarnation incarnation;
     std::uint64_t epoch = 0;
+    std::string how{};  ///< GuardedVm::last_stop, from level 1 on
 
     friend bool operator==(const VmReleased&, const VmReleased&) = default;
 };

@@ -111,6 +111,26 @@ Choice choose(const ClusterState& state, std::vector<Place>& all, const GuardedV
     return choice;
 }
 
+/// A place on another host for each VM that this member is to run; `at` is nobody without one.
+std::vector<VmWanted> rehoused(const ClusterState& state, const std::vector<VmHost>& hosts,
+                               MemberId member) {
+    std::vector<Place> left = places(state, hosts);
+    std::erase_if(left, [&](const Place& place) { return place.member == member; });
+    for (Place& place : left) place.starting = 0;
+    std::vector<VmWanted> all;
+    for (const GuardedVm* vm : by_priority(state)) {
+        if (vm->wanted != Wanted::running || !is_owned(state, *vm) || vm->owner->member != member)
+            continue;
+        Place* const place = choose(state, left, *vm).place;
+        all.push_back({vm->uuid, Wanted::running, place == nullptr ? nobody : place->member});
+        if (place == nullptr) continue;
+        place->memory_mib -= vm->settings.memory_mib;
+        place->vcpus -= vm->settings.vcpus;
+        place->guests.push_back(vm);
+    }
+    return all;
+}
+
 /// Before anybody asks where.
 std::optional<VmHoldup> holdup_of_itself(const ClusterState& state, const GuardedVm& vm,
                                          std::int64_t wall_seconds) {
@@ -222,27 +242,23 @@ std::vector<Shortage> capacity(const ClusterState& state, const std::vector<VmHo
     std::vector<Shortage> all;
     for (const VmHost& lost : hosts) {
         if (!owns_any(state, lost.member)) continue;
-        std::vector<Place> left = places(state, hosts);
-        std::erase_if(left, [&](const Place& place) { return place.member == lost.member; });
         Shortage shortage{lost.member, {}};
-        for (const GuardedVm* vm : by_priority(state)) {
-            const bool moves = vm->wanted == Wanted::running && is_owned(state, *vm) &&
-                               vm->owner->member == lost.member;
-            if (!moves) continue;
-            for (Place& place : left) place.starting = 0;
-            const Choice choice = choose(state, left, *vm);
-            if (choice.place == nullptr) {
-                shortage.homeless.push_back(vm->uuid);
-                continue;
-            }
-            choice.place->memory_mib -= vm->settings.memory_mib;
-            choice.place->vcpus -= vm->settings.vcpus;
-            choice.place->guests.push_back(vm);
+        for (const VmWanted& wanted : rehoused(state, hosts, lost.member)) {
+            if (wanted.at == nobody) shortage.homeless.push_back(wanted.uuid);
         }
         all.push_back(std::move(shortage));
     }
     std::sort(all.begin(), all.end(),
               [](const Shortage& a, const Shortage& b) { return a.lost < b.lost; });
+    return all;
+}
+
+std::vector<VmWanted> plan_departures(const ClusterState& state, const std::vector<VmHost>& hosts,
+                                      MemberId leaving) {
+    std::vector<VmWanted> all = rehoused(state, hosts, leaving);
+    std::erase_if(all, [&](const VmWanted& wanted) {
+        return wanted.at == nobody || !shall_run_at(*state.vms.vm(wanted.uuid), leaving);
+    });
     return all;
 }
 

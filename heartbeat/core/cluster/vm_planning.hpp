@@ -96,4 +96,9 @@ struct Shortage {
 /// One for each host that owns a VM, ascending.
 std::vector<Shortage> capacity(const ClusterState& state, const std::vector<VmHost>& hosts);
 
+/// The destinations for the VMs of a member that shuts down. VMs that have one already, or fit
+/// nowhere, are left out.
+std::vector<VmWanted> plan_departures(const ClusterState& state, const std::vector<VmHost>& hosts,
+                                      MemberId leaving);
+
 }  // namespace inquest

@@ -33,7 +33,8 @@ bool well_formed(const VmSettings& settings) {
         settings.restarts.most < vm_failures_max && settings.restarts.window > Duration::zero();
     return settings.group.size() <= name_bytes_max && probes_fit && nodes_fit && limit_fits &&
            settings.definition.bytes() > 0 && settings.memory_mib > 0 && settings.vcpus > 0 &&
-           are_in_order(settings.disks);
+           are_in_order(settings.disks) && settings.shutdown_timeout >= Duration::zero() &&
+           settings.shutdown_timeout <= shutdown_timeout_max;
 }
 
 // ---- Its disks ----------------------------------------------------------------------------------
@@ -90,6 +91,7 @@ Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarna
     if (refusal != Refusal::none) return refusal;
     const AgreedMember* member = state.member(id);
     if (member->incarnation != incarnation) return Refusal::old_incarnation;
+    if (vm.owner) vm.last_stop.clear();
     vm.owner = VmOwner{id, incarnation, member->boot_tag, state.index};
     ++vm.epoch;
     vm.at = nobody;
@@ -296,6 +298,7 @@ EntryRefusal want(ClusterState& state, const VmWanted& said) {
     if (vm->wanted == said.wanted && vm->at == at && !is_asked_anew) return Refusal::already;
     vm->wanted = said.wanted;
     vm->at = at;
+    vm->last_stop.clear();
     if (at != nobody) vm->home = home_of(state, *vm);
     // Who wants it to run has seen why it failed.
     if (said.wanted == Wanted::running) vm->failures.clear();
@@ -315,7 +318,9 @@ EntryRefusal release(ClusterState& state, const VmReleased& said) {
     GuardedVm* vm = state.vms.vm(said.uuid);
     if (vm == nullptr) return Refusal::no_vm;
     if (!is_owners(*vm, said)) return Refusal::not_owner;
+    if (said.how.size() > last_stop_bytes_max) return Refusal::malformed;
     vm->owner.reset();
+    vm->last_stop = said.how;
     return Refusal::none;
 }
 

@@ -24,6 +24,8 @@ namespace inquest {
 inline constexpr std::size_t guarded_vms_max = 256;
 /// Of all of them together: a state is a snapshot too.
 inline constexpr std::size_t definition_bytes_total_max = std::size_t{4} * 1024 * 1024;
+inline constexpr Duration shutdown_timeout_max = std::chrono::hours(24);
+inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;
 /// Failures are remembered, the newest of them; each limit of restarts is lower.
 inline constexpr std::size_t vm_failures_max = 16;
@@ -97,6 +99,8 @@ struct VmSettings {
     VmDefinition definition;
     /// Ascending, each once. Empty: not known, so no storage cut frees the VM.
     std::vector<AgreedDisk> disks{};
+    /// From the power button to the power cut; zero: the default of its node's guard.
+    Duration shutdown_timeout{};
 
     friend bool operator==(const VmSettings&, const VmSettings&) = default;
 };
@@ -116,6 +120,7 @@ struct VmFailure {
     enum class What : std::uint8_t {
         start_failed,  ///< another node may do better
         crashed,       ///< it ran, and ended by itself
+        shut_down,     ///< its own operating system has switched it off
     };
     What what = What::start_failed;
     MemberId member;                ///< where
@@ -125,7 +130,27 @@ struct VmFailure {
 
     friend bool operator==(const VmFailure&, const VmFailure&) = default;
 };
-inline constexpr std::size_t vm_failure_kinds = 2;
+
+constexpr std::string_view word(VmFailure::What what) {
+    switch (what) {
+        case VmFailure::What::start_failed: return "start-failed";
+        case VmFailure::What::crashed: return "crashed";
+        case VmFailure::What::shut_down: return "shut-down";
+    }
+    return "?";
+}
+
+/// For a sentence that begins with the VM's name.
+constexpr std::string_view predicate(VmFailure::What what) {
+    switch (what) {
+        case VmFailure::What::start_failed: return "could not be started";
+        case VmFailure::What::crashed: return "crashed";
+        case VmFailure::What::shut_down: return "was shut down from inside";
+    }
+    return "?";
+}
+
+inline constexpr std::size_t vm_failure_kinds = word_count<VmFailure::What>();
 inline constexpr std::size_t vm_failure_why_bytes_max = 240;
 inline constexpr std::size_t vm_failure_reasons_kept = 4;
 
@@ -156,6 +181,8 @@ struct GuardedVm {
     std::uint64_t epoch = 0;          ///< of the last owner; 0: it never had one
     std::vector<VmFailure> failures;  ///< oldest first
     VmDrift drift{};
+    /// For people: its last owner cut its power, or could not move it live. Empty: neither.
+    std::string last_stop{};
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

@@ -5,6 +5,7 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/core/detector/pulse_watch.hpp"
+#include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/node/ledger_told.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/core/settings/config.hpp"
@@ -92,8 +93,13 @@ struct CondemnedTold {
     std::uint64_t condemnation = 0;  ///< its index
 };
 
-using Event =
-    std::variant<BeatHeard, LocalHalfBroken, LocalHalfGood, Overrun, Wake, Leave, Reconfigured,
-                 LedgerTold, WatchdogOpened, VmsTold, CondemnedTold, PulseSeen, ConnectionClosed>;
+/// The previous daemon of this boot has held a lease. It comes before the first wake.
+struct LeaseInherited {
+    LeaseEnd end;
+};
+
+using Event = std::variant<BeatHeard, LocalHalfBroken, LocalHalfGood, Overrun, Wake, Leave,
+                           Reconfigured, LedgerTold, WatchdogOpened, VmsTold, CondemnedTold,
+                           PulseSeen, ConnectionClosed, LeaseInherited>;
 
 }  // namespace inquest

@@ -42,6 +42,7 @@ void Lease::last(Duration length) {
 
 void Lease::end() {
     kept_.reset();
+    inherited_ = {};
     newest_ = {};
     departures_.forget();
 }
@@ -80,10 +81,17 @@ std::optional<Reading> Lease::anchor(const Reading& now) const {
     return latest;
 }
 
+Duration LeaseEnd::remaining(const Reading& now) const {
+    if (left <= Duration::zero() || now.now < read.now) return Duration::zero();
+    return std::max(Duration::zero(), left - at_most_between(read, now));
+}
+
 Duration Lease::remaining(const Reading& now) const {
+    const Duration shortened_by = std::max(Duration::zero(), inherited_.length - length_);
+    const Duration inherited = std::max(Duration::zero(), inherited_.remaining(now) - shortened_by);
     const std::optional<Reading> from = later(kept_, anchor(now));
-    if (!from) return Duration::zero();
-    return std::max(Duration::zero(), length_ - at_most_between(*from, now));
+    if (!from) return inherited;
+    return std::max(inherited, length_ - at_most_between(*from, now));
 }
 
 }  // namespace inquest

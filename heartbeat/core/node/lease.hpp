@@ -67,6 +67,15 @@ struct GrantHeld {
     std::optional<Reading> sent;  ///< when the newest beat left that it has granted; nothing: none
 };
 
+/// The end of a lease, which a daemon hands to the next one of the same boot.
+struct LeaseEnd {
+    Reading read{};
+    Duration left{};    ///< at that reading
+    Duration length{};  ///< of a whole lease, at that reading
+
+    Duration remaining(const Reading& now) const;
+};
+
 class Lease {
  public:
     /// Pre: length > 0.
@@ -81,6 +90,10 @@ class Lease {
     void last(Duration length);
     /// Now. Only what is granted of beats that leave later makes another one.
     void end();
+
+    /// The lease of the previous daemon lasts until its end, and never longer.
+    void inherit(const LeaseEnd& end) { inherited_ = end; }
+    LeaseEnd ending(const Reading& now) const { return {now, remaining(now), length_}; }
 
     void sent(Sequence sequence, const Reading& when) { departures_.sent(sequence, when); }
     /// `voter` says that among `voters` it grants this beat.
@@ -103,6 +116,7 @@ class Lease {
     Departures departures_;
     Electorate voters_;
     bool grants_ = false;
+    LeaseEnd inherited_;
     std::array<std::optional<Reading>, voters_max> newest_{};  ///< [place in voters_]
     std::optional<Reading> kept_;  ///< what other voters, or other grants, were worth
 };

@@ -8,6 +8,7 @@
 
 #include "heartbeat/base/fixed_vector.hpp"
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/core/settings/cause.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/core/settings/grant.hpp"
 #include "heartbeat/core/settings/receipt.hpp"
@@ -33,6 +34,7 @@ struct KnownCondemnation {
     /// nothing: it says of no such time, or it has not come so far.
     std::optional<Duration> self_fence_wait{};
     Receipt receipt = Receipt::none;  ///< of `proven` alone
+    Cause cause = Cause::silence;
 
     friend bool operator==(const KnownCondemnation&, const KnownCondemnation&) = default;
 };

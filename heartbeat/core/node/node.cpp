@@ -57,6 +57,7 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
     // Who is about to leave has no vote any more, and must not act on the way out.
     if (!gate_.closed(now) && !leaving_) {
         judge_verdicts(now, out);
+        judge_reach(now);
         move_proposals(now, out);
     }
     judge_lease(now, out);

@@ -22,6 +22,7 @@
 #include "heartbeat/core/node/action.hpp"
 #include "heartbeat/core/node/event.hpp"
 #include "heartbeat/core/node/lease.hpp"
+#include "heartbeat/core/node/reach.hpp"
 #include "heartbeat/core/node/relays.hpp"
 #include "heartbeat/core/node/report.hpp"
 #include "heartbeat/core/node/stopwatches.hpp"
@@ -78,6 +79,8 @@ class Node {
     const Roster& roster() const { return roster_; }
     /// This node's right to run guarded VMs, as of its last wake.
     const Lease& lease() const { return lease_; }
+    /// As of its last wake.
+    Contacts contacts() const;
     RunningVms guests() const { return guests_; }
     /// Both clocks at its last wake.
     Reading latest_reading() const { return {woke_, raw_}; }
@@ -111,6 +114,8 @@ class Node {
         bool recorded = false;             ///< "would have failed over" for this loss
         std::optional<Instant> cut_since;  ///< found partitioned, without a break
         std::optional<Instant> proven_at;  ///< when the ledger said that it is off
+        Reach reach{};
+        bool discards_grants = false;  ///< it goes by other voters, or by another key
     };
 
     // Events.
@@ -125,6 +130,7 @@ class Node {
     void on(const WatchdogOpened& opened, Instant now, Actions& out);
     void on(const VmsTold& told, Instant now, Actions& out);
     void on(const CondemnedTold& told, Instant now, Actions& out);
+    void on(const LeaseInherited& inherited, Instant now, Actions& out);
     void on(const PulseSeen& seen, Instant now, Actions& out);
     void on(const ConnectionClosed& closed, Instant now, Actions& out);
 
@@ -171,9 +177,20 @@ class Node {
     bool contradicts_fence_device(std::size_t place) const;
     Incarnation heard_as(std::size_t place) const;
     bool is_heard_itself(Instant now) const;
+    bool is_back(std::size_t place, const KnownCondemnation& known, Instant now) const;
+    void propose_condemnation(std::size_t place, Instant now, Proposals& proposals) const;
     void move_proposals(Instant now, Actions& out) const;
     Explanation explain_condemnation(std::size_t place, Instant now) const;
     std::optional<Duration> self_fence_left(const KnownCondemnation& known, Instant now) const;
+
+    // The leases of peers.
+    bool is_agreed_boot(std::size_t place, Incarnation heard) const;
+    Reach::Directions directions(std::size_t place, MemberId voter, bool in_doubt,
+                                 Instant now) const;
+    void judge_reach(Instant now);
+    bool is_reached(std::size_t place, Instant now) const;
+    Instant unreached_due(const Peer& peer) const;
+    std::optional<Explanation> explain_reach(std::size_t place, Instant now) const;
 
     // Leases.
     Reading reading(Instant now) const;
@@ -253,6 +270,7 @@ class Node {
     Instant self_since_;
     Instant apart_until_;         ///< last instant without a quorate component
     Instant listens_anew_until_;  ///< after it has heard nobody for path_limit
+    Instant reach_judged_{};
     bool ever_heard_anyone_ = false;
     bool leaving_ = false;
     bool unfit_told_ = false;  ///< "cannot testify" has been told

@@ -45,7 +45,10 @@ Verdict Node::by_ledger(std::size_t place, Verdict verdict) const {
     const Stage stage = condemnation(place)->stage;
     const bool missed =
         verdict == Verdict::lost || verdict == Verdict::suspect || verdict == Verdict::unknown;
-    if (stage == Stage::proven && missed) return Verdict::fenced;
+    // A node that comes back may reach the ledger a moment before its beats arrive.
+    const bool returns = condemnation(place)->receipt == Receipt::no_vms &&
+                         woke_ < peers_[place].proven_at.value_or(woke_) + 2 * patience_.limit;
+    if (stage == Stage::proven && missed && !returns) return Verdict::fenced;
     if (stage == Stage::held && verdict == Verdict::lost) return Verdict::held;
     return verdict == Verdict::alive && contradicts_fence_device(place) ? Verdict::degraded
                                                                         : verdict;
@@ -97,28 +100,40 @@ bool Node::is_heard_itself(Instant now) const {
     return false;
 }
 
-/// A condemned node may be the coordinator by the time that it is heard again: then nobody else's
-/// proposal counts.
+/// Has the cause of this condemnation ended? A node that hears nothing is heard all the time.
+bool Node::is_back(std::size_t place, const KnownCondemnation& known, Instant now) const {
+    const bool is_heard = place == roster_.self()
+                              ? known.incarnation == identity_.incarnation && is_heard_itself(now)
+                              : heard_as(place) == known.incarnation;
+    return is_heard && (known.cause != Cause::no_lease || is_reached(place, now));
+}
+
+void Node::propose_condemnation(std::size_t place, Instant now, Proposals& proposals) const {
+    const Peer& peer = peers_[place];
+    if (now > unreached_due(peer))
+        proposals.if_owner.push_back(
+            {roster_.id(place), now - peer.reach.last(), peer.reach.missing()});
+    if (peer.finding.verdict != Verdict::lost) return;
+    const Instant silent = silent_since(peer);
+    CondemnProposal proposal{roster_.id(place), now - silent, {}};
+    for (const std::uint8_t witness : peer.finding.deaf) {
+        if (roster_.votes(witness)) proposal.witnesses.push_back(roster_.id(witness));
+    }
+    (now < silent + patience_.condemn ? proposals.if_off : proposals.condemn).push_back(proposal);
+}
+
+/// A condemned node may be the coordinator by the time that it is heard again, so it proposes its
+/// own acquittal too.
 void Node::move_proposals(Instant now, Actions& out) const {
     Proposals proposals;
-    const KnownCondemnation* own = condemnation(roster_.self());
-    if (own != nullptr && own->incarnation == identity_.incarnation && is_heard_itself(now))
-        proposals.acquit.push_back({identity_.self, own->index});
     for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        const Peer& peer = peers_[place];
         const KnownCondemnation* known = condemnation(place);
-        if (known != nullptr && heard_as(place) == known->incarnation)
+        if (known != nullptr && is_back(place, *known, now))
             proposals.acquit.push_back({roster_.id(place), known->index});
-        if (peer.finding.verdict != Verdict::lost) continue;
-        proposals.lost.push_back(roster_.id(place));
-        const Instant silent = silent_since(peer);
-        if (known != nullptr || !ledger_.armed || now < silent + patience_.condemn) continue;
-        CondemnProposal proposal{roster_.id(place), now - silent, {}};
-        for (const std::uint8_t witness : peer.finding.deaf) {
-            if (roster_.votes(witness)) proposal.witnesses.push_back(roster_.id(witness));
-        }
-        proposals.condemn.push_back(proposal);
+        if (place == roster_.self()) continue;
+        if (peers_[place].finding.verdict == Verdict::lost)
+            proposals.lost.push_back(roster_.id(place));
+        if (known == nullptr && ledger_.armed) propose_condemnation(place, now, proposals);
     }
     proposals.fit.push_back(identity_.self);
     for (std::size_t place = 0; place < peers_.size(); ++place) {
@@ -131,7 +146,7 @@ void Node::move_proposals(Instant now, Actions& out) const {
         const auto place = roster_.place(known.member);
         const std::optional<Duration> left = self_fence_left(known, now);
         if (!place || *place == roster_.self() || left != Duration::zero()) continue;
-        if (heard_as(*place) == known.incarnation) continue;
+        if (is_back(*place, known, now)) continue;
         proposals.elapsed.push_back(
             {known.member, known.index, *stopwatches_.elapsed(known.index, reading(now))});
     }
@@ -184,6 +199,16 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
                                 "after its condemnation is known: {} more by this node's "
                                 "stopwatch",
                                 phrase(*known.self_fence_wait), phrase(*left));
+    }
+    if (known.cause == Cause::power_off)
+        leaf.because.push_back({.claim =
+                                    "its fence devices reported \"on\" while it was heard, and "
+                                    "\"off\" after its last beat: condemn_after was not awaited"});
+    if (known.cause == Cause::no_lease) {
+        leaf.because.push_back({.claim = "it owned guarded VMs, and too few voters had reached it "
+                                         "for lease + watchdog"});
+        leaf.would_have_changed_it.push_back(
+            fmt::format("a beat of {} that shows it to hear enough voters again", name));
     }
     // Nothing else ends it: a beat of this boot was to be impossible.
     if (contradicts_fence_device(place))

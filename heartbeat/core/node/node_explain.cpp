@@ -252,6 +252,8 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
         // A node that was never heard is lost only when boot_grace is over.
         const Instant due = std::max(peer.since, silent_since(peer) + patience_.condemn);
         root.because.push_back(explain_failover(due, timing_, ledger_.armed, now));
+    } else if (auto reach = explain_reach(place, now)) {
+        root.because.push_back(std::move(*reach));
     }
     return root;
 }

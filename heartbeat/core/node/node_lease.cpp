@@ -48,6 +48,8 @@ void Node::on(const CondemnedTold& told, Instant now, Actions&) {
     promised_ = std::min(promised_, now);
 }
 
+void Node::on(const LeaseInherited& inherited, Instant, Actions&) { lease_.inherit(inherited.end); }
+
 /// No longer than anything that this node may have to go by. Whoever is condemned gets no longer
 /// one: what was granted before would last on, and others may have waited for its end.
 void Node::fit_lease() {

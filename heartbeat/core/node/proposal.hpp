@@ -53,12 +53,28 @@ struct Proposals {
     FixedVector<MemberId, members_max> fit;
     /// Somebody is condemned, and nothing has proven yet that they are off.
     bool awaits_proof = false;
+    /// Lost, and condemn_after has not passed: condemned only if fence devices see them off.
+    FixedVector<CondemnProposal, members_max> if_off{};
+    /// Out of the witnesses' reach for lease + watchdog: condemned only if they own VMs.
+    FixedVector<CondemnProposal, members_max> if_owner{};
 
     bool empty() const {
-        return condemn.empty() && acquit.empty() && elapsed.empty() && !awaits_proof;
+        return condemn.empty() && acquit.empty() && elapsed.empty() && !awaits_proof &&
+               if_off.empty() && if_owner.empty();
     }
 
     friend bool operator==(const Proposals&, const Proposals&) = default;
+};
+
+/// The members as this node hears them. The agreement chooses its leader by it, and asks fence
+/// devices about the missed ones.
+struct Contacts {
+    FixedVector<MemberId, members_max> heard;   ///< this node included
+    FixedVector<MemberId, members_max> missed;  ///< suspect or lost; empty without a quorum
+    FixedVector<MemberId, members_max> lost;
+    bool may_lead = true;  ///< false: this node hears no member, or its lease has ended
+
+    friend bool operator==(const Contacts&, const Contacts&) = default;
 };
 
 }  // namespace inquest

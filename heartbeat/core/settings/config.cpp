@@ -82,8 +82,7 @@ void check_name(std::string_view name, std::string where, Findings& findings) {
     std::string what = name.size() > name_length_max
                            ? "is longer than " + std::to_string(name_length_max) + " characters"
                            : in_quotes(name) + " is no name";
-    findings.error(std::move(where), std::move(what),
-                   "use 1 to 63 of a-z, 0-9 and -, beginning with a letter");
+    findings.error(std::move(where), std::move(what), name_rule);
 }
 
 /// Names or ids that an earlier entry of the same list has: `take` says which entry that was.
@@ -462,5 +461,7 @@ std::vector<Problem> problems(const ClusterConfig& cluster) {
     for (Problem& problem : fence_problems(cluster)) all.push_back(std::move(problem));
     return all;
 }
+
+bool is_valid_name(std::string_view name) { return is_name(name); }
 
 }  // namespace inquest

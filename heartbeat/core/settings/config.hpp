@@ -32,6 +32,9 @@ struct Timing {
     /// The column `fast`.
     static constexpr Timing fast() { return {10ms, 40ms, 400ms, 10s, 2s, 1s, 5s, 500ms, 50ms}; }
 
+    /// `inquest init` founds with these: a restart of a host's networking takes up to 10 s.
+    static constexpr Timing founding() { return {.condemn_after = 10s}; }
+
     /// Waking later than this is a stall: evidence that came meanwhile may be missing.
     constexpr Duration stall_limit() const { return beat_interval / 2; }
 
@@ -124,5 +127,9 @@ std::vector<Problem> problems(const ClusterConfig& cluster);
 
 /// Members that vote.
 int voters(const ClusterConfig& cluster);
+
+/// Is it fit to name a cluster, a node or a path?
+bool is_valid_name(std::string_view name);
+inline constexpr const char* name_rule = "use 1 to 63 of a-z, 0-9 and -, beginning with a letter";
 
 }  // namespace inquest

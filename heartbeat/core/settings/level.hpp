@@ -8,7 +8,9 @@
 //   level  since   what changed
 //       0  0.1     the first release; its members tell no level
 //       1  0.2     a boot belongs to a machine; VMs are known by their disks, and a storage cut
-//                  frees those alone whose disks it covers; a VM's definition follows its owner
+//                  frees those alone whose disks it covers; a VM's definition follows its owner;
+//                  a condemnation has a cause; fence.window counts by the coordinator's stopwatch;
+//                  addresses change; a VM has a shutdown timeout
 #pragma once
 
 #include <cstdint>

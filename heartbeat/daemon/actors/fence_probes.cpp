@@ -114,4 +114,9 @@ void FenceProbes::arm() {
     timer_.set(next);
 }
 
+agreement::Power power_of(bool answers, const std::string& said) {
+    if (answers && said == wire::status_on) return agreement::Power::on;
+    return answers && said == wire::status_off ? agreement::Power::off : agreement::Power::unknown;
+}
+
 }  // namespace inquest::daemon

@@ -32,6 +32,9 @@ struct Fenceability {
     bool asked = false;         ///< and has not answered yet
 };
 
+/// The power state in the answer to a probe.
+agreement::Power power_of(bool answers, const std::string& said);
+
 class FenceProbes {
  public:
     /// A device has answered.

@@ -7,6 +7,7 @@
 
 #include "heartbeat/agreement/fencing.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/wire/fence_line.hpp"
@@ -86,10 +87,5 @@ class Fencing {
     std::uint64_t last_number_ = 0;
     std::string trouble_;
 };
-
-inline bool may_ask(const FenceDevice& device, MemberId self) {
-    return device.run_by.empty() ||
-           std::find(device.run_by.begin(), device.run_by.end(), self) != device.run_by.end();
-}
 
 }  // namespace inquest::daemon

@@ -48,7 +48,11 @@ void Guarding::came() {
 }
 
 void Guarding::left(const std::string& why) {
-    journal_.say(Level::error, fmt::format("guard: {}: what runs on this node is not known", why));
+    if (presence_ && presence_->guests == RunningVms::none)
+        journal_.say(Level::notice, fmt::format("guard: {}, and had no guests", why));
+    else
+        journal_.say(Level::error,
+                     fmt::format("guard: {}: what runs on this node is not known", why));
     presence_.reset();
     fitness_.reset();
     timer_.set(never);
@@ -123,6 +127,7 @@ void Guarding::tell_duty() {
     wire::Duty duty = guests::duty_of(*state, here_, digests_);
     duty.lease = lease;
     duty.heard = hooks_.heard();
+    duty.vote_needed = hooks_.vote_needed();
     duty.failures_heard = hooks_.failures_heard();
     for (wire::VmDuty& vm : duty.vms) {
         const auto word = overridden_.find(vm.uuid);

@@ -41,6 +41,7 @@ class Guarding {
         std::function<void(const wire::DefinitionProposal&)> proposed;
         /// The questions and answers of the other nodes' guards.
         std::function<wire::DiskNews()> heard;
+        std::function<bool()> vote_needed;
     };
 
     /// Throws Failure where the socket cannot be made. `lease_length` is that of the longest lease

@@ -66,6 +66,14 @@ void check_bus(const Knowledge& k, ordered_json& checks) {
     }
 }
 
+bool bus_is_up(const Knowledge& k) {
+    if (k.membership.runner() == nullptr) return false;
+    const auto links = k.membership.runner()->links();
+    return std::any_of(links.begin(), links.end(), [](const bus::LinkState& link) {
+        return link.carrying == bus::Carrying::up;
+    });
+}
+
 void check_peers(const NodeReport& report, ordered_json& checks) {
     for (const PeerReport& peer : report.peers) {
         if (peer.has_twin)
@@ -166,12 +174,13 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
                   "see `inquest explain self`"));
         return;
     }
+    const bool is_trusted = !enforcing.watchdog() || enforcing.watchdog()->trusted == Trusted::yes;
     checks.push_back(check(
-        "watchdog", enforcing.doubt().empty() ? "ok" : "warning",
+        "watchdog", is_trusted ? "ok" : "warning",
         fmt::format("{}: resets this machine within {} of its last lease{}", enforcing.device(),
                     phrase(report.reset_within),
                     enforcing.doubt().empty() ? "" : "; " + enforcing.doubt()),
-        enforcing.doubt().empty()
+        is_trusted
             ? ""
             : "name a hardware watchdog, or say in `trusted_because` of node.toml why its reset "
               "can be relied on"));
@@ -201,7 +210,13 @@ void check_takeover(const Knowledge& k, ordered_json& checks) {
     for (const AgreedMember& member : state.members) {
         if (!member.self_fencing) continue;
         if (!proves_itself(member)) {
-            waits.push_back(member.name + " never");
+            const auto& levels = member.fence.levels;
+            if (std::none_of(levels.begin(), levels.end(), has_device))
+                checks.push_back(
+                    check("failover of " + member.name, "warning",
+                          "its guests never start elsewhere by themselves: no fence device and no "
+                          "reset proves it off",
+                          "give it a fence device, or a trusted watchdog and the level `self`"));
             continue;
         }
         const Duration wait =
@@ -354,8 +369,11 @@ std::string doctor_reply(const Knowledge& k) {
     check_releases(k, checks);
     check_guard(k, checks);
     if (report.isolated) {
-        checks.push_back(check("hearing", "warning", "this node hears nobody on any path",
-                               "look at its links and switches: `inquest explain self`"));
+        checks.push_back(check(
+            "hearing", "warning", "this node hears nobody on any path",
+            bus_is_up(k)
+                ? "the bus gets through, so let the firewall pass the heartbeats too (UDP 7740)"
+                : "look at its links and switches: `inquest explain self`"));
     } else if (!report.quorate) {
         checks.push_back(check("quorum", "warning", "this node has no quorum",
                                "see who does not hear whom: `inquest status --matrix`"));

@@ -161,4 +161,18 @@ std::vector<Finding> link_findings(const Knowledge& k) {
     return found;
 }
 
+nlohmann::ordered_json shared_paths(const Knowledge& k) {
+    const std::vector<netmon::PathOnLink> paths = paths_on_links(k);
+    auto all = nlohmann::ordered_json::array();
+    for (const auto& found : {netmon::findings(k.links.table(), paths),
+                              netmon::findings_of_ways(k.links.table(), paths, k.links.ways())}) {
+        for (const Finding& finding : found) {
+            if (finding.joins_paths)
+                all.push_back(
+                    {{"name", finding.name}, {"what", finding.what}, {"remedy", finding.remedy}});
+        }
+    }
+    return all;
+}
+
 }  // namespace inquest::daemon

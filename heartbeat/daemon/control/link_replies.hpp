@@ -27,4 +27,7 @@ nlohmann::ordered_json way_to(const Knowledge& knowledge, PathId path, const std
 /// What somebody should look after, before it costs a path; without a remedy: a bond that is well.
 std::vector<netmon::Finding> link_findings(const Knowledge& knowledge);
 
+/// For `status`: the findings that make two paths worth one.
+nlohmann::ordered_json shared_paths(const Knowledge& k);
+
 }  // namespace inquest::daemon

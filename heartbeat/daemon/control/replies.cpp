@@ -79,8 +79,10 @@ ordered_json condemned(MemberId id, const Knowledge& k) {
     return {{"entry", stands.index},
             {"incarnation", stands.incarnation.value},
             {"time", endings::wall_phrase(endings::Wall(since_1970))},
+            {"cause", stands.wished_by.empty() ? word(stands.cause) : "person"},
             {"silence_ms", ms(stands.silence)},
             {"witnesses", names_of(stands.witnesses, k)},
+            {"attempts", stands.attempts},
             {"held", stands.hold != Hold::none},
             {"fencing", fence_headline(k.membership.runner()->agreement().state(), *member)},
             {"receipt", stands.receipt == Receipt::none ? "" : word(stands.receipt)},
@@ -251,7 +253,21 @@ ordered_json tree(const Explanation& explanation, const Knowledge& k) {
     return json;
 }
 
+const Tombstone* tombstone_of(const std::string& name, const Knowledge& k) {
+    if (!k.membership.follows_ledger()) return nullptr;
+    const std::vector<Tombstone>& all = k.membership.runner()->agreement().state().tombstones;
+    const auto found = std::find_if(all.rbegin(), all.rend(),
+                                    [&](const Tombstone& gone) { return gone.name == name; });
+    return found == all.rend() ? nullptr : &*found;
+}
+
 std::string no_such_node(const std::string& name, const Knowledge& k) {
+    if (const Tombstone* gone = tombstone_of(name, k))
+        return wire::to_text(wire::ErrorReply{
+            {name + " is no member",
+             fmt::format("it was removed from the cluster by entry {}", gone->index),
+             fmt::format("see `inquest history {}`; `inquest invite` adds it again", name)},
+            wire::Exit::usage});
     std::string known;
     for (const MemberConfig& member : k.config.cluster.members) {
         known += (known.empty() ? "" : ", ") + member.name;
@@ -409,6 +425,7 @@ std::string status_reply(const Knowledge& k) {
                  {"flapping", flapping(k)},
                  {"matrix", matrix(report, k)},
                  {"vms", vms_of_status(k)},
+                 {"shared_paths", shared_paths(k)},
                  {"fence", fence(k)},
                  {"fenceable", fenceable(k)}});
 }

@@ -44,8 +44,7 @@ ordered_json failures(const ClusterState& state, const GuardedVm& vm) {
     ordered_json all = ordered_json::array();
     for (const VmFailure& failure : vm.failures) {
         const std::chrono::seconds since_1970(failure.wall_seconds);
-        const bool crashed = failure.what == VmFailure::What::crashed;
-        all.push_back({{"what", crashed ? "crashed" : "start-failed"},
+        all.push_back({{"what", word(failure.what)},
                        {"node", name_of(state, failure.member)},
                        {"epoch", failure.epoch},
                        {"why", failure.why},
@@ -102,6 +101,8 @@ ordered_json vm(const guests::VmPicture& picture, const wire::Fitness* fitness,
             {"restarts", settings.restarts.most},
             {"window_ms", ms(settings.restarts.window)},
             {"probes", settings.probes},
+            {"shutdown_timeout_ms", ms(settings.shutdown_timeout)},
+            {"last_stop", vm.last_stop},
             {"memory_mib", settings.memory_mib},
             {"vcpus", settings.vcpus},
             {"domain", fmt::format("{:016x}", settings.definition.digest())},
@@ -146,7 +147,8 @@ ordered_json vms_of_status(const Knowledge& k) {
         all.push_back({{"name", one.name},
                        {"owner", owner(*state, one)},
                        {"epoch", one.epoch},
-                       {"state", standing.state}});
+                       {"state", standing.state},
+                       {"why", standing.why}});
     }
     return all;
 }

@@ -46,8 +46,9 @@ agreement::Settings settings_of(const Identity& identity, const Timing& timing) 
                      MachineId(identity.machine)};
     const bool fast = timing.path_limit < 100ms;
     settings.ledger.append_interval = fast ? 50ms : 100ms;
-    settings.ledger.election_min = fast ? 150ms : 400ms;
-    settings.ledger.election_max = fast ? 300ms : 800ms;
+    settings.ledger.election_min =
+        fast ? Duration(150ms) : std::clamp<Duration>(timing.path_limit / 2, 400ms, 2s);
+    settings.ledger.election_max = 2 * settings.ledger.election_min;
     return settings;
 }
 

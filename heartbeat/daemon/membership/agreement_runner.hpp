@@ -98,6 +98,9 @@ class AgreementRunner final : private bus::Sink {
 
     /// What this node's core would have decided, from what it knows now.
     void move(const Proposals& proposals) { step(proposals); }
+    void follow(const Contacts& contacts) {
+        if (contacts != agreement_.contacts()) step(contacts);
+    }
 
     /// What this node says of itself, as soon as the others can hear it.
     void show(const std::optional<Watchdog>& watchdog, RunningVms guests) {
@@ -165,6 +168,7 @@ class AgreementRunner final : private bus::Sink {
     void carry(const agreement::Unreadable& unreadable);
     void carry(const agreement::Outdated& outdated);
     void carry(const agreement::FenceRequest& order);
+    void carry(const agreement::PowerQuery& query);
     void carry(const agreement::DropFence& drop) { fencing_.drop(drop.id); }
 
     void know(const config::HostConfig& config);

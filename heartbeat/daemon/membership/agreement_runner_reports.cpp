@@ -22,6 +22,16 @@ void AgreementRunner::pass_on(const Fenceability& seen) {
         if (member.id != identity_.self) bus_->send(member.id, bus::Kind::sight, body);
     }
     judge_fencing();
+    step(agreement::PowerResult{seen.device.name, seen.target,
+                                power_of(seen.ready.value_or(false), seen.why)});
+}
+
+void AgreementRunner::carry(const agreement::PowerQuery& query) {
+    fencing_.probe(query.device, query.target, query.node,
+                   [this, device = query.device.name, target = query.target](
+                       bool answers, const std::string& said) {
+                       step(agreement::PowerResult{device, target, power_of(answers, said)});
+                   });
 }
 
 /// VMs that the node had may run elsewhere by now, on the disks that it could write again.
@@ -75,6 +85,7 @@ void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) 
     step(guests::hypervisor_seen(presence, leased));
     reports_.take(presence);
     reports_.press(agreement_.state());
+    reports_.hand_over(agreement_.state(), agreement_.vm_hosts(), read_clocks().now);
     tell_vms(presence ? presence->news : wire::DiskNews());
 }
 

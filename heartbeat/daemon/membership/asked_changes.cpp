@@ -30,16 +30,9 @@ class Translator {
                             .role = change.role,
                             .may_vote = change.vote};
         for (const auto& [path, written] : change.addresses) {
-            const auto place = place_of(path);
-            if (!place) return refused("there is no path " + path, "see `inquest config show`");
-            const auto address = config::parse_address(written);
-            if (!address)
-                return refused(fmt::format("{} on {}: {}", written, path, address.error().what),
-                               address.error().remedy);
-            if (const auto problem = config::misfit(*address, state_.paths[place->value].kind))
-                return refused(fmt::format("{} on {}: {}", written, path, problem->what),
-                               problem->remedy);
-            member.addresses.push_back({*place, address->text});
+            const auto address = address_on(path, written);
+            if (!address) return tl::unexpected(address.error());
+            member.addresses.push_back(*address);
         }
         std::sort(member.addresses.begin(), member.addresses.end(),
                   [](const auto& a, const auto& b) { return a.path < b.path; });
@@ -52,6 +45,13 @@ class Translator {
         return AskedChange{Invited{std::move(member)}, secret};
     }
 
+    Answer operator()(const wire::AddressChange& change) const {
+        const auto member = member_of(change.node);
+        if (!member) return tl::unexpected(member.error());
+        const auto address = address_on(change.path, change.address);
+        if (!address) return tl::unexpected(address.error());
+        return AskedChange{AddressSet{*member, *address}, {}};
+    }
     Answer operator()(const wire::RemoveChange& change) const {
         const auto member = member_of(change.node);
         if (!member) return tl::unexpected(member.error());
@@ -197,6 +197,33 @@ class Translator {
                 .addresses = std::move(settings.addresses)};
     }
 
+    tl::expected<PathAddress, wire::Complaint> address_on(const std::string& path,
+                                                          const std::string& written) const {
+        const auto place = place_of(path);
+        if (!place) return refused("there is no path " + path, "see `inquest config show`");
+        const auto address = config::parse_address(written);
+        const auto problem =
+            address ? config::misfit(*address, state_.paths[place->value].kind) : address.error();
+        if (problem)
+            return refused(fmt::format("{} on {}: {}", written, path, problem->what),
+                           problem->remedy);
+        if (const std::string other = of_another_family(*place, address->family); !other.empty())
+            return refused(fmt::format("{} on {}: it cannot reach {}", written, path, other),
+                           "use either IPv4 or IPv6 on one path");
+        return PathAddress{*place, address->text};
+    }
+
+    /// An agreed address on that path; empty: all are of this family.
+    std::string of_another_family(PathId path, config::Family family) const {
+        for (const AgreedMember& member : state_.members) {
+            for (const PathAddress& agreed : member.addresses) {
+                const auto other = config::parse_address(agreed.address);
+                if (agreed.path == path && other && other->family != family) return agreed.address;
+            }
+        }
+        return "";
+    }
+
     std::optional<PathId> place_of(const std::string& path) const {
         const auto known =
             std::find_if(state_.paths.begin(), state_.paths.end(),
@@ -217,8 +244,8 @@ class Translator {
             return refused("there is no node " + name, "see `inquest status` for their names");
         if (member->condemnation) return member;
         return refused(name + " is not condemned",
-                       fmt::format("only a lost node is, and only while the cluster is armed: see "
-                                   "`inquest explain {}`",
+                       fmt::format("an armed cluster condemns a lost node, and an owner without a "
+                                   "lease: see `inquest explain {}`",
                                    name));
     }
 

@@ -241,6 +241,10 @@ void Membership::move(const Proposals& proposals) {
     if (runner_ != nullptr && !removed()) runner_->move(proposals);
 }
 
+void Membership::follow(const Contacts& contacts) {
+    if (runner_ != nullptr && !removed()) runner_->follow(contacts);
+}
+
 void Membership::show(const std::optional<Watchdog>& watchdog, RunningVms guests) {
     if (runner_ != nullptr && !removed()) runner_->show(watchdog, guests);
 }
@@ -354,6 +358,9 @@ std::string Membership::ask(const wire::Request& request) {
             wire::Exit::failed});
     auto sentence = sentence_of(*request.change, state, here);
     if (!sentence) return wire::to_text(wire::ErrorReply{sentence.error(), wire::Exit::failed});
+    if (auto* lifted = std::get_if<HoldLifted>(&sentence->body);
+        lifted != nullptr && state.level >= 1)
+        lifted->last_fence_age = Duration::zero();  // a person does not wait for any stopwatch
     nlohmann::ordered_json reply;
     if (const auto* invited = std::get_if<Invited>(&sentence->body))
         reply["id"] = invited->member.id.value;

@@ -87,6 +87,7 @@ class Membership {
     void meet(MemberId stranger, PathId path, const std::string& address);
     /// What this node's core would have the members decide.
     void move(const Proposals& proposals);
+    void follow(const Contacts& contacts);
     /// What this node has to say of itself: its watchdog, once it is open, and its guests.
     void show(const std::optional<Watchdog>& watchdog, RunningVms guests);
     /// Another member says that this one was removed.

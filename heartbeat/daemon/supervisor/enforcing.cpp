@@ -1,10 +1,15 @@
 #include "heartbeat/daemon/supervisor/enforcing.hpp"
 
 #include "heartbeat/core/settings/duration_text.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/watchdog_timing.hpp"
+#include "heartbeat/daemon/supervisor/holder.hpp"
 #include "heartbeat/daemon/supervisor/machine.hpp"
+#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
+#include "heartbeat/wire/guard_line.hpp"
 
 #include <fmt/format.h>
 
@@ -28,13 +33,20 @@ constexpr Duration ask_again = 30s;
 Enforcing::Enforcing(const Parts& parts)
     : supervisor_(parts.supervisor),
       journal_(parts.journal),
+      run_(parts.run),
+      lease_file_(parts.run, parts.identity),
       watchdog_mark_(parts.state / "watchdog.boot", parts.boot_id),
       guard_mark_(parts.state / "guard.boot", parts.boot_id),
       guard_was_here_(guard_mark_.is_set()),
-      guests_(guard_was_here_ ? RunningVms::unknown : RunningVms::none) {}
+      guests_(unreported()) {
+    if (!guard_was_here_) files::write_private(run_ / wire::guard_idle_file, "");
+}
 
 void Enforcing::consider(const Node& node, const config::HostConfig& config, Armed armed,
                          Instant now) {
+    // The holder stops feeding when it is called, so the call waits for the first wake.
+    if (!std::exchange(has_called_, true)) call_holder();
+    if (holder_.is_there()) return;
     const bool is_wanted = config.watchdog && armed == Armed::yes && !watchdog_ && !leaving_;
     if (!is_wanted && !watchdog_) trouble_.clear();
     if (!is_wanted || now < ask_at_) return;
@@ -51,26 +63,36 @@ void Enforcing::consider(const Node& node, const config::HostConfig& config, Arm
     if (!supervisor_.ask(order)) trouble_ = "the keeper does not answer";
 }
 
-std::optional<WatchdogOpened> Enforcing::take_news() {
-    auto news = supervisor_.take();
-    if (!news) return std::nullopt;
-    if (const auto* refused = std::get_if<wire::WatchdogRefused>(&news->told)) {
-        if (trouble_ != refused->why)
+void Enforcing::call_holder() {
+    holder_ = SupervisorLine(service::connected_socket(run_ / holder_socket));
+}
+
+void Enforcing::hear_supervisor() {
+    while (const auto news = supervisor_.take()) {
+        const auto* refused = std::get_if<wire::WatchdogRefused>(&news->told);
+        if (refused == nullptr) {
+            // The holder of a daemon that has left disarms by itself.
+            if (!leaving_) call_holder();
+        } else if (std::exchange(trouble_, refused->why) != refused->why) {
             journal_.say(Level::error, "no watchdog, so no guarded VM: " + refused->why);
-        trouble_ = refused->why;
-        return std::nullopt;
+        }
     }
+}
+
+std::optional<WatchdogOpened> Enforcing::take_news() {
+    if (watchdog_ || !holder_.is_there()) return std::nullopt;
+    auto news = holder_.take();
+    if (!news && holder_.has_ended()) holder_ = SupervisorLine(Descriptor());
+    if (!news) return std::nullopt;
     if (!news->fd.is_open()) {
-        trouble_ = "the keeper could not hand it over: too many files are open";
+        trouble_ = "the holder could not hand it over: too many files are open";
         return std::nullopt;
     }
     fd_ = std::move(news->fd);
     // A daemon between must not make this thread wait.
     ::fcntl(fd_.get(), F_SETFL, ::fcntl(fd_.get(), F_GETFL) | O_NONBLOCK);
     accept(std::get<wire::WatchdogIsOpen>(news->told));
-    if (!leaving_) return WatchdogOpened{feed_interval(timeout_), watchdog_->reset_within};
-    if (guests_ == RunningVms::none) close();
-    return std::nullopt;
+    return WatchdogOpened{feed_interval(timeout_), watchdog_->reset_within};
 }
 
 /// What it is worth is as it was opened, whatever the files say by now.
@@ -95,8 +117,9 @@ void Enforcing::accept(const wire::WatchdogIsOpen& open) {
     if (!doubt_.empty())
         journal_.say(Level::warning,
                      fmt::format("{}: {}", doubt_,
-                                 is_trusted ? "trusted all the same: " + open.trusted_because
+                                 is_trusted ? "trusted because: " + open.trusted_because
                                             : "its reset proves nothing to the others"));
+    if (!doubt_.empty() && is_trusted) doubt_ += "; trusted because: " + open.trusted_because;
 }
 
 void Enforcing::start_feeder() {
@@ -128,6 +151,9 @@ void Enforcing::feed() {
 /// The mark is there before anybody relies on this guard: the first word of a boot waits for a
 /// disk.
 std::optional<std::string> Enforcing::guard_says(RunningVms guests) {
+    // A guard of release 0.1 does not know the file.
+    if (!guard_was_here_ || (guests == RunningVms::some && guests_ != guests))
+        files::remove_own_file(run_ / wire::guard_idle_file);
     if (!guard_was_here_) {
         if (auto problem = guard_mark_.set()) {
             guests_ = RunningVms::unknown;
@@ -135,29 +161,42 @@ std::optional<std::string> Enforcing::guard_says(RunningVms guests) {
         }
         guard_was_here_ = true;
     }
-    guests_ = guests;
+    guests_ = guests == RunningVms::unknown ? unreported() : guests;
     return std::nullopt;
 }
 
-/// An answer that is still on its way is dealt with when it comes.
-void Enforcing::leave() {
+RunningVms Enforcing::unreported() const {
+    return !guard_was_here_ || is_marked_idle(run_) ? RunningVms::none : RunningVms::unknown;
+}
+
+void Enforcing::leave(bool owns_vms, Duration lease_left) {
     leaving_ = true;
-    if (!watchdog_) return;
-    if (guests_ == RunningVms::none) return close();
-    journal_.say(Level::error,
-                 fmt::format("guarded VMs may run here (guests: {}): the watchdog stays armed, and "
-                             "resets this machine within {}",
-                             word(guests_), text(watchdog_->reset_within)));
+    if (!watchdog_) {
+        holder_ = SupervisorLine(Descriptor());
+        return;
+    }
+    if (unreported() == RunningVms::none || (guests_ == RunningVms::none && !owns_vms))
+        return close();
+    if (feeder_) feeder_->settle(timeout_);
+    journal_.say(
+        Level::warning,
+        fmt::format("guarded VMs may run here (guests: {}): the watchdog stays armed; they end "
+                    "with the lease, in {}, unless inquestd is back by then",
+                    word(guests_), phrase(lease_left)));
 }
 
 void Enforcing::close() {
     if (feeder_ && !feeder_->settle(timeout_))
         journal_.say(Level::error, "the BMC does not answer: its watchdog may reset this machine");
     feeder_.reset();
+    // systemd may stop watchdog-mux next, so the daemon waits until the holder has disarmed.
+    if (!holder_.ask(wire::CloseWatchdog{}) || !holder_.has_ended(timeout_ / 2)) {
+        watchdog::close_watchdog(fd_);
+        watchdog_mark_.clear();
+    }
     fd_.close();
     watchdog_.reset();
     device_.clear();
-    static_cast<void>(supervisor_.ask(wire::CloseWatchdog{}));
 }
 
 }  // namespace inquest::daemon

@@ -1,6 +1,6 @@
 // This node's watchdog and its guests, between the core, the supervisor and the guard.
 //
-//   armed, and a lease is held ──> the supervisor opens the watchdog ──> the core; the ledger
+//   armed, and a lease is held ──> the supervisor opens the watchdog ──> the holder ──> the core
 //   the core: FeedWatchdog ──────> one byte to the device; a thread of its own waits for a BMC
 //   the guard: what runs ────────> the core
 //
@@ -14,6 +14,7 @@
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/daemon/host/boot_mark.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/daemon/supervisor/lease_file.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 #include "heartbeat/watchdog/feeder.hpp"
 
@@ -30,19 +31,25 @@ class Enforcing {
         Journal& journal;
         std::filesystem::path state;
         std::string boot_id;
+        std::filesystem::path run;
+        Identity identity;
     };
     explicit Enforcing(const Parts& parts);
 
     /// Asks for the watchdog as soon as it is wanted and may be fed.
     void consider(const Node& node, const config::HostConfig& config, Armed armed, Instant now);
-    /// What the supervisor has answered, if anything: what the core is to be told.
+    /// Reads the supervisor's answers.
+    void hear_supervisor();
+    /// The event for the core, once the holder has handed the watchdog over.
     std::optional<WatchdogOpened> take_news();
     void feed();
+    const LeaseFile& lease_file() const { return lease_file_; }
     /// A guard says what runs, or has gone. Error: why that cannot be noted; then it is not known.
     std::optional<std::string> guard_says(RunningVms guests);
-    void guard_left() { guests_ = RunningVms::unknown; }
+    void guard_left() { guests_ = unreported(); }
     /// The daemon leaves, or takes no part any more: a watchdog that nobody needs is switched off.
-    void leave();
+    /// `owns_vms`: the guard may be about to start one.
+    void leave(bool owns_vms, Duration lease_left);
 
     RunningVms guests() const { return guests_; }
     /// What this boot says of itself to the others; nothing while no watchdog is open.
@@ -51,17 +58,22 @@ class Enforcing {
     const std::string& device() const { return device_; }
     /// Why there is none, for a person; empty where nothing is wrong.
     const std::string& trouble() const { return trouble_; }
-    /// Why its reset proves nothing to the others; empty where it does.
+    /// Why its reset is in doubt, with a person's reason to trust it; empty where it is not.
     const std::string& doubt() const { return doubt_; }
 
  private:
     void accept(const wire::WatchdogIsOpen& open);
+    RunningVms unreported() const;
+    void call_holder();
     void start_feeder();
     int feed_error();
     void close();
 
     SupervisorLine& supervisor_;
     Journal& journal_;
+    std::filesystem::path run_;
+    LeaseFile lease_file_;
+    SupervisorLine holder_{Descriptor()};
     BootMark watchdog_mark_;
     BootMark guard_mark_;
     bool guard_was_here_;  ///< in this boot; the mark says so
@@ -75,6 +87,7 @@ class Enforcing {
     std::string doubt_;
     Instant ask_at_{};      ///< not before
     bool starves_ = false;  ///< the last feed did not get through
+    bool has_called_ = false;
     bool leaving_ = false;
 };
 

@@ -3,9 +3,11 @@
 #include "heartbeat/daemon/host/boot_mark.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
+#include "heartbeat/daemon/supervisor/holder.hpp"
 #include "heartbeat/paths/socket_path.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
+#include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
 #include "heartbeat/wire/last_will.hpp"
@@ -37,6 +39,7 @@ using namespace std::chrono_literals;
 
 /// The kernel keeps 15 letters. Whoever looks for inquestd finds the daemon.
 constexpr const char* supervisor_name = "inquest-keeper";
+constexpr const char* holder_name = "inquest-holder";
 constexpr const char* daemon_name = "inquestd";
 
 /// A daemon that dies and is not excused is started again after this: it may die at once.
@@ -52,7 +55,7 @@ struct Way {
 
 class Supervisor {
  public:
-    explicit Supervisor(const DaemonMain& daemon);
+    Supervisor(const DaemonMain& daemon, std::filesystem::path run);
 
     int run();
 
@@ -67,14 +70,14 @@ class Supervisor {
     void wait_for_something() const;
     void hear_daemon();
     void take(wire::LastWillMessage& last_will);
-    void obey(const wire::WatchdogOrder& order);
-    void open_watchdog(const wire::OpenWatchdog& order);
-    void tell_of_watchdog(const wire::WatchdogNews& news);
+    wire::WatchdogNews open_watchdog(const wire::OpenWatchdog& order);
+    std::string start_holder(watchdog::WatchdogDevice& device, const BootMark& mark);
     void speak();
     void send(const Beat& beat);
     void say(const std::string& text) const;
 
     const DaemonMain& daemon_;
+    std::filesystem::path run_;
     sigset_t mask_before_{};
     Descriptor signals_;
     Descriptor line_;
@@ -86,12 +89,11 @@ class Supervisor {
     SupervisorBeats supervisor_;
     std::optional<wire::Keyring> keyring_;
     std::vector<Way> ways_;
-    std::optional<watchdog::WatchdogDevice> watchdog_;  ///< open, for the life of this boot
-    std::optional<BootMark> watchdog_mark_;
     std::array<std::byte, wire::beat_bytes_max> bytes_{};
 };
 
-Supervisor::Supervisor(const DaemonMain& daemon) : daemon_(daemon) {
+Supervisor::Supervisor(const DaemonMain& daemon, std::filesystem::path run)
+    : daemon_(daemon), run_(std::move(run)) {
     sigset_t mask;
     ::sigemptyset(&mask);
     for (const int signal : {SIGCHLD, SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGABRT})
@@ -138,7 +140,6 @@ std::optional<int> Supervisor::start() {
         say(fmt::format("inquestd cannot be started: {}: tried again", std::strerror(errno)));
     else
         child_ = child;
-    if (child_ != 0 && watchdog_) tell_of_watchdog(watchdog_->told);
     return std::nullopt;
 }
 
@@ -151,7 +152,6 @@ int Supervisor::be_the_daemon(pid_t supervisor, Descriptor line) {
     line_.close();
     ways_.clear();
     keyring_.reset();
-    watchdog_.reset();
     ::sigprocmask(SIG_SETMASK, &mask_before_, nullptr);
     return daemon_(std::move(line));
 }
@@ -168,7 +168,8 @@ void Supervisor::hear_daemon() {
         }
         const auto message = std::span(bytes).first(static_cast<std::size_t>(length));
         if (const auto order = wire::decode_watchdog_order(message)) {
-            obey(*order);
+            if (const auto* open = std::get_if<wire::OpenWatchdog>(&*order))
+                service::send(line_.get(), wire::encode(open_watchdog(*open)));
             continue;
         }
         auto read = wire::decode_last_will(message);
@@ -203,53 +204,40 @@ void Supervisor::take(wire::LastWillMessage& last_will) {
 
 // ---- The watchdog -------------------------------------------------------------------------------
 
-void Supervisor::obey(const wire::WatchdogOrder& order) {
-    if (const auto* open = std::get_if<wire::OpenWatchdog>(&order)) return open_watchdog(*open);
-    if (!watchdog_) return;
-    watchdog::close_watchdog(watchdog_->fd);
-    watchdog_.reset();
-    watchdog_mark_->clear();
-}
-
-/// The previous supervisor has died with it open: opening it once more would feed it, and nobody
-/// has allowed that.
-void Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
-    if (watchdog_) return tell_of_watchdog(watchdog_->told);
+/// Where a holder has died with it open, opening it again would be a feed without a lease.
+wire::WatchdogNews Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
     const BootMark mark(order.mark, order.boot_id);
-    if (mark.is_set()) {
-        return tell_of_watchdog(wire::WatchdogRefused{
-            "it was opened before in this boot, and whoever had it has died: reboot"});
-    }
-    if (const auto problem = mark.set()) return tell_of_watchdog(wire::WatchdogRefused{*problem});
+    if (mark.is_set())
+        return wire::WatchdogRefused{
+            "it was opened before in this boot, and its holder has died: reboot"};
+    if (const auto problem = mark.set()) return wire::WatchdogRefused{*problem};
     auto opened = watchdog::open_watchdog(order);
-    if (!opened) {
-        mark.clear();
-        return tell_of_watchdog(wire::WatchdogRefused{opened.error()});
-    }
-    watchdog_mark_ = mark;
-    watchdog_ = std::move(*opened);
-    tell_of_watchdog(watchdog_->told);
+    const std::string problem = opened ? start_holder(*opened, mark) : opened.error();
+    if (problem.empty()) return opened->told;
+    if (opened) watchdog::close_watchdog(opened->fd);
+    ::unlink((run_ / holder_socket).c_str());
+    mark.clear();
+    return wire::WatchdogRefused{problem};
 }
 
-void Supervisor::tell_of_watchdog(const wire::WatchdogNews& news) {
-    wire::Bytes bytes = wire::encode(news);
-    iovec part{bytes.data(), bytes.size()};
-    alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> extra{};
-    msghdr message{};
-    message.msg_iov = &part;
-    message.msg_iovlen = 1;
-    if (std::holds_alternative<wire::WatchdogIsOpen>(news)) {
-        message.msg_control = extra.data();
-        message.msg_controllen = extra.size();
-        cmsghdr* const header = CMSG_FIRSTHDR(&message);
-        header->cmsg_level = SOL_SOCKET;
-        header->cmsg_type = SCM_RIGHTS;
-        header->cmsg_len = CMSG_LEN(sizeof(int));
-        const int fd = watchdog_->fd.get();
-        std::memcpy(CMSG_DATA(header), &fd, sizeof fd);
+/// Returns the error, if any. The holder keeps nothing of the supervisor but its blocked signals.
+std::string Supervisor::start_holder(watchdog::WatchdogDevice& device, const BootMark& mark) {
+    Descriptor listening;
+    try {
+        listening = service::listening_socket(run_ / holder_socket, daemon_name);
+    } catch (const service::Failure& failure) {
+        return failure.what();
     }
-    if (::sendmsg(line_.get(), &message, MSG_DONTWAIT | MSG_NOSIGNAL) < 0)
-        say(fmt::format("the watchdog cannot be handed over: {}", std::strerror(errno)));
+    const pid_t holder = ::fork();
+    if (holder != 0) return holder > 0 ? "" : fmt::format("fork: {}", std::strerror(errno));
+    ::setsid();
+    ::prctl(PR_SET_NAME, holder_name);
+    line_.close();
+    ways_.clear();
+    keyring_.reset();
+    take_supervisor_privileges();
+    hold({std::move(device), mark, run_, std::move(listening), std::move(signals_)});
+    ::_exit(0);
 }
 
 std::optional<int> Supervisor::has_ended(int status) {
@@ -257,8 +245,9 @@ std::optional<int> Supervisor::has_ended(int status) {
     const Instant now = read_clocks().now;
     if (WIFEXITED(status)) {
         const int code = WEXITSTATUS(status);
-        if (ending_ || code == 0 || !watchdog_) return code;
-        // With its end nobody could feed the watchdog any more: the next daemon may.
+        const bool is_held = ::access((run_ / holder_socket).c_str(), F_OK) == 0;
+        if (ending_ || code == 0 || !has_spoken_ || !is_held) return code;
+        // The holder feeds only until the lease ends.
         start_at_ = now + restart_pause;
         say(fmt::format("inquestd has ended with {}: started again, since the watchdog is open",
                         code));
@@ -315,7 +304,10 @@ std::optional<int> Supervisor::hear_signals() {
 std::optional<int> Supervisor::pass_on(int signal) {
     if (signal == SIGCHLD) {
         int status = 0;
-        if (child_ == 0 || ::waitpid(child_, &status, WNOHANG) != child_) return std::nullopt;
+        pid_t ended = 0;
+        // Its other children are holders.
+        while ((ended = ::waitpid(-1, &status, WNOHANG)) > 0 && ended != child_) continue;
+        if (ended <= 0) return std::nullopt;
         hear_daemon();
         return has_ended(status);
     }
@@ -360,6 +352,8 @@ void Supervisor::say(const std::string& text) const {
 
 }  // namespace
 
-int keep(const DaemonMain& daemon) { return Supervisor(daemon).run(); }
+int keep(const std::filesystem::path& run, const DaemonMain& daemon) {
+    return Supervisor(daemon, run).run();
+}
 
 }  // namespace inquest::daemon

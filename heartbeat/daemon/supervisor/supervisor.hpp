@@ -11,6 +11,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 
+#include <filesystem>
 #include <functional>
 
 namespace inquest::daemon {
@@ -21,6 +22,6 @@ using DaemonMain = std::function<int(Descriptor line)>;
 
 /// Returns twice: in the child what `daemon` has returned, and in the supervisor, when all is over,
 /// the exit code of the last child; each of the two ends with it. Pre: this process has one thread.
-int keep(const DaemonMain& daemon);
+int keep(const std::filesystem::path& run, const DaemonMain& daemon);
 
 }  // namespace inquest::daemon

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <poll.h>
 #include <sys/socket.h>
 
 namespace inquest::daemon {
@@ -76,6 +77,30 @@ std::optional<SupervisorLine::News> SupervisorLine::take() {
         wire::decode_watchdog_news(std::span(bytes).first(static_cast<std::size_t>(length)));
     if (!told) return std::nullopt;
     return News{std::move(*told), std::move(fd)};
+}
+
+bool SupervisorLine::has_ended(Duration patience) const {
+    pollfd line{line_.get(), 0, 0};
+    return ::poll(&line, 1, static_cast<int>(patience / std::chrono::milliseconds(1))) == 1;
+}
+
+bool hand_over(const Descriptor& line, const wire::WatchdogIsOpen& news,
+               const Descriptor& watchdog) {
+    wire::Bytes bytes = wire::encode(wire::WatchdogNews(news));
+    iovec part{bytes.data(), bytes.size()};
+    alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> extra{};
+    msghdr message{};
+    message.msg_iov = &part;
+    message.msg_iovlen = 1;
+    message.msg_control = extra.data();
+    message.msg_controllen = extra.size();
+    cmsghdr* const header = CMSG_FIRSTHDR(&message);
+    header->cmsg_level = SOL_SOCKET;
+    header->cmsg_type = SCM_RIGHTS;
+    header->cmsg_len = CMSG_LEN(sizeof(int));
+    const int fd = watchdog.get();
+    std::memcpy(CMSG_DATA(header), &fd, sizeof fd);
+    return ::sendmsg(line.get(), &message, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
 }
 
 }  // namespace inquest::daemon

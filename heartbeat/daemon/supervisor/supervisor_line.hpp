@@ -1,5 +1,5 @@
-// The daemon's end of the line to its supervisor: there it leaves its last will, and by it it gets
-// the watchdog.
+// The daemon's lines to its supervisor, where it leaves its last will, and to the holder, which
+// hands it the watchdog.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
@@ -32,6 +32,9 @@ class SupervisorLine {
 
     /// False where it was not taken.
     bool ask(const wire::WatchdogOrder& order);
+    /// Has the other end closed? Waits so long for it.
+    bool has_ended(Duration patience = {}) const;
+
     struct News {
         wire::WatchdogNews told;
         Descriptor fd;  ///< of the watchdog, where it is open
@@ -42,5 +45,9 @@ class SupervisorLine {
  private:
     Descriptor line_;
 };
+
+/// The holder's end: sends the news with the watchdog's descriptor. False where that fails.
+bool hand_over(const Descriptor& line, const wire::WatchdogIsOpen& news,
+               const Descriptor& watchdog);
 
 }  // namespace inquest::daemon

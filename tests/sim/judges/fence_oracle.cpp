@@ -107,9 +107,9 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
                            host_name(world, work.target), lately.size()));
 }
 
-/// The guard goes by the clock of day of whoever coordinates.
+/// The guard goes by the coordinator's time since boot.
 void FenceOracle::happened(const World&, const Event& event) {
-    if (event.verb == Verb::clock_step || event.verb == Verb::drift) clocks_err_ = true;
+    if (event.verb == Verb::drift) clocks_err_ = true;
 }
 
 void FenceOracle::broken(const World& world, std::string rule, std::string what) {

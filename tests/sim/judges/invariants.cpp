@@ -17,7 +17,7 @@ const std::vector<Invariant> list{
      "a node without a lease executes no guarded VM past the watchdog time", ""},
     {"heard-is-not-condemned",
      "a node heard within condemn_after by the observer, or by a member that the observer hears, "
-     "is not recorded as failed over (nor, later, fenced)",
+     "is not condemned for silence",
      ""},
     {"guests-run-again",
      "some time after all faults have ended, a quorate rest runs every VM that shall run, unless "
@@ -77,7 +77,13 @@ const std::vector<Invariant> list{
      ""},
     {"boots-have-time", "nobody is condemned who has booted less than condemn_after ago", ""},
     {"acquitted-when-heard",
-     "... and of the running members none is condemned any more, for they are heard", ""},
+     "... and of the running members none is condemned any more, for they are heard and hear the "
+     "voters",
+     ""},
+    {"leased-is-not-condemned", "an owner is condemned for want of a lease only if it has lost it",
+     ""},
+    {"powered-is-awaited", "only a node without power is condemned before condemn_after", ""},
+    {"idle-is-not-fenced", "only a person has a node switched off that owns no VM", ""},
     {"election-safety", "a term has at most one leader, and each voter gives one vote in it", ""},
     {"append-only-leader", "a leader never removes an entry of its log", ""},
     {"log-matching", "an index and a term tell the entry, and everything before it, in every log",

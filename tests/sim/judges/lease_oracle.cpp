@@ -101,7 +101,8 @@ void LeaseOracle::agreed(const World& world, std::size_t host, const agreement::
         condemned_.push_back({said->member, said->incarnation, world.now()});
         // A person waits for nothing.
         const ClusterState& state = world.host(host).scribe().agreement().state();
-        if (said->person.empty()) judge_haste(world, *said, state);
+        if (said->person.empty() && said->cause != Cause::power_off)
+            judge_haste(world, *said, state);
     }
     if (const auto* said = std::get_if<Acquitted>(&body)) ends(said->member);
     if (const auto* said = std::get_if<IncarnationBegun>(&body)) ends(said->member);
@@ -148,7 +149,13 @@ void LeaseOracle::woke(const World& world, std::size_t host) {
         known.boot = machine.life().incarnation;
         known.booted = world.now();
     }
-    if (known.run != machine.run()) known.among.clear();
+    if (known.run != machine.run()) {
+        known.among.clear();
+        known.inherited_ends = known.boot_tag == machine.boot_tag() ? known.lease_ends : Instant{};
+    }
+    const Instant local = machine.clock().since_boot(world.now());
+    known.boot_tag = machine.boot_tag();
+    known.lease_ends = local + machine.lease_remaining(world.now());
     known.run = machine.run();
     const Electorate voters = machine.scribe().agreement().told().voters;
     if (known.among.empty() || known.among.back().voters != voters) {
@@ -161,7 +168,7 @@ void LeaseOracle::woke(const World& world, std::size_t host) {
     const bool granted = std::any_of(
         known.among.begin(), known.among.end(),
         [&](const Among& among) { return has_grounds(world, host, among.voters, since); });
-    if (granted) return;
+    if (granted || local < known.inherited_ends) return;
     violations_.push_back({world.now(), "lease-is-granted",
                            fmt::format("{} holds a lease, and too few voters have heard it lately",
                                        world.cluster().members[host].name)});

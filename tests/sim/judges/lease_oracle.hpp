@@ -49,6 +49,9 @@ class LeaseOracle : public Watcher {
         std::vector<Among> among;  ///< the last one is of now
         Incarnation boot;
         Moment booted{};  ///< when that was first seen at work
+        std::uint32_t boot_tag = 0;
+        Instant lease_ends{};      ///< by its own clock, as of its last wake
+        Instant inherited_ends{};  ///< the same of the previous daemon of this boot
     };
 
     /// A condemnation that stands, from when the first member has applied it.

@@ -1,5 +1,6 @@
 #include "tests/sim/judges/run.hpp"
 
+#include "tests/sim/judges/cause_oracle.hpp"
 #include "tests/sim/judges/disk_oracle.hpp"
 #include "tests/sim/judges/expectations.hpp"
 #include "tests/sim/judges/fence_oracle.hpp"
@@ -38,9 +39,10 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     FenceOracle fences;
     OwnerOracle owners;
     DiskOracle disks;
+    CauseOracle causes;
     Expectations expectations;
-    std::vector<Watcher*> watchers{&log,    &oracle, &ledgers, &leases,      &guests,
-                                   &fences, &owners, &disks,   &expectations};
+    std::vector<Watcher*> watchers{&log,    &oracle, &ledgers, &leases, &guests,
+                                   &fences, &owners, &disks,   &causes, &expectations};
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world({scenario.cluster, scenario.outside, scenario.furniture.vms, scenario.seed,
@@ -60,7 +62,8 @@ Outcome run(const Scenario& scenario, Authentication authentication,
                     .ended = world.now()};
     for (const auto* more_of_them :
          {&ledgers.violations(), &leases.violations(), &guests.violations(), &fences.violations(),
-          &owners.violations(), &disks.violations(), &expectations.violations()}) {
+          &owners.violations(), &disks.violations(), &causes.violations(),
+          &expectations.violations()}) {
         outcome.violations.insert(outcome.violations.end(), more_of_them->begin(),
                                   more_of_them->end());
     }

@@ -77,6 +77,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::guard_crash: return who + "'s guard dies and is started again";
         case Verb::libvirt_hang:
             return who + "'s hypervisor answers nothing for " + span(event.length);
+        case Verb::shutdown: return who + " shuts down, and hands its VMs over";
         case Verb::stop: return who + "'s daemon says goodbye and ends";
         case Verb::fence_fails: return who + "'s fence device does not answer";
         case Verb::fence_lies: return who + "'s fence device lies";
@@ -112,6 +113,8 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::cut:
             return cut_means(who, whom, event.ways) +
                    (event.paths.empty() ? " on any path" : where);
+        case Verb::filter_beats: return "a firewall drops the heartbeats: " + way;
+        case Verb::filter_bus: return "a firewall drops the bus: " + way;
         case Verb::heal: return event.nodes.empty() ? "all wires and switches are well" : way;
         case Verb::switch_off: return "nothing passes on " + paths + ", its links lose carrier";
         case Verb::switch_on: return paths + " works again";

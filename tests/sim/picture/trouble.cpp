@@ -22,7 +22,7 @@ bool is_of_switch(Verb verb) { return verb == Verb::switch_off || verb == Verb::
 
 bool ends_a_daemon(Verb verb) {
     return verb == Verb::power_off || verb == Verb::hang || verb == Verb::crash ||
-           verb == Verb::stop;
+           verb == Verb::stop || verb == Verb::shutdown;
 }
 
 /// Does it set something to where it does no harm?
@@ -46,6 +46,7 @@ bool mends(const Event& event) {
         case Verb::guard_crash:
         case Verb::libvirt_hang:
         case Verb::stop:
+        case Verb::shutdown:
         case Verb::fence_fails:
         case Verb::fence_lies:
         case Verb::fence_slow:
@@ -75,6 +76,8 @@ bool mends(const Event& event) {
         case Verb::clone_confirmed:
         case Verb::disk_stall:
         case Verb::cut:
+        case Verb::filter_beats:
+        case Verb::filter_bus:
         case Verb::mtu:
         case Verb::switch_off:
         case Verb::switch_hang:
@@ -144,6 +147,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::guard_crash:
         case Verb::libvirt_hang:
         case Verb::stop:
+        case Verb::shutdown:
         case Verb::fence_fails:
         case Verb::fence_lies:
         case Verb::fence_slow:
@@ -173,6 +177,8 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::clone_confirmed:
         case Verb::disk_stall:
         case Verb::cut:
+        case Verb::filter_beats:
+        case Verb::filter_bus:
         case Verb::unplug:
         case Verb::clock_step:
         case Verb::expect:

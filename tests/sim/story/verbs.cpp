@@ -25,6 +25,9 @@ constexpr std::array entries{
           "its daemon dies; the keeper starts it again after a second"),
     there("stop", Verb::stop, Shape::nodes, "NODE...",
           "its daemon is told to stop, and says goodbye"),
+    there("shutdown", Verb::shutdown, Shape::nodes, "NODE...",
+          "systemd stops the machine: its guard hands the VMs over, its daemon stops, its power "
+          "goes"),
     there("guard-crash", Verb::guard_crash, Shape::nodes, "NODE...",
           "the guard of its guests dies; it is started again after five seconds"),
     there("libvirt-hang", Verb::libvirt_hang, Shape::nodes_length, "NODE... DURATION",
@@ -45,6 +48,10 @@ constexpr std::array entries{
     there("lag", Verb::lag, Shape::nodes_length, "NODE... DURATION",
           "its daemon is scheduled late by up to so much, at random, from now on"),
     there("cut", Verb::cut, Shape::link, "A -> B [PATH...]", "nothing passes, and nobody is told"),
+    there("filter-beats", Verb::filter_beats, Shape::link, "A -> B [PATH...]",
+          "a firewall drops the heartbeats; the bus passes"),
+    there("filter-bus", Verb::filter_bus, Shape::link, "A -> B [PATH...]",
+          "a firewall drops the bus; the heartbeats pass"),
     there("heal", Verb::heal, Shape::link_or_all, "A -> B [PATH...]",
           "undoes cut, loss, delay, duplicate, reorder, corrupt and mtu; `heal all` mends every "
           "wire, "

@@ -34,6 +34,28 @@ void draw_isolation(Dice& dice, Scenario& scenario, Duration length) {
     scenario.events.push_back(cut);
 }
 
+/// Maintenance by habit, and the ways to lose a lease without being lost.
+void draw_ordinary_day(Dice& dice, Scenario& scenario, Duration length) {
+    const std::size_t count = scenario.cluster.members.size();
+    Event event;
+    event.when = dice.between(length / 8 / 1ms, length / 2 / 1ms) * 1ms;
+    event.verb = dice.pick(std::vector{Verb::stop, Verb::shutdown, Verb::cut, Verb::filter_beats});
+    event.nodes = {dice.below(count)};
+    if (is_of_link(event.verb)) {
+        event.to = std::exchange(event.nodes, {});
+        for (std::size_t other = 0; other < count; ++other) {
+            if (other != event.to.front()) event.nodes.push_back(other);
+        }
+        event.ways = event.verb == Verb::filter_beats && dice.chance(50) ? Ways::both : Ways::one;
+        scenario.events.push_back(event);
+        return;
+    }
+    scenario.events.push_back(event);
+    event.when += dice.between(1, length / 3 / 1ms) * 1ms;
+    event.verb = Verb::start;
+    scenario.events.push_back(event);
+}
+
 }  // namespace
 
 void draw_vms(Dice& dice, Scenario& scenario, Duration length) {
@@ -48,6 +70,7 @@ void draw_vms(Dice& dice, Scenario& scenario, Duration length) {
         crash.nodes = {dice.below(scenario.cluster.members.size())};
         scenario.events.push_back(crash);
     }
+    if (dice.chance(50)) draw_ordinary_day(dice, scenario, length);
     std::stable_sort(scenario.events.begin(), scenario.events.end(),
                      [](const Event& a, const Event& b) { return a.when < b.when; });
 }

@@ -29,6 +29,9 @@ struct Due {
         command,       ///< somebody asks for something
         errands,       ///< who waits for an answer looks whether it may still come
         fence,         ///< a fence device does its work `what`
+        stopping,      ///< systemd takes the next step of a shutdown
+        stopped,       ///< and its last one
+        power_answer,  ///< a fence device reports a power state
         fence_answer,  ///< host `host` hears what came of work `what`
         farewell,      ///< host `host` is told by another member that entry `what` has removed it
     };

@@ -34,6 +34,8 @@ void Guard::power_off() {
     hypervisor_.power_off();
     reconciler_.reset();
     notes_.clear();
+    idle_ = true;
+    shuts_down_ = false;
     acts_at_ = end_of_time;
     daemon_ends();
 }
@@ -44,21 +46,29 @@ void Guard::crash(Moment now) {
     reconciler_.reset();
     reports_.clear();
     reported_.reset();
-    acts_at_ = now + guard_restart_delay;
+    acts_at_ = shuts_down_ ? end_of_time : now + guard_restart_delay;
+}
+
+void Guard::shut_down(Moment now) {
+    shuts_down_ = true;
+    if (reconciler_) reconciler_->shut_down(clocks(now));
+    acts_at_ = reconciler_ ? std::min(acts_at_, now + turn_time) : end_of_time;
 }
 
 void Guard::daemon_starts(Moment now) {
     connects_at_ = now + connect_delay;
-    acts_at_ = std::min(acts_at_, connects_at_);
+    if (!shuts_down_) acts_at_ = std::min(acts_at_, connects_at_);
 }
 
 void Guard::daemon_ends() {
+    if (reconciler_) reconciler_->lose_daemon();
     connects_at_ = end_of_time;
     reports_.clear();
     reported_.reset();
 }
 
 void Guard::hear(const wire::Duty& duty, Moment now) {
+    idle_ = false;
     reconciler_.value().hear(duty, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
@@ -88,6 +98,10 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
         looks_at_ = now;
     }
     act(now);
+    const bool ends = reconciler_->has_handed_over(clocks(now));
+    if (ends) reconciler_->lose_daemon();
+    idle_ = idle_ || reconciler_->is_idle(clocks(now));
+    if (ends) return crash(now);
     report(now);
     const Moment speaks = now < connects_at_ ? connects_at_ : reports_at_;
     const Moment next = std::min({clock_.when(reconciler_->next_step()), looks_at_, speaks});

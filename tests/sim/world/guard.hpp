@@ -27,6 +27,11 @@ class Guard {
     void set_clock(const HostClock& clock) { clock_ = clock; }
     void power_off();
     void crash(Moment now);
+    /// systemd stops the machine. The guard ends when it has handed its VMs over.
+    void shut_down(Moment now);
+    bool has_ended() const { return acts_at_ == end_of_time; }
+    /// Its mark says that no guest runs, and that none starts.
+    bool is_idle() const { return idle_; }
 
     // The line to inquestd.
     /// A daemon listens from now on. The guard connects shortly, and starts if it does not run.
@@ -53,6 +58,8 @@ class Guard {
     HostClock clock_;
     Hypervisor hypervisor_;
     std::optional<vmguard::Reconciler> reconciler_;  ///< none while the process does not run
+    bool idle_ = true;
+    bool shuts_down_ = false;
     vmguard::Notes notes_;
     vmguard::Definitions definitions_;
     Moment acts_at_ = end_of_time;  ///< or starts, while it does not run

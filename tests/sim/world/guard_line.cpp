@@ -14,6 +14,7 @@ GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
                          const wire::LeaseTold& lease) {
     const ClusterState& state = agreement.state();
+    if (guard.has_ended() && presence_) guard_left();
     for (wire::GuardReport& report : guard.take_reports()) {
         if (auto* presence = std::get_if<wire::Presence>(&report)) {
             presence_ = std::move(*presence);
@@ -42,6 +43,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const ClusterState& state,
     wire::Duty duty = guests::duty_of(state, here_, digests_);
     duty.lease = lease;
     duty.heard = view_.news_for(here_.self, lease.read.now);
+    duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
     duty.failures_heard = reports_.failures_heard();
     guard.hear(duty, now);
 }
@@ -59,8 +61,11 @@ void GuardLine::guard_left() {
 
 std::optional<HypervisorSeen> GuardLine::take_news() { return std::exchange(news_, std::nullopt); }
 
-void GuardLine::press(const ClusterState& state) {
-    if (std::exchange(pressed_index_, state.index) != state.index) reports_.press(state);
+void GuardLine::press(const agreement::Agreement& agreement, Instant now) {
+    const ClusterState& state = agreement.state();
+    if (std::exchange(pressed_index_, state.index) == state.index) return;
+    reports_.press(state);
+    reports_.hand_over(state, agreement.vm_hosts(), now);
 }
 
 }  // namespace inquest::sim

@@ -28,8 +28,12 @@ class GuardLine {
     std::optional<HypervisorSeen> take_news();
     /// A member's guard, or this node's, asks or answers about disks.
     void hear(MemberId from, const wire::DiskNews& news, Instant now);
+    wire::VmSight sight() const { return reports_.sight(); }
+    void hear(MemberId from, const wire::VmSight& sight, Instant now) {
+        view_.take(from, sight, now);
+    }
     /// Proposes the reports that the agreed state does not show yet.
-    void press(const ClusterState& state);
+    void press(const agreement::Agreement& agreement, Instant now);
 
  private:
     void send_duty(Moment now, Guard& guard, const ClusterState& state,

@@ -87,7 +87,12 @@ void Host::start_daemon(Moment now) {
                             .boot_tag = boot_tag_,
                             .seed = seed,
                             .machine = machine_.value};
+    hold_watchdog(now);
     node_ = std::make_unique<Node>(papers_.cluster, identity, started);
+    if (stored_.session.value > 1) {
+        Actions none;
+        node_->step(started, LeaseInherited{handed_on_}, none);
+    }
     supervisor_.daemon_speaks(node_->will());
     life_ = stored_;
     open_guard_line(now);
@@ -189,6 +194,7 @@ bool Host::tell_core(Moment now, Actions& out) {
     if (told == told_) return false;
     told_ = told;
     node_->step(clock_.since_boot(now), told, out);
+    hand_lease_on(now);
     return true;
 }
 
@@ -309,6 +315,7 @@ void Host::wake(Moment now, const Heard& heard, Actions& out) {
     tend_vms(now, out);
     node_->step(clock_.since_boot(now), Wake{clock_.raw(now)}, out);
     ++turns_;
+    hand_lease_on(now);
 }
 
 void Host::drain(Moment now, const Heard& heard, Actions& out) {

@@ -120,6 +120,8 @@ class Host {
 
     // Its guests, and its watchdog.
     void feed_watchdog(Moment now) { card_.feed(now); }
+    /// The holder feeds or disarms in the place of a daemon, at the last moment. False: it may not.
+    bool hold_watchdog(Moment now);
     /// When its watchdog resets it, unless it is fed; end_of_time: it has none open.
     Moment resets_at() const { return card_.fires_at(); }
     /// Are there guests that execute, or would when it goes on?
@@ -224,6 +226,7 @@ class Host {
     // host_vms.cpp
     void open_guard_line(Moment now);
     void tend_vms(Moment now, Actions& out);
+    void hand_lease_on(Moment now);
     void end_vms();
     void open_watchdog(Moment now, const ClusterState& state, Actions& out);
     void close_watchdog_if_idle();
@@ -248,7 +251,7 @@ class Host {
     std::function<RequestId(ClusterEntry::Body)> ask_;
     std::unique_ptr<Guard> guard_;
     std::unique_ptr<GuardLine> guard_line_;  ///< of the daemon that runs, or ran last
-    bool guard_was_here_ = false;            ///< in this boot
+    LeaseEnd handed_on_;                     ///< to the holder, and to the next daemon
     std::uint64_t cut_by_ = 0;               ///< the newest attempt that cut its storage
     WatchdogCard card_;
     bool card_told_ = false;  ///< the core knows that it is open

@@ -38,13 +38,28 @@ void Host::crash_guard(Moment now, Actions& out) {
 
 void Host::end_vms() {
     if (guard_) guard_->power_off();
-    guard_was_here_ = false;
+    handed_on_ = {};
     card_.close();
 }
 
 /// A daemon that leaves closes the watchdog only if it knows that no guest runs.
 void Host::close_watchdog_if_idle() {
-    if (node_ && node_->guests() == RunningVms::none) card_.close();
+    if (!node_ || !guard_ || !scribe_.runs()) return;
+    const bool owns = !papers_.removed && owns_any(scribe_.agreement().state(), papers_.self);
+    if (guard_->is_idle() || (node_->guests() == RunningVms::none && !owns)) card_.close();
+}
+
+void Host::hand_lease_on(Moment now) {
+    handed_on_ = node_->lease().ending({clock_.since_boot(now), clock_.raw(now)});
+}
+
+bool Host::hold_watchdog(Moment now) {
+    if (node_ || !card_.is_open() || !is_up(now)) return false;
+    if (handed_on_.remaining({clock_.since_boot(now), clock_.raw(now)}) > Duration::zero())
+        card_.feed(now);
+    else if (guard_->is_idle())
+        card_.close();
+    return card_.fires_at() > now;
 }
 
 void Host::tend_vms(Moment now, Actions& out) {
@@ -53,16 +68,13 @@ void Host::tend_vms(Moment now, Actions& out) {
     const AgreedMember* self = state.founded() ? state.member(papers_.self) : nullptr;
     if (self == nullptr) return;
     if (!card_told_) open_watchdog(now, state, out);
-    const bool may_run =
-        leaves_at_ == end_of_time && enforces(*self, life_.incarnation, card_.reported());
+    const bool may_run = enforces(*self, life_.incarnation, card_.reported());
     const wire::LeaseTold lease{{clock_.since_boot(now), clock_.raw(now)},
                                 may_run ? lease_remaining(now) : Duration::zero()};
     guard_line_->exchange(now, *guard_, scribe_.agreement(), lease);
     const auto& presence = guard_line_->presence();
-    guard_was_here_ = guard_was_here_ || presence;
-    // No guest can run before the first guard of this boot has reported.
-    const RunningVms unreported = guard_was_here_ ? RunningVms::unknown : RunningVms::none;
-    const RunningVms guests = presence ? presence->guests : unreported;
+    RunningVms guests = presence ? presence->guests : RunningVms::unknown;
+    if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;
     if (guests != node_->guests()) node_->step(lease.read.now, VmsTold{guests}, out);
     if (lease.left > Duration::zero()) lift_storage_cut(state, *self);
 }

@@ -37,9 +37,11 @@ bool Network::carrier(std::size_t host, PathId path) const {
            !unplugged_[host * switch_of_.size() + path.value];
 }
 
-bool Network::passes(std::size_t from, std::size_t to, PathId path) const {
+bool Network::passes(std::size_t from, std::size_t to, PathId path, Traffic traffic) const {
+    const Conditions& conditions = links_[link(from, to, path)];
     return switches_[switch_of_[path.value]] == Switch::works && carrier(from, path) &&
-           carrier(to, path) && !links_[link(from, to, path)].cut;
+           carrier(to, path) &&
+           !(traffic == Traffic::beats ? conditions.drops_beats : conditions.drops_bus);
 }
 
 bool Network::is_well(std::size_t from, std::size_t to, PathId path) const {
@@ -68,10 +70,10 @@ Duration Network::delay_of(const Conditions& conditions, Random& random) const {
     return delay;
 }
 
-Network::Passages Network::carry(std::size_t from, std::size_t to, PathId path,
-                                 Random& random) const {
+Network::Passages Network::carry(std::size_t from, std::size_t to, PathId path, Random& random,
+                                 Traffic traffic) const {
     Passages passages;
-    if (!passes(from, to, path)) return passages;
+    if (!passes(from, to, path, traffic)) return passages;
     const Conditions& conditions = links_[link(from, to, path)];
     const int copies = happens(conditions.duplicate, random) ? 2 : 1;
     for (int copy = 0; copy < copies; ++copy) {
@@ -111,7 +113,8 @@ void Network::change(const Event& event, Change&& change) {
 }
 
 void Network::set(const Event& event, Conditions& conditions) const {
-    if (event.verb == Verb::cut) conditions.cut = true;
+    if (event.verb == Verb::cut || event.verb == Verb::filter_beats) conditions.drops_beats = true;
+    if (event.verb == Verb::cut || event.verb == Verb::filter_bus) conditions.drops_bus = true;
     if (event.verb == Verb::heal) conditions = {};
     if (event.verb == Verb::loss) conditions.loss = event.millionths;
     if (event.verb == Verb::duplicate) conditions.duplicate = event.millionths;

@@ -27,14 +27,17 @@ class Network {
     };
     using Passages = FixedVector<Passage, 2>;
 
+    enum class Traffic : std::uint8_t { beats, bus };
+
     Network(const ClusterConfig& cluster, std::uint64_t seed);
 
     /// What becomes of a beat that is sent now.
     Passages carry(std::size_t from, std::size_t to, PathId path) {
-        return carry(from, to, path, random_);
+        return carry(from, to, path, random_, Traffic::beats);
     }
     /// The same of another datagram, by a chance that is not the beats'.
-    Passages carry(std::size_t from, std::size_t to, PathId path, Random& random) const;
+    Passages carry(std::size_t from, std::size_t to, PathId path, Random& random,
+                   Traffic traffic = Traffic::bus) const;
 
     /// The largest datagram that fits the path, where a fault has made it narrow.
     std::optional<std::size_t> most_bytes(std::size_t from, std::size_t to, PathId path) const;
@@ -42,7 +45,8 @@ class Network {
     /// Does the link of this host on this path have carrier?
     bool carrier(std::size_t host, PathId path) const;
     /// Is nothing in the way of a datagram but chance?
-    bool passes(std::size_t from, std::size_t to, PathId path) const;
+    bool passes(std::size_t from, std::size_t to, PathId path,
+                Traffic traffic = Traffic::beats) const;
     /// Has it no fault at all?
     bool is_well(std::size_t from, std::size_t to, PathId path) const;
     /// The longest that a datagram can take on any link as things are.
@@ -54,7 +58,8 @@ class Network {
 
  private:
     struct Conditions {
-        bool cut = false;
+        bool drops_beats = false;
+        bool drops_bus = false;
         std::int64_t loss = 0;  ///< millionths of all datagrams; so are the next three
         std::int64_t duplicate = 0;
         std::int64_t reorder = 0;

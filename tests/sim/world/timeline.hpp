@@ -18,6 +18,7 @@ enum class Verb : std::uint8_t {
     pause,         ///< its software stands still for a while: SIGSTOP, VM steal, suspend
     crash,         ///< its daemon dies; the supervisor starts it again after a second
     stop,          ///< its daemon is told to stop, and says goodbye
+    shutdown,      ///< systemd stops the machine: guard, daemon, power
     guard_crash,   ///< whoever knows of its guests dies, and is started again in a while
     libvirt_hang,  ///< its hypervisor answers nothing for a while: guests run on, none starts or
                    ///< ends
@@ -49,10 +50,12 @@ enum class Verb : std::uint8_t {
     lose_disk,             ///< all that it has stored is gone: its next boot counts from one
     damage_disk,           ///< a block of its ledger is wrong: its next daemon refuses to start
     disk_stall,            ///< its disk writes nothing for a while
-    lag,         ///< its daemon is scheduled late by up to so much, at random, from now on
-    cut,         ///< nothing passes, and nobody is told
-    heal,        ///< undoes cut, loss, delay, duplicate, reorder, corrupt and mtu
-    switch_off,  ///< the switch loses power: nothing passes, and its links lose carrier
+    lag,           ///< its daemon is scheduled late by up to so much, at random, from now on
+    cut,           ///< nothing passes, and nobody is told
+    filter_beats,  ///< a firewall drops the heartbeats, and lets the bus pass
+    filter_bus,    ///< the other way round
+    heal,          ///< undoes cut, loss, delay, duplicate, reorder, corrupt and mtu
+    switch_off,    ///< the switch loses power: nothing passes, and its links lose carrier
     switch_on,
     switch_hang,  ///< the switch passes nothing, its links keep carrier; switch-on mends it
     unplug,       ///< a node's own link: no carrier
@@ -105,9 +108,9 @@ using Events = std::vector<Event>;
 
 /// Does it set a condition of a wire, which `heal` undoes?
 constexpr bool is_of_link(Verb verb) {
-    return verb == Verb::cut || verb == Verb::loss || verb == Verb::delay ||
-           verb == Verb::duplicate || verb == Verb::reorder || verb == Verb::corrupt ||
-           verb == Verb::mtu;
+    return verb == Verb::cut || verb == Verb::filter_beats || verb == Verb::filter_bus ||
+           verb == Verb::loss || verb == Verb::delay || verb == Verb::duplicate ||
+           verb == Verb::reorder || verb == Verb::corrupt || verb == Verb::mtu;
 }
 
 constexpr bool is_of_vms(Verb verb) {

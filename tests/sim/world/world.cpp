@@ -171,6 +171,13 @@ void World::take(const Due& due) {
             break;
         case Due::Kind::fence: switch_off_by_fence(due.what); break;
         case Due::Kind::fence_answer: answer_fence(due.what); break;
+        case Due::Kind::power_answer: answer_power(due.what); break;
+        case Due::Kind::stopping:
+            if (due.what == hosts_[due.host].boot_tag()) go_on_stopping(due.host);
+            break;
+        case Due::Kind::stopped:
+            if (due.what == hosts_[due.host].run()) befall(due.host, Verb::power_off);
+            break;
         case Due::Kind::farewell:
             if (due.what == hosts_[due.host].self().value && hosts_[due.host].awake(now_))
                 be_removed(due.host, "another member says that this node has been removed");
@@ -284,6 +291,12 @@ void World::apply_to(const Event& event, std::size_t place) {
             host.leave(now_, actions_);
             carry_out(place);
             break;
+        case Verb::shutdown:
+            if (!host.is_up(now_)) break;
+            if (Guard* guard = host.guard()) guard->shut_down(now_);
+            arm_guard(place);
+            put(Due::Kind::stopping, now_, place, host.boot_tag());
+            break;
         case Verb::guard_crash:
             host.crash_guard(now_, actions_);
             carry_out(place);
@@ -331,6 +344,8 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::clone:
         case Verb::clone_confirmed:
         case Verb::cut:
+        case Verb::filter_beats:
+        case Verb::filter_bus:
         case Verb::heal:
         case Verb::switch_off:
         case Verb::switch_on:
@@ -362,6 +377,7 @@ void World::start(std::size_t place) {
     if (host.refuses_to_start()) {
         for (Watcher* watcher : watchers_) watcher->refused(*this, place, "its ledger is damaged");
     }
+    watch(place);
     if (!host.runs()) return keep(place);
     // What is known to be committed is told at once.
     step_agreement(place, ledger::Persisted{});
@@ -400,6 +416,7 @@ void World::befall(std::size_t place, Verb verb) {
 void World::look_at_watchdog(std::size_t place) {
     Host& host = hosts_[place];
     if (now_ < host.resets_at()) return;
+    if (host.hold_watchdog(now_)) return watch(place);
     for (Watcher* watcher : watchers_) watcher->resetting(*this, place);
     befall(place, Verb::power_off);
     put(Due::Kind::boot, now_ + boot_delay, place, host.run());
@@ -433,6 +450,10 @@ void World::wake(std::size_t place) {
         },
         actions_);
     carry_out(place);
+    if (host.is_member() && host.node().contacts() != host.scribe().agreement().contacts()) {
+        step_agreement(place, host.node().contacts());
+        arm_agreement(place);
+    }
     if (host.is_member()) tell_of_vms(place);
     if (!host.is_member()) return;
     for (Watcher* watcher : watchers_) watcher->woke(*this, place);

@@ -150,6 +150,7 @@ class World {
     void carry_out(std::size_t host, const agreement::Outdated&);
     void carry_out(std::size_t host, const agreement::FenceRequest& order);
     void carry_out(std::size_t host, const agreement::DropFence& drop);
+    void carry_out(std::size_t host, const agreement::PowerQuery& query);
     void follow(std::size_t host);
     void introduce(std::size_t host);
     void ask(std::size_t host, ClusterEntry entry, Duration within);
@@ -158,6 +159,7 @@ class World {
     // Fence devices (world_fencing.cpp).
     void switch_off_by_fence(std::uint32_t work);
     void cut_storage(const FenceWork& work);
+    void answer_power(std::uint32_t work);
     void answer_fence(std::uint32_t work);
     void tell_fence(std::size_t host);
 
@@ -165,6 +167,7 @@ class World {
     void tell_of_vms(std::size_t host);
     void tell_of_hypervisor(std::size_t host);
     void spread_disk_news(std::size_t from);
+    void go_on_stopping(std::size_t host);
     void arm_guard(std::size_t host);
     void turn_guard(std::size_t host);
     Hypervisor* connect(std::size_t from, const std::string& address);

@@ -70,6 +70,35 @@ void World::answer_fence(std::uint32_t number) {
     tell_fence(work.by);
 }
 
+void World::carry_out(std::size_t by, const agreement::PowerQuery& query) {
+    const auto target = place(query.target);
+    if (!target) return;
+    const Duration takes =
+        fences_.fails(*target, query.device.name) ? query.device.timeout : fences_.takes(*target);
+    const agreement::FenceRequest asked{
+        .id = {}, .device = query.device, .target = query.target, .node = query.node};
+    const std::uint32_t work = fences_.begin({by, hosts_[by].run(), *target, asked, takes});
+    put(Due::Kind::power_answer, now_ + std::min(takes, query.device.timeout), by, work);
+}
+
+/// A device that lies says "off" to every question.
+void World::answer_power(std::uint32_t number) {
+    using agreement::Power;
+    const FenceWork work = fences_.work(number);
+    const Host& host = hosts_[work.by];
+    if (!host.runs() || host.run() != work.run) return;
+    if (now_ < host.paused_until())
+        return put(Due::Kind::power_answer, host.paused_until(), work.by, number);
+    const FenceDevice& device = work.order.device;
+    const bool is_off =
+        hosts_[work.target].power() == Host::Power::off || fences_.lies(work.target, device.name);
+    const Power power = work.takes >= device.timeout ? Power::unknown
+                        : is_off                     ? Power::off
+                                                     : Power::on;
+    step_agreement(work.by, agreement::PowerResult{device.name, work.order.target, power});
+    arm_agreement(work.by);
+}
+
 /// As long as the state does not show it.
 void World::tell_fence(std::size_t place) {
     Host& host = hosts_[place];

@@ -79,21 +79,24 @@ void World::tell_of_vms(std::size_t place) {
         if (!host.runs()) return;
         arm_agreement(place);
     }
-    line->press(host.scribe().agreement().state());
+    line->press(host.scribe().agreement(), host.clock().since_boot(now_));
 }
 
 /// The news takes no time to reach the members that the bus reaches now.
 void World::spread_disk_news(std::size_t from) {
     const auto& presence = hosts_[from].guard_line()->presence();
-    if (!presence || presence->news == wire::DiskNews{}) return;
+    if (!presence || (presence->news == wire::DiskNews{} && !presence->shuts_down)) return;
     for (std::size_t to = 0; to < hosts_.size(); ++to) {
         Host& host = hosts_[to];
         if (host.guard_line() == nullptr || !host.awake(now_) || !in_touch(from, to)) continue;
         const auto& paths = bus_.paths(from, to);
-        const auto passes = [&](PathId path) { return network_.passes(from, to, path); };
-        if (to == from || std::any_of(paths.begin(), paths.end(), passes))
-            host.guard_line()->hear(hosts_[from].self(), presence->news,
-                                    host.clock().since_boot(now_));
+        const auto passes = [&](PathId path) {
+            return network_.passes(from, to, path, Network::Traffic::bus);
+        };
+        if (to != from && std::none_of(paths.begin(), paths.end(), passes)) continue;
+        const Instant there = host.clock().since_boot(now_);
+        host.guard_line()->hear(hosts_[from].self(), presence->news, there);
+        host.guard_line()->hear(hosts_[from].self(), hosts_[from].guard_line()->sight(), there);
     }
 }
 
@@ -103,6 +106,17 @@ RequestId World::ask_for_guard(std::size_t place, ClusterEntry::Body body) {
     entry.body = std::move(body);
     ask(place, std::move(entry), own_request_time);
     return request;
+}
+
+/// The order of the units: the guard, then inquestd, then services that outlast any watchdog.
+void World::go_on_stopping(std::size_t place) {
+    Host& host = hosts_[place];
+    if (host.power() != Host::Power::on) return;
+    const bool is_its_turn =
+        host.is_up(now_) && (host.guard() == nullptr || host.guard()->has_ended());
+    if (is_its_turn && !host.runs()) return put(Due::Kind::stopped, now_ + 15s, place, host.run());
+    if (is_its_turn && host.leaves_at() == end_of_time) befall(place, Verb::stop);
+    put(Due::Kind::stopping, now_ + 200ms, place, host.boot_tag());
 }
 
 // ---- virsh --------------------------------------------------------------------------------------

@@ -436,7 +436,7 @@ TEST_CASE("a beat is sound only if it has a form") {
 
 TEST_CASE("every refusal has a word of its own") {
     std::vector<std::string_view> words;
-    for (int i = 0; i < refusals; ++i) words.push_back(word(static_cast<Refusal>(i)));
+    for (std::size_t i = 0; i < refusals; ++i) words.push_back(word(static_cast<Refusal>(i)));
     std::sort(words.begin(), words.end());
     CHECK(std::adjacent_find(words.begin(), words.end()) == words.end());
     CHECK(std::find(words.begin(), words.end(), "?") == words.end());

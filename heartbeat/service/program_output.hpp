@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace inquest::cli {
+namespace inquest::service {
 
 struct ProgramOutput {
     std::string text;      ///< empty: the program is missing, or has nothing to say
@@ -16,4 +16,4 @@ struct ProgramOutput {
 /// `words`: the program, which is looked for in PATH, and its arguments.
 ProgramOutput output_of(std::vector<const char*> words, Duration patience);
 
-}  // namespace inquest::cli
+}  // namespace inquest::service

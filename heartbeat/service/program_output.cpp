@@ -1,4 +1,4 @@
-#include "heartbeat/cli/client/program_output.hpp"
+#include "heartbeat/service/program_output.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
 
@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace inquest::cli {
+namespace inquest::service {
 namespace {
 
 using std::chrono::steady_clock;
@@ -66,4 +66,4 @@ ProgramOutput output_of(std::vector<const char*> words, Duration patience) {
     return answer;
 }
 
-}  // namespace inquest::cli
+}  // namespace inquest::service

@@ -1,0 +1,64 @@
+// inquest readdress NODE PATH=ADDR: a member gets another address, and stays a member.
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/commands/life.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+
+namespace inquest::cli {
+namespace {
+
+/// A peer to which only the changing path works; empty: there is none. A member that is away would
+/// come back with the old address in its files, so it needs a second network too.
+std::string peer_without_detour(const Json& reply, const std::string& node,
+                                const std::string& changing) {
+    std::map<std::string, bool> has_detour;
+    for (const Json& path : list_of(reply, "paths")) {
+        for (const Json& peer : list_of(path, "peers")) {
+            const std::string name = text_of(peer, "name");
+            if (node != name && node != text_of(reply, "node")) continue;
+            has_detour[name] |= text_of(path, "name") != changing &&
+                                text_of(peer, "state") == "fresh" &&
+                                flag_of(object_of(peer, "bus"), "up");
+        }
+    }
+    for (const auto& [name, has] : has_detour) {
+        if (!has) return name;
+    }
+    return "";
+}
+
+}  // namespace
+
+wire::Exit run_readdress(const Command& command) {
+    const std::string& node = command.life.name;
+    const std::string what = node + " keeps its address";
+    const auto typed = parse_addresses(command.life.addresses);
+    if (!typed || !typed->front().fate.empty())
+        return refused(
+            what, typed ? "a path's fate is changed with `inquest config push`" : typed.error(),
+            "see `inquest readdress --help`", wire::Exit::usage);
+    const PlacedAddress& placed = typed->front();
+    const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
+    if (!paths) return refused(paths.error());
+    if (const std::string peer = peer_without_detour(*paths, node, placed.path); !peer.empty())
+        return refused(
+            what,
+            fmt::format("no network but {} reaches {} now, so the change could cut it off",
+                        placed.path, peer),
+            "repair or add a second network first: see `inquest paths`");
+    Waiting waiting(command.life.timeout);
+    const Or<Agreed> agreed =
+        agree(command, wire::AddressChange{node, placed.path, placed.address}, what, waiting);
+    if (!agreed) return refused(agreed.error());
+    print(command.json ? line({{"changed", agreed->news == Agreed::News::yes}}) + "\n"
+                       : fmt::format("{0} has the address {1} on {2}. The path works as soon as an "
+                                     "interface of {0} carries it.\n",
+                                     node, placed.address, placed.path));
+    return wire::Exit::healthy;
+}
+
+}  // namespace inquest::cli

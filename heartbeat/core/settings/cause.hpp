@@ -1,0 +1,24 @@
+// The evidence on which the cluster condemns a member by itself.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+namespace inquest {
+
+enum class Cause : std::uint8_t {
+    silence,    ///< lost for condemn_after
+    no_lease,   ///< it owns VMs, and too few voters have reached it for lease + watchdog
+    power_off,  ///< lost, and its fence devices report that it has no power
+};
+
+constexpr std::string_view word(Cause cause) {
+    switch (cause) {
+        case Cause::silence: return "silence";
+        case Cause::no_lease: return "no-lease";
+        case Cause::power_off: return "power-off";
+    }
+    return "?";
+}
+
+}  // namespace inquest

@@ -1,0 +1,114 @@
+#include "heartbeat/daemon/supervisor/holder.hpp"
+
+#include "heartbeat/core/settings/watchdog_timing.hpp"
+#include "heartbeat/daemon/supervisor/lease_file.hpp"
+#include "heartbeat/daemon/supervisor/supervisor_line.hpp"
+#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/keys.hpp"
+
+#include <array>
+#include <csignal>
+#include <fstream>
+#include <poll.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+namespace inquest::daemon {
+namespace {
+
+/// Without a daemon the holder looks at the lease and at the guard's mark this often.
+constexpr int look_every_ms = 100;
+
+class Holder {
+ public:
+    explicit Holder(Holding holding)
+        : held_(std::move(holding)), boot_tag_(wire::boot_tag(held_.mark.boot_id())) {}
+
+    void run() {
+        while (held_.device.fd.is_open()) {
+            const Descriptor& line = daemon_.is_open() ? daemon_ : held_.listening;
+            std::array<pollfd, 2> watched{pollfd{line.get(), POLLIN, 0},
+                                          pollfd{held_.signals.get(), POLLIN, 0}};
+            ::poll(watched.data(), watched.size(), daemon_.is_open() ? -1 : look_every_ms);
+            if (machine_stops()) {
+                if (is_marked_idle(held_.run)) disarm();
+                return;
+            }
+            if (daemon_.is_open())
+                hear_daemon();
+            else
+                stand_in();
+        }
+    }
+
+ private:
+    /// Only the first process ends the holder: after `pkill inquest` the machine would be reset.
+    bool machine_stops() const {
+        signalfd_siginfo told{};
+        while (::read(held_.signals.get(), &told, sizeof told) == sizeof told) {
+            if (told.ssi_signo == SIGTERM && told.ssi_pid == 1 && is_machine_stopping())
+                return true;
+        }
+        return false;
+    }
+
+    /// `systemctl kill` comes from the first process too. Its last stage has another name.
+    static bool is_machine_stopping() {
+        std::string name;
+        std::ifstream("/proc/1/comm") >> name;
+        return name != "systemd";
+    }
+
+    void hear_daemon() {
+        wire::Bytes message;
+        const auto received =
+            service::receive_up_to(daemon_.get(), message, wire::watchdog_message_bytes_max);
+        if (received == service::Received::end) daemon_.close();
+        if (received != service::Received::message) return;
+        const auto order = wire::decode_watchdog_order(message);
+        if (order && std::holds_alternative<wire::CloseWatchdog>(*order)) disarm();
+    }
+
+    /// Its last feed is done before a daemon gets the descriptor: the promised time of the reset
+    /// allows for one late feed, not for one of each process.
+    void stand_in() {
+        const Clocks clocks = read_clocks();
+        const bool is_leased =
+            last_lease(held_.run, boot_tag_).remaining(clocks.reading()) > Duration::zero();
+        if (!is_leased && is_marked_idle(held_.run)) return disarm();
+        if (is_leased && clocks.now >= feed_due_) {
+            watchdog::feed_watchdog(held_.device.fd.get());
+            feed_due_ = after(clocks.now, feed_interval(held_.device.told.timeout));
+        }
+        Descriptor caller(
+            ::accept4(held_.listening.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+        if (caller.is_open() && service::is_trusted(caller.get()) &&
+            hand_over(caller, held_.device.told, held_.device.fd))
+            daemon_ = std::move(caller);
+    }
+
+    void disarm() {
+        watchdog::close_watchdog(held_.device.fd);
+        ::unlink((held_.run / holder_socket).c_str());
+        held_.mark.clear();
+    }
+
+    Holding held_;
+    std::uint32_t boot_tag_;
+    Descriptor daemon_;
+    Instant feed_due_{};
+};
+
+}  // namespace
+
+void hold(Holding holding) { Holder(std::move(holding)).run(); }
+
+bool is_marked_idle(const std::filesystem::path& run) {
+    return ::access((run / wire::guard_idle_file).c_str(), F_OK) == 0;
+}
+
+}  // namespace inquest::daemon

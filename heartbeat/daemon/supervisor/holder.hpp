@@ -1,0 +1,35 @@
+// inquest-holder: the process that keeps the watchdog open, across restarts of inquestd.
+//
+//   a daemon is connected   that daemon feeds; the holder does nothing
+//   none is                 the holder feeds until the end of the last lease, and no longer
+//   the lease has ended     it disarms if the guard has reported the node idle; else the reset
+//   comes
+//
+// It ignores signals, but for the last SIGTERM of a shutdown.
+#pragma once
+
+#include "heartbeat/daemon/host/boot_mark.hpp"
+#include "heartbeat/watchdog/device.hpp"
+
+#include <filesystem>
+
+namespace inquest::daemon {
+
+/// In the run folder; it exists while the watchdog is open.
+inline constexpr const char* holder_socket = "watchdog.sock";
+
+struct Holding {
+    watchdog::WatchdogDevice device;
+    BootMark mark;  ///< cleared when the watchdog is disarmed
+    std::filesystem::path run;
+    Descriptor listening;
+    Descriptor signals;  ///< a signalfd that includes SIGTERM
+};
+
+/// The life of the holder, in a process of its own.
+void hold(Holding holding);
+
+/// Does the guard's mark say that no guarded VM runs here, and that none starts?
+bool is_marked_idle(const std::filesystem::path& run);
+
+}  // namespace inquest::daemon

@@ -1,0 +1,78 @@
+#include "heartbeat/daemon/supervisor/lease_file.hpp"
+
+#include "heartbeat/service/failure.hpp"
+
+#include <fmt/format.h>
+
+#include <cerrno>
+#include <cstring>
+#include <fcntl.h>
+#include <unistd.h>
+
+namespace inquest::daemon {
+namespace {
+
+constexpr const char* lease_file = "lease";
+
+/// In this machine's byte order. Programs of two releases share it, so fields are only appended.
+struct LeaseRecord {
+    std::uint64_t member = 0;
+    std::uint64_t incarnation = 0;
+    std::uint64_t boot_tag = 0;
+    std::int64_t boottime_ns = 0;
+    std::int64_t raw_ns = 0;
+    std::int64_t left_ns = 0;
+    std::int64_t length_ns = 0;
+
+    LeaseEnd end() const {
+        return {{Instant(Duration(boottime_ns)), Duration(raw_ns)},
+                Duration(left_ns),
+                Duration(length_ns)};
+    }
+};
+
+LeaseRecord read_record(const Descriptor& file, std::uint32_t boot_tag) {
+    LeaseRecord record;
+    const bool is_whole = ::pread(file.get(), &record, sizeof record, 0) == sizeof record;
+    const bool is_sound = record.boottime_ns >= 0 && record.raw_ns >= 0 && record.left_ns >= 0 &&
+                          record.left_ns <= record.length_ns;
+    return is_whole && is_sound && record.boot_tag == boot_tag ? record : LeaseRecord{};
+}
+
+}  // namespace
+
+LeaseFile::LeaseFile(const std::filesystem::path& run, const Identity& identity)
+    : file_(::open((run / lease_file).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)),
+      identity_(identity) {
+    if (file_.is_open()) return;
+    throw service::Failure(fmt::format("{}: {}: make the folder writable for inquestd",
+                                       (run / lease_file).string(), std::strerror(errno)));
+}
+
+LeaseEnd LeaseFile::inherited() const {
+    const LeaseRecord record = read_record(file_, identity_.boot_tag);
+    // A first session has no predecessor: the node may have been reset, and joined again.
+    const bool is_ours = record.member == identity_.self.value && identity_.session.value > 1 &&
+                         record.incarnation == identity_.incarnation.value;
+    return is_ours ? record.end() : LeaseEnd{};
+}
+
+void LeaseFile::write(const LeaseEnd& end) const {
+    const LeaseRecord record{.member = identity_.self.value,
+                             .incarnation = identity_.incarnation.value,
+                             .boot_tag = identity_.boot_tag,
+                             .boottime_ns = end.read.now.time_since_epoch().count(),
+                             .raw_ns = end.read.raw.count(),
+                             .left_ns = end.left.count(),
+                             .length_ns = end.length.count()};
+    if (::pwrite(file_.get(), &record, sizeof record, 0) != sizeof record)
+        static_cast<void>(!::ftruncate(file_.get(), 0));
+}
+
+LeaseEnd last_lease(const std::filesystem::path& run, std::uint32_t boot_tag) {
+    return read_record(Descriptor(::open((run / lease_file).c_str(), O_RDONLY | O_CLOEXEC)),
+                       boot_tag)
+        .end();
+}
+
+}  // namespace inquest::daemon

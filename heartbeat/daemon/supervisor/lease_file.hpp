@@ -1,0 +1,30 @@
+// The end of this boot's lease, in the run folder: for the holder, and for the next daemon.
+#pragma once
+
+#include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/core/node/node.hpp"
+
+#include <filesystem>
+#include <optional>
+
+namespace inquest::daemon {
+
+class LeaseFile {
+ public:
+    /// Throws Failure where the file cannot be opened.
+    LeaseFile(const std::filesystem::path& run, const Identity& identity);
+
+    /// The lease of the previous daemon; an empty one where that was another boot or member.
+    LeaseEnd inherited() const;
+    /// One write into the page cache. Where it fails, the file is emptied.
+    void write(const LeaseEnd& end) const;
+
+ private:
+    Descriptor file_;
+    Identity identity_;
+};
+
+/// For the holder: the lease that a daemon of this boot has written last.
+LeaseEnd last_lease(const std::filesystem::path& run, std::uint32_t boot_tag);
+
+}  // namespace inquest::daemon

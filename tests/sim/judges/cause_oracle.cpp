@@ -1,0 +1,58 @@
+#include "tests/sim/judges/cause_oracle.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/wire/cluster_codec.hpp"
+#include "tests/sim/world/world.hpp"
+
+namespace inquest::sim {
+
+void CauseOracle::woke(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    Leased& leased = leased_[host];
+    const bool was_away = world.now() - leased.woke >= machine.node().lease().length();
+    if (was_away || machine.lease_remaining(world.now()) == Duration::zero())
+        leased.since = world.now();
+    leased.woke = world.now();
+}
+
+/// Each entry as its coordinator writes it: the commit may come much later.
+void CauseOracle::agreed(const World& world, std::size_t host, const agreement::Action& action) {
+    const auto* persist = std::get_if<ledger::Persist>(&action);
+    const agreement::Agreement& agreement = world.host(host).scribe().agreement();
+    if (persist == nullptr || !agreement.coordinates() || !violations_.empty()) return;
+    for (const ledger::Entry& appended : persist->appended) {
+        const auto entry = wire::decode_entry(appended.bytes);
+        if (!entry) continue;
+        if (const auto* said = std::get_if<Condemned>(&entry->body))
+            judge(world, agreement.state(), *said);
+        if (const auto* said = std::get_if<FenceBegun>(&entry->body))
+            judge(world, agreement.state(), *said);
+    }
+}
+
+void CauseOracle::judge(const World& world, const ClusterState& state, const Condemned& said) {
+    const std::size_t place = world.place(said.member).value();
+    const Host& machine = world.host(place);
+    const std::string& name = host_name(world, place);
+    if (machine.power() == Host::Power::off ||
+        machine.boot_tag() != state.member(said.member)->boot_tag)
+        return;
+    if (said.cause == Cause::power_off && !world.fences().lies(place, "bmc-" + name))
+        violations_.push_back({world.now(), "powered-is-awaited",
+                               name + " has power, and is condemned before condemn_after"});
+    const bool holds =
+        machine.awake(world.now()) && machine.lease_remaining(world.now()) > Duration::zero();
+    if (said.cause == Cause::no_lease && holds &&
+        world.now() - leased_[place].since > state.timing.watchdog)
+        violations_.push_back({world.now(), "leased-is-not-condemned",
+                               name + " holds its lease, and is condemned for having none"});
+}
+
+void CauseOracle::judge(const World& world, const ClusterState& state, const FenceBegun& said) {
+    const AgreedMember& member = *state.member(said.member);
+    if (said.number == 1 && member.condemnation->wished_by.empty() && !owns_any(state, member.id))
+        violations_.push_back({world.now(), "idle-is-not-fenced",
+                               member.name + " owns no VM, and is being switched off"});
+}
+
+}  // namespace inquest::sim

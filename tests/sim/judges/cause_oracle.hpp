@@ -1,0 +1,34 @@
+// The judge of the causes of condemnations: it compares each one with the true state of the
+// machine.
+#pragma once
+
+#include "tests/sim/judges/outcome.hpp"
+#include "tests/sim/world/watcher.hpp"
+
+#include <map>
+#include <vector>
+
+namespace inquest::sim {
+
+class CauseOracle : public Watcher {
+ public:
+    void woke(const World& world, std::size_t host) override;
+    void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
+
+    /// The first break of `leased-is-not-condemned`, `powered-is-awaited` or `idle-is-not-fenced`.
+    const std::vector<Violation>& violations() const { return violations_; }
+
+ private:
+    struct Leased {
+        Moment since{};  ///< its daemon has held a lease at every wake since then
+        Moment woke{};
+    };
+
+    void judge(const World& world, const ClusterState& state, const Condemned& said);
+    void judge(const World& world, const ClusterState& state, const FenceBegun& said);
+
+    std::map<std::size_t, Leased> leased_;
+    std::vector<Violation> violations_;
+};
+
+}  // namespace inquest::sim
