@@ -8,7 +8,7 @@ stored_options=()
 
 # The tiers in labs mostly wait, so those that only compute run beside them. The fuzzers come last:
 # they get their time by the clock, and need the processors for themselves.
-lab_tiers=(netns compat dashboards rack)
+lab_tiers=(netns compat dashboards rack nodes)
 computing_tiers=(scenarios tidy unit sim mutants model)
 all_tiers=("${lab_tiers[@]}" "${computing_tiers[@]}" fuzz)
 
@@ -21,6 +21,7 @@ sections_of() {
         compat) echo lab guests ;;
         dashboards) echo lab guests prometheus browser javascript ;;
         rack) echo lab guests bmc rack ;;
+        nodes) echo lab guests bmc rack nodes ;;
         model | fuzz) echo "$1" ;;
     esac
 }
@@ -218,9 +219,15 @@ tier_rack() {
     runner rack tests/rack/command.py test --smoke
 }
 
+tier_nodes() {
+    build_quietly programs || { failed=$((failed + 1)) && return; }
+    runner nodes tests/nodes/scenes.py test --smoke
+}
+
 # Why a tier cannot run on this machine; nothing where it can.
 obstacle() {
-    [[ $1 == netns || $1 == compat || $1 == dashboards ]] || return 0
+    [[ $1 == netns || $1 == compat || $1 == dashboards || $1 == nodes ]] || return 0
+    [[ $1 != nodes || -c /dev/net/tun ]] || echo "this machine has no /dev/net/tun"
     [[ $EUID -eq 0 ]] || echo "network namespaces need root: use sudo ./dev test $1"
     [[ $EUID -ne 0 ]] || unshare --net --mount --pid --fork true 2>/dev/null ||
         echo "this machine does not let root make network namespaces"

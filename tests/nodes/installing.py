@@ -1,27 +1,80 @@
-"""Installs Inquest on a node and founds a cluster of one, with the commands that users type."""
+"""Installs Inquest, founds a cluster and guards VMs, with the commands that users type."""
 
 from __future__ import annotations
 
+import uuid
 from typing import Any
 
 from check import eventually
-from debian_node import Node
+from debian_node import PATIENCE, Node
+from hypervisor import DOMAIN
+from server_room import DISKS
+from ticker import Tick, last_tick
 
 # The defaults are too short for an emulated processor.
-TIMING = {"beat_interval": "1s", "path_limit": "5s", "condemn_after": "15s"}
+TIMING = {"beat_interval": "1s", "path_limit": "5s", "condemn_after": "30s", "lease": "60s"}
 WATCHDOG_TOML = r'[watchdog]\ndevice = "/dev/watchdog"\ntrusted_because = "only tests run here"\n'
+MEDIUM = "/dev/disk/by-id/virtio-medium /media ext4 ro 0 0"
 
 
-def found(node: Node, timeout: int = 10) -> None:
-    """`timeout`: the seconds to which inquestd will set the watchdog."""
-    node.must("tar -xf /dev/vdb -C / --no-overwrite-dir && systemctl daemon-reload")
-    node.must("inquest init --no-start --cluster nodes --node n1 --address lan=192.0.2.1")
+def configure_network(node: Node, start: str = "auto") -> None:
+    stanzas = (
+        f"{start} {card.name}\niface {card.name} inet static\n  address {card.address}/24\n"
+        for card in node.cards.values()
+    )
+    node.write("/etc/network/interfaces", "auto lo\niface lo inet loopback\n" + "".join(stanzas))
+
+
+def install(node: Node) -> None:
+    configure_network(node)
+    node.must(f"ifup -a && echo {MEDIUM} >>/etc/fstab && mount /media")
+    node.must("dpkg -i /media/inquest_1.deb")
+
+
+def addresses(node: Node) -> str:
+    return " ".join(f"--address {path}={card.address}" for path, card in node.cards.items())
+
+
+def start(node: Node) -> None:
     node.must(f"printf '{WATCHDOG_TOML}' >>/etc/inquest/node.toml")
     node.must("systemctl enable --now inquestd")
-    eventually(lambda: node.ask("status")["coordinator"], "n1 is a cluster of one")
-    timing = TIMING | {"watchdog": f"{2 * timeout + 1}s"}
+
+
+def initialise(node: Node, timeout: int, **others: str) -> None:
+    """`timeout`: the seconds to which inquestd will set the watchdog."""
+    node.must(f"inquest init --no-start --cluster nodes --node {node.name} {addresses(node)}")
+    start(node)
+    eventually(lambda: node.ask("status")["coordinator"], "it is a cluster of one")
+    timing = TIMING | {"watchdog": f"{2 * timeout + 1}s"} | others
     edits = ";".join(f's/^{key} *=.*/{key} = "{value}"/' for key, value in timing.items())
     node.must(f"inquest config show | sed '{edits}' >wanted && inquest config push wanted && sync")
+
+
+def found(node: Node, timeout: int = 10, **timing: str) -> None:
+    install(node)
+    initialise(node, timeout, **timing)
+
+
+def become_hypervisor(node: Node) -> None:
+    """Loads the watchdog's driver and starts the guard, at every boot."""
+    node.must("sed -i /i6300esb/d /etc/modprobe.d/watchdogs.conf && modprobe i6300esb")
+    node.must("systemctl enable --now inquest-guardd")
+
+
+def await_tick(guest: str) -> Tick:
+    """Waits until the guest writes to its disk."""
+    before = last_tick(DISKS, guest)
+    eventually(lambda: last_tick(DISKS, guest) != before, f"{guest} runs", PATIENCE)
+    tick = last_tick(DISKS, guest)
+    assert tick
+    return tick
+
+
+def guard(node: Node, guest: str) -> Tick:
+    disk = f"/dev/disk/by-id/virtio-{guest}"
+    node.write("vm.xml", DOMAIN.format(name=guest, uuid=uuid.uuid4(), disk=disk))
+    node.must(f"virsh define vm.xml && virsh start {guest} && inquest vm guard {guest}")
+    return await_tick(guest)
 
 
 def arm(node: Node) -> None:
@@ -44,6 +97,7 @@ def await_trouble(node: Node, words: str) -> None:
 
 def let_guests_be_unknown(node: Node) -> None:
     """A guard without libvirt cannot rule guests out, so inquestd keeps the watchdog armed."""
+    node.must("systemctl mask --runtime --now libvirtd{,-ro,-admin}.socket libvirtd")
     node.must("systemctl start inquest-guardd")
     eventually(lambda: node.ask("status")["guests"] == "unknown", "guests may run")
 

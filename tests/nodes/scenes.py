@@ -1,25 +1,34 @@
-"""./dev nodes test: runs each scene on a fresh Debian machine."""
+"""./dev nodes: runs the scenes, or the ordinary week, on Debian machines."""
 
 from __future__ import annotations
 
 import argparse
+import contextlib
 import importlib
+import inspect
 import shutil
 import sys
 import tempfile
 import time
 import traceback
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
+from typing import Any
 
 HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / "rack"), str(HERE.parent / "netns")]
 
-from debian_node import Node  # noqa: E402
-from shell import LabError, run  # noqa: E402
-from system_image import ROOT, STORE, image  # noqa: E402
+import media  # noqa: E402
+import server_room  # noqa: E402
+import week  # noqa: E402
+from cluster import founded  # noqa: E402
+from logbook import expect_no_harm  # noqa: E402
+from shell import LabError  # noqa: E402
+from system_image import STORE, image  # noqa: E402
 
-Scene = Callable[[Node], None]
+Scene = Callable[[Any], None]
+SMOKE = ["restarts_and_a_poweroff"]
 
 
 def discover() -> dict[str, Scene]:
@@ -31,49 +40,68 @@ def discover() -> dict[str, Scene]:
     }
 
 
-def pack_installation(archive: Path, other_programs: Path | None) -> None:
-    """Packs the files that the documented `cmake --install` installs."""
-    with tempfile.TemporaryDirectory() as staged:
-        install = ["cmake", "--install", str(ROOT / "build"), "--prefix", "/usr", "--strip"]
-        run(["env", f"DESTDIR={staged}", *install])
-        if other_programs:
-            for program in Path(staged).glob("usr/*bin/*"):
-                run(["strip", "-o", str(program), str(other_programs / program.name)])
-        run(["tar", "-cf", str(archive), "-C", staged, "etc", "usr"])
+def needs_cluster(scene: Scene) -> bool:
+    return "cluster" in inspect.signature(scene).parameters
 
 
-def passes(name: str, scene: Scene, installation: Path) -> bool:
-    folder = STORE / name
-    shutil.rmtree(folder, ignore_errors=True)
-    node = Node(folder, image(), installation)
-    began = time.monotonic()
-    try:
-        node.power_on()
-        scene(node)
-    except Exception:
-        print(f"{traceback.format_exc()}FAIL  {name}: see {folder}/console.log", flush=True)
-        return False
-    finally:
-        node.power_off()
+def play(scenes: dict[str, Scene], disk: Path, medium: Path) -> int:
+    """Plays scenes on the same machines until one fails. Returns how many have passed."""
+    name, first = next(iter(scenes.items()))
+    folder, is_cluster = STORE / name, needs_cluster(first)
+    passed, began, nodes = 0, time.monotonic(), []
+    with contextlib.ExitStack() as stack:
+        try:
+            count = 3 if is_cluster else 1
+            nodes = stack.enter_context(server_room.machines(folder, disk, medium, count))
+            cluster = stack.enter_context(founded(nodes)) if is_cluster else None
+            for name, scene in scenes.items():
+                scene(cluster or nodes[0])
+                if cluster:
+                    cluster.settle()
+                    expect_no_harm(cluster)
+                print(f"PASS  {name}  {time.monotonic() - began:.0f} s", flush=True)
+                passed, began = passed + 1, time.monotonic()
+        except Exception:
+            print(f"{traceback.format_exc()}FAIL  {name}: see {folder}", flush=True)
+            server_room.save_journals(nodes)
+            return passed
     shutil.rmtree(folder)
-    print(f"PASS  {name}  {time.monotonic() - began:.0f} s", flush=True)
-    return True
+    return passed
+
+
+def play_all(scenes: dict[str, Scene], disk: Path, medium: Path) -> int:
+    """A scene of one node gets a fresh one; the others share a cluster. Returns the failures."""
+    shared = [(name, scene) for name, scene in scenes.items() if needs_cluster(scene)]
+    alone = [{name: scene} for name, scene in scenes.items() if not needs_cluster(scene)]
+    passed = sum(play(scene, disk, medium) for scene in alone)
+    while shared:
+        print("Setting up three machines with two guests, which takes a few minutes", flush=True)
+        played = play(dict(shared), disk, medium)
+        passed, shared = passed + played, shared[played + 1:]
+    print(f"{passed} passed, {len(scenes) - passed} failed")
+    return len(scenes) - passed
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="./dev nodes test", description=__doc__)
-    parser.add_argument("word", nargs="*", default=[""], help="only scenes with it in their name")
+    parser = argparse.ArgumentParser(prog="./dev nodes", description=__doc__)
+    parser.add_argument("verb", choices=["test", "week"])
+    parser.add_argument("word", nargs="*", help="only scenes with it in their name, or these days")
+    parser.add_argument("--smoke", action="store_true", help="only the scenes of ./dev test")
     parser.add_argument("--bin", type=Path, metavar="DIR", help="try the programs of this folder")
-    args = parser.parse_args()
-    scenes = discover()
-    chosen = [name for name in scenes if any(word in name for word in args.word)]
-    if not chosen:
-        parser.error(f"no such scene; choose from {', '.join(scenes)}")
-    with tempfile.NamedTemporaryFile(suffix=".tar") as archive:
-        pack_installation(Path(archive.name), args.bin)
-        passed = sum(passes(name, scenes[name], Path(archive.name)) for name in chosen)
-    print(f"{passed} passed, {len(chosen) - passed} failed")
-    return 0 if passed == len(chosen) else 1
+    args = parser.parse_intermixed_args()
+    words = SMOKE if args.smoke else args.word or [""]
+    scenes = {name: one for name, one in discover().items() if any(w in name for w in words)}
+    if args.verb == "week":
+        if not set(args.word) <= {day.__name__ for day in week.DAYS}:
+            parser.error("no such day; choose from monday to sunday")
+        scenes = {"week": partial(week.live_through, days=args.word)}
+    if not scenes:
+        parser.error(f"no such scene; choose from {', '.join(discover())}")
+    disk = image()
+    server_room.leave_the_network()
+    with tempfile.NamedTemporaryFile(suffix=".img") as medium:
+        media.pack(Path(medium.name), args.bin)
+        return 1 if play_all(scenes, disk, Path(medium.name)) else 0
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Builds the system disk and the initramfs of the nodes: Debian 12 with systemd, once."""
+"""Builds the system disk and the initramfs of the nodes: Debian 12 with systemd and libvirt."""
 
 from __future__ import annotations
 
@@ -7,21 +7,25 @@ import shutil
 from pathlib import Path
 
 from boot_image import Archive, kernel, load_order
+from debian_node import Node
 from shell import LabError, need, run
 
 ROOT = Path(__file__).resolve().parents[2]
 STORE = ROOT / "build" / "nodes"
 PACKAGES = """
-    systemd-sysv udev dbus kmod iproute2 procps
+    systemd-sysv udev dbus polkitd kmod iproute2 ifupdown nftables procps apparmor needrestart
+    libvirt-daemon-system libvirt-clients qemu-system-x86 qemu-utils
+    ipmitool python3-pexpect python3-pycurl
     libfmt9 libibverbs1 libknet1 libnl-route-3-200 libprometheus-cpp-core1.0 libpugixml1v5
     librdmacm1 libsodium23 libsqlite3-0 libvirt0
 """.split()
 BOOT_MODULES = "virtio_pci virtio_blk virtio_net crc32c_generic ext4".split()
 # A node has three watchdogs. A scene loads the driver of the one that it wants.
 WATCHDOG_MODULES = "i6300esb lpc_ich iTCO_wdt ipmi_si ipmi_watchdog".split()
+NETWORK_MODULES = "nf_tables bonding 8021q bridge tun".split()
 MASKED = """
     apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer e2scrub_reap
-    fstrim.timer getty-static getty@tty1 systemd-networkd-wait-online
+    fstrim.timer getty-static getty@tty1 ipmievd
 """.split()
 FILES = {
     "etc/machine-id": "",
@@ -30,9 +34,7 @@ FILES = {
     "etc/systemd/system/serial-getty@ttyS0.service.d/login.conf": (
         "[Service]\nExecStart=\nExecStart=-/sbin/agetty --autologin root 115200 - dumb\n"
     ),
-    "etc/systemd/network/lan.network": (
-        "[Match]\nName=eth0\n[Network]\nAddress=192.0.2.1/24\nConfigureWithoutCarrier=yes\n"
-    ),
+    "etc/systemd/journald.conf.d/small.conf": "[Journal]\nSystemMaxUse=64M\n",
 }
 INIT = """#!/busybox sh
 /busybox mount -t devtmpfs dev /dev
@@ -45,7 +47,7 @@ exec /busybox switch_root /root /sbin/init
 
 def image() -> Path:
     """Returns a folder with `system.img` and `first.cpio`. A changed recipe builds a new one."""
-    recipe = repr((PACKAGES, BOOT_MODULES, MASKED, FILES, INIT, kernel().name))
+    recipe = repr((PACKAGES, BOOT_MODULES, NETWORK_MODULES, MASKED, FILES, INIT, kernel().name))
     folder = STORE / f"image-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
     if folder.exists():
         return folder
@@ -61,7 +63,21 @@ def image() -> Path:
     run(["mkfs.ext4", "-q", "-d", str(tree), str(draft / "system.img"), "2G"], timeout=600)
     shutil.rmtree(tree)
     (draft / "first.cpio").write_bytes(initramfs())
+    bake(draft)
     return draft.rename(folder)
+
+
+def bake(draft: Path) -> None:
+    """One boot fills the caches of AppArmor and libvirt, which every later boot would wait for."""
+    node = Node(draft / "first-boot", draft, 1)
+    try:
+        node.power_on()
+        node.must("virsh -q capabilities >/dev/null && : >/etc/machine-id")
+        node.shut_down()
+    finally:
+        node.power_off()
+    run(["qemu-img", "commit", "-q", str(node.folder / "system.qcow2")])
+    shutil.rmtree(node.folder)
 
 
 def apt_sources() -> str:
@@ -84,13 +100,16 @@ def configure(tree: Path) -> None:
     for name, text in FILES.items():
         (tree / name).parent.mkdir(parents=True, exist_ok=True)
         (tree / name).write_text(text)
-    for module in load_order(kernel(), WATCHDOG_MODULES):
+    for module in load_order(kernel(), [*WATCHDOG_MODULES, *NETWORK_MODULES]):
         copy = tree / "usr" / module.relative_to(kernel())
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(module, copy)
     inside = ["chroot", str(tree)]
     run([*inside, "depmod", kernel().name.removeprefix("linux-image-")])
-    run([*inside, "systemctl", "--root=/", "enable", "systemd-networkd"])
+    (tree / "etc/hostname").unlink(missing_ok=True)
+    # Debian's package of the agents would bring four cloud clients along.
+    shutil.copytree("/usr/share/fence", tree / "usr/share/fence")
+    shutil.copy("/usr/sbin/fence_ipmilan", tree / "usr/sbin")
     run([*inside, "systemctl", "--root=/", "mask", *MASKED])
 
 

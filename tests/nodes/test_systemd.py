@@ -6,7 +6,7 @@ import time
 
 from check import expect
 from debian_node import Node
-from one_node_cluster import (
+from installing import (
     arm, await_trouble, await_watchdog, doctor, found, let_guests_be_unknown,
 )
 
