@@ -91,9 +91,8 @@ void Guard::leave() {
     mark_idle();
 }
 
-/// A hypervisor that falls silent takes nothing back: the hook refuses every start meanwhile.
 void Guard::mark_idle() {
-    if (reconciler_.is_idle(read_clocks()))
+    if (reconciler_.is_idle())
         notebook_.mark_idle(true);
     else if (told_ && told_->guests == RunningVms::some)
         notebook_.mark_idle(false);

@@ -71,6 +71,7 @@ void Guard::answer_inquiries() {
         const std::optional<Offer> offer = reconciler_.offer(*inquiry.candidate, inquiry.asked);
         if (!offer) continue;
         inquiry.candidate.reset();
+        reconciler_.note_offer(offer->candidate, read_clocks());
         const auto job = hypervisor_->firmware_adopter(
             offer->candidate.definition, offer->agreed ? Guarded::already : Guarded::not_yet);
         lanes_.take("domain " + name,

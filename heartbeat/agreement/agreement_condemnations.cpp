@@ -38,7 +38,7 @@ bool is_missed_too(const ClusterState& state, const AgreedMember& other,
     const auto is_it = [&](const CondemnProposal& proposal) { return proposal.member == other.id; };
     return ledger::contains(proposals.lost, other.id) ||
            (std::any_of(proposals.if_owner.begin(), proposals.if_owner.end(), is_it) &&
-            owns_any(state, other.id));
+            state.level >= 1 && other.maintenance == Maintenance::off && owns_any(state, other.id));
 }
 
 KnownCondemnation known(const AgreedMember& member, Duration margin) {

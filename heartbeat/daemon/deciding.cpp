@@ -429,6 +429,10 @@ void Deciding::fall_silent() {
     silent_ = true;
     tell_supervisor();
     leave_watchdog();
+    // No wake follows that would serve the clients which wait for one.
+    asio::post(io_, [this] {
+        while (control_->serve_waiting()) continue;
+    });
 }
 
 /// The line of `systemctl status`.

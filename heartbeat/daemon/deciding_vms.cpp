@@ -48,17 +48,26 @@ void Deciding::leave_watchdog() {
     const AgreementRunner* runner = membership_->runner();
     const bool owns =
         runner != nullptr && !silent_ && owns_any(runner->agreement().state(), identity_.self);
-    enforcing_.leave(owns, node_.lease().remaining(read_clocks().reading()));
+    enforcing_.leave(owns && guarding_->has_guard(),
+                     node_.lease().remaining(read_clocks().reading()));
 }
 
-/// A lease that has become shorter is in the file before any member hears of that.
+/// A lease that has become shorter is in the file before any member hears of that. A condemned node
+/// without guests gives its VMs up, which the next daemon may not know: that one inherits nothing.
 void Deciding::hand_lease_on() {
-    enforcing_.lease_file().write(node_.lease().ending(read_clocks().reading()));
+    const AgreementRunner* runner = membership_ ? membership_->runner() : nullptr;
+    const AgreedMember* self =
+        runner == nullptr ? nullptr : runner->agreement().state().member(identity_.self);
+    const bool gives_up =
+        self != nullptr && self->condemnation && enforcing_.guests() != RunningVms::some;
+    enforcing_.lease_file().write(gives_up ? LeaseEnd{}
+                                           : node_.lease().ending(read_clocks().reading()));
 }
 
 /// What runs here, and what watches it, as far as it is known.
 void Deciding::vms_told() {
     node_.step(read_clocks().now, VmsTold{enforcing_.guests(), vms_outlive_lease_}, actions_);
+    if (enforcing_.watchdog()) hand_lease_on();
     membership_->show(enforcing_.watchdog(), enforcing_.guests());
     arm();
 }

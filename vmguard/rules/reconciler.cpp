@@ -94,6 +94,7 @@ Ground Reconciler::ground(const Clocks& now) const {
 void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
     duty_ = duty;
     attended_ = true;
+    forget_offers(now.now);
     for (auto& [uuid, care] : cares_) {
         const bool is_named =
             std::binary_search(duty.vms.begin(), duty.vms.end(), wire::VmDuty{.uuid = uuid},

@@ -63,7 +63,9 @@ class Reconciler {
     /// The line to inquestd has closed: no guest starts before the next Duty.
     void lose_daemon() { attended_ = false; }
     /// Is it certain that no guarded VM runs here, and that none starts before the next Duty?
-    bool is_idle(const Clocks& now) const;
+    bool is_idle() const;
+    /// The ledger may guard this domain, as it runs, before a Duty says so.
+    void note_offer(const Candidate& candidate, const Clocks& now);
     /// systemd stops the machine: every guest moves or ends, and is released.
     void shut_down(const Clocks& now);
     /// The machine shuts down, and the guard has nothing left to wait for.
@@ -110,6 +112,7 @@ class Reconciler {
 
     // reconciler_shutdown.cpp
     bool is_handing_over(const Ground& ground) const;
+    void forget_offers(Instant now);
     // reconciler_disks.cpp
     void follow_disks(Instant now, Tasks& tasks);
     void claim_disks(Instant now, Tasks& tasks);
@@ -121,6 +124,8 @@ class Reconciler {
     std::optional<wire::Duty> duty_;
     Listing listing_;
     bool attended_ = true;
+    std::map<std::string, Instant> offered_;  ///< running domains that no Duty has named yet
+    Instant votes_until_;
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
     std::optional<Instant> in_touch_;      ///< when the newest good listing was asked
     Notes notes_;                          ///< on the disk

@@ -9,6 +9,11 @@ namespace {
 /// A shutdown waits so long for a silent hypervisor, or for releases that find no quorum.
 constexpr Duration shutdown_lingers = std::chrono::seconds(15);
 
+/// A UPS tells the nodes within this time of each other. The owners then need this node's vote.
+constexpr Duration peers_awaited = std::chrono::seconds(6);
+/// `inquest vm guard` has succeeded or given up by then.
+constexpr Duration offer_lasts = std::chrono::minutes(5);
+
 /// Every step but a migration has a time limit. A QEMU that outlives them all cannot be ended.
 bool is_on_its_way(const LocalVm& guest, const Ground& ground) {
     if (!guest.duty || !guest.evicted || !guest.may_run()) return false;
@@ -20,19 +25,36 @@ bool is_on_its_way(const LocalVm& guest, const Ground& ground) {
 
 }  // namespace
 
-bool Reconciler::is_idle(const Clocks& now) const {
-    return !attended_ && presence(now).guests == RunningVms::none;
+/// A silent hypervisor changes nothing: no guest begins without the answer to its hook.
+bool Reconciler::is_idle() const {
+    if (attended_ || !duty_ || !in_touch_ || !offered_.empty()) return false;
+    return std::none_of(cares_.begin(), cares_.end(), [](const auto& one) {
+        return one.second.guest.is_guarded() && one.second.guest.may_run();
+    });
+}
+
+void Reconciler::note_offer(const Candidate& candidate, const Clocks& now) {
+    if (candidate.running) offered_[candidate.name] = now.now;
+}
+
+void Reconciler::forget_offers(Instant now) {
+    for (const wire::VmDuty& vm : duty_->vms) offered_.erase(vm.name);
+    std::erase_if(offered_, [&](const auto& one) { return now >= after(one.second, offer_lasts); });
 }
 
 void Reconciler::shut_down(const Clocks& now) {
     if (handing_over_) return;
     handing_over_ = now.now;
+    const auto is_foreign = [](const wire::VmDuty& vm) { return vm.part == wire::VmPart::foreign; };
+    if (duty_ && std::any_of(duty_->vms.begin(), duty_->vms.end(), is_foreign))
+        votes_until_ = after(now.now, peers_awaited);
     next_ = now.now;
     for (auto& [uuid, care] : cares_) care.guest.evicted = now.now;
 }
 
 bool Reconciler::is_handing_over(const Ground& ground) const {
-    if (attended_ && ground.leased && duty_->vote_needed) return true;
+    if (attended_ && ground.leased && (duty_->vote_needed || ground.now < votes_until_))
+        return true;
     return std::any_of(cares_.begin(), cares_.end(),
                        [&](const auto& one) { return is_on_its_way(one.second.guest, ground); });
 }

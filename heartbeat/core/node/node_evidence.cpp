@@ -71,10 +71,11 @@ void Node::accept(std::size_t place, const BeatHeard& heard, Instant now) {
         peers_[place].evidence.speaks_to_others(now);
     take_grant(heard);
     relays_.heard(place, heard.retired_key ? without_grants(heard.beat) : heard.beat, arrived);
-    if (heard.beat.via != nobody) return;
+    const bool is_direct = heard.beat.via == nobody;
     const Electorate& voters = heard.beat.electorate;
     peers_[place].discards_grants =
-        heard.retired_key || (!voters.empty() && voters != ledger_.voters);
+        (is_direct && heard.retired_key) || (!voters.empty() && voters != ledger_.voters);
+    if (!is_direct) return;
     note_end_of_isolation(arrived);
     LocalHalf& half = halves_[heard.path.value];
     half.heard_anyone = true;

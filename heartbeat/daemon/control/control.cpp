@@ -59,10 +59,13 @@ void Control::listen_to(const Handle& client) {
                               });
 }
 
-void Control::serve_waiting() {
+bool Control::serve_waiting() {
     for (const Handle& client : clients_) {
-        if (client->waiting) return serve(Handle(client));
+        if (!client->waiting) continue;
+        serve(Handle(client));
+        return true;
     }
+    return false;
 }
 
 /// Reads one request and answers it; a client that hung up, or babbles, is let go.

@@ -53,7 +53,8 @@ class Control {
     void page(Reader reader, Page page);
     bool has_followers() const;
     /// Answers one request that waited for time: once after each beat.
-    void serve_waiting();
+    /// False: no client waits.
+    bool serve_waiting();
 
  private:
     struct Client;

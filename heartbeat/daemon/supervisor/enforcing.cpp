@@ -169,13 +169,13 @@ RunningVms Enforcing::unreported() const {
     return !guard_was_here_ || is_marked_idle(run_) ? RunningVms::none : RunningVms::unknown;
 }
 
-void Enforcing::leave(bool owns_vms, Duration lease_left) {
+void Enforcing::leave(bool may_start, Duration lease_left) {
     leaving_ = true;
     if (!watchdog_) {
         holder_ = SupervisorLine(Descriptor());
         return;
     }
-    if (unreported() == RunningVms::none || (guests_ == RunningVms::none && !owns_vms))
+    if (!may_start && (unreported() == RunningVms::none || guests_ == RunningVms::none))
         return close();
     if (feeder_) feeder_->settle(timeout_);
     journal_.say(

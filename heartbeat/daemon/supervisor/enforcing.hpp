@@ -48,8 +48,8 @@ class Enforcing {
     std::optional<std::string> guard_says(RunningVms guests);
     void guard_left() { guests_ = unreported(); }
     /// The daemon leaves, or takes no part any more: a watchdog that nobody needs is switched off.
-    /// `owns_vms`: the guard may be about to start one.
-    void leave(bool owns_vms, Duration lease_left);
+    /// `may_start`: a guard may have been told to start a VM, whatever it has reported.
+    void leave(bool may_start, Duration lease_left);
 
     RunningVms guests() const { return guests_; }
     /// What this boot says of itself to the others; nothing while no watchdog is open.

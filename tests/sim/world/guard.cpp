@@ -100,7 +100,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     act(now);
     const bool ends = reconciler_->has_handed_over(clocks(now));
     if (ends) reconciler_->lose_daemon();
-    idle_ = idle_ || reconciler_->is_idle(clocks(now));
+    idle_ = idle_ || reconciler_->is_idle();
     if (ends) return crash(now);
     report(now);
     const Moment speaks = now < connects_at_ ? connects_at_ : reports_at_;
