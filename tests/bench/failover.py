@@ -43,11 +43,13 @@ class Case:
     profile: str
     off_seconds: float
     target: float
+    status_seconds: float = 0.0
 
 
 CASES = {
     "fast": Case("an instant device, fast", "fast", 0.0, 2.0),
     "default": Case("an instant device, default", "default", 0.0, 5.0),
+    "witness": Case("a BMC that answers in 0.3 s, default", "default", 0.3, 3.0, 0.3),
     "fast-bmc": Case("a device that takes 3 s, fast", "fast", 3.0, 5.0),
     "default-bmc": Case("a device that takes 3 s, default", "default", 3.0, 8.0),
 }
@@ -99,6 +101,7 @@ def measure(
             members="ledger",
             profile=case.profile,
             off_seconds=case.off_seconds,
+            status_seconds=case.status_seconds,
             binaries=binaries,
         )
     )

@@ -33,7 +33,7 @@ BMC_SECONDS = 3.0
 BEGUN_BOUND = 20.0
 FENCED_BOUND = 120.0
 EXEC_P50_MS, EXEC_P99_MS = 5.0, 50.0
-FENCED_SECONDS = {"fast": 5.0, "default": 8.0}
+FENCED_SECONDS = {"fast": 5.0, "default": 15.0}
 
 
 def parts(report: Report, binaries: str, quick: bool) -> dict[str, Callable[[], None]]:
@@ -147,6 +147,8 @@ def measure_losses(report: Report, binaries: str, profile: str, count: int) -> N
 
 def one_loss(lab: Lab, machines: dict, names: list[str]) -> float:
     victim = random.choice(names)
+    fencing.make_owner(lab, victim)
+    await_all(lab, "alive", names)
     followers = [Follower(lab, node) for node in names if node != victim]
     time.sleep(random.uniform(0, 0.3))
     since = time.time()

@@ -16,6 +16,8 @@
 #endif
 #ifdef DROP_TIMEOUT_IS_UNKNOWN
 #define SAYS_OFF(i) (asked || seen_off >= (i))
+#elif defined(DROP_STATUS_IS_NO_RECEIPT)
+#define SAYS_OFF(i) (witnessed || seen_off >= (i))
 #elif defined(DROP_RECEIPT_NAMES_INCARNATION)
 #define SAYS_OFF(i) (seen_off != 0)
 #else
@@ -64,6 +66,8 @@
 #define UNASKED (!answered)
 #endif
 
+/* A condemnation may come at any time, so the model covers every cause: silence, a missing lease, and a
+ * device that reports "off" before the condemnation, truly or not. */
 proctype coordinator() {
 	do
 	:: d_step { LEADS && NOW.owner == 1 && !NOW.condemned[1] && !HAS_RECEIPT(1) -> propose(CONDEMN) }
@@ -130,6 +134,9 @@ proctype device() {
 		if :: up[0] -> x_down() :: else fi }
 #endif
 	:: d_step { asked -> asked = 0 }
+#ifdef DROP_STATUS_IS_NO_RECEIPT
+	:: d_step { !up[0] && !witnessed -> witnessed = 1 }
+#endif
 #ifdef ANSWERS
 	/* It says that it failed, or nothing in time; the action ends by that, and what it is told late is
 	 * no answer any more, whatever becomes of X. */

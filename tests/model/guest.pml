@@ -76,9 +76,10 @@ inline guest_gone() {
 
 proctype x_node() {
 	do
-	/* The watchdog: first the look, then the write; a stall may lie between. */
-	:: d_step { X_ACTS && dog && !feeding && guest != GONE && MAY_FEED -> feeding = 1 }
-	:: d_step { X_ACTS && dog && feeding -> feeding = 0; dog = TIMEOUT }
+	/* The watchdog: first the look, then the write; a stall may lie between. The daemon feeds, or the
+	 * holder while there is no daemon. */
+	:: d_step { up[0] && !suspended && dog && !feeding && guest != GONE && MAY_FEED -> feeding = 1 }
+	:: d_step { up[0] && !suspended && dog && feeding -> feeding = 0; dog = TIMEOUT }
 	/* The guest. */
 	:: d_step { X_ACTS && loaded[0] && guest == GONE && dog && OWNS && !GAVE_UP && LEASE_TO_START &&
 		!VIEW(0).condemned[incarnation] ->
@@ -91,9 +92,16 @@ proctype x_node() {
 #ifdef RELEASES
 	:: d_step { X_ACTS && RELEASABLE && incarnation == 1 && !released && VIEW(0).owner == 1 -> released = 1 }
 #endif
-	/* The daemon crashes, the keeper starts it anew; guests run on. */
+	/* The daemon crashes, the keeper starts it again; guests run on, and the lease keeps its end. */
 	:: d_step { up[0] && daemon && restarts_left ->
-		restarts_left--; daemon = 0; feeding = 0; watch[0] = 0; drop_grants(); crash_of(0);
+		restarts_left--; daemon = 0; feeding = 0; watch[0] = 0; crash_of(0);
+#ifdef DROP_LEASE_KEEPS_ITS_END
+		i_ = 0;
+		do
+		:: i_ < NODES -> if :: grant[i_] -> grant[i_] = LEASE_X :: else fi; i_++
+		:: else -> break
+		od;
+#endif
 #ifdef DROP_ADOPT
 		aware = 0;
 #endif

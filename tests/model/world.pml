@@ -88,6 +88,9 @@ byte dog;               /* ticks until the watchdog resets X */
 bool feeding;           /* the lease was looked at, the write is still to come */
 byte unleased;          /* ticks that the guest has run without a lease */
 bool suspended;
+#ifdef DROP_STATUS_IS_NO_RECEIPT
+bool witnessed;         /* a device has answered "off" to a mere `status` */
+#endif
 bool lease;             /* derived: a blocking set has granted */
 
 /* ---- Y ---- */

@@ -7,7 +7,7 @@ from pathlib import Path
 from bmc import Bmc
 from check import await_all, await_verdict, events
 from demo_stage import ALL, Stage
-from fencing import SECRETS, is_on, start_fenced
+from fencing import SECRETS, is_on, make_owner, start_fenced
 from laboratory import Lab
 from watchdog import inside
 
@@ -34,8 +34,9 @@ def switched_off_by_its_bmc(lab: Lab, stage: Stage) -> tuple[str, str]:
         shown = lab.must("n1", "inquest", "config", "show").out
         Path(inside(lab, "n1", "/etc/inquest/wanted.toml")).write_text(with_bmc(shown, bmc))
         lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
+        make_owner(lab, "n3")
         stage.command("n1", "inquest", "fence", "test", "n3")
-        stage.tell("Now both cables of n3 fail, and it runs on, with whatever it has:")
+        stage.tell("Now both cables of n3 fail, and it runs on, with a guarded VM:")
         for path in ("lan-a", "lan-b"):
             lab.cut("n3", path)
         await_verdict(lab, OTHERS, "n3", "fenced")

@@ -60,7 +60,7 @@ def reset_and_joins_anew(lab: Lab, stage: Stage) -> tuple[str, str]:
 
 def condemned_and_boots(lab: Lab, stage: Stage) -> tuple[str, str]:
     stage.tell(
-        """The cluster is armed, and n4 loses power. When nobody has heard it for 3 s, which is
+        """The cluster is armed, and n4 loses power. When nobody has heard it for 10 s, which is
         condemn_after, a majority writes down that it is condemned: from then on nobody grants it
         a lease, which is what a node needs to run guarded machines. When it boots, another kernel
         runs: the condemned one is gone."""
@@ -135,7 +135,7 @@ def guest_ends_with_its_lease(lab: Lab, stage: Stage) -> tuple[str, str]:
         stage.tell("Now n3 is cut off from everybody, and its guest runs on:")
         for path in ("lan-a", "lan-b"):
             lab.cut("n3", path)
-        await_condemned(lab, "n3", True)
+        eventually(lambda: status(lab, "n3")["isolated"], "n3 is isolated")
         stage.explain("n3", "n3")
         eventually(lambda: mux.cut_at, "the watchdog resets n3")
         reset_at = datetime.datetime.fromtimestamp(mux.cut_at, datetime.UTC)

@@ -4,14 +4,16 @@ them, and inquest-fenced beside every inquestd."""
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
 from agreed import ledger
 from bmc import Bmc
-from check import eventually
+from check import eventually, status
+from guard_line import Domain
 from laboratory import Lab
-from watchdog import inside
+from watchdog import Mux, guard_of, inside, name_watchdog
 
 SECRETS = "bmc"
 
@@ -107,3 +109,24 @@ def make_fenced_cluster(lab: Lab, machines: dict[str, Bmc], levels: str) -> None
         ),
         "every member knows that the cluster is armed",
     )
+
+
+def make_owner(lab: Lab, node: str) -> None:
+    """No device is asked for a node without VMs. This one gets a VM that is only a number, and a
+    watchdog that never fires. Call it again after each boot."""
+    shown = lab.must(node, "inquest", "config", "show").out
+    push(lab, re.sub(r"(?m)^watchdog = .*", 'watchdog = "20s"', shown))
+    files = Path(inside(lab, node, "/etc/inquest"))
+    eventually(lambda: 'watchdog = "20s"' in (files / "cluster.toml").read_text(), "it follows")
+    if "[watchdog]" not in (files / "node.toml").read_text():
+        name_watchdog(lab, node, "5s", "2s")
+    Mux(lab, node, client_timeout=3600, device_timeout=3600).start()
+    lab.stop_daemon(node)
+    lab.start(node)
+    eventually(lambda: status(lab, node), f"inquestd of {node} answers")
+    guard = guard_of(lab, node)
+    name = f"vm-{node}"
+    guard.domains[name] = Domain(f"<domain><name>{name}</name></domain>")
+    eventually(lambda: status(lab, node)["terms"] and guard.duty, f"{node} may run VMs")
+    lab.must(node, "inquest", "vm", "guard", name, "--nodes", node)
+    lab.must(node, "inquest", "vm", "start", name)

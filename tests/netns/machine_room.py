@@ -32,6 +32,7 @@ class Room:
             case "monitor":
                 return "done"
             case "status":
+                time.sleep(self.lab.record().plan.status_seconds)
                 return "on" if self.has_power(node) else "off"
             case "off":
                 self.switch_off(node)

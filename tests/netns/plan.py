@@ -61,6 +61,7 @@ class Plan:
     disk: bool = False
     vms: int = 0  # guests; with any, each node has a hypervisor
     off_seconds: float = 0.0  # how long the power strip needs to switch a node off
+    status_seconds: float = 0.0  # how long it needs to tell whether a node has power
     timing: dict[str, str] = field(default_factory=dict)
     binaries: str = ""
     bare: bool = False

@@ -302,13 +302,14 @@ TEST_CASE("an opening that cannot be says why") {
         int error;
     };
     const Row rows[] = {
-        {"no such interface", {"eth7", "192.0.2.1"}, ENODEV},
+        {"no such interface", {"eth7", "192.0.2.9"}, ENODEV},
         {"a name that the kernel would cut to eth0",
-         {"eth0/0123456789abcdef", "192.0.2.1"},
+         {"eth0/0123456789abcdef", "192.0.2.9"},
          ENODEV},
         {"not our address", {"eth0", "192.0.2.9"}, EADDRNOTAVAIL},
         {"nobody's address", {"", "192.0.2.9"}, EADDRNOTAVAIL},
         {"a second daemon", {"eth0", "192.0.2.1"}, EADDRINUSE},
+        {"a renamed interface is found by its address", {"eth7", "192.0.2.1"}, EADDRINUSE},
         {"not an address", {"eth0", "n1"}, EINVAL},
     };
     for (const Row& row : rows) {
@@ -465,7 +466,7 @@ TEST_CASE("netmon names what is wrong with the local half, and the path works wh
         run("ip link set eth1 up");
         run("ip address add 192.0.2.1/32 dev eth1");
         run("ip address del 192.0.2.1/24 dev eth0");
-        CHECK(wait_for(*watch, id, false).reason == "192.0.2.1 is not on eth0 but on eth1");
+        CHECK(wait_for(*watch, id, false).reason == "eth1: no carrier");
         run("ip link del eth1");
         CHECK(wait_for(*watch, id, false).reason == "192.0.2.1 is not on eth0");
         run("ip address add 192.0.2.1/24 dev eth0");

@@ -240,14 +240,13 @@ def test_starts_that_fail(lab: Lab) -> None:
     refused("in use by another program", *plain)
     first.close()
     absent = [lane.replace("192.0.2.1/", "192.0.2.9/") for lane in lanes(lab, "n1", two)[:1]]
-    refused("not an address of this node", *plain[:5], *absent)
     refused("not an IPv4 or IPv6 address", *plain[:5], "2/0/nowhere/192.0.2.2")
     refused("locked memory", *limited, *plain, "--lock")
     refused("crypto_openssl.so", "unshare", "--mount", "sh", "-c", no_module, "sh", *plain)
-    expect(elsewhere, "one of two addresses may be missing")
-    one_of_two = End(lab, "n1", *elsewhere[1:])
-    expect("not an address" in str(one_of_two.report()["log"]), "which is told")
-    one_of_two.close()
+    for argv in (elsewhere[1:], [*plain[1:5], *absent]):
+        waiting = End(lab, "n1", *argv)
+        expect("not an address" in str(waiting.report()["log"]), "a missing address is only told")
+        waiting.close()
 
 
 @needs(nodes=3, bare=True)

@@ -9,7 +9,7 @@ from pathlib import Path
 from agreed import ask_daemon
 from check import await_all, eventually, expect, needs
 from fenced import Fenced, call, device
-from fencing import start_fenced
+from fencing import make_owner, start_fenced
 from laboratory import Lab
 from test_condemnations import agreed, condemned, cut_off
 from test_fence_agents import SOUND, checked, says
@@ -54,10 +54,11 @@ def test_an_agreed_device_without_proof_yields_no_receipt(lab):
     await_all(lab, "alive", NODES)
     for node in NODES:
         start_fenced(lab, node)
+    lab.must("n1", "inquest", "arm", "--anyway")
+    make_owner(lab, "n3")
     agree_unchecked(lab, "n1", "fence_ipmilan", ip="127.0.0.1")
     agree_unchecked(lab, "n2", "fence_redfish", ip="127.0.0.1")
     agree_unchecked(lab, "n3", "fence_dummy", status_file="/run/inquest/dummy")
-    lab.must("n1", "inquest", "arm", "--anyway")
     cut_off(lab, "n3")
     eventually(lambda: any("switched n3" in said for said in agreed(lab, "n1")), "an attempt ends")
     stands = condemned(lab, "n1", "n3")

@@ -20,7 +20,7 @@ from check import (
     status,
     stays,
 )
-from fencing import bmcs, is_on, make_fenced_cluster, members
+from fencing import bmcs, is_on, make_fenced_cluster, make_owner, members
 from laboratory import Lab
 from test_condemnations import agreed, condemned, cut_off
 from watchdog import inside
@@ -51,6 +51,7 @@ def switched_off(machines: dict[str, Bmc]) -> list[str]:
 def test_fence_a_cut_off_node_is_switched_off_by_its_bmc(lab: Lab) -> None:
     with bmcs(lab) as machines:
         ready(lab, machines)
+        make_owner(lab, "n3")
         began = time.time()
         cut_off(lab, "n3")
         await_verdict(lab, ["n1", "n2"], "n3", "fenced")
@@ -125,6 +126,7 @@ def test_fence_off_is_a_persons_wish_and_a_device_fulfils_it(lab: Lab) -> None:
 def test_fence_secrets_stay_where_they_are(lab: Lab) -> None:
     with bmcs(lab) as machines:
         ready(lab, machines)
+        make_owner(lab, "n3")
         lab.kill("n3")
         await_verdict(lab, ["n1", "n2"], "n3", "fenced")
         for node in ("n1", "n2"):
@@ -141,6 +143,8 @@ def test_fence_secrets_stay_where_they_are(lab: Lab) -> None:
 def test_fence_nobody_for_a_switch_a_cable_or_the_bmcs_network(lab: Lab) -> None:
     with bmcs(lab) as machines:
         ready(lab, machines)
+        make_owner(lab, "n3")
+        await_all(lab, "alive", members(lab))
 
         def nobody() -> list[str]:
             return switched_off(machines) + [
@@ -166,6 +170,7 @@ def test_fence_nobody_for_a_switch_a_cable_or_the_bmcs_network(lab: Lab) -> None
 def test_fence_a_dead_bmc_is_told_of_and_a_person_ends_the_wait(lab: Lab) -> None:
     with bmcs(lab) as machines:
         ready(lab, machines)
+        make_owner(lab, "n3")
         machines["n3"].pull_out()
         lab.kill("n3")
         eventually(
@@ -191,6 +196,18 @@ def test_fence_a_dead_bmc_is_told_of_and_a_person_ends_the_wait(lab: Lab) -> Non
         expect(again.code == 1, f"there is nothing to take back: {again.out}")
         expect_one_error(again.err, "nobody's word stands")
         expect(any("takes back that n3 is off" in said for said in agreed(lab, "n1")), "an event")
+
+
+@needs(**RACK, bound=420.0)
+def test_fence_spares_a_node_without_vms_until_a_person_asks(lab: Lab) -> None:
+    with bmcs(lab) as machines:
+        ready(lab, machines)
+        cut_off(lab, "n3")
+        stands = eventually(lambda: condemned(lab, "n1", "n3"), "n3 is condemned")
+        expect("owns no guarded VM" in stands["fencing"], f"the status says why it waits: {stands}")
+        stays(lab, 2.0, lambda: switched_off(machines), "no device is asked")
+        lab.must("n1", "inquest", "fence", "off", "n3", "--yes")
+        expect(not is_on(lab, "n3"), "`fence off` always asks")
 
 
 def fencing_of(lab: Lab, observer: str) -> tuple[set[tuple[str, str, str]], dict[str, str]]:
@@ -279,6 +296,7 @@ def test_fence_is_taken_over_when_its_coordinator_dies(lab: Lab) -> None:
         leader = coordinator(lab, members(lab))
         others = [node for node in members(lab) if node != leader]
         lost, heir = others
+        make_owner(lab, lost)
         lab.kill(lost)
         eventually(lambda: machines[lost].switched, "the BMC is told")
         lab.stop_daemon(leader)
@@ -292,6 +310,7 @@ def test_fence_is_taken_over_when_its_coordinator_dies(lab: Lab) -> None:
 def test_fence_without_inquest_fenced_fails_at_once_and_says_so(lab: Lab) -> None:
     with bmcs(lab) as machines:
         ready(lab, machines)
+        make_owner(lab, "n3")
         for node in ("n1", "n2"):
             lab.must(node, "sh", "-c", "kill $(pidof inquest-fenced)")
             eventually(

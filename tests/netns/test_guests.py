@@ -72,7 +72,7 @@ def test_a_vm_is_guarded_started_moved_and_stopped(lab: Lab) -> None:
         expect(guards[other].duty.vms["web"]["part"] == "foreign", f"{other} knows whose it is")
         entry = next(one for one in status(lab, "n3")["vms"] if one["name"] == "web")
         expect(
-            entry == {"name": "web", "owner": where[0], "epoch": 1, "state": "running"},
+            entry == {"name": "web", "owner": where[0], "epoch": 1, "state": "running", "why": ""},
             f"the contract of `inquest status --json`: {entry}",
         )
 

@@ -134,7 +134,7 @@ def test_nobody_without_guests_is_reset(lab: Lab) -> None:
         eventually(lambda: watchdog(lab, "n3")["open"], "the next daemon has the watchdog")
         before = mux.feeds
         eventually(lambda: mux.feeds > before + 2, "and feeds it")
-        expect(mux.starved_at is None, "the keeper has held it meanwhile")
+        expect(mux.starved_at is None, "the holder has held it meanwhile")
         lab.stop_daemon("n3")
         eventually(lambda: mux.left_in_peace, "told to stop, it switches the watchdog off")
         stays(lab, DEVICE + 1, lambda: mux.cut_at is not None, "and nobody resets n3")
@@ -194,6 +194,9 @@ def test_a_crash_loop_ends_in_the_watchdog(lab: Lab) -> None:
     with enforcing(lab, "n3") as muxes:
         mux = muxes["n3"]
 
+        guard_of(lab, "n3", "some")
+        eventually(lambda: status(lab, "n3")["guests"] == "some", "n3 learns of its guests")
+
         def dies_again() -> bool:
             for pid in power.daemon_ids(lab.record(), "n3") if mux.cut_at is None else []:
                 with suppress(ProcessLookupError):
@@ -207,9 +210,10 @@ def test_a_crash_loop_ends_in_the_watchdog(lab: Lab) -> None:
 
 
 @needs(**MEMBERS)
-def test_nobody_takes_the_place_of_a_keeper(lab: Lab) -> None:
+def test_nobody_takes_the_place_of_a_holder(lab: Lab) -> None:
     with enforcing(lab, "n3") as muxes:
         mux = muxes["n3"]
+        os.kill(power.program_ids(lab.record(), "n3", "inquest-holder")[0], signal.SIGKILL)
         os.kill(power.keeper_ids(lab.record(), "n3")[0], signal.SIGKILL)
         eventually(lambda: not power.daemon_ids(lab.record(), "n3"), "its daemon dies with it")
         lab.start("n3")

@@ -24,7 +24,10 @@ device = "{WATCHDOG}"
 trusted_because = "nothing but tests runs here"
 """
 SECRETS = "bmc"
-GUARD = "import guard_line; guard_line.Guard('/run/inquest/guard.sock', '{}').join()"
+GUARD = (
+    "from guard_line import *; guard = Guard('/run/inquest/guard.sock', '{}'); "
+    "guard.domains['web'] = Domain('<domain/>', running=True); guard.join()"
+)
 
 
 def begin(rack: Rack) -> None:
@@ -38,8 +41,11 @@ def begin_with_ib(rack: Rack) -> None:
 
 
 def begin_with_bmcs(rack: Rack) -> None:
-    """The same, and a lost node is switched off by its BMC."""
+    """The same, and n3 owns a VM, so its BMC switches it off when it is lost."""
     found(rack, {node: bmc.port for node, bmc in rack.state().bmcs.items()})
+    guests_run(rack, "n3")
+    eventually(lambda: status(rack, "n3")["terms"], "n3 may run VMs")
+    rack.must("n3", "inquest", "vm", "guard", "web")
 
 
 def found(rack: Rack, ports: dict[str, int], with_ib: bool = False) -> None:

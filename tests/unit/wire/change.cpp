@@ -42,6 +42,8 @@ TEST_CASE("a change is the same on both sides") {
         {"disarm", ArmChange{Armed::no}, R"({"armed":false,"kind":"arm"})"},
         {"maintenance", MaintenanceChange{"n2", Maintenance::on},
          R"({"kind":"maintenance","node":"n2","on":true})"},
+        {"another address", AddressChange{"n2", "lan-a", "192.0.2.22"},
+         R"({"address":"192.0.2.22","kind":"address","node":"n2","path":"lan-a"})"},
         {"a person wants a node off", SwitchOffChange{"n3", "alice"},
          R"({"kind":"switch-off","node":"n3","person":"alice"})"},
         {"a key needs no words", RekeyChange{}, R"({"kind":"rekey"})"},

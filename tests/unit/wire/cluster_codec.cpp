@@ -195,6 +195,14 @@ std::vector<ClusterEntry> one_of_each() {
                    VmDefinition::named(5, 6), most_disks()});
     add(VmDrifted{vm, id(34), Incarnation(35), std::uint64_t{1} << 54, VmDrift::What::unreachable,
                   std::string(drift_bytes_max, 'd')});
+    add(AddressSet{id(36), {path_id(15), "2001:db8::36"}});
+    add(Condemned{.member = id(37), .witnesses = all_witnesses(), .cause = Cause::power_off});
+    add(FenceBegun{id(38), 1, 2, 3, {id(39)}, 4, Duration(5)});
+    add(VmReleased{vm, id(40), Incarnation(41), 6, std::string(last_stop_bytes_max, 'h')});
+    add(VmFailed{vm, id(42), Incarnation(43), 7, VmFailure::What::shut_down, 8});
+    with_disks.shutdown_timeout = shutdown_timeout_max;
+    add(VmGuarded{vm, std::string(name_bytes_max, 'v'), with_disks,
+                  VmGuarded::Running{id(22), Incarnation(23)}});
     return all;
 }
 

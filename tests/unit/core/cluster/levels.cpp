@@ -56,6 +56,31 @@ TEST_CASE("levels: what came with a level is refused below it") {
     CHECK(guests.tell(FenceDeviceSet{san_that_covers({"rbd:vms"})}) == "accepted");
 }
 
+TEST_CASE("levels: a member's address changes from level 1 on, and never to another member's") {
+    VmsTold guests;
+    const AddressSet moved{id(2), {path_id(0), "192.0.2.22"}};
+    CHECK(guests.tell(moved) == "old-level");
+    raise_level(guests.told);
+    guests.accept(moved);
+    CHECK(guests.tell(AddressSet{id(2), {path_id(0), "192.0.2.3"}}) != "accepted");
+    CHECK(guests.tell(AddressSet{id(2), {path_id(5), "203.0.113.2"}}) != "accepted");
+    CHECK(guests.told.state.member(id(2))->addresses ==
+          std::vector{moved.address, newcomer(2).addresses[1]});
+}
+
+TEST_CASE("levels: only an owner is condemned for its lease, from level 1 on") {
+    VmsTold guests;
+    Condemned deaf{.member = id(3), .incarnation = Incarnation(4), .silence = 40s};
+    deaf.cause = Cause::no_lease;
+    for (const int witness : {1, 2}) deaf.witnesses.push_back(id(witness));
+    CHECK(guests.tell(deaf) == "old-level");
+    raise_level(guests.told);
+    CHECK(guests.tell(deaf) == "not-owner");
+    run_on(guests, 1, {"rbd:vms"});
+    guests.accept(deaf);
+    CHECK_MESSAGE(guests.owned(), "time alone frees nothing");
+}
+
 TEST_CASE("levels: a storage cut of before frees every VM of the node, as it did then") {
     VmsTold guests;
     guests.accept(guarded(1));

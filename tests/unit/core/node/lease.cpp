@@ -42,6 +42,26 @@ struct Holder {
 };
 
 TEST_SUITE("core: lease") {
+    TEST_CASE("the next daemon inherits its end, however often it is handed on") {
+        Holder holder(3);
+        holder.granted(2, 60);
+        LeaseEnd end = holder.lease.ending(reading(65s));
+        for (const Duration restart : {70s, 80s, 90s}) {
+            Lease next(member(1), Session(8), 2 * length);
+            next.inherit(end);
+            CHECK(next.remaining(reading(restart)) == 90s - restart);
+            end = next.ending(reading(restart));
+        }
+    }
+
+    TEST_CASE("an inherited one follows shorter timings, and can be ended") {
+        Lease next(member(1), session, 20s);
+        next.inherit({reading(0s), 25s, length});
+        CHECK(next.remaining(reading(1s)) == 14s);
+        next.end();
+        CHECK(next.remaining(reading(1s)) == 0s);
+    }
+
     TEST_CASE("one that was ended begins anew with beats that leave later, and with none before") {
         Holder holder(3);
         holder.granted(2, 60);

@@ -1,0 +1,100 @@
+// A fence device as a witness: when it is asked, and when its "off" counts.
+#include "heartbeat/agreement/power_witness.hpp"
+
+#include "tests/unit/core/cluster/vm_states.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::test::power_witness_test {
+namespace {
+
+using agreement::Power;
+
+/// One member watches n3, which owns a VM.
+struct Watching {
+    explicit Watching(const char* level = "bmc-n3", int self = 1) : witness(id(self)) {
+        raise_level(cluster.told);
+        cluster.accept(FencePlanSet{id(3), plan({level})});
+        cluster.accept(guarded(1));
+        cluster.accept(given(1, 3));
+        for (const int member : {1, 2, 3}) contacts.heard.push_back(id(member));
+    }
+    void miss() {
+        contacts = {};
+        for (const int member : {1, 2}) contacts.heard.push_back(id(member));
+        contacts.missed.push_back(id(3));
+    }
+    std::size_t questions(Duration later = 0s) {
+        clock += later;
+        return witness.due(state(), contacts, at(clock)).size();
+    }
+    void answer(Power power, const char* device = "bmc-n3") {
+        if (const auto seen = witness.take({device, id(3), power}, state(), contacts))
+            witness.take(*seen, state(), at(clock));
+    }
+    bool is_off(Duration since = 0s) const {
+        return witness.is_off(state(), *state().member(id(3)), at(since));
+    }
+    const ClusterState& state() const { return cluster.told.state; }
+
+    VmsTold cluster;
+    Contacts contacts;
+    agreement::PowerWitness witness;
+    Duration clock = 100s;
+};
+
+TEST_CASE("power witness: a missed node's device is asked once a second, until it says off") {
+    Watching n1;
+    CHECK(n1.questions() == 1);
+    n1.answer(Power::on);
+    CHECK(n1.questions(1h) == 0);
+    n1.miss();
+    CHECK(n1.questions() == 1);
+    for (const Power power : {Power::on, Power::unknown}) {
+        n1.answer(power);
+        CHECK_FALSE(n1.is_off());
+        CHECK(n1.questions(999ms) == 0);
+        CHECK(n1.questions(1ms) == 1);
+    }
+    CHECK_MESSAGE(n1.questions(5s) == 0, "one question at a time");
+    n1.answer(Power::off);
+    CHECK(n1.is_off(n1.clock));
+    CHECK_FALSE_MESSAGE(n1.is_off(n1.clock + 1ms), "a later beat voids the answer");
+}
+
+TEST_CASE("power witness: off counts only from a device that has said on") {
+    Watching n1;
+    SUBCASE("the device says off of a node that is heard") { n1.answer(Power::off); }
+    SUBCASE("the device has never answered") { n1.answer(Power::unknown); }
+    SUBCASE("the device got another address") {
+        n1.answer(Power::on);
+        FenceDevice other = bmc(3);
+        other.options = {{"ip", "192.0.2.200"}};
+        n1.cluster.accept(FenceDeviceSet{other});
+    }
+    n1.miss();
+    CHECK(n1.questions() == 0);
+    n1.answer(Power::off);
+    CHECK_FALSE(n1.is_off());
+}
+
+TEST_CASE("power witness: both power supplies must be off") {
+    Watching n1("pdu-a+pdu-b");
+    for (const char* pdu : {"pdu-a", "pdu-b"}) n1.answer(Power::on, pdu);
+    n1.miss();
+    n1.answer(Power::off, "pdu-a");
+    CHECK_FALSE(n1.is_off());
+    n1.answer(Power::off, "pdu-b");
+    CHECK(n1.is_off());
+}
+
+TEST_CASE("power witness: one member asks, and never a storage device") {
+    Watching n2("bmc-n3", 2);
+    n2.answer(Power::on);
+    n2.miss();
+    CHECK(n2.questions() == 0);
+    CHECK(Watching("san").questions() == 0);
+}
+
+}  // namespace
+}  // namespace inquest::test::power_witness_test

@@ -1,0 +1,107 @@
+// The guard without its daemon, and while its machine shuts down.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::shutdown_test {
+namespace {
+
+using Part = wire::VmPart;
+
+struct Stopping : GuardWorld {
+    Stopping() {
+        say(Part::run, 4, 2h);
+        settle();
+        REQUIRE(is == ListedVm::Is::running);
+        done.clear();
+        reconciler.shut_down(now());
+    }
+    void wait(Duration time) {
+        clock += time;
+        settle();
+    }
+};
+
+TEST_CASE("shutdown: a guest moves live to its destination, and the guard awaits the release") {
+    Stopping node;
+    node.wait(1s);
+    CHECK(node.done.empty());
+    node.say(Part::leave, 4, 2h);
+    node.settle();
+    CHECK(node.was(Deed::move));
+    CHECK(node.seen().state == wire::VmState::gone);
+    CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
+    node.say(Part::foreign, 5, 2h);
+    node.settle();
+    CHECK(node.reconciler.has_handed_over(node.now()));
+}
+
+TEST_CASE("shutdown: a guest without a destination gets its own time after the power button") {
+    Stopping node;
+    node.duty.vms[0].shutdown_timeout = 30min;
+    node.reconciler.hear(node.duty, node.now());
+    node.wait(destination_awaited);
+    node.wait(29min + 20s);
+    CHECK(node.seen().why == "it has not obeyed the power button yet: its power is cut in 40s");
+    CHECK_FALSE(node.was(Deed::destroy));
+    CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
+    node.wait(40s);
+    CHECK(node.seen().why == "its power was cut after 30m: it ignored the power button");
+    CHECK_FALSE(node.was(Deed::start));
+    CHECK(node.reconciler.has_handed_over(node.now()));
+}
+
+TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {
+    GuardWorld node;
+    node.reconciler.shut_down(node.now());
+    node.say(Part::run, 4);
+    node.settle();
+    CHECK_FALSE(node.was(Deed::start));
+    CHECK(node.seen().state == wire::VmState::gone);
+}
+
+TEST_CASE("a guard without its daemon starts nothing, and is idle only without a guest") {
+    GuardWorld node;
+    node.say(Part::run, 4);
+    node.reconciler.lose_daemon();
+    node.settle();
+    CHECK_FALSE(node.was(Deed::start));
+    CHECK(node.reconciler.is_idle());
+    node.say(Part::run, 4);
+    CHECK_FALSE(node.reconciler.is_idle());
+    node.settle();
+    CHECK(node.was(Deed::start));
+    node.reconciler.lose_daemon();
+    node.settle();
+    CHECK_FALSE(node.reconciler.is_idle());
+}
+
+TEST_CASE("a guard stays idle while libvirt is stopped, but not while a domain is being guarded") {
+    GuardWorld node;
+    node.say(Part::foreign, 4);
+    node.settle();
+    node.clock += 1h;
+    node.reconciler.see({.trouble = "libvirt is not reached"}, node.now());
+    node.reconciler.lose_daemon();
+    CHECK(node.reconciler.is_idle());
+    node.reconciler.note_offer({.name = "mail", .running = true}, node.now());
+    CHECK_FALSE(node.reconciler.is_idle());
+}
+
+TEST_CASE("shutdown: a node without guests waits to learn whether the owners stop too") {
+    GuardWorld node;
+    node.say(Part::foreign, 4, 1h);
+    node.reconciler.shut_down(node.now());
+    node.settle();
+    CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
+    node.clock += 6s;
+    for (const bool needed : {true, false}) {
+        node.duty.vote_needed = needed;
+        node.say(Part::foreign, 4, 1h);
+        node.settle();
+        CHECK(node.reconciler.has_handed_over(node.now()) == !needed);
+    }
+}
+
+}  // namespace
+}  // namespace inquest::vmguard::shutdown_test
