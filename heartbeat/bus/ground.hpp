@@ -1,7 +1,7 @@
 // What can be said of the addresses and paths before knet is asked, because knet would not say it.
 //
 // knet binds to an address that is not here without a word, which is what we want of a path that
-// comes up later, and not what we want of a typing error.
+// comes up later; the administrator still gets a warning.
 #pragma once
 
 #include "heartbeat/bus/peers.hpp"

@@ -245,7 +245,7 @@ def test_starts_that_fail(lab: Lab) -> None:
     refused("crypto_openssl.so", "unshare", "--mount", "sh", "-c", no_module, "sh", *plain)
     for argv in (elsewhere[1:], [*plain[1:5], *absent]):
         waiting = End(lab, "n1", *argv)
-        expect("not an address" in str(waiting.report()["log"]), "a missing address is only told")
+        expect("not a usable address" in str(waiting.report()["log"]), "it only warns")
         waiting.close()
 
 

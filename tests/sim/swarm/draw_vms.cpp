@@ -39,14 +39,15 @@ void draw_ordinary_day(Dice& dice, Scenario& scenario, Duration length) {
     const std::size_t count = scenario.cluster.members.size();
     Event event;
     event.when = dice.between(length / 8 / 1ms, length / 2 / 1ms) * 1ms;
-    event.verb = dice.pick(std::vector{Verb::stop, Verb::shutdown, Verb::cut, Verb::filter_beats});
+    event.verb = dice.pick(
+        std::vector{Verb::stop, Verb::shutdown, Verb::cut, Verb::filter_beats, Verb::filter_bus});
     event.nodes = {dice.below(count)};
     if (is_of_link(event.verb)) {
         event.to = std::exchange(event.nodes, {});
         for (std::size_t other = 0; other < count; ++other) {
             if (other != event.to.front()) event.nodes.push_back(other);
         }
-        event.ways = event.verb == Verb::filter_beats && dice.chance(50) ? Ways::both : Ways::one;
+        event.ways = event.verb != Verb::cut && dice.chance(50) ? Ways::both : Ways::one;
         scenario.events.push_back(event);
         return;
     }

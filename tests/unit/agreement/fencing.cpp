@@ -1,7 +1,7 @@
 // Fence devices between the members: who is chosen, when an order leaves, and what a coordinator's
 // death, a restart and a cut make of it.
 #include "tests/unit/agreement/armed.hpp"
-#include "tests/unit/core/cluster/fence_states.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
@@ -15,7 +15,7 @@ namespace {
 using namespace agreement;
 using Stage = KnownCondemnation::Stage;
 
-/// Armed; each member has a BMC that any other one may ask.
+/// Armed; each member owns a VM, and has a BMC that any other one may ask.
 class FencedWorld : public ArmedWorld {
  public:
     explicit FencedWorld(int count = 3) : ArmedWorld(count) {
@@ -23,7 +23,19 @@ class FencedWorld : public ArmedWorld {
             const std::string level = "bmc-n" + std::to_string(number);
             accept(FenceDeviceSet{bmc(number)});
             accept(FencePlanSet{id(number), plan({level.c_str(), "self"})});
+            give_a_vm(number);
         }
+    }
+
+    void give_a_vm(int number) {
+        const Watchdog card{WatchdogKind::hardware, Trusted::yes, 10s};
+        const SelfFencingSet terms{id(number), Incarnation(1), state(number).timing_index, card};
+        REQUIRE(fate(ask(id(number), terms)) == "accepted");
+        while (state(coordinator().value).vms.vm(uuid(number)) == nullptr)
+            std::visit([this](const auto& said) { accept(said); },
+                       next_to_guard(state(coordinator().value).vms, guarded(number)));
+        accept(VmWanted{uuid(number), Wanted::running});
+        accept(given(number, number, 1, 1));
     }
 
     void accept(ClusterEntry::Body body) {

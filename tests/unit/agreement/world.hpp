@@ -177,6 +177,7 @@ class AgreementWorld {
     void carry_out(MemberId id, const agreement::Unreadable& unreadable);
     void carry_out(MemberId id, const agreement::Outdated& outdated);
     void carry_out(MemberId id, const agreement::FenceRequest& order);
+    void carry_out(MemberId, const agreement::PowerQuery&) {}  // no device is a witness here
     void carry_out(MemberId id, const agreement::DropFence& drop);
     static void read_keys(Member& started);
     void compare(MemberId id);

@@ -175,7 +175,7 @@ TEST_CASE("what a push can change") {
         {"a new path", "\n[[node]]",
          "\n[[path]]\nname = \"ib\"\nkind = \"udp\"\nfate = \"ibsw\"\n\n[[node]]",
          {"path ib (udp, depends on ibsw, port 7740) is new, and no member has an address on it "
-          "yet: only nodes that are invited from now on can use it"}},
+          "yet: `inquest readdress` gives them one"}},
     };
     // clang-format on
     for (const Row& row : rows) {
@@ -207,8 +207,8 @@ TEST_CASE("what a push cannot change is a complaint that says how it is done") {
         {"another id", "id = 2\n", "id = 7\n", "node.2.id", "put it back"},
         {"another role", "id = 2\nrole = \"voter\"", "id = 2\nrole = \"witness\"", "node.2.role",
          "inquest remove n2"},
-        {"another address", "192.0.2.2", "192.0.2.9", "node.2.address", "invite n2 with its new"},
-        {"one address less", "  lan-b = \"2001:db8::2\"\n", "", "node.2.address", "invite n2"},
+        {"another address", "192.0.2.2", "192.0.2.9", "node.2.address", "readdress n2"},
+        {"one address less", "  lan-b = \"2001:db8::2\"\n", "", "node.2.address", "readdress n2"},
     };
     // clang-format on
     for (const Row& row : rows) {

@@ -183,15 +183,15 @@ TEST_SUITE("config parts") {
             {"on another than the named one",
              "eth0",
              {{"eth9", "192.0.2.1"}, b},
-             {"error node.toml:4: interface.lan-a: the address 192.0.2.1 is on eth9, not on eth0: "
+             {"warning node.toml:4: interface.lan-a: the address 192.0.2.1 is on eth9, not on "
+              "eth0: "
               "set it "
               "to \"eth9\", or move the address"}},
             {"absent, and no interface named",
              "",
              {b},
-             {"error cluster.toml:20: node.1.address.lan-a: no interface of this host has the "
-              "address 192.0.2.1: correct it; or, if its interface is absent only today, name that "
-              "under [interface] in node.toml"}},
+             {"warning cluster.toml:20: node.1.address.lan-a: no interface of this host has the "
+              "address 192.0.2.1: the path is blind until an interface has it"}},
             {"absent, but named: a fault of the day",
              "eth0",
              {b},

@@ -44,7 +44,7 @@ TEST_SUITE("netmon.local_half") {
             {"all is there", no_change, "eth1", "192.0.2.1", Fault::none, ""},
             {"all is there, IPv6", no_change, "eth1", "2001:db8::1", Fault::none, ""},
             {"no name: found by the address", no_change, "", "192.0.2.1", Fault::none, ""},
-            {"a name that nobody has", no_change, "eth9", "192.0.2.1", Fault::no_interface,
+            {"a name that nobody has", no_change, "eth9", "192.0.2.9", Fault::no_interface,
              "eth9: no such interface"},
             {"the interface is gone, and its addresses with it",
              [](Table& table) { table.drop(eth1); }, "eth1", "192.0.2.1", Fault::no_interface,
@@ -71,8 +71,7 @@ TEST_SUITE("netmon.local_half") {
              "192.0.2.1", Fault::dormant, "eth1: dormant, waits for a sign-on such as 802.1X"},
             {"the address was never given", no_change, "eth1", "192.0.2.9", Fault::no_address,
              "192.0.2.9 is not on eth1"},
-            {"the address is elsewhere", no_change, "eth0", "192.0.2.1", Fault::no_address,
-             "192.0.2.1 is not on eth0 but on eth1"},
+            {"the address is elsewhere", no_change, "eth0", "192.0.2.1", Fault::none, ""},
             {"duplicate detection goes on",
              [](Table& table) { set_address(table, AddressState::tentative); }, "eth1",
              "2001:db8::1", Fault::address_tentative,
@@ -124,10 +123,10 @@ TEST_SUITE("netmon.local_half") {
         CHECK(table.addresses().size() == 1);
     }
 
-    TEST_CASE("a renamed link is found by its new name only") {
+    TEST_CASE("a renamed link is found by its address") {
         Table table = healthy();
         table.put(Link{eth1, "storage", Admin::up, Carrier::good});
-        CHECK(judge(table, {PathId(0), "eth1", "192.0.2.1"}).fault == Fault::no_interface);
+        CHECK(judge(table, {PathId(0), "eth1", "192.0.2.1"}).fault == Fault::none);
         CHECK(judge(table, {PathId(0), "storage", "192.0.2.1"}).fault == Fault::none);
     }
 

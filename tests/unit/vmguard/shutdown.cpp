@@ -48,7 +48,8 @@ TEST_CASE("shutdown: a guest without a destination gets its own time after the p
     node.wait(40s);
     CHECK(node.seen().why == "its power was cut after 30m: it ignored the power button");
     CHECK_FALSE(node.was(Deed::start));
-    CHECK(node.reconciler.has_handed_over(node.now()));
+    node.wait(15s);
+    CHECK_MESSAGE(node.reconciler.has_handed_over(node.now()), "also if no release is committed");
 }
 
 TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {

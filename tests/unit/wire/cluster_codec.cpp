@@ -319,7 +319,7 @@ TEST_CASE("cluster codec: the largest entry fits the ledger") {
     for (const ClusterEntry& said : one_of_each()) {
         largest = std::max(largest, wire::encode(said).size());
     }
-    CHECK(largest == 977);
+    CHECK(largest == 985);
     CHECK(largest <= wire::entry_bytes_max);
     CHECK(wire::entry_bytes_max <= ledger::change_bytes_max);
 }
