@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import signal
 import time
+from typing import Any
 
 import guarding
 import power
@@ -18,7 +19,7 @@ from test_moving import let_move
 from ticker import last_tick
 
 ALL = ["n1", "n2", "n3"]
-GUESTS = {"nodes": 3, "vms": 1, "members": "ledger"}
+GUESTS: dict[str, Any] = {"nodes": 3, "vms": 1, "members": "ledger"}
 DROP_BEATS = """add table inet host
 add chain inet host in { type filter hook input priority 0; }
 add chain inet host out { type filter hook output priority 0; }
@@ -42,7 +43,9 @@ def stop_guard(lab: Lab, node: str) -> None:
 
 
 def expect_running_on(lab: Lab, boot: int) -> None:
-    expect(ticks(lab, "vm1", 30) and last_tick(lab.name, "vm1").boot == boot, "vm1 has run on")
+    expect(ticks(lab, "vm1", 30), "vm1 runs")
+    tick = last_tick(lab.name, "vm1")
+    expect(tick and tick.boot == boot, "vm1 has not restarted")
 
 
 @needs(**GUESTS, bound=420.0)
@@ -83,7 +86,8 @@ def test_the_power_state_decides_how_long_the_cluster_waits(lab: Lab) -> None:
     expect_running_on(lab, boot=1)
     lab.kill("n3")
     await_boot(lab, "vm1", 2)
-    expect(condemned(lab, "n1", "n3")["cause"] == "power-off", "the power strip has testified")
+    stands = condemned(lab, "n1", "n3")
+    expect(stands and stands["cause"] == "power-off", "the power strip has testified")
     text = " ".join(lab.run("n1", "inquest", "explain", "n3").out.split())
     expect("condemn_after was not awaited" in text, f"explain knows the evidence: {text}")
 

@@ -102,7 +102,9 @@ def founded(nodes: list[Node]) -> Iterator[Cluster]:
     on_all(others, installing.start)
     on_all(others, lambda node: node.must("inquest join token --timeout 3m"))
     with contextlib.ExitStack() as stack:
-        cluster = Cluster(nodes, [stack.enter_context(NodeBmc(node)) for node in nodes])
+        cluster = Cluster(nodes, [NodeBmc(node) for node in nodes])
+        for bmc in cluster.bmcs:
+            stack.enter_context(bmc)
         add_fence_devices(cluster)
         installing.arm(first)
         cluster.settle()

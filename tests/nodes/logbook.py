@@ -44,7 +44,7 @@ class Logbook:
         self.new_verdicts()
 
     def new_verdicts(self) -> list[dict[str, str]]:
-        found = []
+        found: list[dict[str, str]] = []
         for node in self.cluster.running():
             first = self.read.get(node.name, 0) + 1
             pick = f"""grep '"event":"verdict"' | tail -n +{first}"""

@@ -18,9 +18,13 @@ FIREWALL = """table inet host {
 CLIENT_CERTIFICATE = "/etc/pki/libvirt/clientcert.pem"
 
 
-def await_restart(guest, boot):
+def await_restart(guest: str, boot: int) -> None:
+    def has_restarted() -> bool:
+        tick = last_tick(DISKS, guest)
+        return tick is not None and tick.boot > boot
+
     began = time.monotonic()
-    eventually(lambda: last_tick(DISKS, guest).boot > boot, f"{guest} starts again", PATIENCE)
+    eventually(has_restarted, f"{guest} starts again", PATIENCE)
     print(f"  {guest} runs again after {time.monotonic() - began:.0f} s")
 
 

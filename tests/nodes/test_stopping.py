@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from check import eventually, expect
+from debian_node import Node
 from installing import arm, await_tick, await_watchdog, become_hypervisor, found, guard
 
 TIMEOUT = 12  # of the watchdog
@@ -19,7 +20,7 @@ MUX = "[Service]\nExecStart=/usr/bin/python3 /root/mux.py\n"
 MUX_TOML = r'device = "watchdog-mux"\nclient_timeout = "15s"\ndevice_timeout = "10s"'
 
 
-def power_off_slowly(node):
+def power_off_slowly(node: Node) -> None:
     """A service that stops after inquestd takes longer than an armed watchdog would wait."""
     node.write("/run/systemd/system/slow.service", SLOW)
     node.must("systemctl start slow")

@@ -1,6 +1,7 @@
 // inquest arm, disarm, maintenance: one word that all agree on.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/status_text.hpp"

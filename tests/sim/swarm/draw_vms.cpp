@@ -3,6 +3,7 @@
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::sim {
 namespace {
