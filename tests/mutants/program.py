@@ -26,7 +26,8 @@ PAIRS = (
 # propose only sound entries.
 UNITS = (
     "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
-    "vmguard/following", "vmguard/domain_claims",
+    "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
+    "agreement/power_witness",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"

@@ -23,7 +23,7 @@ from evidence import (
     explained,
     worse_than_degraded,
 )
-from layout import IB, SWITCHES, ib_address
+from layout import IB, IB_CARD, SWITCHES, ib_address
 from rack import Rack
 from stage import on
 
@@ -95,9 +95,25 @@ def test_a_dead_card_is_no_dead_node(rack: Rack) -> None:
 
 
 @on(founding.begin_with_ib)
+def test_the_path_binds_again_after_a_change_of_address(rack: Rack) -> None:
+    """First the same address comes back, as with `ifreload`; then the card gets another one."""
+    old = ib_address("n3")
+    for new in (old, f"{old}0"):
+        await_state(rack, "n1", "n3", "fresh")
+        rack.must("n3", "ip", "address", "del", f"{old}/24", "dev", IB_CARD)
+        await_state(rack, "n1", "n3", "silent")
+        rack.must("n1", "inquest", "readdress", "n3", f"{IB}={new}")
+        rack.must("n3", "ip", "address", "add", f"{new}/24", "dev", IB_CARD)
+        await_all(rack, "alive", rack.state().node_names())
+    expect_nobody_worse_than_degraded(rack)
+    rack.must("n3", "ip", "address", "del", f"{old}0/24", "dev", IB_CARD)
+    rack.must("n3", "ip", "address", "add", f"{old}/24", "dev", IB_CARD)
+
+
+@on(founding.begin_with_ib)
 def test_a_daemon_that_died_is_told_from_its_machine(rack: Rack) -> None:
-    """The kernel ends the connections of a process that has ended, and goes on. With its keeper
-    nobody speaks for it, and the watchdog resets the machine in the end."""
+    """The kernel ends the connections of a process that has ended, and goes on. Without its keeper
+    the node is silent."""
     await_state(rack, "n1", "n3", "fresh")
     rack.must("n3", "pkill", "-KILL", "-x", "inquest-keeper")
     await_verdict(rack, ["n1", "n2"], "n3", "lost")

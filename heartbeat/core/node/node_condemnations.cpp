@@ -108,12 +108,9 @@ bool Node::is_back(std::size_t place, const KnownCondemnation& known, Instant no
     return is_heard && (known.cause != Cause::no_lease || is_reached(place, now));
 }
 
+/// Pre: the peer is lost.
 void Node::propose_condemnation(std::size_t place, Instant now, Proposals& proposals) const {
     const Peer& peer = peers_[place];
-    if (now > unreached_due(peer))
-        proposals.if_owner.push_back(
-            {roster_.id(place), now - peer.reach.last(), peer.reach.missing()});
-    if (peer.finding.verdict != Verdict::lost) return;
     const Instant silent = silent_since(peer);
     CondemnProposal proposal{roster_.id(place), now - silent, {}};
     for (const std::uint8_t witness : peer.finding.deaf) {
@@ -131,9 +128,14 @@ void Node::move_proposals(Instant now, Actions& out) const {
         if (known != nullptr && is_back(place, *known, now))
             proposals.acquit.push_back({roster_.id(place), known->index});
         if (place == roster_.self()) continue;
-        if (peers_[place].finding.verdict == Verdict::lost)
-            proposals.lost.push_back(roster_.id(place));
-        if (known == nullptr && ledger_.armed) propose_condemnation(place, now, proposals);
+        const Peer& peer = peers_[place];
+        const bool may_condemn = known == nullptr && ledger_.armed;
+        if (may_condemn && now > unreached_due(peer))
+            proposals.if_owner.push_back(
+                {roster_.id(place), now - peer.reach.last(), peer.reach.missing()});
+        if (peer.finding.verdict != Verdict::lost) continue;
+        proposals.lost.push_back(roster_.id(place));
+        if (may_condemn) propose_condemnation(place, now, proposals);
     }
     proposals.fit.push_back(identity_.self);
     for (std::size_t place = 0; place < peers_.size(); ++place) {

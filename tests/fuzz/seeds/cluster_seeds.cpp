@@ -133,6 +133,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"vm_guarded", VmGuarded{web, "web", vm_settings(), {}}},
         {"vm_guarded_running",
          VmGuarded{web, "web", vm_settings(), VmGuarded::Running{second, Incarnation(2)}}},
+        {"address_set", AddressSet{second, {PathId(0), "192.0.2.22"}}},
         {"vm_unguarded", VmUnguarded{web, second}},
         {"vm_wanted", VmWanted{web, Wanted::running, MemberId(1)}},
         {"vm_given", VmGiven{web, second, Incarnation(2), 4}},

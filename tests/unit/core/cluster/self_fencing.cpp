@@ -2,6 +2,7 @@
 // the receipts that rest on it.
 #include "heartbeat/core/settings/self_fencing.hpp"
 
+#include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "tests/unit/core/cluster/cluster_states.hpp"
 
 #include <doctest/doctest.h>
@@ -424,6 +425,16 @@ TEST_CASE("sentences: what is said of terms and receipts") {
     CHECK(sentence(entry(SelfFenceElapsed{id(3), 1, 39600ms}), told.state) ==
           "n3 runs nothing any more: condemned for 39.6s, its lease and its watchdog have run out");
     CHECK(sentence(entry(NoVmsDeclared{id(3), 1}), told.state) == "n3 says that it has no guests");
+}
+
+TEST_CASE("self-fencing: committed terms count only while their watchdog is open") {
+    const Watchdog open{WatchdogKind::hardware, Trusted::yes, std::chrono::seconds(10)};
+    AgreedMember member = newcomer(3);
+    member.incarnation = Incarnation(4);
+    member.self_fencing = SelfFencing{open, std::chrono::seconds(30)};
+    CHECK(enforces(member, Incarnation(4), open));
+    CHECK_FALSE(enforces(member, Incarnation(4), std::nullopt));
+    CHECK_FALSE(enforces(member, Incarnation(5), open));
 }
 
 }  // namespace inquest::test::self_fencing_test
