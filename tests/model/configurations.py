@@ -64,6 +64,11 @@ CONFIGURATIONS = (
         (*FEW, "RESTARTS=2", "ENTRIES=3"),
     ),
     Configuration(
+        "inheritance",
+        "X's daemon restarts within a lease of 2 ticks; one leader",
+        ("LEASE=2", "DRIFT=0", "TERMS=1", "CRASHES=0", "RESTARTS=1", "ENTRIES=3"),
+    ),
+    Configuration(
         "reboots",
         "X dies and boots; the guest goes to its second incarnation, then to Y; receipt `rebooted`",
         (*FEW, "BOOTS=2", "ENTRIES=5"),
@@ -226,7 +231,7 @@ DROPPED = (
     Dropped("keeper-holds-watchdog", "each start of the daemon opens, and so feeds, the watchdog",
             "restarts", "DROP_KEEPER_HOLDS_DOG", "ends_in_time"),
     Dropped("lease-keeps-its-end", "a restarted daemon inherits a whole lease",
-            "restarts", "DROP_LEASE_KEEPS_ITS_END", ONE_GUEST),
+            "inheritance", "DROP_LEASE_KEEPS_ITS_END", ONE_GUEST),
     Dropped("status-is-no-receipt", "a witness's `off` counts as the proof, though X may boot",
             "power-only", "DROP_STATUS_IS_NO_RECEIPT", ONE_GUEST),
     Dropped("lease-to-start", "X starts a guest without a lease",
