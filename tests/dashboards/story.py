@@ -127,8 +127,13 @@ def it_is_kept(lab: Lab, _: Watchers) -> None:
     replay = [simulator, "replay", str(file), "--set", "condemn_after=25s"]
     said = subprocess.run(replay, capture_output=True, text=True, timeout=120)
     then, otherwise = said.stdout.split("\nwith condemn_after=25s:\n")
-    expect("n3 was lost" in then and "condemned" in then, f"played again: {said}")
+    expect("n3 was lost after" in then, f"played again: {said}")
+    witnessed = "fence devices see it off" in exported
+    expect(("silence alone" if witnessed else "condemned after") in then, f"and its end: {said}")
     expect("condemned after" not in otherwise, f"with more patience nobody is: {said}")
+    replay[-1] = "condemn_after=2s"
+    hasty = subprocess.run(replay, capture_output=True, text=True, timeout=120).stdout
+    expect("condemned after" in hasty.split("=2s:")[1], f"with less patience n3 is: {hasty}")
 
 
 STEPS = (all_is_well, a_switch_dies, a_cable_dies, a_node_dies, all_comes_back, it_is_kept)

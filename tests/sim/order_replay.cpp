@@ -26,6 +26,7 @@ struct Exported {
     std::string cluster;
     std::string timeline;
     std::vector<std::string> nodes;  ///< some may have been removed before the export
+    bool rests_on_vms = false;       ///< a condemnation had a cause that only owners of VMs meet
 };
 
 void complain(const std::string& file, const std::string& what, const std::string& remedy) {
@@ -43,7 +44,9 @@ std::optional<Exported> read_exported(const std::string& file) {
         if (json.at("inquest-incident") == 1)
             return Exported{json.at("incident").at("headline"), json.at("cluster.toml"),
                             json.at("timeline"),
-                            json.at("incident").value("nodes", std::vector<std::string>())};
+                            json.at("incident").value("nodes", std::vector<std::string>()),
+                            text->find("its fence devices see it off") != std::string::npos ||
+                                text->find("was granted no lease") != std::string::npos};
     } catch (const nlohmann::json::exception&) {
     }
     complain(file, "is no incident of this version", "write one with `inquest incident export`");
@@ -126,7 +129,12 @@ int replay_incident(const ReplayOrder& order) {
     if (!exported) return exit_usage;
     auto scenario = scenario_of(*exported, order.file);
     if (!scenario) return exit_usage;
-    fmt::print("{}\n\nplayed again, with the timings of then:\n", exported->headline);
+    fmt::print("{}\n", exported->headline);
+    if (exported->rests_on_vms)
+        fmt::print(
+            "A fence device or a missing lease decided then. The replay has no VMs, and judges "
+            "silence alone.\n");
+    fmt::print("\nplayed again, with the timings of then:\n");
     Outcome outcome = run(*scenario, Authentication::sampled);
     fmt::print("{}", fates(*scenario, outcome));
     if (!order.timings.empty()) {

@@ -106,7 +106,7 @@ TEST_CASE("terms: the wait is as long as two clocks can go apart, and little lon
 
 TEST_CASE("terms: the wait by the timings that a cluster begins with") {
     constexpr SelfFencing said{card, Timing{}.lease};
-    static_assert(self_fence_wait(said, Timing{}.margin) == 39'579'040us);
+    CHECK(self_fence_wait(said, Timing{}.margin) == 39'579'040us);
     CHECK(self_fence_wait(said, 0ms) == 39'079'040us);
 }
 
