@@ -1,8 +1,8 @@
 // Is the local half of a path good? A pure judgement over the links and addresses of this host.
 //
 // A path whose own link is down says nothing about the peer: it is blind, not silent
-// (docs/verdicts.md). So that a person can repair it, a judgement that something is wrong names the
-// interface, what is missing there and, where one command repairs it, that command.
+// (docs/internals/verdicts.md). So that a person can repair it, a judgement that something is wrong
+// names the interface, what is missing there and, where one command repairs it, that command.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"

@@ -4,7 +4,7 @@
 # severity: ticket  it waits for the morning: the cluster has lost a reserve, and goes on
 #
 # One fault is one alert: what a bigger one explains is left out with `unless`, and what many see
-# is told once. Each has a section of its own in docs/alerts.md, which `runbook_url` names from the
+# is told once. Each has a section of its own in docs/reference/alerts.md, which `runbook_url` names from the
 # root of the documentation.
 #
 # Counters of rare events begin with the first one, at 1, and increase() sees nothing of that: so
@@ -25,7 +25,7 @@ groups:
             Nothing can be agreed on, no lost node is fenced, and guarded VMs end where a lease runs
             out. Either more than half of the voters are off, or the network between them is: `inquest
             status --matrix` on any node shows which. Bring one voter or one path back first.
-          runbook_url: docs/alerts.md#inquestnoquorum
+          runbook_url: docs/reference/alerts.md#inquestnoquorum
 
       - alert: InquestNodeHeld
         expr: cluster_node:inquest_peer_verdict:max{verdict="held"} == 1
@@ -37,7 +37,7 @@ groups:
             Others are missed with it, or were fenced lately, so the fault is seldom its own: look at
             what they share (switch, power, rack) first. Its VMs start nowhere until then. If the node
             itself is to blame: `inquest release {{ $labels.node }}`.
-          runbook_url: docs/alerts.md#inquestnodeheld
+          runbook_url: docs/reference/alerts.md#inquestnodeheld
 
       - alert: InquestNodeHung
         expr: |
@@ -52,7 +52,7 @@ groups:
             Its card for RDMA answers, its kernel or inquestd does not, and nothing has proven it off
             yet: its VMs start nowhere. The node is at fault, not the network. `inquest events` has its
             last log lines; `inquest explain {{ $labels.node }}` says what the cluster waits for.
-          runbook_url: docs/alerts.md#inquestnodehung
+          runbook_url: docs/reference/alerts.md#inquestnodehung
 
       - alert: InquestNodeLost
         expr: |
@@ -70,7 +70,7 @@ groups:
             kernel, or all of its links. In an armed cluster its VMs wait for a proof that it is off:
             `inquest explain {{ $labels.node }}` says for which. If you have seen that the machine is
             off: `inquest confirm-off {{ $labels.node }}`.
-          runbook_url: docs/alerts.md#inquestnodelost
+          runbook_url: docs/reference/alerts.md#inquestnodelost
 
       - alert: InquestNodeIsolated
         expr: |
@@ -88,7 +88,7 @@ groups:
             The others hear each other, so the fault is on its side: its cards, its cables, or the
             ports that they are plugged into. Its guarded VMs end when its lease has run out, and start
             elsewhere. `inquest paths` on {{ $labels.node }} names the broken half of each path.
-          runbook_url: docs/alerts.md#inquestnodeisolated
+          runbook_url: docs/reference/alerts.md#inquestnodeisolated
 
       - alert: InquestNodeSuspect
         expr: |
@@ -104,7 +104,7 @@ groups:
             The cluster cannot call it lost, so its VMs start nowhere. Look at the node, and at those
             who do not testify: `inquest explain {{ $labels.node }}` names them and why (a link of their
             own is down, or they stall).
-          runbook_url: docs/alerts.md#inquestnodesuspect
+          runbook_url: docs/reference/alerts.md#inquestnodesuspect
 
       - alert: InquestNodePartitioned
         expr: |
@@ -118,7 +118,7 @@ groups:
             The network between them is cut, not the node: it is never fenced for this, and its VMs run
             on. What they say to each other does not arrive. `inquest status --matrix` names the cut
             directions; look at the switches and trunks there.
-          runbook_url: docs/alerts.md#inquestnodepartitioned
+          runbook_url: docs/reference/alerts.md#inquestnodepartitioned
 
       - alert: InquestNodeFenced
         expr: |
@@ -131,7 +131,7 @@ groups:
             Its guarded VMs start on the others by themselves; VMs that could not are an alert of their
             own. Until it is back the cluster has one reserve less. Find out why it was lost (`inquest
             explain {{ $labels.node }}`), then switch it on: it joins by itself.
-          runbook_url: docs/alerts.md#inquestnodefenced
+          runbook_url: docs/reference/alerts.md#inquestnodefenced
 
       - alert: InquestNodeGone
         expr: |
@@ -144,7 +144,7 @@ groups:
           description: >-
             Somebody has shut it down or stopped its inquestd; no fault is known. Start it, or say that
             you work on it: `inquest maintenance on {{ $labels.node }}`.
-          runbook_url: docs/alerts.md#inquestnodegone
+          runbook_url: docs/reference/alerts.md#inquestnodegone
 
       - alert: InquestNodeDegraded
         expr: |
@@ -164,7 +164,7 @@ groups:
             The network is not to blame. The disks of its guests do not answer, its inquestd dies again
             and again, or a device said that it is off while it runs: `inquest explain
             {{ $labels.node }}` has the reason.
-          runbook_url: docs/alerts.md#inquestnodedegraded
+          runbook_url: docs/reference/alerts.md#inquestnodedegraded
 
       - alert: InquestWouldHaveFailedOver
         expr: |
@@ -180,7 +180,7 @@ groups:
             This one only observes, so nothing was done. If {{ $labels.peer }} was really down, all is
             as it should be. If it was well, find out what silenced it before you arm: `inquest events
             --since 1h`.
-          runbook_url: docs/alerts.md#inquestwouldhavefailedover
+          runbook_url: docs/reference/alerts.md#inquestwouldhavefailedover
 
       - alert: InquestVerdictMarginNarrow
         expr: |
@@ -199,7 +199,7 @@ groups:
             it would have been missed. All paths pause together, so look for what they share: processor
             time on {{ $labels.peer }} (alert InquestSchedulingGaps), one card, one switch. If that cannot
             be changed, take longer timings.
-          runbook_url: docs/alerts.md#inquestverdictmarginnarrow
+          runbook_url: docs/reference/alerts.md#inquestverdictmarginnarrow
 
       - alert: InquestNoCoordinator
         expr: |
@@ -220,7 +220,7 @@ groups:
             Elections fail, so no lost node would be fenced. The voters hear each other's beats, but not
             what they agree over (`inquest doctor` on each voter), or their disks are too slow or full to
             vote (`inquest status`).
-          runbook_url: docs/alerts.md#inquestnocoordinator
+          runbook_url: docs/reference/alerts.md#inquestnocoordinator
 
       - alert: InquestConfigDiffers
         expr: |
@@ -233,7 +233,7 @@ groups:
           description: >-
             Some node has not followed the last change, and waits by other timings than the rest.
             `inquest status` says who differs; `inquest doctor` there says why.
-          runbook_url: docs/alerts.md#inquestconfigdiffers
+          runbook_url: docs/reference/alerts.md#inquestconfigdiffers
 
       - alert: InquestVersionsDiffer
         expr: |
@@ -245,7 +245,7 @@ groups:
           summary: "{{ $labels.cluster }}: {{ $value }} versions of inquestd for half a day"
           description: >-
             An upgrade was begun and not ended. Install one version on all nodes, one after the other.
-          runbook_url: docs/alerts.md#inquestversionsdiffer
+          runbook_url: docs/reference/alerts.md#inquestversionsdiffer
 
       - alert: InquestNotArmed
         expr: |
@@ -261,7 +261,7 @@ groups:
           description: >-
             Somebody has disarmed it and may have forgotten: no lost node is fenced, and no VM starts
             again. `inquest arm` says what stands in the way, if anything.
-          runbook_url: docs/alerts.md#inquestnotarmed
+          runbook_url: docs/reference/alerts.md#inquestnotarmed
 
       - alert: InquestMaintenanceForgotten
         expr: cluster_node:inquest_maintenance:max
@@ -272,7 +272,7 @@ groups:
           description: >-
             It runs no guarded VMs, and its alerts are silent. If the work is done: `inquest maintenance
             off {{ $labels.node }}`.
-          runbook_url: docs/alerts.md#inquestmaintenanceforgotten
+          runbook_url: docs/reference/alerts.md#inquestmaintenanceforgotten
 
   - name: inquest-paths
     rules:
@@ -286,7 +286,7 @@ groups:
             What all nodes share on this path is at fault: its switch, or for a path of kind disk the
             storage. Nobody is missed, because other paths live; the next one that dies may take the
             cluster. `inquest paths` says what {{ $labels.path }} goes over.
-          runbook_url: docs/alerts.md#inquestpathdead
+          runbook_url: docs/reference/alerts.md#inquestpathdead
 
       - alert: InquestOwnLinkDown
         expr: |
@@ -306,7 +306,7 @@ groups:
             The other nodes hear each other on this path. At fault is this node's cable, card, address,
             or the port of the switch that it is plugged into: `inquest paths` on {{ $labels.node }} names
             it.
-          runbook_url: docs/alerts.md#inquestownlinkdown
+          runbook_url: docs/reference/alerts.md#inquestownlinkdown
 
       - alert: InquestNodeOffPath
         expr: |
@@ -323,7 +323,7 @@ groups:
             On this path it hears nobody, or nobody hears it, while the others hear each other. Its own
             half looks good, so look at the port of the switch (VLAN, blocked by spanning tree), at a
             firewall on {{ $labels.node }}, and at the far end of its cable.
-          runbook_url: docs/alerts.md#inquestnodeoffpath
+          runbook_url: docs/reference/alerts.md#inquestnodeoffpath
 
       - alert: InquestPathCut
         expr: |
@@ -339,7 +339,7 @@ groups:
           description: >-
             Each of them is heard by others, so the network between them is at fault: a trunk between two
             switches, a filter, or a table of addresses. `inquest status --matrix` names the directions.
-          runbook_url: docs/alerts.md#inquestpathcut
+          runbook_url: docs/reference/alerts.md#inquestpathcut
 
       - alert: InquestPathFlapping
         expr: |
@@ -352,7 +352,7 @@ groups:
           description: >-
             `inquest paths` shows between whom. Everybody: the switch. One node: its cable, its card, or
             a bond that changes over again and again.
-          runbook_url: docs/alerts.md#inquestpathflapping
+          runbook_url: docs/reference/alerts.md#inquestpathflapping
 
       - alert: InquestPathLoss
         expr: |
@@ -371,7 +371,7 @@ groups:
             Loss has a direction: the dashboard `paths` shows who hears whom badly. If all hear one node
             badly, it is that node's sending side; if one hears all badly, its receiving side. Usually a
             cable or a transceiver.
-          runbook_url: docs/alerts.md#inquestpathloss
+          runbook_url: docs/reference/alerts.md#inquestpathloss
 
       - alert: InquestPathsShareFate
         expr: |
@@ -386,7 +386,7 @@ groups:
             They are meant to be independent and share something: a switch, a card, a power supply. One
             fault there takes both. `inquest doctor` knows what they go over; lay one of them elsewhere, or
             give both the same `fate` if you know and accept it.
-          runbook_url: docs/alerts.md#inquestpathssharefate
+          runbook_url: docs/reference/alerts.md#inquestpathssharefate
 
       - alert: InquestBusLinkDown
         expr: |
@@ -400,7 +400,7 @@ groups:
           description: >-
             They have ports of their own: a firewall lets one through and not the other, or the path takes
             only short frames (MTU). `inquest doctor` says which.
-          runbook_url: docs/alerts.md#inquestbuslinkdown
+          runbook_url: docs/reference/alerts.md#inquestbuslinkdown
 
       - alert: InquestBondLegDown
         expr: |
@@ -414,7 +414,7 @@ groups:
             The bonds go on over the other leg; the next fault takes their path. One node: its cable, card
             or port. Several at the same time: the switch that these legs are plugged into. `inquest paths`
             names leg and reason.
-          runbook_url: docs/alerts.md#inquestbondlegdown
+          runbook_url: docs/reference/alerts.md#inquestbondlegdown
 
       - alert: InquestLinkErrors
         expr: |
@@ -428,7 +428,7 @@ groups:
           description: >-
             {{ $value | printf "%.1f" }} a second. Errors on receipt are the cable, the transceiver or the
             port of the switch, seldom the card.
-          runbook_url: docs/alerts.md#inquestlinkerrors
+          runbook_url: docs/reference/alerts.md#inquestlinkerrors
 
       - alert: InquestHcaPortDown
         expr: |
@@ -443,7 +443,7 @@ groups:
           description: >-
             It was up within the last week. One node: its cable or card. Several: the InfiniBand switch, or
             no subnet manager runs any more (`ibstat` says INIT).
-          runbook_url: docs/alerts.md#inquesthcaportdown
+          runbook_url: docs/reference/alerts.md#inquesthcaportdown
 
       - alert: InquestHcaPortErrors
         expr: |
@@ -457,7 +457,7 @@ groups:
           description: >-
             {{ $value | printf "%.1f" }} a second. `perfquery` names the kind; symbol errors are the cable
             or its plug.
-          runbook_url: docs/alerts.md#inquesthcaporterrors
+          runbook_url: docs/reference/alerts.md#inquesthcaporterrors
 
   - name: inquest-fencing
     rules:
@@ -475,7 +475,7 @@ groups:
             If it is lost now, its VMs stay down until a person comes. None of its fence devices answers as
             it should to anybody: `inquest fence status` has the reason of each. Usually the BMC, its
             network, or a changed password.
-          runbook_url: docs/alerts.md#inquestnodeunfenceable
+          runbook_url: docs/reference/alerts.md#inquestnodeunfenceable
 
       - alert: InquestFirstFenceLevelFails
         expr: |
@@ -490,7 +490,7 @@ groups:
           description: >-
             The device that would be asked first fails, so a failover takes longer and has one reserve
             less. `inquest fence status` says which device and why.
-          runbook_url: docs/alerts.md#inquestfirstfencelevelfails
+          runbook_url: docs/reference/alerts.md#inquestfirstfencelevelfails
 
       - alert: InquestFenceabilityUnknown
         expr: |
@@ -505,7 +505,7 @@ groups:
           description: >-
             The members that may ask its devices do not: inquest-fenced does not run there. `inquest
             doctor` on each of them, `systemctl status inquest-fenced`.
-          runbook_url: docs/alerts.md#inquestfenceabilityunknown
+          runbook_url: docs/reference/alerts.md#inquestfenceabilityunknown
 
       - alert: InquestFenceDeviceFailed
         expr: |
@@ -520,7 +520,7 @@ groups:
           description: >-
             Another level may have done it, later. `inquest events --since 1h` has the device's answer;
             `inquest fence test {{ $labels.node }}` tries everything but the last step.
-          runbook_url: docs/alerts.md#inquestfencedevicefailed
+          runbook_url: docs/reference/alerts.md#inquestfencedevicefailed
 
       - alert: InquestFencingSlow
         expr: |
@@ -536,7 +536,7 @@ groups:
           description: >-
             From the first order until it was seen off; its VMs were down for as long. A device was slow, or
             failed and the next level had to do it: `inquest events --since 24h` has each step.
-          runbook_url: docs/alerts.md#inquestfencingslow
+          runbook_url: docs/reference/alerts.md#inquestfencingslow
 
       - alert: InquestWatchdogClosed
         expr: |
@@ -552,7 +552,7 @@ groups:
           description: >-
             No guarded VM may start there. The device is missing, taken by another program, or cannot be
             set short enough: `inquest status` on {{ $labels.node }} says which.
-          runbook_url: docs/alerts.md#inquestwatchdogclosed
+          runbook_url: docs/reference/alerts.md#inquestwatchdogclosed
 
   - name: inquest-vms
     rules:
@@ -567,7 +567,7 @@ groups:
             {{ range $i, $one := query (printf "topk(10, cluster_vm:inquest_vm_state:max{cluster=%q,state='failed'} == 1)" $labels.cluster) }}{{ if $i }}, {{ end }}{{ $one.Labels.vm }}{{ end }}:
             they ended too often, or libvirt refuses them. `inquest vm list` has the reason; when that is
             mended, `inquest vm start NAME`.
-          runbook_url: docs/alerts.md#inquestvmsfailed
+          runbook_url: docs/reference/alerts.md#inquestvmsfailed
 
       - alert: InquestVmsAtRisk
         expr: |
@@ -580,7 +580,7 @@ groups:
           description: >-
             Another domain writes a disk of theirs, or only one node reaches their disks or their firmware
             state. `inquest vm list` has the finding and the remedy of each.
-          runbook_url: docs/alerts.md#inquestvmsatrisk
+          runbook_url: docs/reference/alerts.md#inquestvmsatrisk
 
       - alert: InquestVmsWaiting
         expr: |
@@ -596,7 +596,7 @@ groups:
             {{ range $i, $one := query (printf "topk(10, cluster_vm:inquest_vm_state:max{cluster=%q,state=~'waiting|vetoed|starting'} == 1)" $labels.cluster) }}{{ if $i }}, {{ end }}{{ $one.Labels.vm }}{{ end }}:
             no node has room for them, their address answers somewhere, or the cluster is not armed.
             `inquest vm list` has the reason of each.
-          runbook_url: docs/alerts.md#inquestvmswaiting
+          runbook_url: docs/reference/alerts.md#inquestvmswaiting
 
       - alert: InquestVmsPaused
         expr: |
@@ -608,7 +608,7 @@ groups:
           description: >-
             The storage is at fault, or one node's way to it. They go on by themselves when it answers. If
             only one node has the trouble, `inquest maintenance on NODE` has its VMs run elsewhere.
-          runbook_url: docs/alerts.md#inquestvmspaused
+          runbook_url: docs/reference/alerts.md#inquestvmspaused
 
       - alert: InquestVmsUnknown
         expr: |
@@ -622,7 +622,7 @@ groups:
           description: >-
             All nodes are there, so they may well be running: libvirt or inquest-guardd of their node does
             not answer. `inquest vm list` says whose; `systemctl status libvirtd inquest-guardd` there.
-          runbook_url: docs/alerts.md#inquestvmsunknown
+          runbook_url: docs/reference/alerts.md#inquestvmsunknown
 
       - alert: InquestVmRestarts
         expr: |
@@ -637,7 +637,7 @@ groups:
             The guest itself ends again and again, or somebody shuts it down inside and it is started
             again: use `inquest vm stop {{ $labels.vm }}` for that. `inquest explain {{ $labels.vm }}` has
             its failures.
-          runbook_url: docs/alerts.md#inquestvmrestarts
+          runbook_url: docs/reference/alerts.md#inquestvmrestarts
 
       - alert: InquestVmsHomeless
         expr: |
@@ -652,7 +652,7 @@ groups:
           description: >-
             The cluster is too full. `inquest capacity` says for each node who would stay down: add memory,
             move something away, or give the VMs that matter a higher priority.
-          runbook_url: docs/alerts.md#inquestvmshomeless
+          runbook_url: docs/reference/alerts.md#inquestvmshomeless
 
   - name: inquest-daemon
     rules:
@@ -665,7 +665,7 @@ groups:
           description: >-
             Either all nodes are down, or the network between them and Prometheus is: nothing is known, and
             no other alert of Inquest can fire. Try `inquest status` on any node.
-          runbook_url: docs/alerts.md#inquestnothinganswers
+          runbook_url: docs/reference/alerts.md#inquestnothinganswers
 
       - alert: InquestDaemonNotAnswering
         expr: |
@@ -684,7 +684,7 @@ groups:
           description: >-
             The other nodes do not miss it, so the node itself is alive: its inquest-webd, or the way from
             Prometheus to port 9740 there, is at fault. `systemctl status inquestd inquest-webd` on it.
-          runbook_url: docs/alerts.md#inquestdaemonnotanswering
+          runbook_url: docs/reference/alerts.md#inquestdaemonnotanswering
 
       - alert: InquestLedgerSlow
         expr: |
@@ -698,7 +698,7 @@ groups:
           description: >-
             Nothing is agreed on faster than a majority of disks can write, and a slow voter loses
             elections. Look at what else writes to the disk of /var/lib/inquest there, and at its health.
-          runbook_url: docs/alerts.md#inquestledgerslow
+          runbook_url: docs/reference/alerts.md#inquestledgerslow
 
       - alert: InquestSchedulingGaps
         expr: |
@@ -713,7 +713,7 @@ groups:
             The node is at fault, not the network: too little processor time for inquestd (real-time
             priority refused, see `inquest doctor`), or a machine that is itself frozen now and then. While
             it stalls it testifies nothing.
-          runbook_url: docs/alerts.md#inquestschedulinggaps
+          runbook_url: docs/reference/alerts.md#inquestschedulinggaps
 
       - alert: InquestEventsUnsaved
         expr: |
@@ -726,7 +726,7 @@ groups:
           description: >-
             The disk of /var/lib/inquest there is full or does not answer. Beats go on; what was seen is
             lost with the next restart, and a voter without room does not vote.
-          runbook_url: docs/alerts.md#inquesteventsunsaved
+          runbook_url: docs/reference/alerts.md#inquesteventsunsaved
 
       - alert: InquestBeatsRefused
         expr: |
@@ -741,4 +741,4 @@ groups:
           description: >-
             Somebody speaks to it who is not of this cluster, has another key, or runs another version.
             `inquest doctor` on {{ $labels.node }} says what to do.
-          runbook_url: docs/alerts.md#inquestbeatsrefused
+          runbook_url: docs/reference/alerts.md#inquestbeatsrefused

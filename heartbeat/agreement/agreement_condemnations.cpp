@@ -108,7 +108,7 @@ LedgerTold Agreement::told() const {
                     .condemned = {}};
     std::sort(told.voters.begin(), told.voters.end());
     // One whose program is too old heeds no new condemnation and acknowledges none, so its grants
-    // are no part of any majority's word (docs/safety.md).
+    // are no part of any majority's word (docs/internals/safety.md).
     told.grants = part_ == Part::taken && space_ == SpaceTold::Space::enough &&
                   ledger::contains(told.voters, settings_.ledger.self);
     told.speaks = !is_on_another_machine();

@@ -108,7 +108,7 @@ tl::expected<HostConfig, Complaints> read_folder(const std::filesystem::path& fo
 Text read_keys(const std::filesystem::path& folder) {
     return read_file(folder, {.name = "keys/cluster.keys",
                               .how_to_make = "copy it from another node, or make the first one as "
-                                             "docs/configuration.md says",
+                                             "docs/reference/configuration.md says",
                               .forbidden = group_and_others});
 }
 

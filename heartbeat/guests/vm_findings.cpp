@@ -25,7 +25,7 @@ VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
     const bool is_left = !is_owned(state, vm);
     return {"changing", node,
             fmt::format("its disks are changing on {} ({})", node, vm.drift.about),
-            is_left ? "bring that node back, or see docs/vms.md for --from-agreed"
+            is_left ? "bring that node back, or see docs/guides/vms.md for --from-agreed"
                     : "let the change end; no other node starts the VM until then",
             is_left};
 }

@@ -1,4 +1,4 @@
-// What Prometheus reads: a picture of the cluster as metric families (docs/metrics.md).
+// What Prometheus reads: a picture of the cluster as metric families (docs/reference/metrics.md).
 #pragma once
 
 #include "heartbeat/web/picture.hpp"

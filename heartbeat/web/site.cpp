@@ -39,7 +39,7 @@ Response refused(const wire::ErrorReply& refusal) {
 
 Response not_found() {
     return refused({{"nothing is here", "no page, document or node has this address",
-                     "begin at /, or see docs/monitoring.md"},
+                     "begin at /, or see docs/guides/monitoring.md"},
                     wire::Exit::usage});
 }
 

@@ -68,7 +68,7 @@ def timeline_verbs(release: Path, binaries: Path) -> Iterator[str]:
 
 def documented_metrics(release: Path, _: Path) -> Iterator[str]:
     """Some have a series only after a rare event, so the sources stand in for a running node."""
-    manual = (ROOT / "docs/metrics.md").read_text()
+    manual = (ROOT / "docs/reference/metrics.md").read_text()
     sources = "".join(file.read_text() for file in (ROOT / "heartbeat/web").glob("*.cpp"))
     for name in (release / "documented_metrics.txt").read_text().split():
         if f"`{name}`" not in manual or f'{name.removeprefix("inquest_")}"' not in sources:

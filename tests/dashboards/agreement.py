@@ -2,8 +2,8 @@
 """Do alerts, their tests, the dashboards and the documentation speak of the same things?
 
 * each alert says what, why and where to read on; it has a test in which it fires, one in which it
-  is silent, and a section of its own in docs/alerts.md; no section is without an alert
-* each metric that a rule or a panel asks for is in docs/metrics.md; what is there is in samples.txt
+  is silent, and a section of its own in docs/reference/alerts.md; no section is without an alert
+* each metric that a rule or a panel asks for is in docs/reference/metrics.md; what is there is in samples.txt
 """
 
 from __future__ import annotations
@@ -40,17 +40,17 @@ def alert_faults() -> Iterator[str]:
     tested = set(tests())
     for name, rule in alerts.items():
         for line in ("severity: ", "summary: ", "description: ",
-                     f"runbook_url: docs/alerts.md#{name.lower()}\n"):
+                     f"runbook_url: docs/reference/alerts.md#{name.lower()}\n"):
             if line not in rule:
                 yield f"{name} has no `{line.strip()}`"
         for kind, expected in (("fires", True), ("is silent", False)):
             if (name, kind, expected) not in tested:
                 yield f"{name} has no test in which it {kind}"
         if len(sections.get(name, "").split()) < 10:
-            yield f"{name} has no section in docs/alerts.md"
+            yield f"{name} has no section in docs/reference/alerts.md"
     for name in sections.keys() - alerts.keys():
         if name.startswith("Inquest"):
-            yield f"docs/alerts.md has a section for {name}, which is no alert"
+            yield f"docs/reference/alerts.md has a section for {name}, which is no alert"
 
 
 def metrics(text: str) -> set[str]:
@@ -61,9 +61,9 @@ def metric_faults() -> Iterator[str]:
     documented = metrics((ROOT / "docs" / "metrics.md").read_text())
     for file in (*RULES.glob("*.yml"), *(ROOT / "dashboards" / "grafana").glob("*.json")):
         for name in sorted(metrics(file.read_text()) - documented):
-            yield f"{file.name} asks for {name}, which is not in docs/metrics.md"
+            yield f"{file.name} asks for {name}, which is not in docs/reference/metrics.md"
     for name in sorted(documented ^ metrics((HERE / "samples.txt").read_text())):
-        yield f"{name} is in only one of docs/metrics.md and samples.txt"
+        yield f"{name} is in only one of docs/reference/metrics.md and samples.txt"
 
 
 def main() -> int:

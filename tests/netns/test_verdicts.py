@@ -1,4 +1,4 @@
-"""What the nodes say of each other when paths, switches and nodes fail: docs/verdicts.md, for
+"""What the nodes say of each other when paths, switches and nodes fail: docs/internals/verdicts.md, for
 real."""
 
 from __future__ import annotations

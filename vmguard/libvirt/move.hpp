@@ -1,5 +1,5 @@
 // Moves a guest to another node as it runs, so that at no instant two of it can run, whoever dies
-// and whichever answer is lost (docs/safety.md).
+// and whichever answer is lost (docs/internals/safety.md).
 //
 // libvirt would let the guest go on there by itself, and here too where it has lost the other
 // side's answer. So it comes in paused, and stays so until the ledger has another owner. What

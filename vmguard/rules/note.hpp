@@ -3,8 +3,8 @@
 // entry.
 //
 // Two things rest on it. One that has ended is never started again, whatever an inquestd says
-// whose ledger lags (docs/safety.md). And one that was begun is known to be newer than what such an
-// inquestd says, so that its guest is not taken for somebody else's.
+// whose ledger lags (docs/internals/safety.md). And one that was begun is known to be newer than
+// what such an inquestd says, so that its guest is not taken for somebody else's.
 //
 // The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`.
 #pragma once

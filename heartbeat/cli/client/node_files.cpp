@@ -189,7 +189,7 @@ tl::expected<void, wire::Complaint> write_node_files(const Folders& folders,
 
 std::string node_toml(std::string_view node, const std::vector<PlacedDevice>& devices) {
     std::string text = fmt::format(
-        "# This host, written by inquest. docs/configuration.md has every key.\n"
+        "# This host, written by inquest. docs/reference/configuration.md has every key.\n"
         "node = \"{}\"\n",
         node);
     if (!devices.empty()) text += "\n[device]\n";

@@ -59,7 +59,7 @@ void describe_guard(CLI::App& vm, Command& command) {
         "given stay as they were.\nFrom now on libvirt refuses to start it "
         "where the cluster has not placed it, and Inquest starts and stops it:\n`inquest vm "
         "start`, "
-        "`inquest vm stop`. docs/vms.md has the picture.");
+        "`inquest vm stop`. docs/guides/vms.md has the picture.");
     add_name(guard, typed);
     guard->add_option("--priority", typed.priority,
                       "higher ones are started first after a failure; 0 at first");
@@ -105,7 +105,8 @@ void describe_running(CLI::App& vm, Command& command) {
         "their disk.\n"
         "--from-agreed is for a VM that went on to disks which no running node reaches. It loses "
         "all "
-        "that it\nwrote there. To keep that, bring its node back; docs/vms.md has the other ways.");
+        "that it\nwrote there. To keep that, bring its node back; docs/guides/vms.md has the other "
+        "ways.");
     start->add_flag("--override-veto", typed.override_veto,
                     "start it though there are signs that it runs elsewhere; its name is typed");
     start->add_flag("--from-agreed", typed.from_agreed,

@@ -58,7 +58,7 @@ std::string fence_status_text(const Screen& screen, const Json& status) {
         seen.cells.push_back(text_of(one, "why"));
     }
     if (nodes.cells.empty())
-        return "No fence device is known to this node. docs/fencing.md says how to describe "
+        return "No fence device is known to this node. docs/guides/fencing.md says how to describe "
                "them.\n";
     return table(screen, {nodes, devices, from, states, ages, seen}) + summary(screen, status);
 }

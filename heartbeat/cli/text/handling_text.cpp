@@ -153,7 +153,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
                     "the VM"};
         case EntryRefusal::no_switch:
             return {"", "none of that node's levels asks a fence device",
-                    "give it one (docs/fencing.md), and see `inquest fence status`"};
+                    "give it one (docs/guides/fencing.md), and see `inquest fence status`"};
         case EntryRefusal::old_level:
             return {"", "some members run a release that does not know this yet",
                     "upgrade them first: `inquest doctor` names them"};

@@ -14,7 +14,8 @@ namespace inquest::cli {
 namespace {
 
 constexpr const char* none_guarded =
-    "No VM is guarded. `inquest vm guard NAME`, on a node that has it, begins; docs/vms.md has the "
+    "No VM is guarded. `inquest vm guard NAME`, on a node that has it, begins; docs/guides/vms.md "
+    "has the "
     "picture.\n";
 
 bool is_wanted(const Json& vm) { return text_of(vm, "wanted") != "stopped"; }

@@ -1,5 +1,5 @@
 // What the members have agreed on: the state that the ledger's entries make, one after the other,
-// the same on every member (docs/overview.md).
+// the same on every member (docs/internals/overview.md).
 //
 // The state is plain data; cluster_entry.hpp has the sentences that change it, cluster_rules.hpp
 // when each of them is accepted. The ledger knows nothing of this, and this knows nothing of votes
@@ -91,7 +91,8 @@ inline constexpr std::size_t holds = 4;
 /// All storages that devices can cover.
 inline constexpr std::size_t storages_cut_max = fence_devices_max * fence_covers_max;
 
-/// The decision that one incarnation of a member shall run nothing any more (docs/safety.md).
+/// The decision that one incarnation of a member shall run nothing any more
+/// (docs/internals/safety.md).
 struct Condemnation {
     std::uint64_t index = 0;  ///< of its entry: acquittals and receipts name it
     Incarnation incarnation;

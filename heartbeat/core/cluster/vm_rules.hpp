@@ -1,7 +1,8 @@
 // When the sentences about guarded VMs are accepted, and what they make of what is agreed.
 //
 // One rule carries all others: an ownership ends by the owner's own release of that very boot and
-// epoch, or by a proof that this boot runs nothing any more, and by nothing else (docs/safety.md).
+// epoch, or by a proof that this boot runs nothing any more, and by nothing else
+// (docs/internals/safety.md).
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"

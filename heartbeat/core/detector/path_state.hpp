@@ -1,4 +1,5 @@
-// What one observer can say of one path to one peer, and why it cannot (docs/verdicts.md).
+// What one observer can say of one path to one peer, and why it cannot
+// (docs/internals/verdicts.md).
 #pragma once
 
 #include <cstdint>

@@ -3,7 +3,8 @@
 // Each voter's beat says which of this node's beats it has heard. From the instant at which that
 // one left, the grant counts for the length of the lease. The lease ends that long after the latest
 // instant such that a *blocking set* of the settled voters has granted beats sent at or after it:
-// so many that the others are no majority, and can condemn nobody without them (docs/safety.md).
+// so many that the others are no majority, and can condemn nobody without them
+// (docs/internals/safety.md).
 //
 // A grant is a statement about the past, so one that was delayed or repeated only makes a lease
 // shorter. The daemon and the simulator never ask it of anybody but themselves: what a node knows

@@ -3,7 +3,7 @@
 //
 // It speaks of the whole log, committed or not: a voter stops granting when it appends a
 // condemnation, before its acknowledgement leaves; it grants again when the entry is truncated, or
-// its acquittal is committed (docs/safety.md).
+// its acquittal is committed (docs/internals/safety.md).
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"

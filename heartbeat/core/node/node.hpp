@@ -1,4 +1,4 @@
-// The core: one node's whole judgement as one state machine (docs/overview.md).
+// The core: one node's whole judgement as one state machine (docs/internals/overview.md).
 //
 // Feed it events with the instant at which they are handled; it answers with ordered actions, and
 // says when it wants to be woken. The protocol with whoever runs it, daemon or simulator:

@@ -35,7 +35,7 @@ struct Transition {
     std::string observer;  ///< node names and path names, as configured
     std::string peer;
     std::string path;  ///< of `path`, `leg` (all that go over its bond) and `flapping` alone
-    std::string from;  ///< words of docs/verdicts.md
+    std::string from;  ///< words of docs/internals/verdicts.md
     std::string to;
     std::string facts;   ///< key=value, for machines; may be empty
     std::string reason;  ///< a phrase for a person; may be empty

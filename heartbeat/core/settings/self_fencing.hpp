@@ -1,5 +1,5 @@
 // What an incarnation has committed about itself: by it the others know how long a condemned one
-// may still run something (docs/safety.md).
+// may still run something (docs/internals/safety.md).
 //
 // Self-fencing times belong to one boot. Whoever shortens does so first and says it afterwards;
 // whoever lengthens says it first. So nothing that a node does is ever longer than what its

@@ -250,7 +250,7 @@ void check_fences(const Knowledge& k, ordered_json& checks) {
         checks.push_back(check("fencing", "warning",
                                fmt::format("{} could not switch {} off, asked from here: {}",
                                            one.device.name, one.node, one.why),
-                               "see docs/fencing.md; `inquest fence status` asks for all"));
+                               "see docs/guides/fencing.md; `inquest fence status` asks for all"));
     }
     if (ready == runner->fenceability().size())
         checks.push_back(

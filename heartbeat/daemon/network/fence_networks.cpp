@@ -65,7 +65,7 @@ std::vector<netmon::Finding> fence_network_findings(const ClusterState& state,
                          "with a node, nobody can switch it off",
                          listed(found.devices), path.path),
              fmt::format("give `self` as the last level of {}, or the devices a network of their "
-                         "own (docs/fencing.md)",
+                         "own (docs/guides/fencing.md)",
                          listed(found.nodes))});
     }
     return findings;

@@ -1,7 +1,7 @@
 // Judges `no-outdated-disk`: a VM starts from the images that it wrote last.
 //
 // Two things excuse an older image. A person asks for it; or the VM's node fails or is cut off
-// before it has had a few undisturbed seconds to commit the change (docs/safety.md).
+// before it has had a few undisturbed seconds to commit the change (docs/internals/safety.md).
 #pragma once
 
 #include "tests/sim/judges/outcome.hpp"

@@ -21,7 +21,7 @@ class FenceOracle : public Watcher {
     /// The first break of each of `no-fence-without-condemnation`, `fence-storm` and
     /// `receipt-is-true`.
     const std::vector<Violation>& violations() const { return violations_; }
-    /// Assumptions of docs/safety.md that did not hold, a sentence each.
+    /// Assumptions of docs/internals/safety.md that did not hold, a sentence each.
     const std::vector<Violation>& breaches() const { return breaches_; }
 
  private:

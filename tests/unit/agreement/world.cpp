@@ -469,8 +469,8 @@ void AgreementWorld::compare_leases(MemberId id) {
     }
 }
 
-/// The rule that leases and condemnations rest on (docs/safety.md): once a condemnation is
-/// committed, of no voters that anybody names do so many grant that they block a majority.
+/// The rule that leases and condemnations rest on (docs/internals/safety.md): once a condemnation
+/// is committed, of no voters that anybody names do so many grant that they block a majority.
 void AgreementWorld::compare_grants(MemberId id) {
     if (condemned_.empty()) return;
     const LedgerTold named = members_.at(id).agreement->told();

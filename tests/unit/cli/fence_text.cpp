@@ -27,9 +27,9 @@ TEST_SUITE("cli fence text") {
               "n2    bmc-n2  n1    ready          1.5s ago   on\n"
               "n3    bmc-n3  n1    NOT READY      1m01s ago  no route\n"
               "n3    pdu     n1    not asked yet  -\n");
-        CHECK(
-            fence_status_text(screen, status("[]")) ==
-            "No fence device is known to this node. docs/fencing.md says how to describe them.\n");
+        CHECK(fence_status_text(screen, status("[]")) ==
+              "No fence device is known to this node. docs/guides/fencing.md says how to describe "
+              "them.\n");
     }
 
     TEST_CASE("below it, the nodes that need a word") {

@@ -68,7 +68,7 @@ TEST_CASE("fence networks: only where nothing but the device could help") {
         CHECK(findings(told) ==
               "fencing over lan-a: bmc-n3 can be asked only over the network of lan-a: where that "
               "fails together with a node, nobody can switch it off; give `self` as the last level "
-              "of n3, or the devices a network of their own (docs/fencing.md)\n");
+              "of n3, or the devices a network of their own (docs/guides/fencing.md)\n");
     }
     SUBCASE("one on another") {
         told.accept(FencePlanSet{id(3), plan({"pdu-a"})});
