@@ -1,9 +1,9 @@
 // inquest-fenced: runs the fence agents that switch lost nodes off, as inquestd orders.
 #include "fence/run.hpp"
+#include "heartbeat/service/log_line.hpp"
 
 #include <CLI/CLI.hpp>
 
-#include <cstdio>
 #include <exception>
 
 int main(int argc, char** argv) {
@@ -27,7 +27,7 @@ int main(int argc, char** argv) {
     try {
         return check->parsed() ? inquest::fence::check(folders) : inquest::fence::run(folders);
     } catch (const std::exception& failure) {
-        std::fprintf(stderr, "inquest-fenced: %s\n", failure.what());
+        inquest::service::log_error("inquest-fenced", failure.what());
         return 1;
     }
 }

@@ -1,9 +1,11 @@
 // inquest-guardd: runs the guarded VMs of this node as inquestd says, and no other node's.
+#include "heartbeat/service/instance_lock.hpp"
+#include "heartbeat/service/log_line.hpp"
+#include "vmguard/libvirt/undefining.hpp"
 #include "vmguard/run.hpp"
 
 #include <CLI/CLI.hpp>
 
-#include <cstdio>
 #include <exception>
 
 int main(int argc, char** argv) {
@@ -24,6 +26,9 @@ int main(int argc, char** argv) {
     app.add_option("--shutdown", settings.shutdown_seconds,
                    "Seconds that a guest has to shut down before its power is cut")
         ->capture_default_str();
+    std::string kept;
+    app.add_option("--undefine-guarded", kept,
+                   "Undefine the guarded VMs here, keep their XML in this folder, and exit");
     app.set_version_flag("--version", INQUEST_VERSION);
     try {
         app.parse(argc, argv);
@@ -31,9 +36,13 @@ int main(int argc, char** argv) {
         return app.exit(error) == 0 ? 0 : 2;
     }
     try {
-        return inquest::vmguard::run(settings);
+        if (kept.empty()) return inquest::vmguard::run(settings);
+        const inquest::service::InstanceLock stopped(settings.run / "guardd.lock",
+                                                     "inquest-guardd");
+        inquest::vmguard::undefine_guarded(settings.libvirt, kept);
+        return 0;
     } catch (const std::exception& failure) {
-        std::fprintf(stderr, "inquest-guardd: %s\n", failure.what());
+        inquest::service::log_error("inquest-guardd", failure.what());
         return 1;
     }
 }

@@ -21,7 +21,8 @@ constexpr int pipe_wanted_bytes = 1024 * 1024;
 Severity severity_of(std::uint8_t level) {
     switch (level) {
         case KNET_LOG_ERR: return Severity::error;
-        case KNET_LOG_WARN: return Severity::warning;
+        // libknet warns of each link that is down, which the states of the paths say already.
+        case KNET_LOG_WARN:
         case KNET_LOG_INFO: return Severity::info;
         default: return Severity::debug;
     }

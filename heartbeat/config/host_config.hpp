@@ -39,6 +39,9 @@ struct Interface {
 /// then the path is blind, for a disk is called differently on each host.
 using Device = Interface;
 
+/// In front of a watchdog's identity, in place of its path: the numbers change from boot to boot.
+inline constexpr std::string_view identity_prefix = "identity:";
+
 /// What this host's node.toml says of its watchdog.
 struct WatchdogConfig {
     WatchdogDoor door = WatchdogDoor::device;

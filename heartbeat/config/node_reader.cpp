@@ -176,7 +176,10 @@ class NodeReader {
                         : *device;
         const std::string_view said =
             read.door == WatchdogDoor::mux && section.value().find("socket") ? "socket" : "device";
-        if (read.path.size() > watchdog_path_max || !read.path.starts_with('/'))
+        const bool is_identity = read.door == WatchdogDoor::device &&
+                                 read.path.starts_with(identity_prefix) &&
+                                 read.path != identity_prefix;
+        if (read.path.size() > watchdog_path_max || !(read.path.starts_with('/') || is_identity))
             return section.complain(*section.value().find(said), said,
                                     "is neither a path nor \"watchdog-mux\"",
                                     "write it as in \"/dev/watchdog\"");

@@ -427,6 +427,8 @@ void Deciding::ledger_told(const LedgerTold& told) {
 /// Beats of a node that was removed would only be refused. It goes on answering people.
 void Deciding::fall_silent() {
     silent_ = true;
+    // No wake follows that would keep systemd's service watchdog content.
+    journal_.notify("WATCHDOG_USEC=0\nSTATUS=removed from its cluster: run `inquest reset-node`");
     tell_supervisor();
     leave_watchdog();
     // No wake follows that would serve the clients which wait for one.
@@ -442,11 +444,19 @@ void Deciding::show_state() {
         const Verdict verdict = node_.verdict(place);
         heard += verdict == Verdict::alive || verdict == Verdict::degraded ? 1 : 0;
     }
-    const ShownState state{armed_, heard, node_.roster().size()};
+    const AgreementRunner* runner = membership_->runner();
+    const AgreedMember* self =
+        runner == nullptr ? nullptr : runner->agreement().state().member(identity_.self);
+    const std::string_view remark = self == nullptr ? ""
+                                    : runner->agreement().coordinator() == nobody
+                                        ? ", no coordinator"
+                                    : self->maintenance == Maintenance::on ? ", in maintenance mode"
+                                                                           : "";
+    const ShownState state{armed_, heard, node_.roster().size(), remark};
     if (std::exchange(shown_state_, state) == state) return;
-    journal_.notify(fmt::format("STATUS={}, {} of {} nodes alive",
+    journal_.notify(fmt::format("STATUS={}, {} of {} nodes alive{}",
                                 armed_ == Armed::yes ? "armed" : "observing", heard,
-                                node_.roster().size()));
+                                node_.roster().size(), remark));
 }
 
 void Deciding::pat_systemd(Instant now) {
@@ -461,20 +471,22 @@ bool Deciding::has_time() const {
 }
 
 Knowledge Deciding::knowledge() const {
-    return {config_,
-            node_,
-            traffic_,
-            privileges_,
-            journal_.dropped(),
-            diary_health_,
-            read_clocks(),
-            *membership_,
-            enforcing_,
-            *links_,
-            history_,
-            last_words_,
-            supervisor_.is_there(),
-            guarding_->fitness()};
+    return {
+        config_,
+        node_,
+        traffic_,
+        privileges_,
+        journal_.dropped(),
+        diary_health_,
+        read_clocks(),
+        *membership_,
+        enforcing_,
+        *links_,
+        history_,
+        last_words_,
+        supervisor_.is_there(),
+        guarding_->fitness(),
+        guarding_->presence() && guarding_->guard_level() >= 1 ? &*guarding_->presence() : nullptr};
 }
 
 std::string Deciding::reply(const wire::Request& request) {

@@ -130,7 +130,8 @@ class Deciding {
     bool failed_ = false;
     Duration systemd_interval_{};
     Instant systemd_patted_{};
-    using ShownState = std::tuple<Armed, std::size_t, std::size_t>;  ///< alive nodes, all nodes
+    /// With the nodes alive, all nodes, and a remark.
+    using ShownState = std::tuple<Armed, std::size_t, std::size_t, std::string_view>;
     ShownState shown_state_{};
     bool leaving_ = false;
     std::uint64_t turns_ = 0;  ///< of wake(), for whoever reads this node's pulse

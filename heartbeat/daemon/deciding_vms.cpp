@@ -202,6 +202,8 @@ std::string Deciding::find_domain(const std::string& name) {
     };
     if (!guarding_->has_guard())
         return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
+    if (guarding_->presence() && guarding_->presence()->trouble == wire::hook_unproven)
+        return domain_reply(nullptr);
     if (guarding_->presence() && !guarding_->presence()->trouble.empty())
         return refused(guarding_->presence()->trouble, "see `journalctl -u inquest-guardd`");
     return domain_reply(guarding_->find(name));

@@ -1,10 +1,10 @@
 // inquestd: the daemon that beats, listens and judges on each node.
 #include "heartbeat/daemon/run.hpp"
 #include "heartbeat/daemon/supervisor/supervisor.hpp"
+#include "heartbeat/service/log_line.hpp"
 
 #include <CLI/CLI.hpp>
 
-#include <cstdio>
 #include <exception>
 #include <utility>
 
@@ -33,7 +33,7 @@ int main(int argc, char** argv) {
             return inquest::daemon::run(folders, std::move(supervisor));
         });
     } catch (const std::exception& failure) {
-        std::fprintf(stderr, "inquestd: %s\n", failure.what());
+        inquest::service::log_error("inquestd", failure.what());
         return 1;
     }
 }

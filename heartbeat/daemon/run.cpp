@@ -10,6 +10,7 @@
 #include "heartbeat/machine/reading.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/instance_lock.hpp"
+#include "heartbeat/service/log_line.hpp"
 #include "heartbeat/wire/digest.hpp"
 
 #include <fmt/format.h>
@@ -24,8 +25,7 @@ namespace {
 void print(const config::Complaints& complaints) {
     for (const config::Complaint& complaint : complaints) {
         const bool warning = complaint.severity == config::Severity::warning;
-        std::fprintf(stderr, "inquestd: %s%s\n", warning ? "warning: " : "",
-                     to_string(complaint).c_str());
+        (warning ? service::log_warning : service::log_error)("inquestd", to_string(complaint));
     }
 }
 

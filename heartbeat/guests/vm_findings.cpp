@@ -67,6 +67,9 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                     fmt::format("{} caches the writes to {}, and may write them after a failover",
                                 node, about),
                     fmt::format("{}, or restart the VM", remedies_for(vm).bypass_cache)};
+        case Remark::no_hook:
+            return {"no-hook", node, fmt::format("{} would not refuse a second start of it", node),
+                    about};
         case Remark::firmware:
             return {"firmware", node, "another node would start it without its NVRAM or TPM state",
                     about};

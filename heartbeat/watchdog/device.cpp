@@ -3,6 +3,7 @@
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
+#include "heartbeat/watchdog/listing.hpp"
 
 #include <fmt/format.h>
 
@@ -141,7 +142,17 @@ wire::OpenWatchdog order_for(const config::WatchdogConfig& wanted, const Timing&
 }
 
 tl::expected<WatchdogDevice, std::string> open_watchdog(const wire::OpenWatchdog& order) {
-    return order.door == WatchdogDoor::mux ? open_mux(order) : open_device(order);
+    if (order.door == WatchdogDoor::mux) return open_mux(order);
+    if (!order.path.starts_with(config::identity_prefix)) return open_device(order);
+    for (const Listed& one : listed()) {
+        if (one.identity != order.path.substr(config::identity_prefix.size())) continue;
+        wire::OpenWatchdog numbered = order;
+        numbered.path = one.device;
+        return open_device(numbered);
+    }
+    return tl::unexpected(
+        fmt::format("{}: no such watchdog: load its driver, or see /sys/class/watchdog/*/identity",
+                    order.path));
 }
 
 /// Any byte feeds but 'V'.

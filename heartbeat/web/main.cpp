@@ -1,9 +1,9 @@
 // inquest-webd: the status page and the metrics of this node, to be looked at and nothing else.
+#include "heartbeat/service/log_line.hpp"
 #include "heartbeat/web/run.hpp"
 
 #include <CLI/CLI.hpp>
 
-#include <cstdio>
 #include <exception>
 
 int main(int argc, char** argv) {
@@ -24,7 +24,7 @@ int main(int argc, char** argv) {
     try {
         return inquest::web::run(folders);
     } catch (const std::exception& failure) {
-        std::fprintf(stderr, "inquest-webd: %s\n", failure.what());
+        inquest::service::log_error("inquest-webd", failure.what());
         return 1;
     }
 }

@@ -25,7 +25,7 @@ std::optional<config::HttpEndpoint> endpoint_of(const std::filesystem::path& etc
     const auto config = config::read_folder(etc);
     if (config) return config->http;
     for (const config::Complaint& complaint : config.error())
-        std::fprintf(stderr, "%s: %s\n", program, to_string(complaint).c_str());
+        service::log_error(program, to_string(complaint));
     throw service::Failure("the configuration cannot be read: `inquest config check` says more");
 }
 

@@ -45,6 +45,7 @@ struct VmRemark {
         live_only,      ///< it runs with hardware that its definition lacks
         cached,         ///< the host caches the writes of a disk
         firmware,       ///< its NVRAM or TPM state cannot be copied to shared storage
+        no_hook,        ///< the hypervisor has the VM, and would start it without asking
     };
     VmUuid vm{};
     What what = What::second_writer;
@@ -52,7 +53,7 @@ struct VmRemark {
 
     friend bool operator==(const VmRemark&, const VmRemark&) = default;
 };
-inline constexpr std::size_t vm_remark_kinds = 7;
+inline constexpr std::size_t vm_remark_kinds = 8;
 
 struct DiskNews {
     std::vector<DiskQuestion> questions;

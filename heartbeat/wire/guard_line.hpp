@@ -53,6 +53,9 @@ inline constexpr std::size_t vm_failures_told_max = 32;
 /// the next Duty.
 inline constexpr const char* guard_idle_file = "guard.idle";
 
+/// The `trouble` of a Presence while the guard tests the hook. After a failed test the reason
+/// follows. In both cases the guard knows its guests.
+inline constexpr const char* hook_unproven = "the hook is not proven";
 /// No lease is longer.
 inline constexpr Duration lease_told_max = std::chrono::hours(1);
 

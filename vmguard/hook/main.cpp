@@ -81,6 +81,10 @@ int main(int argc, char** argv) {
     using namespace inquest::vmguard;
     if (argc < 3 || !is_asked(argv[2])) return 0;
     const std::string xml = all_of(STDIN_FILENO, std::string::npos);
+    if (uuid_in(xml) == trial_uuid) {
+        std::fprintf(stderr, "%s\n", trial_refusal);
+        return 1;
+    }
     if (takes_a_guarded_disk(argv[1], xml)) return 1;
     const std::string list = list_in(guarded_list);
     const std::string answer = asked(hook_question(argv[2], xml, list));

@@ -103,6 +103,11 @@ struct LibvirtHypervisor::Ear {
         if (is_open) boost::asio::post(io, [to = hearers.*hearer, said] { to(said); });
     }
 
+    void look_soon() {
+        const std::lock_guard lock(mutex);
+        if (is_open) boost::asio::post(io, look);
+    }
+
     std::mutex mutex;
     bool is_open = true;
     boost::asio::io_context& io;
@@ -144,8 +149,7 @@ void LibvirtHypervisor::follow_events(const Connection& connection, const std::s
     const auto happened = [](virConnectPtr, virDomainPtr domain, int, int, void* opaque) {
         const auto& heard = *static_cast<Heard*>(opaque);
         heard.census->look_again_at(uuid_of(domain));
-        const std::lock_guard lock(heard.ear->mutex);
-        if (heard.ear->is_open) boost::asio::post(heard.ear->io, heard.ear->look);
+        heard.ear->look_soon();
         return 0;
     };
     const auto forget = [](void* opaque) { delete static_cast<Heard*>(opaque); };
@@ -158,12 +162,15 @@ void LibvirtHypervisor::follow_events(const Connection& connection, const std::s
 
 void LibvirtHypervisor::look() {
     if (ear_->will_look.exchange(true)) return;
-    seeing_.take(
-        [ear = ear_, census = census_](const Connection& connection, const std::string& trouble) {
-            ear->will_look = false;
-            ear->tell(&Hearers::listed, connection ? census->take(connection)
-                                                   : Listing{read_clocks().now, trouble, {}});
-        });
+    seeing_.take([ear = ear_, census = census_, proof = proof_](const Connection& connection,
+                                                                const std::string& trouble) {
+        ear->will_look = false;
+        Listing listing =
+            connection ? census->take(connection) : Listing{read_clocks().now, trouble, {}};
+        if (listing.trouble.empty())
+            listing.hook = proof->follow(connection, [ear] { ear->look_soon(); });
+        ear->tell(&Hearers::listed, listing);
+    });
 }
 
 void LibvirtHypervisor::carry_out(const Order& order) {

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "vmguard/libvirt/census.hpp"
+#include "vmguard/libvirt/hook_proof.hpp"
 #include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -46,6 +47,7 @@ class LibvirtHypervisor : public Hypervisor {
     Settings settings_;
     std::shared_ptr<Ear> ear_;
     std::shared_ptr<Census> census_;
+    std::shared_ptr<HookProof> proof_ = std::make_shared<HookProof>();
     LibvirtLine seeing_;
     LibvirtLine ending_;
     LibvirtLine tending_;

@@ -60,4 +60,8 @@ inline std::string hook_question(std::string_view operation, std::string_view xm
     return std::string(operation) + " " + std::string(uuid_in(xml)) + sign;
 }
 
+/// The guard starts this domain to prove that libvirt asks the hook, which always refuses it.
+inline constexpr const char* trial_uuid = "696e7175-6573-4074-8068-6f6f6b746573";
+inline constexpr const char* trial_refusal = "inquest: the hook works; this start was only a test";
+
 }  // namespace inquest::vmguard

@@ -58,6 +58,15 @@ constexpr bool is_active(ListedVm::Is is) {
     return is != ListedVm::Is::off && is != ListedVm::Is::migrated;
 }
 
+/// Does the hypervisor ask the guard before each start? Without that a person could start a second
+/// copy of a guarded VM.
+struct HookState {
+    enum class Is : std::uint8_t { proven, untested, failed };
+
+    Is is = Is::proven;
+    std::string why{};  ///< of a failure, with the remedy
+};
+
 /// Everything that is there, at an instant after `asked`.
 struct Listing {
     Instant asked;
@@ -66,6 +75,7 @@ struct Listing {
     std::uint32_t memory_mib = 0;   ///< of the machine
     std::uint32_t memory_free_mib = 0;
     std::uint16_t vcpus = 0;
+    HookState hook{};
 };
 
 enum class Deed : std::uint8_t {

@@ -222,6 +222,9 @@ Judgement run(const LocalVm& guest, const Ground& ground) {
     if (ground.condemned || has_left(guest)) return ended(guest);
     if (!ground.leased) return {.state = State::absent, .why = "there is no lease"};
     if (!ground.attended) return {.state = State::absent, .why = "it waits for inquestd"};
+    if (ground.hook == HookState::Is::failed) return ended(guest);
+    if (ground.hook == HookState::Is::untested)
+        return {.state = State::absent, .why = wire::hook_unproven};
     return brought_up(guest, ground);
 }
 

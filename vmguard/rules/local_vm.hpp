@@ -45,6 +45,7 @@ struct Ground {
     std::string unwritten;  ///< why nothing can be noted; empty: it can
     Duration shutdown_grace = shutdown_grace_default;
     bool attended = true;  ///< false: inquestd has gone since its last Duty, so nothing starts
+    HookState::Is hook = HookState::Is::proven;
 };
 
 /// What a VM is started from, as far as it has come.

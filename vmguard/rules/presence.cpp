@@ -46,6 +46,9 @@ wire::Presence Reconciler::presence(const Clocks& now) const {
     if (!ground.in_touch || !duty_) presence.guests = RunningVms::unknown;
     if (!ground.in_touch && presence.trouble.empty())
         presence.trouble = "the hypervisor has not answered yet";
+    if (ground.in_touch && ground.hook != HookState::Is::proven)
+        presence.trouble =
+            wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);
     presence.failures = failures_;
     presence.news = news_;
     presence.shuts_down = handing_over_.has_value();

@@ -86,7 +86,8 @@ Ground Reconciler::ground(const Clocks& now) const {
             .in_touch = in_touch_ && now.now < after(*in_touch_, touch_lasts),
             .unwritten = write_trouble_,
             .shutdown_grace = shutdown_grace_,
-            .attended = attended_};
+            .attended = attended_,
+            .hook = listing_.hook.is};
 }
 
 // ---- What is heard ------------------------------------------------------------------------------

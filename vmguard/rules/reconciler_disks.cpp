@@ -29,6 +29,8 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
     news_ = {};
     if (!duty_) return;
     for (auto& [uuid, care] : cares_) {
+        if (care.guest.duty && care.guest.domain && listing_.hook.is == HookState::Is::failed)
+            news_.remarks.push_back({uuid, wire::VmRemark::What::no_hook, listing_.hook.why});
         if (care.guest.duty)
             care.follower.step(care.guest, {*format_, now, *duty_, identities_, tasks, news_});
         else if (care.forgotten)

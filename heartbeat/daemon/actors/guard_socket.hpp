@@ -38,6 +38,7 @@ class GuardSocket {
     void hear();
     void say(const wire::GuardOrder& order);
     bool has_guard() const { return line_ != nullptr; }
+    std::uint8_t level() const { return level_; }
 
  private:
     using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;

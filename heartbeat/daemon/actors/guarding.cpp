@@ -67,7 +67,9 @@ void Guarding::heard(const wire::GuardReport& report) {
 void Guarding::take(const wire::Presence& presence) {
     const std::string before = presence_ ? presence_->trouble : "";
     if (presence.trouble != before)
-        journal_.say(presence.trouble.empty() ? Level::notice : Level::error,
+        journal_.say(presence.trouble.empty() || presence.trouble == wire::hook_unproven
+                         ? Level::notice
+                         : Level::error,
                      "guard: " + (presence.trouble.empty() ? "the hypervisor is reached again"
                                                            : presence.trouble));
     const bool is_first = !presence_;

@@ -64,6 +64,7 @@ class Guarding {
     /// from being started.
     void override_veto(const VmUuid& uuid, std::uint64_t epoch) { overridden_[uuid] = epoch; }
     bool has_guard() const { return socket_.has_guard(); }
+    std::uint8_t guard_level() const { return socket_.level(); }
     /// For how long it has not said anything, though it does so each second; zero: there is none.
     Duration owes(Instant now) const {
         return has_guard() ? std::max(now - heard_at_, Duration::zero()) : Duration::zero();

@@ -292,6 +292,18 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
 }
 
 /// Nothing where no VM is guarded, and where nobody could run one.
+void check_hook(const Knowledge& k, ordered_json& checks) {
+    if (k.guard == nullptr) return;
+    const std::string& trouble = k.guard->trouble;
+    if (trouble.empty())
+        checks.push_back(
+            check("hook", "ok", "the hypervisor asks it: a test start was refused", ""));
+    else if (trouble == wire::hook_unproven)
+        checks.push_back(check("hook", "warning", "its test is running", "try again in a moment"));
+    else if (trouble.starts_with(wire::hook_unproven))
+        checks.push_back(check("hook", "failed", trouble, "no guarded VM starts here until then"));
+}
+
 void check_guard(const Knowledge& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return;
@@ -303,8 +315,10 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
              guests::findings_of(state, runner->vm_view(), vm, k.clocks.now))
             checks.push_back(check("vm " + vm.name, "warning", finding.what, finding.remedy));
     }
+    check_hook(k, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
+    if (room != nullptr && room->trouble.starts_with(wire::hook_unproven)) return;
     if (room == nullptr || !room->ready) {
         checks.push_back(check("guard", "warning",
                                room == nullptr ? "inquest-guardd does not run" : room->trouble,

@@ -155,6 +155,17 @@ Pronounced pronounced(Verdict heard, const std::string& reason, MemberId id, con
     return {word(Verdict::degraded), reason.empty() ? storage : storage + "; " + reason, storage};
 }
 
+/// Empty: not known. The first release reports no version.
+std::string version_of(MemberId id, const PeerReport& report, const Knowledge& k) {
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return "";
+    const std::string reported = runner->version_of(id, k.clocks.now);
+    const bool is_settled =
+        report.verdict == Verdict::alive && k.clocks.now - report.since > std::chrono::seconds(5);
+    return reported.empty() && is_settled && runner->agreement().state().level == 0 ? "0.1.0"
+                                                                                    : reported;
+}
+
 ordered_json peer(const PeerReport& report, const Knowledge& k) {
     ordered_json paths = ordered_json::array();
     for (const PathReport& path : report.paths) paths.push_back(path_of_peer(path, k));
@@ -163,6 +174,7 @@ ordered_json peer(const PeerReport& report, const Knowledge& k) {
     const Pronounced told = pronounced(report.verdict, report.reason, member.id, k);
     return {{"name", report.name},
             {"role", word(member.role)},
+            {"version", version_of(member.id, report, k)},
             {"standing", member.joined ? "joined" : "invited"},
             {"maintenance", in_maintenance(member.id, k)},
             {"terms", self_fencing_of(member.id, k)},
@@ -396,38 +408,41 @@ std::string status_reply(const Knowledge& k) {
     const NodeReport report = k.node.report(k.clocks.now);
     ordered_json peers = ordered_json::array();
     for (const PeerReport& entry : report.peers) peers.push_back(peer(entry, k));
-    return dump({{"time", wall_time(k.clocks.now, k.clocks)},
-                 {"version", INQUEST_VERSION},
-                 {"cluster", k.config.cluster.name},
-                 {"node", report.name},
-                 {"incarnation", report.incarnation.value},
-                 {"session", report.session.value},
-                 {"quorate", report.quorate},
-                 {"votes_together", report.votes_together},
-                 {"votes_needed", votes_needed(report.voters)},
-                 {"voters", report.voters},
-                 {"coordinator", coordinator(k)},
-                 {"armed", armed(k)},
-                 {"maintenance", in_maintenance(k.node.roster().id(k.node.roster().self()), k)},
-                 {"condemned", condemned(k.node.roster().id(k.node.roster().self()), k)},
-                 {"ledger", k.membership.follows_ledger()},
-                 {"removed", k.membership.removed()},
-                 {"recovered", recovered(k)},
-                 {"trouble", trouble(k)},
-                 {"isolated", report.isolated},
-                 {"cannot_testify", cannot_testify(report)},
-                 {"lease_remaining_ms", ms(report.lease.remaining)},
-                 {"lease", lease(report.lease)},
-                 {"guests", word(report.watchdog.guests)},
-                 {"watchdog", watchdog(report.watchdog, k)},
-                 {"terms", self_fencing_of(k.node.roster().id(k.node.roster().self()), k)},
-                 {"peers", std::move(peers)},
-                 {"flapping", flapping(k)},
-                 {"matrix", matrix(report, k)},
-                 {"vms", vms_of_status(k)},
-                 {"shared_paths", shared_paths(k)},
-                 {"fence", fence(k)},
-                 {"fenceable", fenceable(k)}});
+    return dump(
+        {{"time", wall_time(k.clocks.now, k.clocks)},
+         {"version", INQUEST_VERSION},
+         {"level",
+          k.membership.follows_ledger() ? k.membership.runner()->agreement().state().level : 0},
+         {"cluster", k.config.cluster.name},
+         {"node", report.name},
+         {"incarnation", report.incarnation.value},
+         {"session", report.session.value},
+         {"quorate", report.quorate},
+         {"votes_together", report.votes_together},
+         {"votes_needed", votes_needed(report.voters)},
+         {"voters", report.voters},
+         {"coordinator", coordinator(k)},
+         {"armed", armed(k)},
+         {"maintenance", in_maintenance(k.node.roster().id(k.node.roster().self()), k)},
+         {"condemned", condemned(k.node.roster().id(k.node.roster().self()), k)},
+         {"ledger", k.membership.follows_ledger()},
+         {"removed", k.membership.removed()},
+         {"recovered", recovered(k)},
+         {"trouble", trouble(k)},
+         {"isolated", report.isolated},
+         {"cannot_testify", cannot_testify(report)},
+         {"lease_remaining_ms", ms(report.lease.remaining)},
+         {"lease", lease(report.lease)},
+         {"guests", word(report.watchdog.guests)},
+         {"watchdog", watchdog(report.watchdog, k)},
+         {"terms", self_fencing_of(k.node.roster().id(k.node.roster().self()), k)},
+         {"peers", std::move(peers)},
+         {"flapping", flapping(k)},
+         {"matrix", matrix(report, k)},
+         {"vms", vms_of_status(k)},
+         {"shared_paths", shared_paths(k)},
+         {"fence", fence(k)},
+         {"fenceable", fenceable(k)}});
 }
 
 std::string paths_reply(const Knowledge& k) {

@@ -42,6 +42,7 @@ struct Knowledge {
     const std::map<std::string, LastWords>& last_words;  ///< by name of the peer
     bool kept = false;                       ///< somebody speaks for this daemon should it die
     const wire::Fitness* fitness = nullptr;  ///< of this node for guarded VMs; null: not known
+    const wire::Presence* guard = nullptr;   ///< null: none, or one of 0.1, which tests no hook
 };
 
 std::string status_reply(const Knowledge& knowledge);

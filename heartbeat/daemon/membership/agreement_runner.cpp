@@ -83,16 +83,6 @@ bus::Kind kind_of(agreement::Channel channel) {
     return bus::Kind::reply;
 }
 
-Level level_of(bus::Severity severity) {
-    switch (severity) {
-        case bus::Severity::error: return Level::error;
-        case bus::Severity::warning: return Level::warning;
-        case bus::Severity::info:
-        case bus::Severity::debug: break;
-    }
-    return Level::info;
-}
-
 }  // namespace
 
 agreement::Agreement open_agreement(const Identity& identity, const Timing& timing,
@@ -250,6 +240,7 @@ void AgreementRunner::wake() {
     if (bus_peers_.let_go(agreement_.ledger(), read_clocks().now)) reach_bus_peers();
     show_oneself();
     tell_fence();
+    tell_version();
 }
 
 void AgreementRunner::step(const agreement::Event& event) {
@@ -285,8 +276,9 @@ void AgreementRunner::heard(const bus::Message& message) {
 }
 
 void AgreementRunner::said(const bus::LogLine& line) {
+    if (line.severity == bus::Severity::info || line.severity == bus::Severity::debug) return;
     if (const auto text = bus_log_.pass(line.text, read_clocks().now))
-        journal_.say(level_of(line.severity), "bus: " + *text);
+        journal_.say(Level::warning, "bus: " + *text);
 }
 
 void AgreementRunner::take_answer(const store::Answer& answer) {

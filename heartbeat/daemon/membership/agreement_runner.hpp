@@ -35,6 +35,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -130,6 +131,8 @@ class AgreementRunner final : private bus::Sink {
     const FenceView& fence_view() const { return view_; }
     /// How the guarded VMs fare, as every member tells it.
     const guests::VmView& vm_view() const { return vm_view_; }
+    /// The version that a member has reported lately; empty: none.
+    std::string version_of(MemberId member, Instant now) const;
     bus::Counters counters() const { return bus_->counters(); }
     /// For how long the disk of the ledger has not answered; zero: it owes nothing.
     Duration disk_owes(Instant now) const {
@@ -177,6 +180,7 @@ class AgreementRunner final : private bus::Sink {
     void tell_fence();
     void followed();
     void pass_on(const Fenceability& seen);
+    void tell_version();
     void take_sight(const bus::Message& message);
     void judge_fencing();
     void see_to_storage();
@@ -214,6 +218,8 @@ class AgreementRunner final : private bus::Sink {
     FenceView view_;
     guests::VmReports reports_;
     guests::VmView vm_view_;
+    std::map<MemberId, std::pair<std::string, Instant>> versions_;
+    Instant version_due_;
     MemberId coordinator_;                       ///< as told last
     LedgerTold ledger_told_;                     ///< as told last
     store::Space space_ = store::Space::enough;  ///< as told last

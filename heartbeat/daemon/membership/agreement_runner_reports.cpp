@@ -1,6 +1,7 @@
 // The reports that members exchange beside the ledger: the state of fence devices and of VMs.
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/release_note.hpp"
 
 #include <fmt/format.h>
 
@@ -50,6 +51,8 @@ void AgreementRunner::tell_lifted(const StandingCut& cut, const std::string& why
 }
 
 void AgreementRunner::take_sight(const bus::Message& message) {
+    if (const auto version = wire::decode_release(message.body))
+        versions_[message.sender] = {*version, read_clocks().now};
     const auto sight = wire::decode_fence_sight(message.body);
     if (!sight) return;
     view_.take(message.sender, *sight, agreement_.state(), read_clocks().now);
@@ -115,6 +118,27 @@ void AgreementRunner::take_vms(const bus::Message& message) {
     const auto news = wire::decode_disk_news(message.body);
     if (news && vm_view_.take_news(message.sender, *news, read_clocks().now))
         followers_.disk_news();
+}
+
+// ---- Versions -----------------------------------------------------------------------------------
+
+constexpr Duration version_interval = std::chrono::seconds(2);
+
+void AgreementRunner::tell_version() {
+    const Instant now = read_clocks().now;
+    if (now < version_due_) return;
+    version_due_ = after(now, version_interval);
+    const wire::Bytes body = wire::encode_release(INQUEST_VERSION);
+    for (const AgreedMember& member : agreement_.state().members) {
+        if (member.id != identity_.self) bus_->send(member.id, bus::Kind::sight, body);
+    }
+}
+
+std::string AgreementRunner::version_of(MemberId member, Instant now) const {
+    const auto known = versions_.find(member);
+    const bool is_fresh =
+        known != versions_.end() && now - known->second.second < 5 * version_interval;
+    return is_fresh ? known->second.first : "";
 }
 
 }  // namespace inquest::daemon

@@ -49,6 +49,15 @@ void FollowedFiles::list_guarded(const ClusterState& state) {
     });
 }
 
+void FollowedFiles::note_level(const ClusterState& state) {
+    if (std::exchange(level_, state.level) == state.level || state.level == 0) return;
+    boost::asio::post(thread_, [this, text = std::string(release_of(state.level)) + "\n"] {
+        if (const auto problem =
+                files::write_own_file(state_ / "oldest-release", text, files::Readers::owner))
+            complain_(*problem);
+    });
+}
+
 void FollowedFiles::end_beginning() {
     boost::asio::post(thread_, [this] { daemon::end_beginning(state_); });
 }

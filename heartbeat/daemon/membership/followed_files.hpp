@@ -33,6 +33,8 @@ class FollowedFiles {
     /// To be called with a state that no earlier one of this node was ahead of: a VM that is
     /// missing could be started by hand after a boot. Writes where the list is another than before.
     void list_guarded(const ClusterState& state);
+    /// Writes the oldest release that reads this state. The packages refuse a downgrade below it.
+    void note_level(const ClusterState& state);
     /// The beginning is over: the secret of the invitation is not needed any more.
     void end_beginning();
     /// The generation has begun, and the files say so: nothing is to be recovered any more.
@@ -47,6 +49,7 @@ class FollowedFiles {
     std::filesystem::path state_;
     std::function<void(std::string)> complain_;
     std::optional<std::uint64_t> guarded_;  ///< digest of what was asked to be written last
+    std::optional<inquest::Level> level_;
     std::atomic<bool> behind_{false};
     boost::asio::thread_pool thread_{1};
 };
