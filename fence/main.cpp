@@ -8,17 +8,17 @@
 
 int main(int argc, char** argv) {
     CLI::App app{
-        "inquest-fenced: runs the fence agents that switch lost nodes off, as inquestd orders.\n"
+        "inquest-fenced: runs fence agents to power off lost nodes for inquestd.\n"
         "Normally started by systemd."};
     inquest::fence::Folders folders;
-    app.add_option("--run", folders.run, "Folder of the sockets")->capture_default_str();
-    app.add_option("--etc", folders.etc, "Folder above fence/, which has the secrets of devices")
+    app.add_option("--run", folders.run, "Socket directory")->capture_default_str();
+    app.add_option("--etc", folders.etc, "Configuration directory; device secrets are in fence/")
         ->capture_default_str();
-    app.add_option("--agents", folders.agents, "Folder of the agents, for tests")
+    app.add_option("--agents", folders.agents, "Fence agent directory, for tests")
         ->capture_default_str();
     app.set_version_flag("--version", INQUEST_VERSION);
-    const CLI::App* const check = app.add_subcommand(
-        "check", "Reads a list of devices as JSON, and writes what is wrong with them");
+    const CLI::App* const check =
+        app.add_subcommand("check", "Read a JSON list of fence devices and report their problems");
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {

@@ -8,21 +8,19 @@
 
 int main(int argc, char** argv) {
     CLI::App app{
-        "inquest-guardd: runs the guarded VMs of this node as inquestd says, and ends them when "
-        "the\n"
-        "node may not run them any more. Normally started by systemd."};
+        "inquest-guardd: runs this node's guarded VMs for inquestd, and stops them when the node\n"
+        "may no longer run them. Normally started by systemd."};
     inquest::vmguard::Settings settings;
-    app.add_option("--run", settings.run, "Folder of the sockets")->capture_default_str();
-    app.add_option("--state", settings.state,
-                   "Folder of its records of definitions and firmware state")
+    app.add_option("--run", settings.run, "Socket directory")->capture_default_str();
+    app.add_option("--state", settings.state, "Directory for VM definitions and firmware state")
         ->capture_default_str();
     app.add_option("--libvirt", settings.libvirt, "URI of libvirt's QEMU driver")
         ->capture_default_str();
     app.add_option("--move", settings.move,
-                   "URI of another node's libvirt, to which guests move; {} is its address")
+                   "libvirt URI for live migration; {} is the target node's address")
         ->capture_default_str();
     app.add_option("--shutdown", settings.shutdown_seconds,
-                   "Seconds that a guest has to shut down before its power is cut")
+                   "Seconds that a guest has to shut down before a forced power-off")
         ->capture_default_str();
     app.set_version_flag("--version", INQUEST_VERSION);
     try {

@@ -10,17 +10,16 @@
 
 int main(int argc, char** argv) {
     CLI::App app{
-        "inquestd: sends and hears this node's beats, and judges which nodes are alive.\n"
-        "Normally started by systemd; ask it with `inquest status`."};
+        "inquestd: exchanges heartbeats with the other nodes and detects node failures.\n"
+        "Normally started by systemd; query it with `inquest status`."};
     inquest::daemon::Folders folders;
-    app.add_option("--etc", folders.etc, "Folder of node.toml, cluster.toml and keys/")
+    app.add_option("--etc", folders.etc, "Directory of node.toml, cluster.toml and keys/")
         ->capture_default_str();
-    app.add_option("--state", folders.state, "Folder of what must survive a reboot")
-        ->capture_default_str();
-    app.add_option("--run", folders.run, "Folder of the sockets")->capture_default_str();
+    app.add_option("--state", folders.state, "Persistent state directory")->capture_default_str();
+    app.add_option("--run", folders.run, "Socket directory")->capture_default_str();
     bool alone = false;
     app.add_flag("--no-keeper", alone,
-                 "Without the process that outlives a crash, and starts inquestd again");
+                 "Run without the supervisor process that restarts inquestd after a crash");
     app.set_version_flag("--version", INQUEST_VERSION);
     try {
         app.parse(argc, argv);

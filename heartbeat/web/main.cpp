@@ -9,12 +9,13 @@
 int main(int argc, char** argv) {
     CLI::App app{
         "inquest-webd: serves this node's status page and its metrics for Prometheus.\n"
-        "Normally started by systemd; `http` in node.toml says where."};
+        "Normally started by systemd; `http` in node.toml sets the address."};
     inquest::web::Folders folders;
-    app.add_option("--etc", folders.etc, "Folder of node.toml and cluster.toml")
+    app.add_option("--etc", folders.etc, "Directory of node.toml and cluster.toml")
         ->capture_default_str();
-    app.add_option("--run", folders.run, "Folder of inquestd's sockets")->capture_default_str();
-    app.add_option("--page", folders.page, "Folder of the page's files")->capture_default_str();
+    app.add_option("--run", folders.run, "Directory of inquestd's sockets")->capture_default_str();
+    app.add_option("--page", folders.page, "Directory of the status page's files")
+        ->capture_default_str();
     app.set_version_flag("--version", INQUEST_VERSION);
     try {
         app.parse(argc, argv);

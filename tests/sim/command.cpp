@@ -12,46 +12,46 @@ namespace {
 constexpr unsigned seeds_max = 1'000'000'000;
 
 constexpr const char* footer =
-    "Exit codes: 0 all held, 1 something did not hold, 2 wrong usage or a bad file, 3 (whatif) a "
-    "single fault costs more than the node that has it.";
+    "Exit codes: 0 all checks passed, 1 a check failed, 2 wrong usage or a bad file, 3 (whatif) a "
+    "single fault affects more than the faulty node.";
 
 void describe_run(CLI::App& app, Command& command) {
-    CLI::App* run = app.add_subcommand("run", "run scenarios: folders, or bare timeline files");
-    run->add_option("scenario", command.run.scenarios, "folders or files")->required();
-    run->add_option("--seed", command.run.seed, "another seed than the scenario's");
+    CLI::App* run = app.add_subcommand("run", "run scenario directories or timeline files");
+    run->add_option("scenario", command.run.scenarios, "directories or files")->required();
+    run->add_option("--seed", command.run.seed, "override the scenario's seed");
     run->add_option("--svg", command.run.svg, "draw the run into this file (one scenario)");
-    run->add_flag("--json", command.run.json, "print one JSON object a scenario");
+    run->add_flag("--json", command.run.json, "print one JSON object per scenario");
     run->add_flag("--log", command.run.log, "print the log");
     run->add_flag("--rewrite", command.run.rewrite,
-                  "write expect.log anew, and print what that changes");
-    run->add_flag("--figures", command.run.figures, "this machine's figures, on stderr");
+                  "regenerate expect.log and print the differences");
+    run->add_flag("--figures", command.run.figures, "print performance figures on stderr");
     run->callback([&command] { command.verb = Command::Verb::run; });
 }
 
 void describe_seeds(CLI::App& verb, SeedsOrder& seeds) {
     verb.add_option("--from", seeds.from, "the first seed")->capture_default_str();
-    verb.add_option("--nodes", seeds.nodes, "how many nodes: 5, or 3..7")->capture_default_str();
-    verb.add_option("--minutes", seeds.minutes, "of faults in each world; then all heals")
+    verb.add_option("--nodes", seeds.nodes, "number of nodes: 5, or 3..7")->capture_default_str();
+    verb.add_option("--minutes", seeds.minutes,
+                    "duration of fault injection in each run, before all faults clear")
         ->capture_default_str();
 }
 
 void describe_swarm(CLI::App& app, Command& command) {
-    CLI::App* swarm =
-        app.add_subcommand("swarm", "draw worlds from seeds, and look for a broken invariant");
-    swarm->add_option("--seeds", command.seeds.seeds, "how many")
+    CLI::App* swarm = app.add_subcommand("swarm", "run random scenarios and check the invariants");
+    swarm->add_option("--seeds", command.seeds.seeds, "number of seeds")
         ->required()
         ->check(CLI::Range(1U, seeds_max));
     describe_seeds(*swarm, command.seeds);
-    swarm->add_option("--jobs", command.seeds.jobs, "seeds at once")
+    swarm->add_option("--jobs", command.seeds.jobs, "number of seeds to run in parallel")
         ->check(CLI::Range(1U, 256U))
         ->capture_default_str();
     swarm->add_flag("--trace", command.seeds.trace, "print every log, and nothing else, on stdout");
-    swarm->add_option("--keep", command.seeds.keep, "folder for timelines of seeds that failed")
+    swarm->add_option("--keep", command.seeds.keep, "directory for the timelines of failed seeds")
         ->capture_default_str();
     swarm->callback([&command] { command.verb = Command::Verb::swarm; });
 
     CLI::App* draw =
-        app.add_subcommand("draw", "print the timeline that the swarm draws for a seed");
+        app.add_subcommand("draw", "print the timeline that the swarm generates for a seed");
     draw->add_option("seed", command.seeds.from, "the seed")->required();
     draw->add_option("--nodes", command.seeds.nodes, "as for swarm")->capture_default_str();
     draw->add_option("--minutes", command.seeds.minutes, "as for swarm")->capture_default_str();
@@ -59,26 +59,25 @@ void describe_swarm(CLI::App& app, Command& command) {
 }
 
 void describe_whatif(CLI::App& app, Command& command) {
-    CLI::App* whatif =
-        app.add_subcommand("whatif", "what a fault would do to the cluster of a cluster.toml");
+    CLI::App* whatif = app.add_subcommand(
+        "whatif", "predict the effect of a fault on the cluster in a cluster.toml");
     whatif->add_option("--config", command.whatif.config, "the cluster.toml")->required();
-    whatif->add_option("--cut", command.whatif.cut, "a node's link to a path: n1:lan-a");
-    whatif->add_option("--switch-off", command.whatif.switch_off, "a fate: sw-a");
-    whatif->add_option("--kill", command.whatif.kill, "a node's power");
+    whatif->add_option("--cut", command.whatif.cut, "fail a node's link to a path: n1:lan-a");
+    whatif->add_option("--switch-off", command.whatif.switch_off,
+                       "fail a failure domain (fate): sw-a");
+    whatif->add_option("--kill", command.whatif.kill, "cut a node's power");
     whatif->add_flag("--all-single-faults", command.whatif.all_single,
-                     "each node, switch and link, one at a time (the default)");
-    whatif->add_flag("--all-double-faults", command.whatif.all_double, "every two of them at once");
-    whatif->add_flag("--json", command.whatif.json, "for programs");
+                     "fail each node, switch and link, one at a time (the default)");
+    whatif->add_flag("--all-double-faults", command.whatif.all_double, "fail every pair of them");
+    whatif->add_flag("--json", command.whatif.json, "print JSON");
     whatif->callback([&command] { command.verb = Command::Verb::whatif; });
 }
 
 void describe_replay(CLI::App& app, Command& command) {
     CLI::App* replay = app.add_subcommand(
-        "replay",
-        "an incident again, as `inquest incident export` wrote it: with the timings of "
-        "then, and with others");
-    replay->add_option("incident", command.replay.file, "its file")->required();
-    replay->add_option("--set", command.replay.timings, "another timing: path_limit=1s");
+        "replay", "replay a file from `inquest incident export` with its own and other timings");
+    replay->add_option("incident", command.replay.file, "the exported file")->required();
+    replay->add_option("--set", command.replay.timings, "override a timing: path_limit=1s");
     replay->add_flag("--log", command.replay.log, "print the log of the last run");
     replay->callback([&command] { command.verb = Command::Verb::replay; });
 }
@@ -97,7 +96,7 @@ void describe(CLI::App& app, Command& command) {
     describe_run(app, command);
     describe_swarm(app, command);
     describe_whatif(app, command);
-    CLI::App* list = app.add_subcommand("invariants", "the rules that every run is judged by");
+    CLI::App* list = app.add_subcommand("invariants", "list the invariants checked in every run");
     list->callback([&command] { command.verb = Command::Verb::invariants; });
     describe_replay(app, command);
 }
@@ -114,7 +113,7 @@ tl::expected<Command, Aside> parse_command(std::vector<std::string> words) {
     Command command;
     const bool swarms = std::find(words.begin(), words.end(), "swarm") != words.end();
     if (swarms) command.authentication = Authentication::sampled;
-    CLI::App app("Inquest's own decisions in a simulated world.", "inquest-sim");
+    CLI::App app("Run Inquest's decision logic in a simulated cluster.", "inquest-sim");
     describe(app, command);
     std::reverse(words.begin(), words.end());  // CLI11 takes them from the back
     try {

@@ -16,55 +16,54 @@ constexpr const char* footer =
 
 void describe_since(CLI::App& verb, Command& command) {
     verb.add_option("--since", command.since,
-                    "only what is at most this old (10m), or after a moment "
-                    "(2026-11-22T10:00:00Z)");
+                    "limit output by age (10m) or start time (2026-11-22T10:00:00Z)");
 }
 
 void describe_past(CLI::App& app, Command& command) {
-    CLI::App* events = app.add_subcommand("events", "what changed, and when");
-    events->add_flag("--follow", command.follow,
-                     "go on with what happens from now on, until Ctrl-C");
+    CLI::App* events = app.add_subcommand("events", "show the event log");
+    events->add_flag("--follow", command.follow, "keep printing new events until Ctrl-C");
     describe_since(*events, command);
     events->callback([&command] { command.verb = Verb::events; });
 
-    CLI::App* incident = app.add_subcommand(
-        "incident", "what belongs together of all that happened, with one sentence for it");
+    CLI::App* incident =
+        app.add_subcommand("incident", "show related events grouped into incidents");
     incident->require_subcommand(1);
-    CLI::App* list = incident->add_subcommand("list", "all that are kept, the newest last");
+    CLI::App* list = incident->add_subcommand("list", "list stored incidents, newest last");
     describe_since(*list, command);
     list->callback([&command] { command.verb = Verb::incident_list; });
-    CLI::App* show = incident->add_subcommand("show", "one of them, event by event");
-    show->add_option("incident", command.incident, "its name in the list; else the newest");
+    CLI::App* show = incident->add_subcommand("show", "show the events of one incident");
+    show->add_option("incident", command.incident,
+                     "incident name from the list (default: the newest)");
     show->callback([&command] { command.verb = Verb::incident_show; });
     CLI::App* exported = incident->add_subcommand(
-        "export", "as a file, for `inquest-sim replay`: would other timings have ridden it out?");
-    exported->add_option("incident", command.incident, "its name in the list; else the newest");
+        "export", "export an incident to try other timings with `inquest-sim replay`");
+    exported->add_option("incident", command.incident,
+                         "incident name from the list (default: the newest)");
     exported->callback([&command] { command.verb = Verb::incident_export; });
 
-    CLI::App* history = app.add_subcommand("history", "all that happened to one node");
-    history->add_option("node", command.node, "its name, or self")->capture_default_str();
+    CLI::App* history = app.add_subcommand("history", "show the event history of one node");
+    history->add_option("node", command.node, "node name, or self")->capture_default_str();
     describe_since(*history, command);
     history->callback([&command] { command.verb = Verb::history; });
 
     CLI::App* report = app.add_subcommand(
-        "report", "a look back, to read before `inquest arm`: what it would have done so far");
+        "report", "show what an armed cluster would have done; read before `inquest arm`");
     describe_since(*report, command);
     report->callback([&command] { command.verb = Verb::report; });
 
     CLI::App* why = app.add_subcommand(
-        "why-rebooted", "why this node's last boot ended, and the last run of inquestd");
+        "why-rebooted", "show why this node last rebooted and why inquestd last stopped");
     why->callback([&command] { command.verb = Verb::why_rebooted; });
 }
 
 void describe_rdma(CLI::App& app, Command& command) {
-    CLI::App* rdma = app.add_subcommand("rdma", "cards of RDMA paths, tried out");
+    CLI::App* rdma = app.add_subcommand("rdma", "test the adapters of RDMA paths");
     rdma->require_subcommand(1);
     CLI::App* selftest = rdma->add_subcommand(
-        "selftest",
-        "how long beats and reads take on these cards, and whether they answer for a process that "
-        "stands still. Begin it on the other node first, with --answer and this node's name");
-    selftest->add_option("node", command.node, "the node at the other end")->required();
-    selftest->add_flag("--answer", command.answering, "this end is the one that is tried out");
+        "selftest", "measure RDMA latency and test reads from a stalled process");
+    selftest->footer("Start it on the peer first, with --answer and this node's name.");
+    selftest->add_option("node", command.node, "the peer node")->required();
+    selftest->add_flag("--answer", command.answering, "act as the node under test");
     selftest->callback([&command] { command.verb = Verb::rdma_selftest; });
 }
 
@@ -74,40 +73,38 @@ void describe(CLI::App& app, Command& command) {
     app.fallthrough();
     app.footer(footer);
     app.set_version_flag("--version", "inquest " INQUEST_VERSION);
-    app.add_option("--etc", command.etc, "folder of the configuration")->capture_default_str();
-    app.add_option("--state", command.state, "folder of what survives a reboot")
-        ->capture_default_str();
-    app.add_option("--run", command.run, "folder of inquestd's socket")->capture_default_str();
-    app.add_flag("--json", command.json, "print JSON, one object a line");
+    app.add_option("--etc", command.etc, "configuration directory")->capture_default_str();
+    app.add_option("--state", command.state, "persistent state directory")->capture_default_str();
+    app.add_option("--run", command.run, "directory of inquestd's socket")->capture_default_str();
+    app.add_flag("--json", command.json, "print JSON, one object per line");
 
-    CLI::App* status = app.add_subcommand("status", "the cluster on one screen");
-    status->add_flag("--matrix", command.matrix, "and the picture of who hears whom");
-    status->add_flag("--watch", command.watch, "draw it again every second, until q");
+    CLI::App* status = app.add_subcommand("status", "show cluster status");
+    status->add_flag("--matrix", command.matrix, "also show the connectivity matrix");
+    status->add_flag("--watch", command.watch, "refresh every second; press q to quit");
     status->callback([&command] { command.verb = Verb::status; });
 
-    CLI::App* paths = app.add_subcommand("paths", "every path and every peer on it");
+    CLI::App* paths = app.add_subcommand("paths", "show each heartbeat path and its peers");
     paths->callback([&command] { command.verb = Verb::paths; });
 
-    CLI::App* explain =
-        app.add_subcommand("explain", "why a node has the verdict that it has, or how a VM stands");
-    explain->add_option("node", command.node, "a node's name, a guarded VM's, or self")
+    CLI::App* explain = app.add_subcommand("explain", "explain a node's verdict or a VM's state");
+    explain->add_option("node", command.node, "node name, guarded VM name, or self")
         ->capture_default_str();
     explain->callback([&command] { command.verb = Verb::explain; });
 
     describe_past(app, command);
 
-    CLI::App* config = app.add_subcommand("config", "the configuration, in files and as agreed");
+    CLI::App* config = app.add_subcommand("config", "check, show and change the configuration");
     config->require_subcommand(1);
     CLI::App* check =
-        config->add_subcommand("check", "all that is wrong with them, and what to do");
-    check->add_option("dir", command.checked, "the folder to check instead of --etc");
+        config->add_subcommand("check", "validate the configuration files and suggest fixes");
+    check->add_option("dir", command.checked, "directory to check instead of --etc");
     check->callback([&command] { command.verb = Verb::config_check; });
 
     describe_life(app, *config, command);
     describe_rdma(app, command);
     describe_vms(app, command);
 
-    CLI::App* doctor = app.add_subcommand("doctor", "this node's own health, and what to do");
+    CLI::App* doctor = app.add_subcommand("doctor", "check this node's health and suggest fixes");
     doctor->callback([&command] { command.verb = Verb::doctor; });
 }
 
@@ -141,7 +138,7 @@ Aside unknown_verb(const CLI::App& app, const std::string& word) {
     std::vector<std::string> names;
     for (const CLI::App* verb : asked_of(app)->get_subcommands({}))
         names.push_back(verb->get_name());
-    return wrong_usage("\"" + one_line(word) + "\" is no verb",
+    return wrong_usage("\"" + one_line(word) + "\" is not a command",
                        config::suggestion(word, {names.begin(), names.end()}));
 }
 
@@ -149,7 +146,7 @@ Aside unknown_verb(const CLI::App& app, const std::string& word) {
 
 tl::expected<Command, Aside> parse_command(std::vector<std::string> words) {
     Command command;
-    CLI::App app("Watch and change the cluster, through this node's inquestd.", "inquest");
+    CLI::App app("Monitor and manage the cluster through this node's inquestd.", "inquest");
     describe(app, command);
     std::reverse(words.begin(), words.end());  // CLI11 takes them from the back
     try {

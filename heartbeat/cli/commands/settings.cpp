@@ -42,7 +42,7 @@ wire::Exit run_armed(const Command& command) {
         if (!status) return refused(status.error());
         if (const auto why = unfenceable(*status); why && !command.life.anyway)
             return refused("the cluster is not armed", *why,
-                           "mend that, see `inquest fence status`, or run `inquest arm --anyway`");
+                           "fix that, see `inquest fence status`, or run `inquest arm --force`");
         say(warnings_text(screen_here(), *status));
         if (list_of(*status, "fence").empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "

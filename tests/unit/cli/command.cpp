@@ -62,9 +62,9 @@ TEST_SUITE("cli command") {
 
     TEST_CASE("a misspelt verb gets a suggestion") {
         CHECK(parse_command({"stauts"}).error().text ==
-              "inquest: wrong usage: \"stauts\" is no verb: did you mean `status`?\n");
+              "inquest: wrong usage: \"stauts\" is not a command: did you mean `status`?\n");
         CHECK(parse_command({"config", "chek"}).error().text ==
-              "inquest: wrong usage: \"chek\" is no verb: did you mean `check`?\n");
+              "inquest: wrong usage: \"chek\" is not a command: did you mean `check`?\n");
     }
 
     TEST_CASE("help and version are answers") {

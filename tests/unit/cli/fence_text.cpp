@@ -67,6 +67,7 @@ TEST_SUITE("cli fence text") {
         const auto armed = parse_command({"arm", "--anyway"});
         REQUIRE(armed.has_value());
         CHECK(armed->life.anyway);
+        CHECK(parse_command({"arm", "--force"})->life.anyway);
     }
 }
 

@@ -135,7 +135,7 @@ TEST_SUITE("cli life") {
         const Row rows[] = {{{"init", "--help"}, "inquest init --cluster prod"},
                             {{"init", "--help"}, "inquest invite --help"},
                             {{"invite", "--help"}, "inquest join n2.token"},
-                            {{"join", "--help"}, "may be given again"},
+                            {{"join", "--help"}, "safe to run again"},
                             {{"leave", "--help"}, "inquest reset-node"},
                             {{"remove", "--help"}, "inquest reset-node"},
                             {{"reset-node", "--help"}, "inquest leave"},
