@@ -62,7 +62,7 @@ def timeline_verbs(release: Path, binaries: Path) -> Iterator[str]:
         for verb in [*(release / "timeline_verbs.txt").read_text().split(), PLANTED]:
             Path(file.name).write_text(f"topology 3 a:udp:sw-a b:udp:sw-b\n1s {verb}\n")
             _, said = run(binaries, "inquest-sim", "run", file.name)
-            if ("not a command" in said) != (verb == PLANTED):
+            if ("no verb" in said) != (verb == PLANTED):
                 yield f"{verb}: {said}"
 
 
