@@ -36,10 +36,10 @@ endif()
 # A designated initialiser that leaves a field at its default is meant so; g++ 12 would complain.
 add_compile_options(-Wall -Wextra -Wconversion -Wshadow -Wswitch-enum
                     -Wno-missing-field-initializers)
-# The release build by g++ compiles every file and is the one judge. Other compilers have warnings
-# of their own, and a sanitizer's instrumentation leads the flow analysis astray.
+# The release build by g++ 12 compiles every file and is the one judge. Other compilers have
+# warnings of their own, and a sanitizer's instrumentation leads the flow analysis astray.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    if(NOT INQUEST_SANITIZE)
+    if(NOT INQUEST_SANITIZE AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
         add_compile_options(-Werror)
     endif()
     # A false alarm of g++ 12 on std::string at -O3 (GCC bug 105651).

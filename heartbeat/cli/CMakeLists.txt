@@ -1,8 +1,9 @@
 add_subdirectory(text)
 add_subdirectory(client)
 add_subdirectory(commands)
+add_subdirectory(setup)
 
 inquest_module(inquest_cli COLD
-               USES inquest_cli_commands
+               USES inquest_cli_setup
                LIBS PkgConfig::SODIUM nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest)

@@ -1,5 +1,6 @@
 // inquest: asks this node's inquestd, and shows the answer.
 #include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/client/completion.hpp"
 #include "heartbeat/cli/run.hpp"
 
 #include <cstdio>
@@ -10,6 +11,11 @@
 int main(int argc, char** argv) {
     using namespace inquest;
     try {
+        if (argc > 1 && argv[1] == std::string_view("__complete")) {
+            for (const std::string& word : cli::completions({argv + 2, argv + argc}))
+                std::puts(word.c_str());
+            return 0;
+        }
         const auto command = cli::parse_command(std::vector<std::string>(argv + 1, argv + argc));
         if (command) return static_cast<int>(cli::run(*command));
         const bool wrong = command.error().kind == cli::Aside::Kind::wrong_usage;

@@ -13,6 +13,7 @@
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
 #include "heartbeat/cli/commands/watching.hpp"
 #include "heartbeat/cli/commands/why_rebooted.hpp"
+#include "heartbeat/cli/setup/wizard.hpp"
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/explain_text.hpp"
@@ -176,6 +177,9 @@ wire::Exit run(const Command& command) {
         case Verb::report: return run_report(command);
         case Verb::config_check: return run_config_check(command);
         case Verb::doctor: return run_doctor(command);
+        case Verb::setup: return setup::run_wizard(command, run);
+        case Verb::upgrade: return run_upgrade(command);
+        case Verb::bundle: return run_bundle(command);
         case Verb::init: return run_init(command);
         case Verb::invite: return run_invite(command);
         case Verb::join: return run_join(command);

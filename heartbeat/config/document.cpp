@@ -8,7 +8,11 @@
 #define TOML_ENABLE_FORMATTERS 0
 // Its parser asserts, or lets the compiler assume, some things that a malformed text such as "[\n"
 // breaks; the code behind them copes and reports an error, so they must be without effect.
+#if __has_include(<toml++/impl/preprocessor.hpp>)
+#include <toml++/impl/preprocessor.hpp>
+#else
 #include <toml++/impl/preprocessor.h>
+#endif
 #undef TOML_ASSERT_ASSUME
 #define TOML_ASSERT_ASSUME(condition) static_assert(true)
 #include <toml++/toml.h>

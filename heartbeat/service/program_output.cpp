@@ -20,12 +20,13 @@ using std::chrono::steady_clock;
 constexpr std::size_t answer_bytes_max = 1024 * 1024;
 
 /// 0: there is no such program here.
-pid_t begin(std::vector<const char*> words, int output) {
+pid_t begin(std::vector<const char*> words, int output, Errors errors) {
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
     ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
     ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+    if (errors == Errors::kept) ::posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
     words.push_back(nullptr);
     pid_t child = 0;
     const int error = ::posix_spawnp(&child, words[0], &actions, nullptr,
@@ -36,12 +37,12 @@ pid_t begin(std::vector<const char*> words, int output) {
 
 }  // namespace
 
-ProgramOutput output_of(std::vector<const char*> words, Duration patience) {
+ProgramOutput output_of(std::vector<const char*> words, Duration patience, Errors errors) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {};
     const Descriptor reads(ends[0]);
     Descriptor writes(ends[1]);
-    const pid_t child = begin(std::move(words), writes.get());
+    const pid_t child = begin(std::move(words), writes.get(), errors);
     writes.close();
     if (child == 0) return {};
     ProgramOutput answer;
@@ -64,6 +65,17 @@ ProgramOutput output_of(std::vector<const char*> words, Duration patience) {
     const bool is_whole = !answer.is_late && answer.text.size() <= answer_bytes_max;
     if (!is_whole) answer.text.clear();
     return answer;
+}
+
+bool succeeds(const std::vector<std::string>& words) {
+    std::vector<char*> argv;
+    for (const std::string& word : words) argv.push_back(const_cast<char*>(word.c_str()));
+    argv.push_back(nullptr);
+    pid_t child = 0;
+    int status = -1;
+    if (::posix_spawnp(&child, argv[0], nullptr, nullptr, argv.data(), environ) == 0)
+        ::waitpid(child, &status, 0);
+    return status == 0;
 }
 
 }  // namespace inquest::service

@@ -107,7 +107,7 @@ Listing Census::take(const Connection& connection) {
     for (int i = 0; i < count; ++i) {
         const virDomainStatsRecord& record = *records[i];
         ListedVm seen{.uuid = uuid_of(record.dom), .name = virDomainGetName(record.dom)};
-        if (uuid_text(seen.uuid) == trial_uuid) continue;
+        if (wire::uuid_text(seen.uuid) == trial_uuid) continue;
         const bool has_id = virDomainGetID(record.dom) != static_cast<unsigned>(-1);
         seen.is =
             judged(parameter(record, "state.state"), parameter(record, "state.reason"), has_id);

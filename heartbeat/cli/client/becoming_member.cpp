@@ -118,6 +118,7 @@ void name_interfaces(NodeFiles& files) {
 }
 
 wire::Exit become_member(const Command& command, const std::string& uuid) {
+    if (command.life.no_start && command.life.guided) return wire::Exit::healthy;
     if (command.life.no_start) {
         say("the files are written; start inquestd, and `inquest status` shows how far it is\n");
         return wire::Exit::healthy;

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/client/command_line.hpp"
 
+#include "heartbeat/cli/client/host_command_line.hpp"
 #include "heartbeat/cli/client/life_command_line.hpp"
 #include "heartbeat/cli/client/vm_command_line.hpp"
 #include "heartbeat/config/suggestion.hpp"
@@ -67,47 +68,6 @@ void describe_rdma(CLI::App& app, Command& command) {
     selftest->callback([&command] { command.verb = Verb::rdma_selftest; });
 }
 
-/// Builds the grammar around `command`, which the parser fills in.
-void describe(CLI::App& app, Command& command) {
-    app.require_subcommand(1);
-    app.fallthrough();
-    app.footer(footer);
-    app.set_version_flag("--version", "inquest " INQUEST_VERSION);
-    app.add_option("--etc", command.etc, "configuration directory")->capture_default_str();
-    app.add_option("--state", command.state, "persistent state directory")->capture_default_str();
-    app.add_option("--run", command.run, "directory of inquestd's socket")->capture_default_str();
-    app.add_flag("--json", command.json, "print JSON, one object per line");
-
-    CLI::App* status = app.add_subcommand("status", "show cluster status");
-    status->add_flag("--matrix", command.matrix, "also show the connectivity matrix");
-    status->add_flag("--watch", command.watch, "refresh every second; press q to quit");
-    status->callback([&command] { command.verb = Verb::status; });
-
-    CLI::App* paths = app.add_subcommand("paths", "show each heartbeat path and its peers");
-    paths->callback([&command] { command.verb = Verb::paths; });
-
-    CLI::App* explain = app.add_subcommand("explain", "explain a node's verdict or a VM's state");
-    explain->add_option("node", command.node, "node name, guarded VM name, or self")
-        ->capture_default_str();
-    explain->callback([&command] { command.verb = Verb::explain; });
-
-    describe_past(app, command);
-
-    CLI::App* config = app.add_subcommand("config", "check, show and change the configuration");
-    config->require_subcommand(1);
-    CLI::App* check =
-        config->add_subcommand("check", "validate the configuration files and suggest fixes");
-    check->add_option("dir", command.checked, "directory to check instead of --etc");
-    check->callback([&command] { command.verb = Verb::config_check; });
-
-    describe_life(app, *config, command);
-    describe_rdma(app, command);
-    describe_vms(app, command);
-
-    CLI::App* doctor = app.add_subcommand("doctor", "check this node's health and suggest fixes");
-    doctor->callback([&command] { command.verb = Verb::doctor; });
-}
-
 /// CLI11's message on one line.
 std::string one_line(std::string text) {
     while (!text.empty() && text.back() == '\n') text.pop_back();
@@ -143,6 +103,49 @@ Aside unknown_verb(const CLI::App& app, const std::string& word) {
 }
 
 }  // namespace
+
+void describe(CLI::App& app, Command& command) {
+    app.require_subcommand(1);
+    app.fallthrough();
+    app.footer(footer);
+    app.set_version_flag("--version", "inquest " INQUEST_VERSION);
+    app.add_option("--etc", command.etc, "configuration directory")->capture_default_str();
+    app.add_option("--state", command.state, "persistent state directory")->capture_default_str();
+    app.add_option("--run", command.run, "directory of inquestd's socket")->capture_default_str();
+    app.add_flag("--json", command.json, "print JSON, one object per line");
+
+    describe_setup(app, command);
+
+    CLI::App* status = app.add_subcommand("status", "show cluster status");
+    status->add_flag("--matrix", command.matrix, "also show the connectivity matrix");
+    status->add_flag("--watch", command.watch, "refresh every second; press q to quit");
+    status->callback([&command] { command.verb = Verb::status; });
+
+    CLI::App* paths = app.add_subcommand("paths", "show each heartbeat path and its peers");
+    paths->callback([&command] { command.verb = Verb::paths; });
+
+    CLI::App* explain = app.add_subcommand("explain", "explain a node's verdict or a VM's state");
+    explain->add_option("node", command.node, "node name, guarded VM name, or self")
+        ->capture_default_str();
+    explain->callback([&command] { command.verb = Verb::explain; });
+
+    describe_past(app, command);
+
+    CLI::App* config = app.add_subcommand("config", "check, show and change the configuration");
+    config->require_subcommand(1);
+    CLI::App* check =
+        config->add_subcommand("check", "validate the configuration files and suggest fixes");
+    check->add_option("dir", command.checked, "directory to check instead of --etc");
+    check->callback([&command] { command.verb = Verb::config_check; });
+
+    describe_life(app, *config, command);
+    describe_rdma(app, command);
+    describe_vms(app, command);
+    describe_upkeep(app, command);
+
+    CLI::App* doctor = app.add_subcommand("doctor", "check this node's health and suggest fixes");
+    doctor->callback([&command] { command.verb = Verb::doctor; });
+}
 
 tl::expected<Command, Aside> parse_command(std::vector<std::string> words) {
     Command command;

@@ -12,6 +12,10 @@
 #include <string>
 #include <vector>
 
+namespace CLI {  // NOLINT(readability-identifier-naming)
+class App;
+}
+
 namespace inquest::cli {
 
 enum class Verb : std::uint8_t {
@@ -62,6 +66,9 @@ enum class Verb : std::uint8_t {
     vm_move,
     capacity,
     rdma_selftest,
+    setup,
+    upgrade,
+    bundle,
 };
 
 struct Command {
@@ -78,6 +85,8 @@ struct Command {
     bool matrix = false;
     bool watch = false;
     bool follow = false;
+    std::vector<std::string> packages;  ///< upgrade: files to install; none: from apt's sources
+    bool no_install = false;            ///< upgrade
     LifeOptions life;
     VmOptions vm;
 };
@@ -90,5 +99,8 @@ struct Aside {
 
 /// `words` without the program's name.
 tl::expected<Command, Aside> parse_command(std::vector<std::string> words);
+
+/// Fills `app` with the grammar; its parser then fills `command`.
+void describe(CLI::App& app, Command& command);
 
 }  // namespace inquest::cli

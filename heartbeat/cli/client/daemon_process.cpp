@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/service/program_output.hpp"
 
 #include <array>
 #include <cerrno>
@@ -10,7 +11,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <fstream>
-#include <spawn.h>
 #include <sys/file.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -30,17 +30,11 @@ bool by_systemd(const Folders& folders) {
 }
 
 Done systemctl(const char* verb) {
-    std::array<const char*, 5> words{"systemctl", verb, "--now", "inquestd", nullptr};
-    pid_t child = 0;
-    const int error = ::posix_spawnp(&child, words[0], nullptr, nullptr,
-                                     const_cast<char**>(words.data()), environ);
-    int status = -1;
-    if (error == 0) ::waitpid(child, &status, 0);
-    if (status == 0) return {};
-    return tl::unexpected(wire::ErrorReply{
-        {std::string("systemctl ") + verb + " --now inquestd failed",
-         error != 0 ? std::strerror(error) : "its own message is above", "journalctl -u inquestd"},
-        wire::Exit::failed});
+    if (service::succeeds({"systemctl", "--quiet", verb, "--now", "inquestd"})) return {};
+    return tl::unexpected(
+        wire::ErrorReply{{std::string("systemctl ") + verb + " --now inquestd failed",
+                          "its own message is above", "journalctl -u inquestd"},
+                         wire::Exit::failed});
 }
 
 fs::path log_file(const Folders& folders) { return folders.state / "inquestd.log"; }

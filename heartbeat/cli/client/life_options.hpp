@@ -22,6 +22,7 @@ struct LifeOptions {
     std::string file;  ///< join: "-" is standard input; config; ledger backup; disk: what is meant
     bool no_vote = false;
     bool no_start = false;
+    bool guided = false;  ///< `inquest setup` runs the command, and names the next step itself
     bool yes = false;
     bool anyway = false;    ///< arm: though a fence device is not ready; invite: --force
     bool revoke = false;    ///< confirm-off: the word is taken back

@@ -3,6 +3,7 @@
 //
 // Steps of a push: each change is agreed on by itself, in the order in which it is shown. A push
 // that is killed half-way has made some of them; given again, it makes the rest.
+#include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/commands/fence_check.hpp"
@@ -21,23 +22,6 @@ namespace {
 
 using config::Complaint;
 using config::Complaints;
-
-/// A field's whole text; text_of() shows only its beginning.
-std::string long_text_of(const Json& reply, const char* name) {
-    const auto found = reply.find(name);
-    return found != reply.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
-Or<ClusterState> agreed_state(const Command& command) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::backup});
-    if (!reply) return tl::unexpected(reply.error());
-    auto backup = wire::decode_backup(long_text_of(*reply, "backup"));
-    if (backup) return std::move(backup->state);
-    return tl::unexpected(wire::ErrorReply{
-        {"what is agreed cannot be read", "inquestd's answer is of another version",
-         "install inquest and inquestd of one version"},
-        wire::Exit::failed});
-}
 
 config::Text text_of_file(const std::filesystem::path& file) {
     std::ifstream in(file, std::ios::binary);
@@ -109,62 +93,12 @@ void show(const Command& command, const std::vector<std::string>& effects) {
     for (const std::string& effect : effects) print("- " + clean(effect) + "\n");
 }
 
-/// A sentence of the ledger as people write it: with names.
-class Asked {
- public:
-    explicit Asked(const ClusterState& state) : state_(state) {}
-
-    wire::Change operator()(const TimingSet& set) const { return wire::TimingChange{set.timing}; }
-    wire::Change operator()(const PathSet& set) const {
-        return wire::PathChange{set.path, set.settings};
-    }
-    wire::Change operator()(const StormGuardSet& set) const {
-        return wire::StormGuardChange{set.storm};
-    }
-    wire::Change operator()(const FenceDeviceSet& set) const {
-        const FenceDevice& device = set.device;
-        wire::FenceDeviceChange change{.name = device.name,
-                                       .agent = device.agent,
-                                       .proves = device.proves,
-                                       .options = {},
-                                       .plugs = {},
-                                       .secrets = device.secrets,
-                                       .run_by = {},
-                                       .timeout = device.timeout,
-                                       .covers = device.covers};
-        for (const FenceOption& option : device.options) change.options[option.name] = option.value;
-        for (const FencePlug& plug : device.plugs) change.plugs[name(plug.member)] = plug.plug;
-        for (const MemberId member : device.run_by) change.run_by.push_back(name(member));
-        return change;
-    }
-    wire::Change operator()(const FenceDeviceDropped& dropped) const {
-        return wire::FenceDeviceDropChange{dropped.name};
-    }
-    wire::Change operator()(const FencePlanSet& set) const {
-        wire::FencePlanChange change{.node = name(set.member),
-                                     .levels = {},
-                                     .delay = set.plan.delay,
-                                     .priority = set.plan.priority,
-                                     .fate = set.plan.fate};
-        for (const FenceLevel& level : set.plan.levels) change.levels.push_back(text(level));
-        return change;
-    }
-
- private:
-    std::string name(MemberId id) const {
-        const AgreedMember* member = state_.member(id);
-        return member == nullptr ? "" : member->name;
-    }
-
-    const ClusterState& state_;
-};
-
 wire::Exit ask_for_all(const Command& command, const Difference& found) {
     const config::Wanted& wanted = found.wanted;
     Waiting waiting(command.life.timeout);
     for (const config::Wanted::Change& change : wanted.changes) {
         const Or<Agreed> agreed =
-            agree(command, std::visit(Asked(found.state), change),
+            agree(command, request_for(found.state, change),
                   "the configuration is not changed, or only in part", waiting);
         if (!agreed) return refused(agreed.error());
     }

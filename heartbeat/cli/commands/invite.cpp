@@ -56,6 +56,7 @@ wire::Exit hand_out(const Command& command, const std::string& token) {
         return refused("the token is not written", written.error().why,
                        "mend that, and give the same command again");
     }
+    if (typed.guided) return wire::Exit::healthy;
     say("\n" + typed.name + " is invited. Bring the token" +
         (typed.output ? " (" + typed.output->string() + ")" : "") +
         " to it by a safe way, for it holds the cluster's keys; then run there:\n"
@@ -159,7 +160,13 @@ wire::Exit run_invite(const Command& command) {
             " was invited before and has not joined; what it was given then opens "
             "nothing any more.\n");
     const Or<std::string> made = token(command, agreed->answer);
-    return made ? hand_out(command, *made) : refused(made.error());
+    if (!made) return refused(made.error());
+    const wire::Exit exit = hand_out(command, *made);
+    if (exit == wire::Exit::healthy && change.role == Role::witness)
+        say("A witness needs only the package inquest. Or boot the appliance on any small\n"
+            "machine outside this cluster (`./dev image` builds it), press Enter at its\n"
+            "console, and paste the token.\n");
+    return exit;
 }
 
 }  // namespace inquest::cli

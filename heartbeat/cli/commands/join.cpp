@@ -137,20 +137,24 @@ NodeFiles files_of(const wire::JoinToken& token, const std::vector<PlacedDevice>
 wire::Exit run_join(const Command& command) {
     const auto token = token_of(command);
     if (!token) return refused({token.error(), wire::Exit::failed});
-    const std::string uuid = wire::hex(token->cluster.uuid);
+    return join_with(command, *token);
+}
+
+wire::Exit join_with(const Command& command, const wire::JoinToken& token) {
+    const std::string uuid = wire::hex(token.cluster.uuid);
     const Traces found = traces(folders(command));
-    const bool begins_again = has_newer_token(found, *token);
-    if (!begins_again && has_joined(found, *token)) return become_member(command, uuid);
+    const bool begins_again = has_newer_token(found, token);
+    if (!begins_again && has_joined(found, token)) return become_member(command, uuid);
     if (const auto why = occupied(found, Traces::Begun::joining); why && !begins_again)
         return refused({*why, wire::Exit::failed});
-    if (const Duration late = since(token->expires_seconds); late > Duration::zero())
+    if (const Duration late = since(token.expires_seconds); late > Duration::zero())
         return refused(not_joined, "the token expired " + text(late) + " ago by this node's clock",
                        "have `inquest invite` given again for a new one; is the clock right?");
     const auto devices = parse_devices(command.life.devices);
     if (!devices)
         return refused(not_joined, "--device: " + devices.error(), "see `inquest join --help`",
                        wire::Exit::usage);
-    NodeFiles files = files_of(*token, *devices);
+    NodeFiles files = files_of(token, *devices);
     if (const std::string why = complaints_of(files); !why.empty())
         return refused(not_joined, why,
                        "give this node the addresses that it was invited with, or have it invited "

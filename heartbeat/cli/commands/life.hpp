@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/wire/join_token.hpp"
 #include "heartbeat/wire/local.hpp"
 
 namespace inquest::cli {
@@ -9,6 +10,10 @@ namespace inquest::cli {
 wire::Exit run_init(const Command& command);
 wire::Exit run_invite(const Command& command);
 wire::Exit run_join(const Command& command);
+/// The same with a token that has been read.
+wire::Exit join_with(const Command& command, const wire::JoinToken& token);
+wire::Exit run_upgrade(const Command& command);
+wire::Exit run_bundle(const Command& command);
 wire::Exit run_leave(const Command& command);
 wire::Exit run_readdress(const Command& command);
 wire::Exit run_remove(const Command& command);

@@ -3,6 +3,7 @@
 #include "heartbeat/cli/text/history_text.hpp"
 #include "heartbeat/cli/text/moment.hpp"
 #include "heartbeat/cli/text/table.hpp"
+#include "heartbeat/cli/text/versions.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/receipt.hpp"
 
@@ -345,10 +346,12 @@ std::string status_text(const Screen& screen, const Json& status) {
         paths.cells.push_back(paths_summary(screen, peer));
         reasons.cells.push_back(remarks(peer));
     }
+    const std::string versions = versions_sentence(status, INQUEST_VERSION);
     return headline(screen, status) + vms_text(screen, status) + lease_text(screen, status) +
            watchdog_text(screen, status) + own_trouble(screen, status) +
            part_trouble(screen, status) + recovery_text(screen, status) +
-           flapping_text(screen, status) + warnings_text(screen, status) + "\n" +
+           flapping_text(screen, status) + warnings_text(screen, status) +
+           (versions.empty() ? "" : paragraph("", versions, screen.width)) + "\n" +
            table(screen, {peers, roles, verdicts, times, paths, reasons});
 }
 

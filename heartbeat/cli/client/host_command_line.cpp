@@ -1,0 +1,51 @@
+#include "heartbeat/cli/client/host_command_line.hpp"
+
+#include "heartbeat/cli/client/grammar.hpp"
+
+namespace inquest::cli {
+namespace {
+
+void add_step_timeout(CLI::App* verb, Command& command, const char* usual) {
+    verb->preparse_callback([&command, usual](std::size_t) { command.life.timeout = usual; });
+    verb->add_option("--timeout", command.life.timeout, "maximum time to wait for each step")
+        ->check(is_length)
+        ->default_str(usual);
+}
+
+}  // namespace
+
+void describe_setup(CLI::App& app, Command& command) {
+    CLI::App* setup =
+        add_verb(app, command, "setup", Verb::setup, "create or join a cluster, step by step",
+                 "Run it on the first node, then on each other node with its token.\n"
+                 "Stop it with Ctrl-C at any question; the next run continues from there.");
+    setup->add_option("--answers", command.life.file, "take all answers from this TOML file");
+    add_step_timeout(setup, command, "90s");
+}
+
+void describe_upkeep(CLI::App& app, Command& command) {
+    CLI::App* upgrade = add_verb(
+        app, command, "upgrade", Verb::upgrade, "upgrade this node while the cluster runs",
+        "Moves the guarded VMs away, installs the packages, restarts the daemons, waits until the "
+        "node is\n"
+        "healthy, takes the VMs back, and names the next node. After a failure, run it again.");
+    CLI::Option* files = upgrade
+                             ->add_option("package", command.packages,
+                                          ".deb files; without them, apt's newest version")
+                             ->check(CLI::ExistingFile);
+    upgrade
+        ->add_flag("--no-install", command.no_install, "restart into the version that is installed")
+        ->excludes(files);
+    upgrade->add_flag("--keep-vms", command.life.keep_vms,
+                      "let the guarded VMs run here meanwhile");
+    upgrade->add_flag("--force", command.life.anyway, "go on even if the cluster is not healthy");
+    add_step_timeout(upgrade, command, "10m");
+
+    add_verb(app, command, "bundle", Verb::bundle, "write one file for support, without secrets",
+             "The text file holds this node's status, configuration, events and logs, with names "
+             "and addresses.\n"
+             "It holds no keys, tokens or passwords.")
+        ->add_option("file", command.life.file, "file to create; default: inquest-NODE-TIME.txt");
+}
+
+}  // namespace inquest::cli

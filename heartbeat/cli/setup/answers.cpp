@@ -1,0 +1,173 @@
+#include "heartbeat/cli/setup/answers.hpp"
+
+#include "heartbeat/config/address.hpp"
+#include "heartbeat/config/document.hpp"
+#include "heartbeat/config/suggestion.hpp"
+#include "heartbeat/core/settings/config.hpp"
+
+#include <algorithm>
+#include <fnmatch.h>
+#include <regex>
+#include <sstream>
+
+namespace inquest::cli::setup {
+namespace {
+
+using Text = const std::string&;
+
+constexpr std::size_t answer_bytes_max = 1024;
+
+bool matches(Text text, const char* pattern) {
+    return std::regex_match(text, std::regex(pattern, std::regex::icase));
+}
+
+bool is_ip_address(Text text) {
+    const auto address = config::parse_address(text);
+    return address && config::is_ip(*address);
+}
+
+struct Form {
+    bool (*fits)(Text);
+    const char* expected;
+};
+
+constexpr Form any_text{[](Text text) { return !text.empty(); }, "give an answer"};
+constexpr Form a_name{[](Text text) { return is_valid_name(text); }, name_rule};
+constexpr Form yes_or_no{[](Text text) { return matches(text, "y|n|yes|no"); }, "answer yes or no"};
+constexpr Form a_file{
+    [](Text text) { return text.starts_with('/') && !matches(text, ".*['\"].*"); },
+    "give a path that begins with /"};
+constexpr Form ip_or_none{[](Text text) { return text == "none" || is_ip_address(text); },
+                          "give an IP address, or none"};
+
+bool is_bmc_address(Text text) {
+    const auto [host, port] = host_and_port(text);
+    const bool is_host = is_ip_address(host) || matches(host, "[a-z][a-z0-9.-]{0,120}");
+    return is_host &&
+           (port.empty() || (matches(port, "[1-9][0-9]{0,4}") && std::stoi(port) <= 65535));
+}
+
+bool are_names(Text text) {
+    const std::vector<std::string> names = items_of(text);
+    return std::all_of(names.begin(), names.end(), a_name.fits);
+}
+
+struct Key {
+    const char* pattern;
+    Form form;
+};
+
+constexpr Key keys[] = {
+    {"action",
+     {[](Text text) { return text == "create" || text == "join"; }, "answer create or join"}},
+    {"cluster", a_name},
+    {"node", a_name},
+    {"paths", any_text},
+    {"fate.*", a_name},
+    {"disk.*", a_file},
+    {"token", any_text},
+    {"timing",
+     {[](Text text) { return text == "default" || text == "slow"; }, "answer default or slow"}},
+    {"watchdog", any_text},
+    {"bmc.address", {is_bmc_address, "give HOST, HOST:PORT, or none"}},
+    {"bmc.user", any_text},
+    {"bmc.password", any_text},
+    {"bmc.same_password", yes_or_no},
+    {"bmc.keep_untested", yes_or_no},
+    {"password.*", any_text},
+    {"invite", {are_names, name_rule}},
+    {"witnesses", {are_names, name_rule}},
+    {"address.*.*",
+     {[](Text text) { return text == "none" || config::parse_address(text).has_value(); },
+      "give an IP address without a prefix, dev:NAME, slot-N, or none"}},
+    {"token_folder", a_file},
+    {"arm", yes_or_no},
+    {"guard", any_text},
+    {"network.card.*", any_text},
+    {"network.prefix.*",
+     {[](Text text) { return matches(text, "[1-9][0-9]{0,2}"); }, "give a number such as 24"}},
+    {"network.gateway", ip_or_none},
+    {"network.dns", ip_or_none},
+};
+
+std::string typed_as(const config::Value& value) {
+    using Type = config::Value::Type;
+    if (value.type == Type::boolean) return value.boolean ? "yes" : "no";
+    if (value.type == Type::integer) return std::to_string(value.integer);
+    if (value.type != Type::list) return value.text;
+    std::string list;
+    for (const config::Value& item : value.items)
+        list += (list.empty() ? "" : ",") + typed_as(item);
+    return value.items.empty() ? "none" : list;
+}
+
+void flatten(const config::Value& table, Text lead, Answers& answers) {
+    for (const config::Field& field : table.fields) {
+        if (field.value.type == config::Value::Type::table)
+            flatten(field.value, lead + field.name + ".", answers);
+        else
+            answers[lead + field.name] = {typed_as(field.value), field.value.line};
+    }
+}
+
+}  // namespace
+
+std::string objection_to(Text key, Text answer) {
+    if (key != "token") {
+        if (answer.size() > answer_bytes_max) return "give at most 1024 bytes";
+        if (std::any_of(answer.begin(), answer.end(),
+                        [](unsigned char byte) { return byte < ' ' || byte == 0x7f; }))
+            return "leave out control characters, such as those of arrow keys";
+    }
+    std::vector<std::string_view> known;
+    for (const Key& one : keys) {
+        if (::fnmatch(one.pattern, key.c_str(), 0) == 0)
+            return one.form.fits(answer) ? "" : one.form.expected;
+        known.emplace_back(one.pattern);
+    }
+    return "unknown key; " + config::suggestion(key, known);
+}
+
+bool is_secret(Text key) {
+    return key == "token" || key == "bmc.password" || key.starts_with("password.");
+}
+
+tl::expected<Answers, config::Complaint> parse_answers(Text file, std::string_view text) {
+    const auto document = config::parse_document(text);
+    // The parser's message may quote a password.
+    if (!document)
+        return tl::unexpected(
+            config::Complaint{.file = file,
+                              .line = document.error().line,
+                              .what = "is not valid TOML",
+                              .remedy = "write key = \"value\", each key once, in UTF-8"});
+    Answers answers;
+    flatten(*document, "", answers);
+    for (const auto& [key, answer] : answers) {
+        if (const std::string remedy = objection_to(key, answer.text); !remedy.empty())
+            return tl::unexpected(config::Complaint{.file = file,
+                                                    .line = answer.line,
+                                                    .key = key,
+                                                    .what = "is not accepted",
+                                                    .remedy = remedy});
+    }
+    return answers;
+}
+
+std::vector<std::string> items_of(std::string list) {
+    std::replace(list.begin(), list.end(), ',', ' ');
+    std::vector<std::string> items;
+    std::istringstream words(list == "none" ? "" : list);
+    for (std::string one; words >> one;) items.push_back(one);
+    return items;
+}
+
+std::pair<std::string, std::string> host_and_port(Text address) {
+    std::smatch parts;
+    if (std::regex_match(address, parts, std::regex(R"(\[(.+)\]:?(.*))")) ||
+        std::regex_match(address, parts, std::regex("([^:]+):([^:]+)")))
+        return {parts[1], parts[2]};
+    return {address, ""};
+}
+
+}  // namespace inquest::cli::setup

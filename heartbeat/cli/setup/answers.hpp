@@ -1,0 +1,36 @@
+// The keys of the wizard's questions, their checks, and the file that answers them. Pure.
+#pragma once
+
+#include "heartbeat/config/complaint.hpp"
+
+#include <tl/expected.hpp>
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest::cli::setup {
+
+struct Answer {
+    std::string text;  ///< as it would be typed: a list has commas, a boolean is yes or no
+    int line = 0;
+};
+using Answers = std::map<std::string, Answer>;
+
+/// Says what is expected instead, and never repeats the answer. Empty: it fits.
+std::string objection_to(const std::string& key, const std::string& answer);
+
+bool is_secret(const std::string& key);
+
+/// All answers by their dotted keys, or the first mistake.
+tl::expected<Answers, config::Complaint> parse_answers(const std::string& file,
+                                                       std::string_view text);
+
+/// The items of a list with commas or spaces between them. `none` is an empty list.
+std::vector<std::string> items_of(std::string list);
+
+/// "192.0.2.9:623", "[2001:db8::9]:623", or a host alone, which has an empty port.
+std::pair<std::string, std::string> host_and_port(const std::string& address);
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,141 @@
+#include "heartbeat/cli/setup/dialogue.hpp"
+
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/text/screen.hpp"
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/wire/join_token.hpp"
+
+#include <fmt/format.h>
+
+#include <csignal>
+#include <filesystem>
+#include <iostream>
+#include <poll.h>
+#include <termios.h>
+#include <unistd.h>
+
+namespace inquest::cli::setup {
+namespace {
+
+constexpr std::size_t console_columns = 79;
+constexpr std::size_t file_bytes_max = 256 * 1024;
+
+void set_echo(bool is_on) {
+    termios mode{};
+    if (::tcgetattr(STDIN_FILENO, &mode) != 0) return;
+    mode.c_lflag = is_on ? mode.c_lflag | ECHO : mode.c_lflag & ~tcflag_t{ECHO};
+    ::tcsetattr(STDIN_FILENO, TCSANOW, &mode);
+}
+
+void end_with_echo(int signal) {
+    set_echo(true);
+    std::signal(signal, SIG_DFL);
+    std::raise(signal);
+}
+
+std::string typed_line() {
+    std::string text;
+    if (!std::getline(std::cin, text)) {
+        set_echo(true);
+        print("\n");
+        stop("the input has ended", "run `inquest setup` again to continue, or use --answers");
+    }
+    text.erase(text.find_last_not_of(" \t\r") + 1);
+    return text.erase(0, text.find_first_not_of(" \t"));
+}
+
+/// A token that was copied from a console arrives in several lines.
+std::string hidden_lines() {
+    constexpr int pause_ms = 700;
+    std::string text = typed_line();
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    const auto is_cut = [&] {
+        const auto token = wire::decode_token(text);
+        return !token && token.error() == wire::TokenRefusal::truncated;
+    };
+    while (is_cut()) {
+        if (::poll(&input, 1, pause_ms) == 0) print("\nPaste the rest, if any, and press Enter: ");
+        const std::string more = typed_line();
+        if (more.empty()) break;
+        text += more;
+    }
+    return text;
+}
+
+std::string typed_answer(const Question& question) {
+    const bool hides = is_secret(question.key);
+    if (hides) {
+        for (const int signal : {SIGINT, SIGTERM, SIGQUIT}) std::signal(signal, end_with_echo);
+        set_echo(false);
+    }
+    print(clean(question.prompt + (hides ? " (not shown)" : "") +
+                (question.proposal.empty() ? "" : " [" + question.proposal + "]")) +
+          ": ");
+    const std::string text = hides ? hidden_lines() : typed_line();
+    if (hides) set_echo(true);
+    if (hides || ::isatty(STDIN_FILENO) == 0) print("\n");
+    return text.empty() ? question.proposal : text;
+}
+
+std::string fault_of(const Question& question, const std::string& answer) {
+    const std::string fault = objection_to(question.key, answer);
+    return fault.empty() && question.check ? question.check(answer) : fault;
+}
+
+}  // namespace
+
+void stop(const std::string& why, const std::string& remedy) {
+    throw Stop{refused("setup has stopped", why, remedy)};
+}
+
+void tell(const std::string& text) { print(paragraph("", clean(text), console_columns)); }
+
+void heading(const std::string& title) { print("\n== " + title + "\n"); }
+
+Dialogue::Dialogue(std::string file) : file_(std::move(file)) {
+    if (file_.empty()) return;
+    const auto text = files::read_start(file_, file_bytes_max + 1);
+    if (!text) stop(file_ + ": " + text.error().message(), "name a readable file");
+    if (text->size() > file_bytes_max)
+        stop(file_ + " is larger than 256 KiB", "name the file with the answers");
+    auto answers = parse_answers(file_, *text);
+    if (!answers) stop(to_string(answers.error()), "");
+    answers_ = std::move(*answers);
+    using std::filesystem::perms;
+    const bool is_public =
+        (std::filesystem::status(file_).permissions() & perms::others_read) != perms::none;
+    for (const auto& [key, answer] : answers_) {
+        const bool names_file = key == "token" && answer.text.starts_with('/');
+        if (is_public && is_secret(key) && !names_file)
+            stop(fmt::format("{}:{}: {}: every user can read this secret", file_, answer.line, key),
+                 "chmod 600 " + file_);
+    }
+}
+
+std::string Dialogue::ask(const Question& question) const {
+    while (!is_scripted()) {
+        std::string answer = typed_answer(question);
+        const std::string fault = fault_of(question, answer);
+        if (fault.empty()) return answer;
+        tell("Not accepted: " + fault + ".");
+    }
+    const bool is_given = has_answer(question.key);
+    const Answer answer = is_given ? answers_.at(question.key) : Answer{question.proposal};
+    if (const std::string fault = fault_of(question, answer.text); !fault.empty())
+        stop(to_string(config::Complaint{.file = file_,
+                                         .line = answer.line,
+                                         .key = question.key,
+                                         .what = is_given ? "is not accepted" : "is missing",
+                                         .remedy = fault}),
+             "");
+    tell(question.prompt + ": " +
+         (is_secret(question.key) && is_given ? "(not shown)" : answer.text));
+    return answer.text;
+}
+
+bool Dialogue::confirms(const Question& question) const {
+    const char first = ask(question).front();
+    return first == 'y' || first == 'Y';
+}
+
+}  // namespace inquest::cli::setup

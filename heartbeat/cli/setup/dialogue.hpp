@@ -1,0 +1,48 @@
+// Asks the wizard's questions at a terminal, or takes the answers from a file.
+#pragma once
+
+#include "heartbeat/cli/setup/answers.hpp"
+#include "heartbeat/wire/local.hpp"
+
+#include <functional>
+#include <string>
+
+namespace inquest::cli::setup {
+
+/// Ends the wizard. Its reason is printed already.
+struct Stop {
+    wire::Exit exit = wire::Exit::failed;
+};
+
+[[noreturn]] void stop(const std::string& why, const std::string& remedy);
+
+/// Prints a paragraph.
+void tell(const std::string& text);
+void heading(const std::string& title);
+
+struct Question {
+    std::string key;
+    std::string prompt;
+    std::string proposal{};  ///< taken for Enter, and where the file lacks the key
+    /// A further check, which returns what is expected instead; empty: the answer fits.
+    std::function<std::string(const std::string&)> check{};
+};
+
+class Dialogue {
+ public:
+    /// Without a file it asks at standard input.
+    explicit Dialogue(std::string file);
+
+    bool is_scripted() const { return !file_.empty(); }
+    bool has_answer(const std::string& key) const { return answers_.contains(key); }
+
+    /// Asks again after a wrong answer. A wrong answer of the file ends the wizard.
+    std::string ask(const Question& question) const;
+    bool confirms(const Question& question) const;
+
+ private:
+    std::string file_;
+    Answers answers_;
+};
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,27 @@
+// Finds this host's networks, shared disks and BMC. Changes nothing.
+#pragma once
+
+#include "heartbeat/cli/text/lldp.hpp"
+#include "netmon/hca.hpp"
+#include "netmon/table.hpp"
+
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+
+struct Hardware {
+    netmon::Table network;
+    std::vector<netmon::HcaPort> rdma{};
+    std::vector<SwitchPort> switches{};
+    std::vector<std::string> disks{};  ///< of a storage network, and without partitions or holders
+};
+
+Hardware find_hardware();
+
+/// The IP address of this host's own BMC; empty: not known.
+std::string find_bmc();
+
+bool is_virtual_machine();
+
+}  // namespace inquest::cli::setup

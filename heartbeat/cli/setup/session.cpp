@@ -1,0 +1,52 @@
+#include "heartbeat/cli/setup/session.hpp"
+
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/config/files.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/files/own_file.hpp"
+
+namespace inquest::cli::setup {
+
+void must(wire::Exit exit) {
+    if (exit != wire::Exit::healthy && exit != wire::Exit::degraded) throw Stop{exit};
+}
+
+Session::Session(Command typed, RunCommand run_command)
+    : Dialogue(typed.life.file), command(std::move(typed)), run_(run_command) {
+    command.life.guided = true;
+}
+
+wire::Exit Session::run(const std::vector<std::string>& words) const {
+    print("+ inquest " + clean(join(words, " ")) + "\n");
+    auto parsed = parse_command(words);
+    if (!parsed) stop(parsed.error().text, "");
+    parsed->etc = command.etc;
+    parsed->state = command.state;
+    parsed->run = command.run;
+    parsed->life.timeout = command.life.timeout;
+    parsed->life.guided = true;
+    return run_(*parsed);
+}
+
+/// One change at a time: a pushed file would undo what the wizard of another node has just added.
+void Session::change(const config::Wanted::Change& wanted) const {
+    Waiting waiting(command.life.timeout);
+    must(agree(command, request_for(state(), wanted), "the configuration is not changed", waiting));
+}
+
+Json Session::report(wire::Verb verb) const { return must(cli::ask(command, {.verb = verb})); }
+
+ClusterState Session::state() const { return must(agreed_state(command)); }
+
+config::HostConfig Session::host() const {
+    auto read = config::read_folder(command.etc);
+    if (!read) stop(to_string(read.error().front()), "");
+    return std::move(*read);
+}
+
+void write(const std::filesystem::path& file, const std::string& text, files::Readers readers) {
+    if (const auto problem = files::write_own_file(file, text, readers)) stop(*problem, "");
+    tell("Wrote " + file.string() + ".");
+}
+
+}  // namespace inquest::cli::setup

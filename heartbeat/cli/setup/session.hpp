@@ -1,0 +1,45 @@
+// One run of the wizard: its dialogue, and the commands that its steps use. A failure throws Stop.
+#pragma once
+
+#include "heartbeat/cli/client/agreed_config.hpp"
+#include "heartbeat/cli/setup/dialogue.hpp"
+#include "heartbeat/files/whole_file.hpp"
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+
+using RunCommand = wire::Exit (*)(const Command&);
+
+template <typename T>
+T must(Or<T> result) {
+    if (!result) throw Stop{refused(result.error())};
+    if constexpr (!std::is_void_v<T>) return std::move(*result);
+}
+
+/// A degraded result passes.
+void must(wire::Exit exit);
+
+class Session : public Dialogue {
+ public:
+    Session(Command typed, RunCommand run_command);
+
+    /// Shows `inquest WORDS...`, and runs it.
+    wire::Exit run(const std::vector<std::string>& words) const;
+    void change(const config::Wanted::Change& wanted) const;
+    Json report(wire::Verb verb) const;
+    ClusterState state() const;
+    /// The node's files.
+    config::HostConfig host() const;
+
+    Command command;
+
+ private:
+    RunCommand run_;
+};
+
+void write(const std::filesystem::path& file, const std::string& text, files::Readers readers);
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,145 @@
+// Lists what the cluster lacks for a failover, arms it, and guards the first VMs.
+#include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/service/program_output.hpp"
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+using Gaps = std::vector<std::string>;
+
+Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
+    Gaps gaps;
+    if (state.members.size() < 3)
+        gaps.emplace_back("a third vote: invite another node, or a witness");
+    std::set<std::string> fates;
+    for (const AgreedPath& path : state.paths) fates.insert(path.fate);
+    if (fates.size() < 2)
+        gaps.emplace_back("a second failure domain: one switch could cut all heartbeats");
+    for (const AgreedMember& member : state.members) {
+        const auto& levels = member.fence.levels;
+        if (member.standing == AgreedMember::Standing::invited)
+            gaps.push_back(member.name + " has not joined: run `inquest setup` there");
+        else if (member.role != Role::witness &&
+                 std::none_of(levels.begin(), levels.end(), has_device))
+            gaps.push_back("a fence device for " + member.name +
+                           ": without one, failover needs its hardware watchdog");
+    }
+    if (!host.watchdog) gaps.emplace_back("a watchdog on this node");
+    return gaps;
+}
+
+/// These may pass by themselves, shortly after a start.
+Gaps health_gaps(const Session& session) {
+    Gaps gaps;
+    const Json status = session.report(wire::Verb::status);
+    for (const Json& peer : list_of(status, "peers")) {
+        if (text_of(peer, "verdict") != "alive")
+            gaps.push_back("heartbeats from " + text_of(peer, "name") +
+                           " on every path: see `inquest paths`");
+    }
+    for (const Json& probe : list_of(status, "fence")) {
+        if (!flag_of(probe, "ready"))
+            gaps.push_back("an answer of " + text_of(probe, "device") + " to " +
+                           text_of(probe, "from") + ": see `inquest fence status`");
+    }
+    const Json vms = session.report(wire::Verb::vms);
+    for (const Json& room : list_of(vms, "rooms")) {
+        if (text_of(room, "role") != "witness" && !flag_of(room, "ready"))
+            gaps.push_back("inquest-guardd on " + text_of(room, "node") + ": " +
+                           text_of(room, "trouble"));
+    }
+    return gaps;
+}
+
+bool may_own_vms(const Session& session) {
+    const Json status = session.report(wire::Verb::status);
+    const std::string trouble = text_of(object_of(status, "watchdog"), "trouble");
+    if (!trouble.empty()) stop("the watchdog does not open", trouble);
+    return !object_of(status, "terms").empty();
+}
+
+std::vector<std::string> unguarded_vms(const Session& session) {
+    const ClusterState state = session.state();
+    std::vector<std::string> names;
+    std::istringstream lines(service::output_of({"virsh", "-c", "qemu:///system", "list", "--all",
+                                                 "--persistent", "--name"},
+                                                std::chrono::seconds(30))
+                                 .text);
+    for (std::string name; std::getline(lines, name);) {
+        if (!name.empty() && state.vms.vm(std::string_view(name)) == nullptr) names.push_back(name);
+    }
+    return names;
+}
+
+}  // namespace
+
+bool offer_arming(const Session& session) {
+    heading("Arming");
+    const ClusterState state = session.state();
+    const bool is_whole = std::all_of(
+        state.members.begin(), state.members.end(),
+        [](const AgreedMember& one) { return one.standing == AgreedMember::Standing::joined; });
+    Gaps gaps = design_gaps(state, session.host());
+    Gaps passing = is_whole ? health_gaps(session) : Gaps();
+    Waiting waiting(gaps.empty() ? session.command.life.timeout : "5s");
+    while (!passing.empty() && waiting.goes_on(passing.front())) passing = health_gaps(session);
+    gaps.insert(gaps.end(), passing.begin(), passing.end());
+    for (const std::string& gap : gaps) tell("Missing: " + gap + ".");
+    if (state.armed == Armed::yes) {
+        tell("The cluster is armed.");
+        return true;
+    }
+    if (!is_whole) {
+        tell("This node is ready. The last node's setup offers to arm the cluster.");
+        return false;
+    }
+    tell(std::string(gaps.empty() ? "Nothing is missing. " : "") +
+         "An armed cluster fences a lost node, and restarts its guarded VMs elsewhere.");
+    if (!session.confirms({"arm", "Arm the cluster now?",
+                           gaps.empty() && !session.is_scripted() ? "yes" : "no"})) {
+        tell("The cluster only observes. Arm it later with `inquest setup` or `inquest arm`.");
+        return false;
+    }
+    must(session.run({"arm"}));
+    return true;
+}
+
+void offer_vms(const Session& session) {
+    heading("Virtual machines");
+    const std::vector<std::string> names = unguarded_vms(session);
+    if (names.empty() && !session.has_answer("guard"))
+        return tell(
+            "This node has no unguarded VM. Run `inquest vm guard NAME` on a node that has one.");
+    if (!names.empty()) tell("Not guarded on this node: " + join(names, ", ") + ".");
+    const ClusterState state = session.state();
+    const auto is_guarded = [&](const std::string& name) {
+        return state.vms.vm(std::string_view(name)) != nullptr;
+    };
+    const auto check = [&](const std::string& answer) -> std::string {
+        for (const std::string& name : items_of(answer)) {
+            if (!is_guarded(name) && std::count(names.begin(), names.end(), name) == 0)
+                return "this node has no VM " + name;
+        }
+        return "";
+    };
+    for (const std::string& name :
+         items_of(session.ask({"guard", "VMs to guard", "none", check}))) {
+        if (is_guarded(name)) continue;
+        Waiting waiting(session.command.life.timeout);
+        while (session.host().watchdog && !may_own_vms(session) &&
+               waiting.goes_on("the watchdog to open"))
+            continue;
+        must(session.run({"vm", "guard", name}));
+    }
+}
+
+}  // namespace inquest::cli::setup

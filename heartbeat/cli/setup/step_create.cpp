@@ -1,0 +1,108 @@
+// Chooses the names and the paths of a new cluster.
+#include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/setup/path_proposals.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/cli/text/table.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <unistd.h>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+using Proposals = std::vector<PathProposal>;
+
+std::string host_name() {
+    std::array<char, 256> whole{};
+    ::gethostname(whole.data(), whole.size() - 1);
+    const std::string name(whole.data());
+    const std::string first = name.substr(0, name.find('.'));
+    return is_valid_name(first) ? first : "";
+}
+
+void show_proposals(const Proposals& proposals) {
+    Column names{"path", {}}, addresses{"address", {}}, devices{"device", {}},
+        remarks{"remark", {}};
+    for (const PathProposal& path : proposals) {
+        names.cells.push_back(path.name);
+        addresses.cells.push_back(path.address);
+        devices.cells.push_back(clean(path.device));
+        remarks.cells.push_back(clean(path.remark));
+    }
+    print(table({.width = 79}, {names, addresses, devices, remarks}));
+}
+
+/// `answer` has names of proposals, and PATH=ADDRESS for other paths.
+tl::expected<Proposals, std::string> chosen_paths(const Proposals& proposals,
+                                                  const std::string& answer) {
+    Proposals chosen;
+    std::vector<std::string> written;
+    for (const std::string& item : items_of(answer)) {
+        const auto known = std::find_if(proposals.begin(), proposals.end(),
+                                        [&](const PathProposal& one) { return one.name == item; });
+        chosen.push_back(known == proposals.end() ? PathProposal{} : *known);
+        written.push_back(known == proposals.end() ? item : item + "=" + known->address);
+    }
+    const auto parsed = parse_addresses(written);
+    if (!parsed) return tl::unexpected(parsed.error());
+    if (parsed->empty()) return tl::unexpected<std::string>("name at least one path");
+    for (std::size_t i = 0; i < chosen.size(); ++i) {
+        const PlacedAddress& own = (*parsed)[i];
+        if (!is_valid_name(own.path)) return tl::unexpected<std::string>(name_rule);
+        if (chosen[i].name.empty())
+            chosen[i] = {own.path, (own.kind == PathKind::rdma ? "rdma:" : "") + own.address,
+                         own.fate.empty() ? own.path : own.fate, ""};
+    }
+    return chosen;
+}
+
+Proposals ask_paths(const Session& session) {
+    heading("Heartbeat paths");
+    const Proposals proposals = propose_paths(find_hardware());
+    if (proposals.empty())
+        tell("No network of this host has an address yet.");
+    else
+        show_proposals(proposals);
+    tell("Use at least two independent paths. Write one of your own as NAME=ADDRESS.");
+    std::vector<std::string> recommended;
+    for (const PathProposal& path : proposals) {
+        if (path.is_recommended) recommended.push_back(path.name);
+    }
+    const auto check = [&](const std::string& answer) {
+        const auto chosen = chosen_paths(proposals, answer);
+        return chosen ? "" : chosen.error();
+    };
+    return *chosen_paths(proposals,
+                         session.ask({"paths", "Paths to use", join(recommended, " "), check}));
+}
+
+}  // namespace
+
+void create_cluster(const Session& session) {
+    const std::string cluster = session.ask({"cluster", "Name of the cluster", "prod"});
+    std::vector<std::string> init{
+        "init",  "--no-start", "--cluster",
+        cluster, "--node",     session.ask({"node", "Name of this node", host_name()})};
+    const Proposals paths = ask_paths(session);
+    tell("Paths through the same switch fail together: give them the same failure domain.");
+    std::vector<std::string> disks;
+    for (const PathProposal& path : paths) {
+        const std::string fate =
+            session.ask({"fate." + path.name, "Failure domain of " + path.name, path.fate});
+        init.insert(init.end(), {"--address", path.name + "=" + path.address + "@" + fate});
+        if (!path.address.starts_with("slot-")) continue;
+        // A script has to name the disk that it overwrites.
+        disks.push_back(session.ask({"disk." + path.name, "Disk to overwrite for " + path.name,
+                                     session.is_scripted() ? "" : path.device}));
+        init.insert(init.end(), {"--device", path.name + "=" + disks.back()});
+    }
+    for (const std::string& disk : disks)
+        must(session.run({"disk", "init", disk, "--cluster", cluster}));
+    must(session.run(init));
+}
+
+}  // namespace inquest::cli::setup

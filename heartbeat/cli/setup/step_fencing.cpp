@@ -1,0 +1,193 @@
+// Makes this node's BMC a fence device, and tests the BMCs. It only asks for the power state.
+#include "heartbeat/cli/client/fence_line.hpp"
+#include "heartbeat/cli/setup/hardware.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/files/own_file.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+constexpr const char* ipmi_agent = "fence_ipmilan";
+constexpr const char* common_secrets = "bmc";
+
+bool has_agent(const std::string& agent) { return std::filesystem::exists("/usr/sbin/" + agent); }
+
+std::filesystem::path secrets_file(const Session& session, const FenceDevice& device) {
+    return session.command.etc / "fence" / device.secrets;
+}
+
+std::string password_key(const FenceDevice& device) {
+    return device.secrets == common_secrets ? "bmc.password" : "password." + device.secrets;
+}
+
+/// False: the person gives none.
+bool ask_password(const Session& session, const FenceDevice& device, const std::string& key,
+                  const char* proposal) {
+    const std::string password = session.ask(
+        {key, "Password of " + (device.secrets == common_secrets ? "the BMCs" : device.name),
+         proposal});
+    if (password == proposal) return false;
+    const std::filesystem::path file = secrets_file(session, device);
+    if (std::filesystem::create_directory(file.parent_path()))
+        std::filesystem::permissions(file.parent_path(), std::filesystem::perms::owner_all);
+    write(file, "password=" + password + "\n", files::Readers::owner);
+    return true;
+}
+
+/// The node runs, so a BMC that reports "off" belongs to another machine.
+bool reports_on(const Session& session, const FenceDevice& device, const AgreedMember& node) {
+    tell("Asking " + device.name + " for the power state of " + node.name + "...");
+    const wire::AgentReport answer = must(must(FenceLine::connect(session.command.run))
+                                              .rehearse(wire::call_of(device, node.id, node.name)));
+    const bool is_off =
+        std::any_of(answer.steps.begin(), answer.steps.end(),
+                    [](const wire::FenceStep& step) { return step.why == wire::status_off; });
+    if (answer.answer != wire::AgentOutcome::ready)
+        tell("FAILED: " + answer.why);
+    else
+        tell(is_off ? "FAILED: it reports off. Is it the BMC of another machine?"
+                    : "OK: it reports on. Nothing was switched.");
+    return answer.answer == wire::AgentOutcome::ready && !is_off;
+}
+
+/// Empty where the cluster has no witness: then every node may ask.
+std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
+    std::vector<MemberId> members;
+    for (const AgreedMember& member : state.members) {
+        if (member.role != Role::witness) members.push_back(member.id);
+    }
+    if (members.size() == state.members.size()) members.clear();
+    return members;
+}
+
+std::string usual_user(const ClusterState& state) {
+    for (const FenceDevice& device : state.devices) {
+        for (const FenceOption& option : device.options) {
+            if (device.agent == ipmi_agent && option.name == "username") return option.value;
+        }
+    }
+    return "";
+}
+
+/// Older BMCs know only cipher suite 3, newer ones only 17. Without one ipmitool negotiates, which
+/// takes some BMCs ten seconds.
+bool finds_cipher(const Session& session, FenceDevice& device, const AgreedMember& self) {
+    for (const std::string suite : {"3", "17"}) {
+        FenceDevice tried = device;
+        tried.options.insert(tried.options.begin(), {"cipher", suite});
+        if (suite != "3") tell("Trying cipher suite " + suite + ".");
+        if (!reports_on(session, tried, self)) continue;
+        device = tried;
+        return true;
+    }
+    return false;
+}
+
+std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterState& state,
+                                       const AgreedMember& self) {
+    const bool is_long = self.name.size() + 4 > fence_name_bytes_max;
+    FenceDevice device{.name = "bmc-" + (is_long ? std::to_string(self.id.value) : self.name),
+                       .agent = ipmi_agent,
+                       .run_by = all_but_witnesses(state)};
+    std::string address =
+        session.is_scripted() && !session.has_answer("bmc.password") ? "" : find_bmc();
+    std::string user = usual_user(state);
+    for (;;) {
+        address = session.ask(
+            {"bmc.address", "Address of this node's BMC", address.empty() ? "none" : address});
+        if (address == "none") return std::nullopt;
+        if (!has_agent(ipmi_agent))
+            stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
+        user = session.ask({"bmc.user", "IPMI user", user});
+        const auto [host, port] = host_and_port(address);
+        device.options = {{"ip", host},
+                          {"ipport", port.empty() ? "623" : port},
+                          {"lanplus", "1"},
+                          {"power_wait", "0"},
+                          {"privlvl", "operator"},
+                          {"username", user}};
+        device.secrets =
+            session.confirms({"bmc.same_password", "Do all BMCs have the same password?", "yes"})
+                ? common_secrets
+                : device.name;
+        const bool is_in_use =
+            std::any_of(state.devices.begin(), state.devices.end(),
+                        [&](const FenceDevice& other) { return other.secrets == device.secrets; });
+        if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
+            ask_password(session, device, "bmc.password", "");
+        if (finds_cipher(session, device, self)) return device;
+        tell("A BMC that shares a port with its host often answers only other hosts.");
+        if (session.confirms({"bmc.keep_untested", "Keep it, for the other nodes to test?", "no"}))
+            return device;
+        if (session.is_scripted())
+            stop("the BMC fails its test", "correct bmc.address, bmc.user or bmc.password");
+    }
+}
+
+void test_other_bmcs(const Session& session, const ClusterState& state, MemberId self) {
+    for (const AgreedMember& member : state.members) {
+        const auto& levels = member.fence.levels;
+        const FenceDevice* device =
+            levels.empty() ? nullptr : state.device(levels.front().front().device);
+        if (member.id == self || device == nullptr || device->agent != ipmi_agent ||
+            !may_ask(*device, self))
+            continue;
+        while (!reports_on(session, *device, member) && !device->secrets.empty()) {
+            if (!ask_password(session, *device, password_key(*device), "keep") ||
+                session.is_scripted())
+                break;
+        }
+    }
+}
+
+/// A witness without agents would otherwise count as a node from which fencing fails.
+void excuse_witness(const Session& session) {
+    const ClusterState state = session.state();
+    for (FenceDevice device : state.devices) {
+        if (has_agent(device.agent) || !device.run_by.empty()) continue;
+        tell("This witness has no " + device.agent + ", so the other nodes run " + device.name +
+             ".");
+        device.run_by = all_but_witnesses(state);
+        session.change(FenceDeviceSet{device});
+    }
+}
+
+}  // namespace
+
+void ask_fence_passwords(const Session& session) {
+    const config::HostConfig host = session.host();
+    for (const FenceDevice& device : host.cluster.devices) {
+        const bool is_needed = device.agent == ipmi_agent && has_agent(ipmi_agent) &&
+                               !device.secrets.empty() && may_ask(device, host.self);
+        if (is_needed && !std::filesystem::exists(secrets_file(session, device)))
+            ask_password(session, device, password_key(device), "later");
+    }
+}
+
+void set_up_fencing(const Session& session) {
+    const ClusterState state = session.state();
+    const AgreedMember& self = *state.member(session.host().self);
+    if (self.role == Role::witness) return excuse_witness(session);
+    heading("Fencing");
+    test_other_bmcs(session, state, self.id);
+    if (!self.fence.levels.empty()) return tell("Fencing of this node is configured.");
+    tell("The other nodes power this node off through its BMC before they start its VMs.");
+    const auto device = ask_own_bmc(session, state, self);
+    if (!device) return;
+    FencePlan plan = self.fence;
+    plan.levels = {{FencePart{.device = device->name}},
+                   {FencePart{.kind = FencePart::Kind::itself}}};
+    session.change(FenceDeviceSet{*device});
+    session.change(FencePlanSet{self.id, plan});
+    tell("Added the fence device " + device->name + ". Its watchdog is this node's second level.");
+}
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,116 @@
+// Invites further nodes, and hands out their tokens.
+#include "heartbeat/cli/setup/path_proposals.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/files/reading.hpp"
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+std::string address_on(const AgreedMember* member, std::size_t path) {
+    if (member == nullptr) return "";
+    for (const PathAddress& one : member->addresses) {
+        if (one.path.value == path) return one.address;
+    }
+    return "";
+}
+
+/// The member that has this address on the path, other than `name`; empty: none.
+std::string holder_of(const ClusterState& state, std::size_t path, const std::string& address,
+                      const std::string& name) {
+    for (const AgreedMember& member : state.members) {
+        if (member.name != name && address_on(&member, path) == address &&
+            !address.starts_with("dev:"))
+            return member.name;
+    }
+    return "";
+}
+
+std::string free_slot(const ClusterState& state, std::size_t path) {
+    int slot = 1;
+    while (!holder_of(state, path, "slot-" + std::to_string(slot), "").empty()) ++slot;
+    return "slot-" + std::to_string(slot);
+}
+
+std::vector<std::string> invite_command(const Session& session, const std::string& name,
+                                        Role role) {
+    const ClusterState state = session.state();
+    std::vector<std::string> words{"invite", name};
+    if (role == Role::witness) words.insert(words.end(), {"--role", "witness"});
+    std::string first;
+    for (std::size_t i = 0; i < state.paths.size(); ++i) {
+        const AgreedPath& path = state.paths[i];
+        const std::string own = address_on(state.member(session.host().self), i);
+        std::string proposal = address_on(state.member(std::string_view(name)), i);
+        if (proposal.empty())
+            proposal = role == Role::witness && path.kind != PathKind::udp ? "none"
+                       : path.kind == PathKind::disk                       ? free_slot(state, i)
+                                                     : guess_address(own, first);
+        const std::string address =
+            session.ask({"address." + name + "." + path.name,
+                         "Address of " + name + " on " + path.name + " (here: " + own + ")",
+                         proposal, [&](const std::string& typed) {
+                             const std::string holder = holder_of(state, i, typed, name);
+                             return holder.empty() ? "" : holder + " has that address";
+                         }});
+        if (address == "none") continue;
+        if (first.empty() && path.kind == PathKind::udp) first = address;
+        words.insert(words.end(), {"--address", path.name + "=" + address});
+    }
+    if (words.back().find('=') == std::string::npos)
+        stop(name + " has no address", "give it one on at least one path");
+    return words;
+}
+
+/// A script's output ends up in logs, so its tokens go to files.
+void invite(const Session& session, const std::string& name, Role role) {
+    const ClusterState state = session.state();
+    const AgreedMember* known = state.member(std::string_view(name));
+    if (known != nullptr && known->standing == AgreedMember::Standing::joined)
+        return tell(name + " is a member.");
+    std::vector<std::string> words = invite_command(session, name, role);
+    if (session.is_scripted()) {
+        const std::string file =
+            session.ask({"token_folder", "Folder for the token", "/root"}) + "/" + name + ".token";
+        if (wire::decode_token(files::read_start(file, wire::token_text_max).value_or("")))
+            std::filesystem::remove(file);
+        words.insert(words.end(), {"--output", file});
+    }
+    must(session.run(words));
+    tell("Run `inquest setup` on " + name +
+         " within an hour, and join with this token. Keep it secret: it holds the cluster's keys.");
+    print("\n");
+}
+
+}  // namespace
+
+void invite_nodes(const Session& session) {
+    heading("Other nodes");
+    std::vector<std::string> names;
+    for (const AgreedMember& member : session.state().members)
+        names.push_back(member.name +
+                        (member.standing == AgreedMember::Standing::joined ? "" : " (invited)"));
+    tell("The cluster has " + listing(names) + ".");
+    for (const std::string& name :
+         items_of(session.ask({"invite", "Names of nodes to invite", "none"})))
+        invite(session, name, Role::voter);
+    const ClusterState state = session.state();
+    const bool awaits_witness =
+        std::any_of(state.members.begin(), state.members.end(), [](const AgreedMember& one) {
+            return one.role == Role::witness && one.standing == AgreedMember::Standing::invited;
+        });
+    if (state.members.size() != 2 && !awaits_witness && !session.has_answer("witnesses")) return;
+    tell("Two nodes need a third vote. A witness votes, and runs no VMs.");
+    for (const std::string& name :
+         items_of(session.ask({"witnesses", "Name of a witness to invite", "none"})))
+        invite(session, name, Role::witness);
+}
+
+}  // namespace inquest::cli::setup

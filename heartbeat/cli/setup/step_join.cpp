@@ -1,0 +1,58 @@
+// Reads a token, and joins with it.
+#include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/setup/hardware.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/files/reading.hpp"
+
+#include <string>
+#include <vector>
+
+namespace inquest::cli::setup {
+namespace {
+
+/// `answer`: a token, or the name of a file with one.
+tl::expected<wire::JoinToken, wire::TokenRefusal> token_in(const std::string& answer) {
+    return wire::decode_token(files::read_start(answer, wire::token_text_max + 1).value_or(answer));
+}
+
+std::string token_fault(const std::string& answer) {
+    const auto token = token_in(answer);
+    if (token) return "";
+    if (token.error() == wire::TokenRefusal::no_token)
+        return "give the text that begins with inquest-join-, or a file that holds it";
+    return token.error() == wire::TokenRefusal::truncated
+               ? "the token is cut off or changed; copy it again"
+               : "the token is from a later release; upgrade this node first";
+}
+
+}  // namespace
+
+void join_cluster(const Session& session) {
+    const bool has_begun = !traces(folders(session.command)).node.empty();
+    const auto check = [&](const std::string& answer) {
+        return has_begun && answer == "same" ? "" : token_fault(answer);
+    };
+    const auto token =
+        token_in(session.ask({"token", "Token, or its file", has_begun ? "same" : "", check}));
+    if (!token) return;
+    const AgreedMember& self = *token->cluster.member(token->member);
+    tell("The token makes this host the node " + self.name + " of the cluster " +
+         token->cluster.name + ".");
+    if (is_appliance()) configure_appliance(session, *token);
+    Command joining = session.command;
+    joining.life.no_start = true;
+    for (const PathAddress& address : self.addresses) {
+        const AgreedPath& path = token->cluster.paths.at(address.path.value);
+        if (path.kind != PathKind::disk) continue;
+        const std::vector<std::string> disks = find_hardware().disks;
+        for (const std::string& disk : disks) tell("Found " + disk);
+        joining.life.devices.push_back(
+            path.name + "=" +
+            session.ask({"disk." + path.name, "Shared disk of " + path.name,
+                         disks.size() == 1 ? disks.front() : ""}));
+    }
+    must(join_with(joining, *token));
+}
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,30 @@
+// The steps of the wizard. Each asks only for what the node still lacks.
+#pragma once
+
+#include "heartbeat/cli/setup/session.hpp"
+#include "heartbeat/wire/join_token.hpp"
+
+namespace inquest::cli::setup {
+
+/// Writes the files of a new cluster's first node, or of a node that joins. Starts nothing.
+void create_cluster(const Session& session);
+void join_cluster(const Session& session);
+
+bool is_appliance();
+/// Gives the appliance the name and the addresses that its token has.
+void configure_appliance(const Session& session, const wire::JoinToken& token);
+
+void choose_timing(const Session& session);
+void choose_watchdog(const Session& session);
+
+/// Passwords never travel, so each node asks for those of the other nodes' BMCs.
+void ask_fence_passwords(const Session& session);
+void set_up_fencing(const Session& session);
+
+void invite_nodes(const Session& session);
+
+/// Lists what is missing. Returns whether the cluster is armed afterwards.
+bool offer_arming(const Session& session);
+void offer_vms(const Session& session);
+
+}  // namespace inquest::cli::setup

@@ -1,0 +1,74 @@
+#include "heartbeat/cli/setup/wizard.hpp"
+
+#include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/setup/steps.hpp"
+
+#include <unistd.h>
+
+namespace inquest::cli::setup {
+namespace {
+
+void write_first_files(const Session& session) {
+    const Traces found = traces(folders(session.command));
+    if (found.removed)
+        stop("this node was removed from its cluster", "run `inquest reset-node` first");
+    const bool is_joining = found.begun == Traces::Begun::joining;
+    if (!is_joining &&
+        (found.member || (found.begun == Traces::Begun::founding && !found.node.empty())))
+        return tell("This is the node " + found.node + " of the cluster " + found.cluster + ".");
+    if (const auto why = is_joining ? std::nullopt : occupied(found, Traces::Begun::founding))
+        stop(why->why, why->remedy);
+    heading("Cluster");
+    if (is_joining || is_appliance()) return join_cluster(session);
+    tell("The first node creates the cluster, and prints a token for each node that joins.");
+    if (session.ask({"action", "Create a cluster, or join one? (create/join)",
+                     session.has_answer("token")     ? "join"
+                     : session.has_answer("cluster") ? "create"
+                                                     : ""}) == "join")
+        join_cluster(session);
+    else
+        create_cluster(session);
+}
+
+wire::Exit take_steps(const Session& session) {
+    if (!session.is_scripted())
+        tell("Enter takes the answer in [brackets]. Ctrl-C stops; `inquest setup` continues.");
+    write_first_files(session);
+    ask_fence_passwords(session);
+    heading("Starting inquestd and testing the paths");
+    must(become_member(session.command, ""));
+    const config::HostConfig host = session.host();
+    const bool runs_vms = host.member(host.self).role != Role::witness;
+    if (runs_vms) {
+        choose_timing(session);
+        choose_watchdog(session);
+    }
+    set_up_fencing(session);
+    if (!runs_vms) {
+        tell("This witness is ready. Run `inquest setup` on another node to arm the cluster.");
+        return wire::Exit::healthy;
+    }
+    invite_nodes(session);
+    if (!offer_arming(session)) return wire::Exit::healthy;
+    offer_vms(session);
+    tell("Setup is complete. Watch the cluster with `inquest status` and `inquest doctor`.");
+    return wire::Exit::healthy;
+}
+
+}  // namespace
+
+wire::Exit run_wizard(const Command& command, RunCommand run) {
+    if (::geteuid() != 0)
+        return refused("setup has not begun", "it changes this host", "run it as root",
+                       wire::Exit::not_permitted);
+    if (command.json)
+        return refused("setup has not begun", "it prints no JSON", "use --answers in scripts",
+                       wire::Exit::usage);
+    try {
+        return take_steps(Session(command, run));
+    } catch (const Stop& stopped) {
+        return stopped.exit;
+    }
+}
+
+}  // namespace inquest::cli::setup

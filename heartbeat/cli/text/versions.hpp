@@ -1,0 +1,23 @@
+// The versions in a reply to `status`, and whether a node may go down for an upgrade. Pure.
+#pragma once
+
+#include "heartbeat/cli/text/reply.hpp"
+
+#include <string>
+#include <vector>
+
+namespace inquest::cli {
+
+/// "Versions: n1 runs 0.2.0; n2 and n3 run 0.1.0." `installed`: the version on this node's disk.
+std::string versions_sentence(const Json& status, const std::string& installed);
+
+/// The members that are known to run another version than this node.
+std::vector<std::string> other_versions(const Json& status);
+
+/// Why this node should not go down now; empty: the cluster can spare it.
+std::string upgrade_obstacle(const Json& status);
+
+/// The first thing that a restarted node still lacks, compared with `before`; empty: nothing.
+std::string lacking_after_restart(const Json& before, const Json& status, const Json& vms);
+
+}  // namespace inquest::cli
