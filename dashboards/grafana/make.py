@@ -98,7 +98,8 @@ class Panel:
 
 
 FIRING = Panel(
-    "timeline", "Alerts", 24, "What Prometheus alerts of. docs/reference/alerts.md has a section for each.",
+    "timeline", "Alerts", 24,
+    "What Prometheus alerts of. docs/reference/alerts.md has a section for each.",
     {"{{alertname}} {{node}}{{peer}}{{path}}{{vm}}":
      f"max by (alertname, node, peer, path, vm) ({ALERTS})"},
     height=5, words=NONE | {"firing": "red"}, empty="No alert")
@@ -325,7 +326,8 @@ DASHBOARDS = {
               {"{{node}}": f"increase(inquest_scheduling_gaps_total[$__rate_interval]) {NODE}"}),
         Panel("lines", "Longest stall", 12, "Since inquestd was started.",
               {"{{node}}": f"inquest_scheduling_gap_seconds_max {NODE}"}, unit="s"),
-        Panel("lines", "Datagrams refused", 12, "By reason; docs/internals/faults.md explains them.",
+        Panel("lines", "Datagrams refused", 12,
+              "By reason; docs/internals/faults.md explains them.",
               {"{{node}}: {{reason}}":
                f"rate(inquest_datagrams_refused_total[$__rate_interval]) {NODE} > 0"},
               unit="cps", empty="None was refused"),

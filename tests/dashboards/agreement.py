@@ -3,7 +3,8 @@
 
 * each alert says what, why and where to read on; it has a test in which it fires, one in which it
   is silent, and a section of its own in docs/reference/alerts.md; no section is without an alert
-* each metric that a rule or a panel asks for is in docs/reference/metrics.md; what is there is in samples.txt
+* each metric that a rule or a panel asks for is in docs/reference/metrics.md, which lists the
+  same metrics as samples.txt
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ def tests() -> Iterator[tuple[str, str, bool]]:
 
 def alert_faults() -> Iterator[str]:
     alerts = after((RULES / "inquest.alerts.yml").read_text(), "- alert: ")
-    sections = after((ROOT / "docs" / "alerts.md").read_text(), "#+ ")
+    sections = after((ROOT / "docs/reference/alerts.md").read_text(), "#+ ")
     tested = set(tests())
     for name, rule in alerts.items():
         for line in ("severity: ", "summary: ", "description: ",
@@ -58,7 +59,7 @@ def metrics(text: str) -> set[str]:
 
 
 def metric_faults() -> Iterator[str]:
-    documented = metrics((ROOT / "docs" / "metrics.md").read_text())
+    documented = metrics((ROOT / "docs/reference/metrics.md").read_text())
     for file in (*RULES.glob("*.yml"), *(ROOT / "dashboards" / "grafana").glob("*.json")):
         for name in sorted(metrics(file.read_text()) - documented):
             yield f"{file.name} asks for {name}, which is not in docs/reference/metrics.md"

@@ -1,5 +1,4 @@
-"""What the nodes say of each other when paths, switches and nodes fail: docs/internals/verdicts.md, for
-real."""
+"""Real verdicts when paths, switches and nodes fail (docs/internals/verdicts.md)."""
 
 from __future__ import annotations
 

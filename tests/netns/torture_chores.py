@@ -39,8 +39,8 @@ class Chores:
         self.memory_mib = dict.fromkeys(lab.record().plan.guest_names(), 16)
 
     def do_one(self, guest: str) -> str:
-        """Returns at the first sign that the cluster knows of it: docs/internals/safety.md names the second
-        before that as one in which a node must not die."""
+        """Returns at the first sign that the cluster knows of it: docs/internals/safety.md names
+        the second before that as one in which a node must not die."""
         lab, node = self.lab, chores.host_of(self.lab, guest)
         work: list[Callable[[Lab, str, random.Random], str]] = [back_up, back_up, move_disk]
         before = chores.shown(lab, node, guest)["domain"]
