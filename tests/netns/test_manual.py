@@ -87,7 +87,7 @@ def test_operations(lab):
 
     lab.make_cluster(THREE)
     lab.guard_cluster(THREE)
-    start_guarded(lab, "n2", "vm1")
+    start_guarded(lab, "n1", "vm1")
     edit = """sed -i 's/^condemn_after.*/condemn_after = "12s"/' new.toml"""
     follow(lab, "docs/operations.md", {
         "inquest remove": new_machine,
