@@ -58,9 +58,9 @@ std::string how_it_ended(const ProcessEnd& end) {
     switch (end.how) {
         case ProcessEnd::How::exited: return fmt::format("exit code {}", end.number);
         case ProcessEnd::How::signalled:
-            return fmt::format("died of signal {} ({})", end.number, ::strsignal(end.number));
-        case ProcessEnd::How::out_of_time: return "no answer in its time, ended";
-        case ProcessEnd::How::given_up: return "given up, ended";
+            return fmt::format("killed by signal {} ({})", end.number, ::strsignal(end.number));
+        case ProcessEnd::How::out_of_time: return "timed out, killed";
+        case ProcessEnd::How::given_up: return "cancelled, killed";
         case ProcessEnd::How::not_started:
             return fmt::format("cannot be started: {}", std::strerror(end.number));
     }

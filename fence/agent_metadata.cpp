@@ -78,7 +78,7 @@ tl::expected<AgentMetadata, std::string> parse_metadata(std::string_view xml) {
     pugi::xml_document document;
     const auto read = document.load_buffer(xml.data() + begin, xml.size() - begin,
                                            pugi::parse_default, pugi::encoding_utf8);
-    if (!read) return tl::unexpected(std::string("its metadata is no XML: ") + read.description());
+    if (!read) return tl::unexpected(std::string("its metadata is not XML: ") + read.description());
     const pugi::xml_node root = document.child("resource-agent");
     if (!root) return tl::unexpected(std::string("its metadata has no `resource-agent`"));
     AgentMetadata metadata;

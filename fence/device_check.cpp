@@ -109,50 +109,51 @@ class Check {
             if (const auto objection = config::objection_to_plugs(agent(), checked_.device.options))
                 error(*objection);
         } else if (!is_given("ip") && !is_given("ipaddr")) {
-            error("ip", "`ip` is missing", fmt::format("{} does nothing without it", agent()),
+            error("ip", "`ip` is missing", fmt::format("{} requires it", agent()),
                   "add it to the options");
         }
     }
 
     void check_actions() {
         if (!metadata_.offers("off")) {
-            error("", fmt::format("{} cannot switch anything off", agent()),
+            error("", fmt::format("{} cannot power off a node", agent()),
                   "its metadata offers no action `off`", "choose another agent");
         }
         if (!metadata_.offers("status")) {
-            error("", fmt::format("what {} does cannot be proven", agent()),
-                  "its metadata offers no action `status`, and only a status of off is a proof",
-                  "choose another agent");
+            error(
+                "", fmt::format("fencing by {} cannot be confirmed", agent()),
+                "its metadata offers no action `status`, and only a status of off confirms fencing",
+                "choose another agent");
         }
         if (checked_.proves == FenceProof::storage && !metadata_.offers("on")) {
             error(
-                "", fmt::format("what {} cuts off stays cut off", agent()),
-                "its metadata offers no action `on`, which lets a node in when it has booted anew",
+                "", fmt::format("{} cannot unfence a node", agent()),
+                "its metadata offers no action `on`, which restores a node's access after a reboot",
                 "choose another agent");
         }
         if (checked_.proves == FenceProof::power && !metadata_.offers("reboot")) {
-            error(
-                "", fmt::format("{} does not switch machines off", agent()),
-                "it offers no action `reboot`, as agents do that cut a node from disks or network",
-                "say proves = \"storage\", or choose another agent");
+            error("", fmt::format("{} does not control power", agent()),
+                  "it offers no action `reboot`, which is typical of storage and network fence "
+                  "agents",
+                  "set proves = \"storage\", or choose another agent");
         }
     }
 
     void check_option(const FenceOption& option) {
         const std::string& name = option.name;
         if (is_reserved(name)) {
-            return error(name, fmt::format("option `{}` is not for a file", name),
-                         "Inquest itself says it to the agent", "leave it out");
+            return error(name, fmt::format("option `{}` is reserved", name),
+                         "Inquest passes it to the agent itself", "leave it out");
         }
         if (is_plug_parameter(name) && !checked_.plugs.empty()) {
             return error(name, fmt::format("option `{}` contradicts the device's plugs", name),
-                         "one plug would be switched, whichever node is meant", "leave it out");
+                         "the agent would switch the same plug for every node", "leave it out");
         }
         check_name(name, "the agent's options");
         if (is_secret(name)) {
             error(
-                name, fmt::format("`{}` stands in the open", name),
-                "the configuration is the same on all nodes and shown to who asks",
+                name, fmt::format("`{}` is exposed", name),
+                "the configuration is copied to all nodes and is not secret",
                 checked_.device.secrets.empty()
                     ? "write it into a file of /etc/inquest/fence on each node that runs the "
                       "agent, and name the file as `secrets`"
@@ -160,16 +161,18 @@ class Check {
         }
         if (const AgentParameter* const known = metadata_.find(name)) check_value(option, *known);
         if (name == "method" && option.value == "cycle") {
-            error(name, "method `cycle` leaves nothing to prove",
-                  "the machine is never seen to be off", "leave it out, or say onoff");
+            error(name, "method `cycle` cannot confirm fencing",
+                  "the machine is never seen to be off", "leave it out, or set onoff");
         }
         if (name == "missing_as_off") {
-            complain(Severity::warning, name, "the agent says off for a plug that it cannot find",
-                     "a misspelt plug would count as a proof", "leave it out");
+            complain(Severity::warning, name,
+                     "the agent reports off for a plug that it cannot find",
+                     "a misspelt plug would count as confirmed fencing", "leave it out");
         }
         if (name == "delay" && option.value != "0") {
             complain(Severity::warning, name, "the agent waits before it switches",
-                     "its wait counts against the device's timeout, and nobody else knows of it",
+                     "the delay counts against the device's timeout, and the cluster does not know "
+                     "about it",
                      "leave it out and give the node a delay in its fence levels");
         }
     }
@@ -179,12 +182,12 @@ class Check {
         if (known == nullptr) {
             const std::string_view nearest = nearest_parameter(metadata_, name);
             return error(name, fmt::format("{} does not know `{}`", agent(), name),
-                         fmt::format("it would pass over that in {}", where),
+                         fmt::format("the agent would ignore it in {}", where),
                          nearest.empty() ? fmt::format("see `{} -o metadata`", agent())
                                          : fmt::format("say `{}`", nearest));
         }
         if (known->is_deprecated && metadata_.today(name) != name) {
-            complain(Severity::warning, name, fmt::format("`{}` is an old name", name),
+            complain(Severity::warning, name, fmt::format("`{}` is deprecated", name),
                      "a later version of the agent may not know it",
                      fmt::format("say `{}`", metadata_.today(name)));
         }
@@ -221,8 +224,7 @@ class Check {
             return;
         if (!parameter.replaces.empty() && is_given(parameter.replaces)) return;
         error(
-            name, fmt::format("`{}` is missing", name),
-            fmt::format("{} does nothing without it", agent()),
+            name, fmt::format("`{}` is missing", name), fmt::format("{} requires it", agent()),
             is_secret(name) ? "write it into the device's secrets file" : "add it to the options");
     }
 
@@ -232,14 +234,14 @@ class Check {
             return;
         error(parameter.name,
               fmt::format("`{}` and `{}` are the same", parameter.name, parameter.replaces),
-              "the agent takes one of them, and does not say which",
+              "it is undefined which one the agent uses",
               fmt::format("leave out `{}`", parameter.replaces));
     }
 
     void check_plugs() {
         const bool has_plug_option = is_given("plug") || is_given("port");
         if (!checked_.plugs.empty() && !takes_plug()) {
-            return error("", "its plugs have no meaning",
+            return error("", "its plugs have no effect",
                          fmt::format("{} switches one machine and takes no plug", agent()),
                          "leave the plugs out, and describe a device for each node");
         }
@@ -247,7 +249,7 @@ class Check {
             return error("", "it cannot tell its nodes apart",
                          fmt::format("{} nodes have it in their levels, and none has a plug",
                                      checked_.nodes.size()),
-                         takes_plug() && !is_controller() ? "say which plug is whose"
+                         takes_plug() && !is_controller() ? "assign a plug to each node"
                                                           : "describe a device for each node");
         }
         const bool must = std::any_of(plug_names.begin(), plug_names.end(), [&](auto name) {
@@ -260,7 +262,7 @@ class Check {
             if (std::any_of(plugs.begin(), plugs.end(),
                             [&](const FenceOption& plug) { return plug.name == node; }))
                 continue;
-            error("", fmt::format("no plug is {}'s", node),
+            error("", fmt::format("{} has no plug", node),
                   fmt::format("{} must know which one to switch", agent()),
                   fmt::format("add the plug of {}", node));
         }

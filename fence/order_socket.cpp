@@ -34,7 +34,8 @@ void OrderSocket::welcome(Descriptor fd) {
     const bool allowed = service::is_trusted(fd.get());
     if (!allowed || connections_.size() >= clients_max) {
         hearers_.log(fmt::format("client=refused why=\"{}\"",
-                                 allowed ? "there are too many" : "it is neither root nor us"));
+                                 allowed ? "too many connections"
+                                         : "the client is neither root nor this daemon's user"));
         return;
     }
     connections_.push_back(std::make_shared<Connection>(io_, fd.release(), ++last_));
@@ -78,15 +79,15 @@ void OrderSocket::carry_out(const Handle& connection, std::vector<wire::AgentJob
                 return std::holds_alternative<wire::FenceGiveUp>(later) && id_of(later) == id;
             });
         if (is_taken_back) {
-            hearers_.log(fmt::format("order={} answer=failed why=\"given up before it was begun\"",
+            hearers_.log(fmt::format("order={} answer=failed why=\"cancelled before it started\"",
                                      id.value));
             answer(connection->client, {.id = id,
                                         .answer = wire::AgentOutcome::failed,
-                                        .why = "given up before it was begun",
+                                        .why = "cancelled before it started",
                                         .took = {},
                                         .steps = {}});
         } else if (!hearers_.order(connection->client, *order)) {
-            return part(connection, "an order has the number of one that runs");
+            return part(connection, "an order reuses the number of a running order");
         }
     }
 }

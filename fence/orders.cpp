@@ -102,7 +102,7 @@ bool Orders::take(Owner owner, const wire::AgentJob& ordered) {
     const wire::AgentCall* const call = call_in(ordered);
     orders_[order->ticket] = order;
     if (!schedule_.add(order->ticket, kind_of(ordered), call != nullptr ? call->device.name : "")) {
-        conclude(order, AgentOutcome::failed, "too many orders wait already");
+        conclude(order, AgentOutcome::failed, "too many orders are queued");
         return true;
     }
     watch(order);
@@ -114,7 +114,7 @@ void Orders::owner_left(Owner owner) {
     const auto all = orders_;
     for (const auto& [ticket, order] : all) {
         if (order->owner == owner && kind_of(order->order) == Schedule::Kind::question)
-            stop(order, "nobody waits for the answer any more", ProcessEnd::How::given_up);
+            stop(order, "the client no longer waits for the result", ProcessEnd::How::given_up);
     }
 }
 
@@ -122,7 +122,7 @@ void Orders::give_up(Owner owner, wire::AgentJobId id) {
     const auto all = orders_;
     for (const auto& [ticket, order] : all) {
         if (order->owner == owner && order->id() == id)
-            stop(order, "given up as ordered", ProcessEnd::How::given_up);
+            stop(order, "cancelled on request", ProcessEnd::How::given_up);
     }
 }
 
@@ -131,7 +131,7 @@ void Orders::next_turn() {
     for (const Schedule::Ticket ticket : turn.end) {
         const auto found = orders_.find(ticket);
         if (found != orders_.end())
-            stop(Handle(found->second), "made way for a power-off", ProcessEnd::How::given_up);
+            stop(Handle(found->second), "preempted by a power-off", ProcessEnd::How::given_up);
     }
     for (const Schedule::Ticket ticket : turn.begin) {
         const auto found = orders_.find(ticket);
@@ -148,8 +148,8 @@ void Orders::watch(const Handle& order) {
         // What runs is ended, and its plan says how far it had come.
         if (order->process) return processes_.end(*order->process, ProcessEnd::How::out_of_time);
         stop(order,
-             order->has_begun ? "time is up between two questions"
-                              : "time is up: other orders had the device, or all places, before it",
+             order->has_begun ? "timed out between two agent calls"
+                              : "timed out: earlier orders occupied the device or all slots",
              ProcessEnd::How::out_of_time);
     });
 }
@@ -193,7 +193,7 @@ bool Orders::prepare(const Handle& order, const wire::AgentCall& call) {
                   file ? *file : file.error());
         if (!call.device.secrets.empty()) {
             plan.note("secrets", secrets ? Outcome::good : Outcome::bad, Duration::zero(),
-                      secrets ? "readable by nobody else" : secrets.error());
+                      secrets ? "readable only by its owner" : secrets.error());
         }
     }
     const std::string why = !file ? file.error() : !secrets ? secrets.error() : "";
@@ -221,7 +221,7 @@ void Orders::follow(const Handle& order, const Step& step) {
 
 void Orders::run_agent(const Handle& order, const RunAgent& run) {
     if (run.limit <= Duration::zero() || order->left() <= Duration::zero())
-        return conclude(order, AgentOutcome::failed, "time is up");
+        return conclude(order, AgentOutcome::failed, "timed out");
     const wire::AgentCall& call = *call_in(order->order);
     Launch launch{.program = order->program,
                   .environment = agent_environment(),

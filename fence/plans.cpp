@@ -59,7 +59,7 @@ Step OffPlan::heard(const ProcessEnd& end, Duration left) {
         case State::switching:
             // It may be off all the same; whoever ordered it can have the status looked at first.
             if (!end.was_good()) return Conclude{AgentOutcome::failed, described("off", end)};
-            last_ = "off ended well, and there was no time for a status";
+            last_ = "off succeeded, but no time was left to check the status";
             return left > Duration::zero() ? become(State::asking, left) : not_off(left);
     }
     return Conclude{};
@@ -75,17 +75,17 @@ Step OffPlan::status_said(const ProcessEnd& end, Duration left) {
         case StatusWord::off_by_code_alone:
             last_ = doubt;
             return become(looking ? State::looking_again : State::asking_again, left);
-        case StatusWord::on: last_ = "off ended well, but status says on"; break;
+        case StatusWord::on: last_ = "off succeeded, but status says on"; break;
         case StatusWord::unclear:
             if (!was_asked || !is_cut_short(end, left))
-                last_ = described("off ended well, but status", end);
+                last_ = described("off succeeded, but status", end);
             break;
     }
     return looking ? become(State::switching, left) : not_off(left);
 }
 
 Step OffPlan::not_off(Duration left) {
-    if (left <= pause_) return Conclude{AgentOutcome::failed, fmt::format("time is up: {}", last_)};
+    if (left <= pause_) return Conclude{AgentOutcome::failed, fmt::format("timed out: {}", last_)};
     const Pause pause{pause_};
     pause_ = std::min(pause_ * 2, pause_max);
     return pause;
@@ -101,20 +101,19 @@ Step OnPlan::heard(const ProcessEnd& end, Duration left) {
     if (!has_ended_well_) {
         if (!end.was_good()) return Conclude{AgentOutcome::failed, described("on", end)};
         has_ended_well_ = true;
-        if (left <= Duration::zero()) return Conclude{AgentOutcome::done, "on ended well"};
+        if (left <= Duration::zero()) return Conclude{AgentOutcome::done, "on succeeded"};
         return paused(left);
     }
     switch (status_word(end)) {
         case StatusWord::on: return Conclude{AgentOutcome::done, "status says on"};
         case StatusWord::unclear:
-            return Conclude{AgentOutcome::done,
-                            "on ended well, and status says nothing against it"};
+            return Conclude{AgentOutcome::done, "on succeeded, and status does not contradict it"};
         // An agent that has just ended with 0 can be read: no doubt is left in a 2.
         case StatusWord::off_by_code_alone:
         case StatusWord::off: break;
     }
     if (left <= pause_)
-        return Conclude{AgentOutcome::failed, "time is up: on ended well, but status says off"};
+        return Conclude{AgentOutcome::failed, "timed out: on succeeded, but status says off"};
     const Pause pause{pause_};
     pause_ = std::min(pause_ * 2, pause_max);
     return pause;

@@ -84,7 +84,7 @@ Step Rehearsal::conclude() const {
         return step.outcome == Outcome::bad;
     });
     if (bad == steps_.end())
-        return Conclude{AgentOutcome::ready, "every step but the last was good"};
+        return Conclude{AgentOutcome::ready, "all steps before the power-off passed"};
     return Conclude{AgentOutcome::failed, fmt::format("{}: {}", bad->step, bad->why)};
 }
 

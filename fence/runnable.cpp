@@ -18,7 +18,7 @@ tl::expected<std::string, std::string> agent_file(const std::filesystem::path& f
                                                   const std::string& agent) {
     if (!is_agent_name(agent)) {
         return tl::unexpected(
-            fmt::format("`{}` is the name of no agent: give one such as fence_ipmilan", agent));
+            fmt::format("`{}` is not an agent name: use one such as fence_ipmilan", agent));
     }
     const std::string file = (folder / agent).string();
     auto fault = config::program_fault(file);
@@ -29,7 +29,7 @@ tl::expected<std::string, std::string> agent_file(const std::filesystem::path& f
 
 tl::expected<std::string, std::string> notified_file(const std::string& program) {
     if (program.empty() || program.front() != '/')
-        return tl::unexpected(fmt::format("`{}`: it is no absolute path: give one", program));
+        return tl::unexpected(fmt::format("`{}`: the path must be absolute", program));
     if (const auto fault = config::program_fault(program))
         return tl::unexpected(fmt::format("{}: {}", program, text(*fault)));
     return program;

@@ -43,8 +43,8 @@ std::string_view stripped(std::string_view line) {
 
 std::optional<std::string> mistake_in(std::string_view name, std::string_view value) {
     if (!is_option_name(name))
-        return "this is no `name=value`: write one option a line, `password=...`";
-    if (is_reserved(name)) return fmt::format("`{}` is said by Inquest itself: leave it out", name);
+        return "expected `name=value`: write one option per line, `password=...`";
+    if (is_reserved(name)) return fmt::format("`{}` is set by Inquest itself: leave it out", name);
     if (!is_value(value))
         return fmt::format("the value of `{}` is too long or has a control character: correct it",
                            name);
@@ -86,7 +86,7 @@ tl::expected<Descriptor, std::string> open_folder(const std::filesystem::path& f
     Descriptor fd(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     struct stat status {};
     if (!fd.is_open() || ::fstat(fd.get(), &status) != 0) {
-        return tl::unexpected(fmt::format("{}: {}: make the folder, with mode 0700",
+        return tl::unexpected(fmt::format("{}: {}: create the directory with mode 0700",
                                           folder.string(), std::strerror(errno)));
     }
     if (const auto why = unsafe(status, others_may_write))
@@ -103,10 +103,10 @@ tl::expected<std::string, std::string> read_safely(int folder, const std::string
         return tl::unexpected(std::string("it is a link: put the file itself there"));
     if (!fd.is_open() || ::fstat(fd.get(), &status) != 0) {
         return tl::unexpected(
-            fmt::format("{}: write it there, with mode 0600 and root's", std::strerror(errno)));
+            fmt::format("{}: create it with mode 0600, owned by root", std::strerror(errno)));
     }
     if (!S_ISREG(status.st_mode))
-        return tl::unexpected(std::string("it is no regular file: put a file there"));
+        return tl::unexpected(std::string("it is not a regular file: put a file there"));
     if (const auto why = unsafe(status, others_may_read)) return tl::unexpected(*why);
     return read_all(fd.get());
 }
@@ -151,9 +151,9 @@ tl::expected<Secrets, std::string> parse_secrets(std::string_view text) {
 tl::expected<Secrets, std::string> read_secrets(const std::filesystem::path& folder,
                                                 const std::string& name) {
     if (!is_secrets_name(name)) {
-        return tl::unexpected(fmt::format(
-            "secrets file `{}`: it is the name of no file in {}: give a name without `/`", name,
-            folder.string()));
+        return tl::unexpected(
+            fmt::format("secrets file `{}`: it is not a file name in {}: give a name without `/`",
+                        name, folder.string()));
     }
     const std::string file = (folder / name).string();
     const auto opened = open_folder(folder);

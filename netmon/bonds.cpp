@@ -11,8 +11,8 @@ namespace inquest::netmon {
 namespace {
 
 std::string lacp_trouble(const Bond& bond, const LacpPort& port) {
-    if ((port.own & LACP_STATE_DEFAULTED) != 0) return "its switch says nothing of LACP";
-    if ((port.own & LACP_STATE_EXPIRED) != 0) return "its switch has stopped saying LACP";
+    if ((port.own & LACP_STATE_DEFAULTED) != 0) return "its switch sends no LACP packets";
+    if ((port.own & LACP_STATE_EXPIRED) != 0) return "its switch has stopped sending LACP packets";
     if (port.own_churn == Churn::churning || port.partner_churn == Churn::churning)
         return "its switch and this node do not agree on the bundle (LACP churn)";
     if (bond.bundle && bond.bundle->id != port.bundle)
@@ -70,16 +70,17 @@ const Link* bond_under(const Table& table, const Link& link) {
 std::string trouble_of(const Link& bond, const Link& leg) {
     if (leg.admin == Admin::down) return fmt::format("switched off (ip link set {} up)", leg.name);
     if (leg.carrier == Carrier::lost) return "no carrier";
-    if (leg.carrier == Carrier::dormant) return "dormant, waits for a sign-on such as 802.1X";
+    if (leg.carrier == Carrier::dormant)
+        return "dormant, waiting for authentication such as 802.1X";
     if (!leg.leg || !bond.bond) return {};
     switch (leg.leg->mii) {
         case Mii::up: break;
-        case Mii::going_down: return fmt::format("{} is about to give it up", bond.name);
+        case Mii::going_down: return fmt::format("{} is about to mark it down", bond.name);
         case Mii::down:
             return bond.bond->arp_interval > Duration::zero()
-                       ? "nobody answers on it (ARP)"
-                       : fmt::format("{} takes it for broken", bond.name);
-        case Mii::coming_back: return "its carrier is back, and its updelay not over";
+                       ? "it gets no ARP replies"
+                       : fmt::format("{} has marked it down", bond.name);
+        case Mii::coming_back: return "its carrier is back, but its updelay has not expired";
     }
     return leg.leg->lacp ? lacp_trouble(*bond.bond, *leg.leg->lacp) : "";
 }
@@ -101,7 +102,7 @@ std::string runs_on(const Table& table, const Link& bond) {
         (is_in_use(bond, *leg) ? used : spare).push_back(leg->name);
     }
     if (!used.empty()) return fmt::format("{} runs on {}", bond.name, listed(used));
-    if (spare.empty()) return fmt::format("{} has no leg that works", bond.name);
+    if (spare.empty()) return fmt::format("{} has no working leg", bond.name);
     return fmt::format("{} {} {}", bond.name,
                        is_watched(*bond.bond) ? "changes over to" : "does not change over to",
                        listed(spare));

@@ -26,19 +26,17 @@ bool bears_a_bridge(const Table& table, const Link& bond) {
 const char* objection(BondMode mode, bool under_a_bridge) {
     switch (mode) {
         case BondMode::balance_rr:
-            return "balance-rr sends every other frame over each leg: where one leads into a "
-                   "switch "
-                   "that hangs, half of all frames are lost, and the others come out of order";
+            return "balance-rr sends every other frame over each leg: if one leg's switch hangs, "
+                   "half of all frames are lost, and the others arrive out of order";
         case BondMode::balance_xor:
-            return "balance-xor needs a bundle that is set by hand on the switch, and nobody "
-                   "checks "
-                   "it: a leg that is not in it swallows what is sent to some peers";
+            return "balance-xor needs a static bundle on the switch, which is not verified: a leg "
+                   "outside it drops traffic to some peers";
         case BondMode::broadcast:
-            return "broadcast sends every frame over all legs: peers hear all of them twice, and a "
-                   "broken leg is noticed by nobody";
+            return "broadcast sends every frame over all legs: peers receive duplicates, and a "
+                   "broken leg goes unnoticed";
         case BondMode::balance_alb:
             return under_a_bridge ? "balance-alb answers ARP with changing addresses, and a bridge "
-                                    "stands on it: guests lose their network"
+                                    "uses the bond: guests lose their network"
                                   : nullptr;
         case BondMode::active_backup:
         case BondMode::lacp:
@@ -60,10 +58,10 @@ void check_lacp(const Link& bond, const std::vector<const Link*>& legs, Findings
     if (told.mode != BondMode::lacp) return;
     if (told.bundle && told.bundle->partner == no_mac)
         found.push_back({bond.name, "no switch has answered its LACP: only one leg is in use",
-                         "switch LACP on for its ports of the switch, or take active-backup"});
+                         "enable LACP on its switch ports, or use active-backup"});
     if (told.rate == LacpRate::slow)
         found.push_back({bond.name,
-                         "lacp_rate is slow: a leg whose switch hangs swallows frames for 90 s",
+                         "lacp_rate is slow: a leg whose switch hangs drops frames for 90 s",
                          fmt::format("`ip link set {} type bond lacp_rate fast`, while it is down",
                                      bond.name)});
     std::vector<std::string> slow;
@@ -88,7 +86,7 @@ void check_legs(const Table& table, const Link& bond, const std::vector<const Li
         if (trouble.empty()) continue;
         found.push_back({bond.name,
                          fmt::format("{}: {}; {}", leg->name, trouble, runs_on(table, bond)),
-                         "mend that leg before the next one goes"});
+                         "fix that leg before another one fails"});
     }
 }
 
@@ -101,7 +99,7 @@ void check_cards(const Link& bond, const std::vector<const Link*>& legs, Finding
     for (std::size_t i = 1; i < legs.size(); ++i) {
         const std::string same = one_card(*legs[i - 1], *legs[i]);
         if (!same.empty())
-            found.push_back({bond.name, same + ": it takes both legs with it when it fails",
+            found.push_back({bond.name, same + ": both legs fail if the card does",
                              "plug one leg into another card"});
     }
 }
@@ -145,7 +143,7 @@ std::string shared(const Table& table, const Link& a, const Link& b) {
     const Mac* partner_a = partner_of(bond_under(table, a));
     const Mac* partner_b = partner_of(bond_under(table, b));
     if (partner_a != nullptr && partner_b != nullptr && *partner_a == *partner_b)
-        return "both end at one switch, or a pair of switches that poses as one (LACP)";
+        return "both end at one switch, or a pair of switches that acts as one (LACP)";
     return {};
 }
 
@@ -166,8 +164,7 @@ void check_shared(const Table& table, std::span<const PathOnLink> paths, Finding
             if (common.empty()) continue;
             found.push_back({fmt::format("{} and {}", paths[i].path, paths[j].path),
                              common + ": they fail together",
-                             "two paths are worth two only over different cards and switches",
-                             true});
+                             "use a separate NIC and switch for each path", true});
         }
     }
 }
@@ -178,10 +175,10 @@ std::vector<Finding> findings_of_bond(const Table& table, const Link& bond) {
     Findings found;
     const std::vector<const Link*> legs = below(table, bond);
     if (const char* why = objection(bond.bond->mode, bears_a_bridge(table, bond)))
-        found.push_back({bond.name, why, "take active-backup, or 802.3ad with LACP on the switch"});
+        found.push_back({bond.name, why, "use active-backup, or 802.3ad with LACP on the switch"});
     if (!is_watched(*bond.bond))
         found.push_back({bond.name,
-                         "it watches no leg (miimon 0): it goes on sending on a dead one",
+                         "link monitoring is off (miimon 0): it keeps sending on a dead leg",
                          fmt::format("`ip link set {} type bond miimon 100`", bond.name)});
     check_legs(table, bond, legs, found);
     check_lacp(bond, legs, found);

@@ -84,7 +84,7 @@ std::string said_of(Fault fault, const Link& link) {
     if (fault == Fault::switched_off)
         return fmt::format("{}: switched off (ip link set {} up)", name, name);
     if (fault == Fault::dormant)
-        return fmt::format("{}: dormant, waits for a sign-on such as 802.1X", name);
+        return fmt::format("{}: dormant, waiting for authentication such as 802.1X", name);
     return fmt::format("{}: no carrier", name);
 }
 
@@ -105,14 +105,14 @@ std::string reason_of(const Cause& cause, const Table& table, const Link& link) 
     std::string reason;
     if (cause.fault == Fault::not_changed_over) {
         const Link& active = *table.link(at.bond->active);
-        reason = fmt::format("{}, and {} sends on it all the same: it watches no leg (miimon 0)",
+        reason = fmt::format("{}, but {} still sends on it: link monitoring is off (miimon 0)",
                              said_of(own_fault(active), active), at.name);
     } else if (at.bond && cause.fault == Fault::no_carrier) {
         reason = said_of_bond(table, at);
     } else {
         reason = said_of(cause.fault, at);
     }
-    if (&at != &link) return fmt::format("{}; {} stands on it", reason, link.name);
+    if (&at != &link) return fmt::format("{}; {} depends on it", reason, link.name);
     const Link* bond = table.link(link.master);
     if (bond != nullptr && bond->bond) return fmt::format("{}, {}", reason, runs_on(table, *bond));
     return reason;
@@ -128,7 +128,7 @@ std::string reason_of(Fault fault, const Link& link, std::string_view text) {
         case Fault::not_changed_over: break;
         case Fault::no_address: return fmt::format("{} is not on {}", text, link.name);
         case Fault::address_tentative:
-            return fmt::format("{} on {} is tentative, the kernel looks for duplicates", text,
+            return fmt::format("{} on {} is tentative, the kernel is checking for duplicates", text,
                                link.name);
         case Fault::address_duplicate:
             return fmt::format("{} on {} is in use by another host on that link", text, link.name);

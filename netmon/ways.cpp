@@ -105,17 +105,18 @@ struct Complaint {
 
 Complaint complaint_about(const Table& table, const Link& own, const Way& way) {
     if (way.by == no_link)
-        return {"there is no route to", "see `ip route`: a network that both share needs none"};
+        return {"there is no route to",
+                "see `ip route`; nodes on the same subnet need no extra route"};
     const Link* const by = table.link(way.by);
     if (by != nullptr && by != &own)
-        return {fmt::format("what the members agree on leaves by {} and not by {}, on the way to",
-                            by->name, own.name),
-                "give each path a network of its own: two interfaces in one network share the "
-                "first one's cable",
+        return {fmt::format("ledger traffic leaves by {} and not by {}, on the way to", by->name,
+                            own.name),
+                "give each path its own subnet: two interfaces in one subnet both send through the "
+                "first",
                 true};
     if (!way.router.empty())
-        return {fmt::format("router {} stands on the way to", way.router),
-                "connect them without it, or know that it takes the path along when it fails"};
+        return {fmt::format("router {} is on the way to", way.router),
+                "connect the nodes directly, or accept that the path fails with the router"};
     return {};
 }
 

@@ -56,7 +56,9 @@ void DutyLine::hear() {
         if (received == Received::nothing_yet) return listen();
         if (received != Received::message) return part("it has gone");
         const auto order = wire::decode_guard_order(message);
-        if (!order) return part("it said what no guard understands: are both of one version?");
+        if (!order)
+            return part(
+                "invalid message: check that inquestd and inquest-guardd have the same version");
         level_ = wire::guard_level_of(message);
         hearers_.order(*order);
     }

@@ -192,7 +192,7 @@ class Round : public std::enable_shared_from_this<Round> {
  private:
     void ask() {
         if (!done_) return;
-        if (sockets_.empty()) return end("its addresses cannot be asked, or are none");
+        if (sockets_.empty()) return end("its probe addresses are invalid or cannot be probed");
         if (times_++ == asked_times) return end("");
         for (std::size_t i = 0; i < sockets_.size(); ++i) {
             const Question& question = *asked_[i];

@@ -16,10 +16,9 @@ Notebook::Notebook(const std::filesystem::path& folder)
     const std::string text{std::istreambuf_iterator<char>(stream), {}};
     const auto notes = parse_notes(text);
     if (!stream || !notes)
-        throw service::Failure(
-            file.string() +
-            ": it is damaged, and says which guests have ended here: reboot this node, or "
-            "remove the file once none of its guarded VMs runs");
+        throw service::Failure(file.string() +
+                               ": this record of stopped VMs is damaged: reboot this node, or "
+                               "remove the file once none of its guarded VMs runs");
     found_ = *notes;
 }
 

@@ -188,7 +188,7 @@ int Deciding::run() {
     io_.run();
     leave_watchdog();
     journal_.notify("STOPPING=1");
-    journal_.say(Level::notice, failed_ ? "inquestd ends" : "inquestd has left");
+    journal_.say(Level::notice, failed_ ? "inquestd ends" : "inquestd stopped");
     return failed_ ? 1 : 0;
 }
 
@@ -350,7 +350,7 @@ void Deciding::reloaded(Reload::Files files) {
     if (leaving_ || silent_) return;
     if (membership_->follows_ledger()) {
         journal_.say(Level::warning,
-                     "not reloaded: this node follows what the cluster has agreed: change it with "
+                     "not reloaded: this node uses the replicated configuration: change it with "
                      "`inquest config push`");
         return;
     }
@@ -359,9 +359,8 @@ void Deciding::reloaded(Reload::Files files) {
     if (files && complaints.empty()) return reconfigure(std::move(*files));
     for (const config::Complaint& complaint : complaints) {
         if (complaint.severity == config::Severity::warning) continue;
-        journal_.say(Level::error,
-                     fmt::format("configuration not followed, nothing has changed: {}",
-                                 to_string(complaint)));
+        journal_.say(Level::error, fmt::format("configuration not applied, nothing has changed: {}",
+                                               to_string(complaint)));
     }
 }
 

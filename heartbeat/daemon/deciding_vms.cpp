@@ -83,7 +83,7 @@ void Deciding::tell_findings(const AgreementRunner& runner, const Clocks& clocks
               .from = std::string(over ? change.kind : "none"),
               .to = std::string(over ? "none" : change.kind),
               .facts = "vm=" + change.vm,
-              .reason = over ? fmt::format("{}: the finding {} has ended", change.vm, change.kind)
+              .reason = over ? fmt::format("{}: the finding {} has cleared", change.vm, change.kind)
                              : change.text},
              clocks);
     }
@@ -110,7 +110,7 @@ void Deciding::tell_storage(const Clocks& clocks) {
               .from = std::string(word(over ? Verdict::degraded : heard)),
               .to = std::string(word(over ? heard : Verdict::degraded)),
               .facts = over ? "storage=answers" : "storage=silent",
-              .reason = over ? "the disks of its guests answer again" : change.trouble},
+              .reason = over ? "VM storage is responding again" : change.trouble},
              clocks);
     }
 }
@@ -188,16 +188,16 @@ wire::LeaseTold Deciding::lease_told() const {
 void Deciding::tell_supervisor() {
     if (supervisor_.leave(silent_ ? std::nullopt : last_will_of(node_, config_, traffic_.keys())))
         return;
-    journal_.say(Level::warning,
-                 "the keeper has not taken what it is to say should inquestd die: it would say "
-                 "what it was told before");
+    journal_.say(
+        Level::warning,
+        "inquest-keeper did not accept an update: it would report stale state if inquestd crashed");
 }
 
 /// The answer comes in pieces: whoever asks does so again until it is whole.
 std::string Deciding::find_domain(const std::string& name) {
     const auto refused = [](std::string why, std::string remedy) {
         return wire::to_text(wire::ErrorReply{
-            {"this node's hypervisor cannot be asked", std::move(why), std::move(remedy)},
+            {"this node's hypervisor is unreachable", std::move(why), std::move(remedy)},
             wire::Exit::failed});
     };
     if (!guarding_->has_guard())
@@ -221,12 +221,11 @@ std::string Deciding::override_veto(const std::string& name, const std::string& 
     if (vm->owner->member != identity_.self) {
         const AgreedMember* owner = state->member(vm->owner->member);
         const std::string node = owner == nullptr ? "another node" : owner->name;
-        return refused(node + " owns it", "give the same command on " + node);
+        return refused(node + " owns it", "run the same command on " + node);
     }
-    journal_.say(Level::warning,
-                 fmt::format("{} has seen that {} runs nowhere else: signs of its life do not keep "
-                             "it from being started here any more",
-                             person, name));
+    journal_.say(Level::warning, fmt::format("{} confirmed that {} runs nowhere else: signs of "
+                                             "activity no longer block its start here",
+                                             person, name));
     guarding_->override_veto(vm->uuid, vm->epoch);
     guarding_->agreed();
     return R"({"overridden":true})";

@@ -74,15 +74,15 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
             return cannot(fmt::format("the network {} is not started", about),
                           fmt::format(fmt::runtime(back_end.remedies.start_network), about));
         case What::no_link:
-            return cannot(fmt::format("this node has no bridge or card {}", about),
+            return cannot(fmt::format("this node has no bridge or interface {}", about),
                           "set it up here under the same name as on the other nodes");
         case What::no_file:
-            return cannot(fmt::format("{} is not there on this node", about),
+            return cannot(fmt::format("{} is missing on this node", about),
                           "mount or install here what the other nodes have");
         case What::own_disk:
             return cannot(
-                fmt::format("{} is on storage of this node alone", about),
-                "mount the shared storage there; until then another disk stands in its place");
+                fmt::format("{} is on this node's local storage", about),
+                "mount the shared storage there; until then the path refers to a different disk");
         case What::no_volume:
             return cannot(
                 fmt::format("{} finds no volume {} on this node", back_end.name, about),
@@ -90,12 +90,12 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
         case What::no_secret:
             return cannot(fmt::format("{} lacks the secret {}, which opens its storage",
                                       back_end.name, about),
-                          fmt::format("define it here and give it its value: {}",
+                          fmt::format("define it here and set its value: {}",
                                       back_end.remedies.define_secret));
         case What::no_machine: return cannot(about, "install the QEMU that the other nodes have");
         case What::no_processor:
-            return cannot(about, fmt::format("give it a processor that all nodes have ({}), or "
-                                             "name the nodes that have it: `--nodes`",
+            return cannot(about, fmt::format("choose a CPU model that all nodes have ({}), or name "
+                                             "the nodes that have it: `--nodes`",
                                              back_end.remedies.choose_processor));
         case What::other_disk:
             return cannot(fmt::format("{} is another disk on this node than the agreed one", about),
@@ -103,21 +103,20 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
                           "guard` again");
         case What::no_medium:
             return {
-                fmt::format("{} would start here with an empty drive: {} is not there", vms, about),
+                fmt::format("{} would start here with an empty drive: {} is missing", vms, about),
                 "put the image on shared storage, or eject it"};
         case What::no_device:
             return cannot(fmt::format("this node has no {}", about),
                           "name the nodes that have it: `inquest vm guard --nodes`");
         case What::host_device:
-            return {
-                fmt::format("{} would take the {} of this node, whatever that is here", vms, about),
-                "name the nodes that have a twin of it: `inquest vm guard --nodes`"};
+            return {fmt::format("{} would use this node's {}, which may be a different device", vms,
+                                about),
+                    "name the nodes that have an identical device: `inquest vm guard --nodes`"};
         case What::own_path:
-            return {
-                fmt::format(
-                    "{}: {} is a folder of this node alone, with other files than on other nodes",
-                    vms, about),
-                "mount shared storage there on each node"};
+            return {fmt::format(
+                        "{}: {} is a local directory, whose files differ from those on other nodes",
+                        vms, about),
+                    "mount shared storage there on each node"};
         case What::no_firmware_state:
             return {fmt::format("{}: this node finds no shared copy of its {} state, which a "
                                 "failover would lose",
@@ -125,22 +124,22 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
                     fmt::format("{}, and run the VM where it ran last",
                                 back_end.remedies.share_firmware_state)};
         case What::starts_itself:
-            return {fmt::format("{}: {} would start it by itself at boot", vms, back_end.name),
+            return {fmt::format("{}: {} would autostart it at boot", vms, back_end.name),
                     fmt::format("{}: the cluster starts it", back_end.remedies.disable_autostart)};
         case What::outlives_shutdown:
-            return harmed(
-                fmt::format("{} has {} start it again whenever it is shut down, so that only "
-                            "cutting its power stops it",
-                            about, back_end.name));
+            return harmed(fmt::format(
+                "{} makes {} restart it after every shutdown, so only a forced power-off stops it",
+                about, back_end.name));
         case What::ends_with_reboot:
-            return harmed(about + " ends it whenever it reboots, which counts as a failure");
+            return harmed(about + " stops it whenever it reboots, which counts as a failure");
         case What::restarts_uncounted:
-            return harmed(fmt::format("{} has {} start it again after a crash, past --max-restarts",
-                                      about, back_end.name));
+            return harmed(
+                fmt::format("{} makes {} restart it after a crash, bypassing --max-restarts", about,
+                            back_end.name));
         case What::stays_crashed:
             return harmed(about +
-                          " keeps a crashed guest to be looked at, but the cluster ends it and "
-                          "starts it anew: coredump-destroy keeps its memory");
+                          " preserves a crashed guest for inspection, but the cluster restarts it: "
+                          "coredump-destroy keeps its memory");
     }
     return {};
 }

@@ -26,7 +26,7 @@ VmFinding of_drift(const ClusterState& state, const GuardedVm& vm) {
     return {"changing", node,
             fmt::format("its disks are changing on {} ({})", node, vm.drift.about),
             is_left ? "bring that node back, or see docs/guides/vms.md for --from-agreed"
-                    : "let the change end; no other node starts the VM until then",
+                    : "wait for the change to finish; no other node starts the VM until then",
             is_left};
 }
 
@@ -39,18 +39,17 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                     "detach the disk from that domain now, then check the file systems on it"};
         case Remark::edited:
             return {"edited", node, fmt::format("it was edited on {}, and starts there next", node),
-                    fmt::format("`inquest vm guard {}` there agrees on the edit now", vm.name),
+                    fmt::format("`inquest vm guard {}` there commits the edit now", vm.name),
                     false};
         case Remark::stray_edit:
-            return {
-                "stray-edit", node,
-                fmt::format("its definition on {} has a change that the cluster has not taken over",
-                            node),
-                fmt::format("edit it where it runs; {2} on {1} drops the change, and `inquest vm "
-                            "guard {0}` there takes it over while the VM is stopped",
-                            vm.name, node,
-                            fmt::format(fmt::runtime(remedies_for(vm).drop_edit), vm.name)),
-                false};
+            return {"stray-edit", node,
+                    fmt::format(
+                        "its definition on {} has a change that the cluster has not adopted", node),
+                    fmt::format("edit it where it runs; {2} on {1} drops the change, and `inquest "
+                                "vm guard {0}` there adopts it while the VM is stopped",
+                                vm.name, node,
+                                fmt::format(fmt::runtime(remedies_for(vm).drop_edit), vm.name)),
+                    false};
         case Remark::not_agreed:
             return {"not-agreed", node,
                     fmt::format("it has changed on {}{}, and the cluster has not agreed on that",
@@ -61,7 +60,8 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
         case Remark::live_only:
             return {"live-only", node,
                     fmt::format("it runs with {}, which its next start lacks", about),
-                    fmt::format("{}, if it is to last", remedies_for(vm).keep_live_change), false};
+                    fmt::format("{}, to make it permanent", remedies_for(vm).keep_live_change),
+                    false};
         case Remark::cached:
             return {"cached", node,
                     fmt::format("{} caches the writes to {}, and may write them after a failover",

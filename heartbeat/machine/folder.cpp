@@ -32,8 +32,8 @@ tl::expected<std::optional<Tie>, std::string> read_tie(const fs::path& state) {
     const auto tie = parse_tie(*text);
     if (!tie)
         return tl::unexpected(
-            fmt::format("{}: {}: if this folder has always been this machine's, "
-                        "say so: `inquest confirm-machine`",
+            fmt::format("{}: {}: if this directory has always belonged to this machine, run "
+                        "`inquest confirm-machine`",
                         tie_file(state).string(), tie.error()));
     return *tie;
 }
@@ -51,9 +51,9 @@ tl::expected<std::optional<Tie>, std::string> tie_to(const fs::path& state, cons
     auto noted = read_tie(state);
     if (noted && *noted && !is_same_machine((*noted)->marks, found))
         return tl::unexpected(
-            fmt::format("{} belongs to another machine ({}): a copy of a node takes no part. If "
-                        "this is a copy: `inquest reset-node`, then have it invited. If it is the "
-                        "same node with another mainboard: `inquest confirm-machine`",
+            fmt::format("{} belongs to another machine ({}): a copy of a node cannot join. If this "
+                        "is a copy: `inquest reset-node`, then invite it. If it is the same node "
+                        "with another mainboard: `inquest confirm-machine`",
                         state.string(), difference((*noted)->marks, found)));
     return noted;
 }

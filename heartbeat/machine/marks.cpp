@@ -39,7 +39,7 @@ tl::expected<MachineId, std::string> parse_id(std::string_view value) {
     const auto [end, error] =
         std::from_chars(value.data(), value.data() + value.size(), id.value, 16);
     if (error != std::errc{} || end != value.data() + value.size() || id == MachineId{})
-        return tl::unexpected(fmt::format("`{}` is no number of a machine", value));
+        return tl::unexpected(fmt::format("`{}` is not a machine ID", value));
     return id;
 }
 
@@ -103,7 +103,8 @@ tl::expected<Tie, std::string> parse_tie(std::string_view text) {
         } else if (key == "installation") {
             tie.marks.installation = value;
         } else {
-            return tl::unexpected(fmt::format("line {}: `{}` is no mark", number, key));
+            return tl::unexpected(
+                fmt::format("line {}: `{}` is not a hardware identifier", number, key));
         }
     }
     if (tie.id == MachineId{}) return tl::unexpected<std::string>("it lacks `id`");

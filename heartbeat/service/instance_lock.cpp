@@ -29,7 +29,7 @@ InstanceLock::InstanceLock(const std::filesystem::path& file, std::string_view p
     std::filesystem::create_directories(file.parent_path(), error);
     fd_ = Descriptor(::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
     if (!fd_.is_open()) {
-        throw Failure(fmt::format("{}: {}: make the folder writable for {}", file.string(),
+        throw Failure(fmt::format("{}: {}: make the directory writable for {}", file.string(),
                                   std::strerror(errno), program));
     }
     if (::flock(fd_.get(), LOCK_EX | LOCK_NB) != 0) {

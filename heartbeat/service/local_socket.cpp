@@ -44,7 +44,7 @@ Descriptor listening_socket(const std::filesystem::path& path, std::string_view 
     const int error = errno;
     ::umask(before);
     if (!listens) {
-        throw Failure(fmt::format("{}: {}: make the folder writable for {}", path.string(),
+        throw Failure(fmt::format("{}: {}: make the directory writable for {}", path.string(),
                                   std::strerror(error), program));
     }
     return fd;

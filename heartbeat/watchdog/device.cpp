@@ -53,15 +53,15 @@ std::string ipmi_action() {
 
 /// The unit's capabilities do not let inquestd see which process has the device.
 constexpr const char* busy_remedy =
-    "another program has it: if that is systemd, set RuntimeWatchdogSec=0; else stop it, or be a "
-    "client of watchdog-mux";
+    "another program has it: if that is systemd, set RuntimeWatchdogSec=0; otherwise stop it, or "
+    "use watchdog-mux";
 
 /// What cannot be set as it is wanted is switched off again: it would reset too late.
 tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& order) {
     struct stat file {};
     if (::stat(order.path.c_str(), &file) == 0 && !S_ISCHR(file.st_mode))
         return tl::unexpected(fmt::format(
-            "{}: is no device: name a watchdog in [watchdog] of node.toml", order.path));
+            "{}: is not a device: name a watchdog in [watchdog] of node.toml", order.path));
     Descriptor fd(::open(order.path.c_str(), O_WRONLY | O_CLOEXEC));
     if (!fd.is_open()) {
         return device_failure(order.path, "cannot be opened",
@@ -72,7 +72,7 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
     }
     watchdog_info info{};
     if (::ioctl(fd.get(), WDIOC_GETSUPPORT, &info) != 0)
-        return device_failure(order.path, "does not say what it is",
+        return device_failure(order.path, "does not identify itself",
                               "name a watchdog in [watchdog] of node.toml");
     const auto* name = reinterpret_cast<const char*>(info.identity);
     const std::string identity(name, ::strnlen(name, sizeof info.identity));
@@ -87,7 +87,7 @@ tl::expected<WatchdogDevice, std::string> open_device(const wire::OpenWatchdog& 
     static_cast<void>(::ioctl(fd.get(), WDIOC_SETTIMEOUT, &seconds));
     int read_back = 0;
     if (::ioctl(fd.get(), WDIOC_GETTIMEOUT, &read_back) != 0 || read_back <= 0) {
-        auto failure = device_failure(order.path, "does not say its timeout",
+        auto failure = device_failure(order.path, "does not report its timeout",
                                       "name another device in [watchdog] of node.toml");
         disarm(fd.get());
         return failure;
@@ -121,7 +121,7 @@ tl::expected<WatchdogDevice, std::string> open_mux(const wire::OpenWatchdog& ord
         return device_failure(order.path, "watchdog-mux does not answer",
                               "start watchdog-mux.service");
     if (!feed_watchdog(fd.get()))
-        return device_failure(order.path, "watchdog-mux takes nothing",
+        return device_failure(order.path, "watchdog-mux accepts no data",
                               "restart watchdog-mux.service");
     return WatchdogDevice{std::move(fd),
                           news(order, WatchdogKind::shared, order.timeout, "watchdog-mux")};

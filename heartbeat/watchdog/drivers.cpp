@@ -17,7 +17,7 @@ std::string why_unfit(std::string_view identity, std::uint32_t options,
                ": load the module with action=reset";
     }
     if ((options & WDIOF_ALARMONLY) != 0)
-        return "it only alarms, and resets nothing: name another device";
+        return "it only raises an alarm and cannot reset the machine: name another device";
     if ((options & WDIOF_MAGICCLOSE) == 0)
         return "it stops when its holder dies (no magic close): name another device";
     return "";

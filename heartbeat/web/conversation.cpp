@@ -21,9 +21,9 @@ namespace asio = boost::asio;
 constexpr std::size_t message_bytes_max = 16 * 1024 * 1024;
 
 tl::unexpected<wire::ErrorReply> no_answer(const char* why) {
-    return tl::unexpected(wire::ErrorReply{
-        {"inquestd does not answer", why, "see what it says: journalctl -u inquestd"},
-        wire::Exit::failed});
+    return tl::unexpected(
+        wire::ErrorReply{{"inquestd does not answer", why, "check its log: journalctl -u inquestd"},
+                         wire::Exit::failed});
 }
 
 /// Lives as long as it waits for something.

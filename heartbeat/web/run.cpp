@@ -26,7 +26,7 @@ std::optional<config::HttpEndpoint> endpoint_of(const std::filesystem::path& etc
     if (config) return config->http;
     for (const config::Complaint& complaint : config.error())
         std::fprintf(stderr, "%s: %s\n", program, to_string(complaint).c_str());
-    throw service::Failure("the configuration cannot be read: `inquest config check` says more");
+    throw service::Failure("the configuration cannot be read: run `inquest config check`");
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ class Session : public std::enable_shared_from_this<Session> {
         const auto& request = parser_->get();
         const bool is_head = request.method() == http::verb::head;
         if (request.method() != http::verb::get && !is_head)
-            return write({405, "text/plain", "everything here is only to be looked at\n"});
+            return write({405, "text/plain", "this server is read-only\n"});
         const std::string_view target(request.target().data(), request.target().size());
         if (target == "/api/live" && !is_head)
             return live_.join(std::move(stream_), std::move(place_));
@@ -72,7 +72,7 @@ class Session : public std::enable_shared_from_this<Session> {
                              error == http::error::buffer_overflow;
         parser_.emplace();  // nothing of it is believed, nor that the connection may stay
         is_last_ = true;
-        write({is_long ? 431U : 400U, "text/plain", "this is no request that is answered here\n"});
+        write({is_long ? 431U : 400U, "text/plain", "unsupported request\n"});
     }
 
     void write(Response response) {

@@ -38,7 +38,7 @@ Response refused(const wire::ErrorReply& refusal) {
 }
 
 Response not_found() {
-    return refused({{"nothing is here", "no page, document or node has this address",
+    return refused({{"not found", "no page, document or node has this address",
                      "begin at /, or see docs/guides/monitoring.md"},
                     wire::Exit::usage});
 }
@@ -116,8 +116,8 @@ void Site::metrics(const Reply& reply) {
             reply({200, "text/plain; version=0.0.4; charset=utf-8",
                    prometheus::TextSerializer().Serialize(all)});
         } catch (const nlohmann::json::exception& error) {
-            reply(refused({{"inquestd is not understood", error.what(),
-                            "run inquestd and inquest-webd of one version"},
+            reply(refused({{"invalid reply from inquestd", error.what(),
+                            "run the same version of inquestd and inquest-webd"},
                            wire::Exit::failed}));
         }
     });
@@ -137,13 +137,13 @@ void Site::past(std::string_view query, Response (*draw)(const std::vector<std::
         return reply({400, "application/json",
                       wire::to_text(
                           wire::ErrorReply{{"request refused", "`since` is not a number of seconds",
-                                            "ask as in ?since=86400"},
+                                            "use the form ?since=86400"},
                                            wire::Exit::usage})});
     }
     if (readers_ >= readers_max)
-        return reply(refused(
-            {{"events cannot be read now", "others are reading them", "ask again in a moment"},
-             wire::Exit::failed}));
+        return reply(refused({{"events cannot be read now", "other clients are reading them",
+                               "try again in a moment"},
+                              wire::Exit::failed}));
     ++readers_;
     const auto events = std::make_shared<std::deque<std::string>>();
     const Duration back = std::min<Duration>(since->value_or(since_default), wire::since_max);

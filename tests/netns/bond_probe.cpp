@@ -142,12 +142,11 @@ TEST_CASE("a bond that watches nothing sends into a dead cable, and the path is 
     seen.until([&] { return seen.word().starts_with("bond0 runs on"); });
     const std::string active = seen.word().substr(seen.word().size() - 4);
     REQUIRE(seen.said().size() == 1);
-    CHECK(seen.said()[0].starts_with("it watches no leg"));
+    CHECK(seen.said()[0].starts_with("link monitoring is off"));
     lab.cable(active, "down");
     seen.until([&] { return !seen.of_path.empty() && !seen.of_path.back().good; });
     CHECK(seen.of_path.back().reason ==
-          active +
-              ": no carrier, and bond0 sends on it all the same: it watches no leg (miimon 0)");
+          active + ": no carrier, but bond0 still sends on it: link monitoring is off (miimon 0)");
 }
 
 TEST_CASE("LACP with a partner: both legs in use, and whoever is slow is named") {
@@ -175,7 +174,7 @@ TEST_CASE("LACP without a partner") {
     lab.cable("eth0", "up");
     lab.cable("eth1", "up");
     Watched seen;
-    const std::string mute = ":its switch says nothing of LACP";
+    const std::string mute = ":its switch sends no LACP packets";
     seen.until([&] {
         const std::string legs = seen.legs();
         return std::count(legs.begin(), legs.end(), ':') == 2 && legs.ends_with(mute);

@@ -511,7 +511,7 @@ TEST_CASE("netmon knows an IPv6 address that cannot be used yet") {
 
     run("ip address add 2001:db8::7/64 dev eth0");
     CHECK(wait_for(*watch, PathId(0), false).reason ==
-          "2001:db8::7 on eth0 is tentative, the kernel looks for duplicates");
+          "2001:db8::7 on eth0 is tentative, the kernel is checking for duplicates");
     CHECK(wait_for(*watch, PathId(0), true).reopen);
     CHECK(opened(lab.n1, "2001:db8::7").is_open());
 }
@@ -619,7 +619,7 @@ TEST_CASE("a path goes blind with the cable below it, whatever stands between") 
     lab.n2.enter();
     run("ip link set eth0 down");
     CHECK(wait_for(*watch, PathId(0), false).reason ==
-          fmt::format("eth0: no carrier; {} stands on it", interface));
+          fmt::format("eth0: no carrier; {} depends on it", interface));
     run("ip link set eth0 up");
     CHECK_FALSE(wait_for(*watch, PathId(0), true).reopen);
 }

@@ -86,7 +86,7 @@ def test_node_that_was_away_meets_who_came_meanwhile(lab: Lab) -> None:
     lab.kill("n3")
     token = lab.must("n1", "inquest", "invite", "n4", *lab.record().plan.placed("n4")).out
     joined = lab.run("n4", "inquest", "join", "-", "--timeout", "10s", text=token)
-    expect("no beats from n3" in joined.err, f"n4 misses n3 alone: {joined.err!r}")
+    expect("no heartbeats from n3" in joined.err, f"n4 misses n3 alone: {joined.err!r}")
     eventually(lambda: voters(lab, "n4") == ["n1", "n2", "n3", "n4"], "n4 has its vote")
     removed = lab.run("n4", "inquest", "remove", "n1", "--timeout", "5s")
     expect("the new key" in removed.err, f"the key alone waits for n3: {removed.err!r}")
@@ -96,7 +96,7 @@ def test_node_that_was_away_meets_who_came_meanwhile(lab: Lab) -> None:
     lab.start("n3")
     expect(coordinator(lab, ["n3", "n4"]) in ("n3", "n4"), "one of the two leads")
     eventually(lambda: names(lab, "n3") == three, "n3 learns of n4")
-    expect("is not known here" in lab.log("n3"), "n3 says that it let its bus reach n4")
+    expect("is unknown here" in lab.log("n3"), "n3 says that it let its bus reach n4")
     lab.must("n3", "inquest", "maintenance", "on", "n2")
 
 
@@ -130,7 +130,7 @@ def test_narrow_paths_let_a_node_join_and_are_told(lab: Lab) -> None:
     token = lab.must("n1", "inquest", "invite", "n2", *plan.placed("n2")).out
     joined = lab.run("n2", "inquest", "join", "-", "--timeout", "8s", text=token)
     expect(joined.code == 3, f"a member, with something to mend: {joined.code}, {joined.err!r}")
-    expect("look at the MTU" in joined.out, f"join tells what does not fit: {joined.out!r}")
+    expect("check the MTU" in joined.out, f"join tells what does not fit: {joined.out!r}")
     await_all(lab, "alive")
     found = lab.run("n2", "inquest", "doctor")
     expect("only short messages fit" in found.out, f"so does the doctor: {found.out!r}")

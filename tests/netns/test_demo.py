@@ -23,7 +23,7 @@ def test_every_step_holds_and_fits_a_screen(lab: Lab) -> None:
         finally:
             child.terminate()
     expect(child.returncode == 0, f"every step is as expected: {shown[-3000:]}")
-    expect("look at the MTU" not in shown, "a sound join does not blame the MTU")
+    expect("check the MTU" not in shown, "a sound join does not blame the MTU")
     for step in re.split(r"\n\n(?=.*\n-+\n)", shown):
         rows = sum(max(1, -(-len(line) // COLUMNS)) for line in step.splitlines())
         expect(rows <= ROWS, f"{rows} rows are more than a screen:\n{step}")

@@ -113,9 +113,9 @@ def test_only_a_status_of_off_is_a_proof(lab: Lab) -> None:
         (SOUND, "off", 20, "off", "status said off"),
         (LATE, "off", 30, "off", "status said off"),
         (LIAR, "off", 2, "failed", "status says on"),
-        (HANGS, "off", 1, "failed", "no answer in its time"),
+        (HANGS, "off", 1, "failed", "timed out, killed"),
         (BREEDS_WELL, "off", 20, "off", "status said off"),
-        (BREEDS_AND_HANGS, "off", 1, "failed", "no answer in its time"),
+        (BREEDS_AND_HANGS, "off", 1, "failed", "timed out, killed"),
         (BABBLES, "off", 2, "failed", "exit code 7"),
         (DIES, "off", 2, "failed", "signal 11"),
         (REFUSES, "off", 20, "failed", "exit code 1: ERROR: Unable to connect"),
@@ -125,7 +125,7 @@ def test_only_a_status_of_off_is_a_proof(lab: Lab) -> None:
         (OFF_ALREADY, "off first", 20, "off", "before anything was switched"),
         (SOUND, "probe", 20, "ready", "says on"),
         (OFF_ALREADY, "probe", 20, "ready", "says off"),
-        (HANGS, "probe", 1, "failed", "no answer in its time"),
+        (HANGS, "probe", 1, "failed", "timed out, killed"),
         (CRASHES, "probe", 20, "failed", "did not say off"),
         (DIES, "probe", 20, "failed", "signal 11"),
     ]
@@ -168,9 +168,9 @@ def test_what_cannot_be_run(lab: Lab) -> None:
             ("fence_open", "chmod go-w"),
             ("fence_dull", "chmod +x"),
             ("fence_text", "cannot be started"),
-            ("../bin/sh", "name of no agent"),
-            ("fence_../x", "name of no agent"),
-            ("sh", "name of no agent"),
+            ("../bin/sh", "not an agent name"),
+            ("fence_../x", "not an agent name"),
+            ("sh", "not an agent name"),
         ]:
             says(order(line, "off", agent), "failed", why)
         expect(not fenced.started(), "none of them ran")
@@ -256,14 +256,14 @@ def test_a_secrets_file_that_others_could_read_is_refused(lab: Lab) -> None:
             ("open", "chmod go-rwx"),
             ("foreign", "chown root"),
             ("link", "it is a link"),
-            ("folder", "no regular file"),
-            ("pipe", "no regular file"),
+            ("folder", "not a regular file"),
+            ("pipe", "not a regular file"),
             ("long", "more than"),
             ("word", "line 1"),
             ("ours", "leave it out"),
-            ("missing", "write it there"),
+            ("missing", "create it with"),
             ("../fence/sound", "without `/`"),
-            (".hidden", "no file"),
+            (".hidden", "not a file name"),
         ]:
             answer = order(line, "off", "fence_sound", secrets=name)
             says(answer, "failed", why)
@@ -296,15 +296,15 @@ def test_a_power_off_waits_for_nothing_but_another(lab: Lab) -> None:
         probe = line.send("probe", **call("fence_waits"))
         line.answer(probe, "begun")
         first = line.send("off", look_first=False, **call("fence_waits"))
-        says(line.answer(probe), "failed", "made way")
+        says(line.answer(probe), "failed", "preempted")
         line.answer(first, "begun")
         eventually(lambda: fenced.noted("begins"), "the first one switches")
         second = line.send("off", look_first=True, **call("fence_waits", plug="2"))
         asked = line.send("probe", **call("fence_waits", timeout=1))
-        says(line.answer(asked), "failed", "other orders")
+        says(line.answer(asked), "failed", "earlier orders")
         third = line.send("off", look_first=True, **call("fence_waits"))
         line.send("give-up", id=third)
-        says(line.answer(third), "failed", "given up")
+        says(line.answer(third), "failed", "cancelled")
         expect(len(fenced.noted("begins")) == 1, "one at a time")
         (fenced.notes / "go").touch()
         says(line.answer(first), "off")
@@ -328,7 +328,7 @@ def test_what_was_taken_back_while_it_slept_is_not_begun(lab: Lab) -> None:
         gone.send("off", look_first=False, **call("fence_sound"))
         gone.close()
         fenced.process.send_signal(signal.SIGCONT)
-        says(line.answer(taken_back), "failed", "before it was begun")
+        says(line.answer(taken_back), "failed", "before it started")
         says(order(line, "probe", "fence_sound"), "ready")
         expect(not fenced.noted("off"), "nothing was switched off")
         says(order(line, "off", "fence_sound"), "off")
@@ -345,7 +345,7 @@ def test_many_devices_at_once(lab: Lab) -> None:
         eventually(lambda: len(fenced.started()) == 16, "sixteen run")
         off = line.send("off", look_first=False, **call("fence_waits", name="one-more"))
         line.answer(off, "begun")
-        says(line.answer(probes[15]), "failed", "made way")
+        says(line.answer(probes[15]), "failed", "preempted")
         expect(len(fenced.children()) <= 16, "no more than sixteen at once")
         (fenced.notes / "go").touch()
         says(line.answer(off), "off")
@@ -367,14 +367,14 @@ def test_whose_client_has_gone(lab: Lab) -> None:
         eventually(lambda: len(fenced.started()) == 2, "both run")
         line.close()
         hangs = fenced.started()[1]
-        eventually(lambda: "nobody waits" in fenced.log(), "the question is given up")
+        eventually(lambda: "no longer waits" in fenced.log(), "the question is given up")
         next_line = fenced.line()
         off = next_line.send("off", look_first=True, **call("fence_waits"))
         (fenced.notes / "go").touch()
         says(next_line.answer(off), "off", "before anything was switched")
         expect(fenced.noted("ends"), "the power-off went on to its end")
         expect(not lives(hangs, str(fenced.folder)), "the question did not")
-        expect("asks=off" in fenced.log().split("nobody waits")[1], "and was told to people")
+        expect("asks=off" in fenced.log().split("no longer waits")[1], "and was told to people")
 
 
 @needs(**ALONE)
@@ -491,7 +491,7 @@ def test_a_rehearsal_goes_as_far_as_it_may(lab: Lab) -> None:
         answer = order(line, "rehearse", "fence_told", secrets="told", plug="4", adress="x")
         says(answer, "failed", "`adress`")
         answer = order(line, "rehearse", "fence_told", secrets="none", plug="4", ip="x")
-        says(answer, "failed", "write it there")
+        says(answer, "failed", "create it with")
         expect([step["outcome"] for step in answer["steps"]] == ["good", "bad"], f"{answer}")
 
 
@@ -518,7 +518,7 @@ def test_the_check_knows_the_agents_of_the_house(lab: Lab) -> None:
             "fence_ipmilan", "", ip="192.0.2.9", usrname="x", password="y", method="cycle"
         )
         code, said = fenced.check([checked(wrong)], agents=house)
-        for word in ("`usrname`", "say `username`", "in the open", "nothing to prove"):
+        for word in ("`usrname`", "say `username`", "is exposed", "cannot confirm fencing"):
             expect(code == 1 and word in said, f"{word}: {said}")
         code, said = fenced.check([{"device": 1}], agents=house)
         expect(code == 2, f"no list of devices: {said}")

@@ -318,7 +318,7 @@ def test_fence_without_inquest_fenced_fails_at_once_and_says_so(lab: Lab) -> Non
             )
         lab.kill("n3")
         eventually(
-            lambda: any("inquest-fenced does not listen" in said for said in agreed(lab, "n1")),
+            lambda: any("inquest-fenced is not listening" in said for said in agreed(lab, "n1")),
             "that it does not run is why it failed",
         )
         expect(switched_off(machines) == [], "nobody was asked")

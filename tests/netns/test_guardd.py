@@ -290,7 +290,7 @@ def test_libvirt_that_refuses_the_guard(lab: Lab) -> None:
         settings.write_text(before.replace('auth_unix_rw = "none"', 'auth_unix_rw = "sasl"'))
         hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGKILL)
         power.launch(lab.record(), "n1", "libvirtd --listen", "/var/log/libvirtd.out")
-        refused = "libvirt refuses the guard: it wants a login: set auth_unix_rw"
+        refused = "libvirt refuses the guard: it requires a login: set auth_unix_rw"
         await_trouble(inquestd, refused)
         stays(lab, 5, lambda: inquestd.presence.guests != "unknown", "what runs is not known")
         expect(inquestd.state("vm1") == "running", "and nobody is lost for it")
@@ -299,7 +299,7 @@ def test_libvirt_that_refuses_the_guard(lab: Lab) -> None:
         settings.write_text(before)
         hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGKILL)
         with hanging_up(inquestd.run.parent / "libvirt/libvirt-sock") as calls:
-            await_trouble(inquestd, "libvirt is not reached: ")
+            await_trouble(inquestd, "libvirt is unreachable: ")
             already = len(calls)
             time.sleep(5)
             expect(0 < len(calls) - already <= 10, f"once a second, not {len(calls) - already}")

@@ -93,7 +93,7 @@ def test_a_crash_is_no_loss(lab: Lab) -> None:
             expect(not missed, f"{observer} never missed {node}: {told}")
             knew += sum(why.startswith("daemon-restart") for _, why in told)
         expect(status(lab, node)["incarnation"] == incarnations[node], f"{node} has not booted")
-        expect("its keeper beats meanwhile" in said(lab, node), f"and the log of {node} has it")
+        expect("keeper sends heartbeats" in said(lab, node), f"and the log of {node} has it")
     # Whoever found it degraded already, for a late beat, tells no other reason.
     expect(knew > 0, "others knew why it was degraded")
     nobody_condemned(lab)
@@ -113,7 +113,7 @@ def test_a_second_crash_is_not_excused(lab: Lab) -> None:
         expect(excused <= 1, f"a keeper was heard once: {by}")
     missed = {"suspect", "lost"} & {word for by in told for word, _ in by}
     expect(missed, f"silence is silence then: {told}")
-    expect("nobody speaks for it meanwhile" in said(lab, "n3"), "the log of n3 says so")
+    expect("no heartbeats are sent meanwhile" in said(lab, "n3"), "the log of n3 says so")
     nobody_condemned(lab)
 
 

@@ -67,7 +67,7 @@ def test_full_disk_costs_a_vote_and_no_beat(lab: Lab) -> None:
         any(e["event"] == "space" and e["to"] == "low" for e in events(lab, victim)),
         "and its events",
     )
-    refused(lab.run(victim, "inquest", "disarm", "--timeout", "1s"), "room on this node's disk")
+    refused(lab.run(victim, "inquest", "disarm", "--timeout", "1s"), "free space on this node's disk")
 
     eventually(
         lambda: coordinator(lab, others) in others, f"{victim} leads no more; another one does"

@@ -43,7 +43,7 @@ def test_the_cable_below_is_named(lab: Lab) -> None:
     expect(all("received_dropped" in link for link in links), f"with their counters: {links}")
 
     lab.cut_switch("sw-b")
-    reason = "cable: no carrier; eth1 stands on it"
+    reason = "cable: no carrier; eth1 depends on it"
     eventually(
         lambda: local_half(lab, "n1", "lan-b")["reason"] == reason,
         f"the reason is {reason!r}",

@@ -129,7 +129,7 @@ def test_a_node_knows_what_is_guarded_and_what_it_lacks_for_it(lab: Lab) -> None
         eventually(lambda n=node: fitness(lab, n) == fit, f"{node} could run it")
     disk = f"{hypervisor.DISKS_INSIDE}/vm1"
     lab.must("n1", "mv", disk, f"{disk}.away")
-    missing = f"warning: vm1 cannot run here: {disk} is not there on this node"
+    missing = f"warning: vm1 cannot run here: {disk} is missing on this node"
     eventually(
         lambda: fitness(lab, "n1") == [missing], "n1 lacks a disk", seen=lambda: fitness(lab, "n1")
     )

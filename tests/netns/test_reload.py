@@ -150,7 +150,7 @@ def test_broken_files_change_nothing(lab: Lab) -> None:
     plan = lab.record().plan
     good = plan.cluster_toml()
     keys = plan.cluster_keys()
-    refusal = "configuration not followed, nothing has changed: "
+    refusal = "configuration not applied, nothing has changed: "
     renamed = good.replace("lan-a", "lan-x")
     interfaces = plan.node_toml("n1")
     trials = (

@@ -35,7 +35,7 @@ def test_who_does_not_decide_any_more_is_reset(rack: Rack) -> None:
     """Its daemon may die, for the next one comes in time; but it must not hang."""
     first = boot(rack, "n3")
     rack.must("n3", "pkill", "-KILL", "-n", "-x", "inquestd")
-    eventually(lambda: "its keeper beats meanwhile" in rack.log("n3"), "its keeper has seen it")
+    eventually(lambda: "keeper sends heartbeats" in rack.log("n3"), "its keeper has seen it")
     eventually(lambda: daemons.is_answering(rack, "n3"), "n3 has a daemon again")
     eventually(lambda: status(rack, "n3")["watchdog"]["open"], "which feeds")
     stays(rack, UNFED, lambda: boot(rack, "n3") != first, "n3 has not booted")

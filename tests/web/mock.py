@@ -76,7 +76,7 @@ class Mock(BaseHTTPRequestHandler):
         asked = name.removeprefix("explain/")
         found = told.explain(world, asked, now) if name != asked else None
         error = {"error": {"what": f"no node `{asked}`", "why": "it is not in cluster.toml",
-                           "remedy": "say one of: " + ", ".join(world.members)}}
+                           "remedy": "use one of: " + ", ".join(world.members)}}
         self.json(200 if found else 404, found or error)
 
     def live(self) -> None:

@@ -53,7 +53,7 @@ std::optional<Collision> collision(const Claims& claims, std::string_view uuid,
 /// "the guarded VM web writes to the same disk (dev /dev/vg/web)"
 std::string to_text(const Collision& collision);
 inline constexpr const char* collision_remedy =
-    "give each its own; a disk that several may write to is marked <shareable/> in both";
+    "give each VM its own disk, or mark the disk <shareable/> in both";
 
 std::string to_text(const Claims& claims);
 /// Skips the lines that are no claims.

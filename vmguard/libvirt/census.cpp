@@ -132,7 +132,7 @@ Listing Census::take(const Connection& connection) {
               [](const ListedVm& a, const ListedVm& b) { return a.uuid < b.uuid; });
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
-        listing.trouble = "libvirt has gone while it was asked";
+        listing.trouble = "libvirt disconnected during the query";
     return listing;
 }
 

@@ -174,7 +174,7 @@ void LibvirtHypervisor::carry_out(const Order& order) {
         const bool is_late =
             order.deed == Deed::start && read_clocks().now >= after(ordered, start_worth);
         if (is_late)
-            outcome.trouble = "libvirt was silent for too long";
+            outcome.trouble = "libvirt timed out";
         else if (connection && order.deed == Deed::start)
             outcome = libvirt_start(connection, order, settings.state);
         else if (connection)

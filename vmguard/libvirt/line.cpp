@@ -31,13 +31,13 @@ std::string why_not_connected() {
         case VIR_ERR_AUTH_FAILED:
         case VIR_ERR_AUTH_UNAVAILABLE:
         case VIR_ERR_AUTH_CANCELLED:
-            return "libvirt refuses the guard: it wants a login: set auth_unix_rw = \"none\" in "
+            return "libvirt refuses the guard: it requires a login: set auth_unix_rw = \"none\" in "
                    "libvirtd.conf or virtqemud.conf";
         default: break;
     }
     // What went wrong with the socket stands behind its name.
     const std::size_t last = said.rfind(": ");
-    return fmt::format("libvirt is not reached: {}: see `systemctl status libvirtd virtqemud`",
+    return fmt::format("libvirt is unreachable: {}: see `systemctl status libvirtd virtqemud`",
                        last == std::string::npos ? said : said.substr(last + 2));
 }
 
@@ -140,7 +140,7 @@ std::string definition_of(virDomainPtr domain) {
 
 std::string libvirt_trouble() {
     const char* const said = virGetLastErrorMessage();
-    return cause_in(said == nullptr ? "libvirt does not say why" : said, vm_failure_why_bytes_max);
+    return cause_in(said == nullptr ? "libvirt gives no reason" : said, vm_failure_why_bytes_max);
 }
 
 }  // namespace inquest::vmguard

@@ -24,7 +24,7 @@ tl::unexpected<wire::ErrorReply> trouble(const std::filesystem::path& path, int 
     const bool denied = error == EACCES || error == EPERM;
     const bool absent = error == ENOENT || error == ECONNREFUSED;
     return tl::unexpected(wire::ErrorReply{
-        {path.string(), absent ? "inquest-fenced does not listen there" : std::strerror(error),
+        {path.string(), absent ? "inquest-fenced is not listening there" : std::strerror(error),
          denied ? "run it as root" : "systemctl start inquest-fenced; then again"},
         denied ? wire::Exit::not_permitted : wire::Exit::failed});
 }

@@ -50,25 +50,24 @@ HostSigns host_signs() {
 Json host_checks(const HostSigns& signs) {
     Json checks = Json::array();
     checks.push_back(signs.clock_is_kept
-                         ? check("clock", "kept by a time service")
-                         : check("clock", "no time service keeps it",
+                         ? check("clock", "synchronized by a time service")
+                         : check("clock", "no time service synchronizes it",
                                  "install chrony, or the events of several nodes cannot be put in "
                                  "order; leases and verdicts do not depend on it"));
     if (const auto waited = last_minute(signs.processor_pressure)) {
         const std::string what =
             fmt::format("programs waited for one in {:.0f} % of the last minute", *waited);
-        checks.push_back(*waited < processor_tolerated
-                             ? check("processors", what)
-                             : check("processors", what,
-                                     "move guests away, or give the host processors of its own"));
+        checks.push_back(
+            *waited < processor_tolerated
+                ? check("processors", what)
+                : check("processors", what, "move VMs away, or reserve CPUs for the host"));
     }
     if (const auto taken = last_minute(signs.interrupt_pressure);
         taken && *taken >= interrupt_tolerated)
-        checks.push_back(
-            check("interrupts",
-                  fmt::format("they took {:.0f} % of the last minute from programs", *taken),
-                  "spread them over the processors (irqbalance), and see which card "
-                  "they come from: /proc/interrupts"));
+        checks.push_back(check(
+            "interrupts",
+            fmt::format("they took {:.0f} % of the last minute from programs", *taken),
+            "spread them over the CPUs (irqbalance), and find their source in /proc/interrupts"));
     return checks;
 }
 

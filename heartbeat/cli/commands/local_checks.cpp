@@ -44,10 +44,10 @@ Complaints placement_complaints(const config::HostConfig& config) {
 Complaints notify_complaints(const config::HostConfig& config) {
     const auto fault = config.notify.empty() ? std::nullopt : config::program_fault(config.notify);
     if (!fault) return {};
-    return {{Severity::error, "node.toml", 0, "alerts.notify",
-             config.notify + ": " + fault->what + ", so nobody would be told of an alert",
-             fault->remedy.empty() ? "name a program that is there, or remove [alerts]"
-                                   : fault->remedy}};
+    return {
+        {Severity::error, "node.toml", 0, "alerts.notify",
+         config.notify + ": " + fault->what + ", so alerts would not be delivered",
+         fault->remedy.empty() ? "name an existing program, or remove [alerts]" : fault->remedy}};
 }
 
 std::string counted(std::size_t count, const std::string& what) {
@@ -96,7 +96,7 @@ std::string findings_text(const Screen& screen, const std::filesystem::path& etc
                           const Findings& findings) {
     std::string text =
         listed(screen, findings, Severity::error,
-               "Errors (inquestd does not start, or could not fence or call anybody):") +
+               "Errors (inquestd does not start, or could not fence or send alerts):") +
         listed(screen, findings, Severity::warning, "Warnings (inquestd starts):");
     if (findings.summary.empty()) return text;
     text += text.empty() ? "" : "\n";

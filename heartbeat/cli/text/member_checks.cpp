@@ -72,7 +72,7 @@ std::optional<std::string> bus_trouble(const Json& ledger, const std::string& pe
         if (flag_of(link, "up") && fits == unmeasured_bytes)
             return peer + " (the MTU is not measured yet)";
         if (flag_of(link, "up") && fits > 0)
-            return peer + " (" + std::to_string(fits) + " bytes fit: look at the MTU)";
+            return peer + " (" + std::to_string(fits) + " bytes fit: check the MTU)";
     }
     return peer;
 }
@@ -106,13 +106,13 @@ void add_path(const Json& ledger, const Json& status, const std::string& path, C
         if (!names.empty())
             what += (what.empty() ? "" : "; ") + std::string(trouble) + listed(names);
     };
-    tell(count.unheard, "no beats from ");
-    tell(count.deaf, "no beats arrive at ");
+    tell(count.unheard, "no heartbeats from ");
+    tell(count.deaf, "no heartbeats arrive at ");
     tell(count.no_bus, "no full-size messages with ");
     const bool works = what.empty();
     if (works)
-        what = std::string(count.beats_alone ? "beats both ways, "
-                                             : "beats both ways and full-size messages, ") +
+        what = std::string(count.beats_alone ? "heartbeats both ways, "
+                                             : "heartbeats both ways and full-size messages, ") +
                std::to_string(count.peers) + (count.peers == 1 ? " node" : " nodes");
     checks.push_back({"path " + path, works ? State::ok : State::worse, what});
 }
@@ -155,7 +155,7 @@ std::string why_not_member(const Json& ledger) {
                          text_of(ledger, "voters") + " voters are reached"
                    : "the cluster to accept the invitation";
     return "the cluster's ledger, which no member has sent yet (if this node was reset since it "
-           "was invited, none will: `inquest remove` it on a member, and invite it anew)";
+           "was invited, none will: `inquest remove` it on a member, and invite it again)";
 }
 
 void add_standing(const Json& ledger, Checks& checks) {
@@ -180,10 +180,9 @@ void add_vote(const Json& ledger, Checks& checks) {
         checks.push_back({"vote", State::ok, "it votes"});
     else if (comes)
         checks.push_back({"vote", State::missing,
-                          "a vote, which it gets when it has followed the "
-                          "ledger"});
+                          "a vote, which it gets when it has caught up with the ledger"});
     else
-        checks.push_back({"vote", State::ok, "it gives no vote"});
+        checks.push_back({"vote", State::ok, "it does not vote"});
 }
 
 void add_quorum(const Json& ledger, Checks& checks) {

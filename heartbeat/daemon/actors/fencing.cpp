@@ -53,7 +53,7 @@ bool Fencing::connect() {
     if (line_) return true;
     Descriptor fd = service::connected_socket(socket_);
     if (fd.get() < 0) {
-        trouble_ = fmt::format("inquest-fenced does not listen on {}: start it", socket_.string());
+        trouble_ = fmt::format("inquest-fenced is not listening on {}: start it", socket_.string());
         return false;
     }
     trouble_.clear();
@@ -64,8 +64,8 @@ bool Fencing::connect() {
 
 void Fencing::ask(const agreement::FenceRequest& order) {
     journal_.say(Level::notice,
-                 fmt::format("fence: asks {} to switch {} off{}", order.device.name, order.node,
-                             order.look_first ? ", and looks first" : ""));
+                 fmt::format("fence: asking {} to power off {}{}", order.device.name, order.node,
+                             order.look_first ? " (checking status first)" : ""));
     this->order(
         {.id = order.id,
          .gives_up = read_clocks().now + order.device.timeout + fence_answer_time / 2,
@@ -140,9 +140,9 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
         return waits.second.node.empty();
     });
     if (under_way >= notices_max)
-        return journal_.say(Level::warning,
-                            fmt::format("alerts: {} is not told of one: it is busy with {} others",
-                                        program, under_way));
+        return journal_.say(
+            Level::warning,
+            fmt::format("alerts: dropped an alert: {} is busy with {} others", program, under_way));
     order({.id = {},
            .good = wire::AgentOutcome::done,
            .gives_up = read_clocks().now + notice_time + fence_answer_time / 2,
@@ -152,7 +152,7 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
                [this, program](bool good, const std::string& why) {
                    if (!good)
                        journal_.say(Level::warning,
-                                    fmt::format("alerts: {} was not told: {}", program, why));
+                                    fmt::format("alerts: delivery to {} failed: {}", program, why));
                }},
           [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceNotify{.id = number,
@@ -168,7 +168,7 @@ void Fencing::order(Waiting waiting, const std::function<wire::AgentJob(wire::Ag
     waiting_[number] = std::move(waiting);
     const std::string text = wire::to_text(made(wire::AgentJobId(number)));
     if (failure.empty() && (!connect() || !say(line_->native_handle(), text)))
-        failure = trouble_.empty() ? "inquest-fenced takes no orders" : trouble_;
+        failure = trouble_.empty() ? "inquest-fenced is not accepting requests" : trouble_;
     // Not at once: the caller is in the middle of a step.
     if (!failure.empty())
         asio::post(io_, [this, number, failure] { settle(number, false, failure); });
@@ -184,9 +184,9 @@ void Fencing::drop(const agreement::FenceRequestId& id) {
         if (line_)
             say(line_->native_handle(),
                 wire::to_text(wire::FenceGiveUp{wire::AgentJobId(waits->first)}));
-        journal_.say(Level::notice, fmt::format("fence: nobody waits for {} to switch {} off any "
-                                                "more",
-                                                waits->second.device, waits->second.node));
+        journal_.say(Level::notice,
+                     fmt::format("fence: cancelling the request to {} to power off {}",
+                                 waits->second.device, waits->second.node));
         waits = waiting_.erase(waits);
     }
 }
@@ -206,10 +206,10 @@ void Fencing::hear() {
         const ssize_t got =
             ::recv(line->native_handle(), buffer.data(), buffer.size(), MSG_DONTWAIT);
         if (got < 0 && (errno == EAGAIN || errno == EINTR)) return wait_for_answer();
-        if (got <= 0) return lose("inquest-fenced has ended");
+        if (got <= 0) return lose("inquest-fenced has exited");
         const auto answer = wire::parse_agent_report(
             std::string_view(buffer.data(), static_cast<std::size_t>(got)));
-        if (!answer) return lose("inquest-fenced is not understood: " + answer.error());
+        if (!answer) return lose("invalid reply from inquest-fenced: " + answer.error());
         take(*answer);
     }
 }
@@ -254,7 +254,7 @@ void Fencing::give_up_late_ones() {
     for (const std::uint64_t number : late) {
         if (line_)
             say(line_->native_handle(), wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
-        settle(number, false, "inquest-fenced has not answered in time");
+        settle(number, false, "inquest-fenced timed out");
     }
     arm();
 }

@@ -29,8 +29,9 @@ void GuardSocket::welcome(Descriptor fd) {
     // The one before may have ended, and this be its successor.
     hear();
     if (line_ != nullptr || !service::is_trusted(fd.get())) {
-        return listener_.refused(line_ != nullptr ? "another guard is there: end that one first"
-                                                  : "it does not run as root");
+        return listener_.refused(line_ != nullptr
+                                     ? "another inquest-guardd is connected: stop that one first"
+                                     : "it does not run as root");
     }
     service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
     line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
@@ -57,7 +58,9 @@ void GuardSocket::hear() {
         if (received == service::Received::end) return lose("it has ended");
         const auto report = wire::decode_guard_report({buffer_.data(), length});
         if (!report)
-            return lose("it is not understood: install inquestd and inquest-guardd of one version");
+            return lose(
+                "it sent an invalid message: install the same version of inquestd and "
+                "inquest-guardd");
         const auto* hello = std::get_if<wire::PieceWanted>(&*report);
         if (hello != nullptr && hello->uuid == wire::guard_hello.uuid)
             level_ = static_cast<std::uint8_t>(std::min(hello->domain, wire::guard_hello.domain));
@@ -70,7 +73,7 @@ void GuardSocket::say(const wire::GuardOrder& order) {
     if (line_ == nullptr) return;
     const wire::Bytes bytes = wire::encode(order, level_);
     if (service::send(line_->native_handle(), bytes) == service::Sent::failed)
-        lose(fmt::format("it takes nothing any more ({})", std::strerror(errno)));
+        lose(fmt::format("it no longer accepts messages ({})", std::strerror(errno)));
 }
 
 void GuardSocket::lose(const std::string& why) {

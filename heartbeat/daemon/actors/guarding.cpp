@@ -36,13 +36,13 @@ Guarding::Guarding(boost::asio::io_context& io, std::filesystem::path socket, Jo
                .left = [this](const std::string& why) { left(why); },
                .refused =
                    [this](const std::string& why) {
-                       journal_.say(Level::warning, "guard: one was turned away: " + why);
+                       journal_.say(Level::warning, "guard: connection rejected: " + why);
                    }}) {
     timer_.on_ring([this] { tell_duty(); });
 }
 
 void Guarding::came() {
-    journal_.say(Level::notice, "guard: inquest-guardd is there");
+    journal_.say(Level::notice, "guard: inquest-guardd connected");
     heard_at_ = read_clocks().now;
     timer_.set(read_clocks().now + 1s);
 }
@@ -52,7 +52,7 @@ void Guarding::left(const std::string& why) {
         journal_.say(Level::notice, fmt::format("guard: {}, and had no guests", why));
     else
         journal_.say(Level::error,
-                     fmt::format("guard: {}: what runs on this node is not known", why));
+                     fmt::format("guard: {}: the state of this node's VMs is unknown", why));
     presence_.reset();
     fitness_.reset();
     timer_.set(never);
@@ -68,12 +68,12 @@ void Guarding::take(const wire::Presence& presence) {
     const std::string before = presence_ ? presence_->trouble : "";
     if (presence.trouble != before)
         journal_.say(presence.trouble.empty() ? Level::notice : Level::error,
-                     "guard: " + (presence.trouble.empty() ? "the hypervisor is reached again"
+                     "guard: " + (presence.trouble.empty() ? "the hypervisor is reachable again"
                                                            : presence.trouble));
     const bool is_first = !presence_;
     const std::string doubt = hooks_.said(presence);
     if (doubt != doubt_ && !doubt.empty())
-        journal_.say(Level::error, "guard: it is not relied on, and starts nothing: " + doubt);
+        journal_.say(Level::error, "guard: not trusted, starting no VMs: " + doubt);
     doubt_ = doubt;
     presence_ = doubt.empty() ? std::optional(presence) : std::nullopt;
     if (is_first && presence_) tell_duty();

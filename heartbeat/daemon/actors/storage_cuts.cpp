@@ -157,10 +157,10 @@ std::string StorageCuts::trouble() const {
         if (is_lifted(cut)) continue;
         if (!holds_starts_)
             return fmt::format(
-                "its storage may be cut off: {} lets it in when no guarded VM runs here",
+                "its storage may be cut off: {} unfences it when no guarded VM runs here",
                 cut.device.name);
         if (cut.why.empty())
-            return fmt::format("its storage may be cut off still: {} has not let it in yet",
+            return fmt::format("its storage may still be cut off: {} has not unfenced it yet",
                                cut.device.name);
         return fmt::format("its storage is still cut off: {}: {}", cut.device.name, cut.why);
     }

@@ -19,7 +19,7 @@ constexpr std::size_t file_bytes_max = 64 * 1024;
 std::string kept_in(const std::filesystem::path& file, Journal& journal) {
     auto text = files::read_own_file(file, file_bytes_max);
     if (text) return text->value_or("");
-    journal.say(Level::warning, "storage: its devices are asked again: " + text.error());
+    journal.say(Level::warning, "storage: retrying unfencing: " + text.error());
     return "";
 }
 
@@ -57,7 +57,7 @@ void Unfencing::take(const std::string& device, bool done, const std::string& wh
     orders_.erase(device);
     cuts_.answered(device, done, why, read_clocks().now);
     if (done)
-        journal_.say(Level::notice, fmt::format("storage: {} lets this node in: {}", device, why));
+        journal_.say(Level::notice, fmt::format("storage: {} unfenced this node: {}", device, why));
     else if (const std::string trouble = cuts_.trouble(); trouble != trouble_)
         journal_.say(Level::error, "storage: no VM is placed on this node: " + trouble);
     trouble_ = cuts_.trouble();

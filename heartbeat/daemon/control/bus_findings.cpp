@@ -18,13 +18,13 @@ struct BusCure {
 /// What a configuration that differs, or another version, leads to. The others cannot come from a
 /// member that is as it should be.
 constexpr std::array<BusCure, 4> bus_cures{{
-    {Refusal::version, "of another version of Inquest", "install one version on all nodes"},
+    {Refusal::version, "from another version of Inquest", "install one version on all nodes"},
     {Refusal::kind, "of a kind that this version does not know",
      "install one version on all nodes"},
-    {Refusal::other_cluster, "of a cluster with another name",
-     "two clusters have one key: give each its own with `inquest rekey`"},
-    {Refusal::sender, "of a sender that is not who it says, or was removed",
-     "see `inquest status` of all nodes: does each know the same members?"},
+    {Refusal::other_cluster, "from a cluster with another name",
+     "two clusters share a key: give each its own with `inquest rekey`"},
+    {Refusal::sender, "from a sender that has a false identity or was removed",
+     "check that `inquest status` lists the same members on all nodes"},
 }};
 
 std::uint64_t count(const bus::Counters& counters, Refusal refusal) {
@@ -39,8 +39,8 @@ std::vector<BusFinding> bus_findings(const bus::Counters& counters) {
         found.push_back({"bus: not authentic",
                          fmt::format("{} datagrams without this cluster's key since the start",
                                      counters.unauthentic),
-                         "a node with an old key, or a stranger, sends to the bus's port: see who "
-                         "does (tcpdump), and let only members reach it"});
+                         "a node with an old key or a foreign host sends to the bus port: find it "
+                         "with tcpdump, and restrict the port to members"});
     }
     for (const BusCure& cure : bus_cures) {
         if (count(counters, cure.refusal) == 0) continue;

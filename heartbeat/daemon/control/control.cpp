@@ -87,10 +87,10 @@ void Control::answer(const Handle& client, const std::string& text) {
         return post(client, wire::to_text(wire::ErrorReply{request.error(), wire::Exit::usage}));
     }
     if (client->callers != Callers::root && !wire::only_looks(request->verb)) {
-        return post(client, wire::to_text(wire::ErrorReply{
-                                {"request refused", "this socket is for those who only look",
-                                 "ask inquestd.sock, as root"},
-                                wire::Exit::not_permitted}));
+        return post(client,
+                    wire::to_text(wire::ErrorReply{{"request refused", "this socket is read-only",
+                                                    "use inquestd.sock as root"},
+                                                   wire::Exit::not_permitted}));
     }
     if (request->verb != wire::Verb::events) return post(client, answers_.reply(*request));
     begin_reading(client, *request);
@@ -112,7 +112,7 @@ void Control::ask_diary(const Handle& client, const Question& question) {
     client->rest.reset();
     if (answers_.ask_diary(question)) return;
     post(client, wire::to_text(wire::ErrorReply{
-                     {"events cannot be read now", "the disk is too slow", "ask again later"},
+                     {"events cannot be read now", "the disk is too slow", "try again later"},
                      wire::Exit::failed}));
     client->reader = 0;
     client->following = false;

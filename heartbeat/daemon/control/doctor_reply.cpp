@@ -55,12 +55,12 @@ void check_bus(const Knowledge& k, ordered_json& checks) {
         const std::string name = "bus on " + k.config.cluster.paths[i].name;
         if (!down.empty())
             checks.push_back(
-                check(name, "warning", "it does not get through to " + listed(down),
-                      "see `inquest paths`; if beats pass, let UDP port 7741 pass as well"));
+                check(name, "warning", "it cannot reach " + listed(down),
+                      "see `inquest paths`; if heartbeats pass, open UDP port 7741 as well"));
         if (!narrow.empty())
             checks.push_back(check(name, "warning",
                                    "only short messages fit one datagram to " + listed(narrow),
-                                   "make the MTU of all cards and switches of this path the same"));
+                                   "set the same MTU on all NICs and switches of this path"));
         if (down.empty() && narrow.empty() && !up.empty())
             checks.push_back(check(name, "ok", "gets through to " + listed(up), ""));
     }
@@ -79,7 +79,7 @@ void check_peers(const NodeReport& report, ordered_json& checks) {
         if (peer.has_twin)
             checks.push_back(check("machine of " + peer.name, "failed",
                                    "two machines run under this name, and one of them is a copy",
-                                   "switch the copy off, or run `inquest reset-node` on it"));
+                                   "power off the copy, or run `inquest reset-node` on it"));
         if (!peer.config_differs) continue;
         checks.push_back(check(
             "configuration of " + peer.name, "warning", "its cluster.toml differs from this node's",
@@ -96,15 +96,17 @@ void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agr
         const char* remedy;
     };
     constexpr Cure cures[] = {
-        {"mac", "beats signed with another key", "make keys/cluster.keys the same on all nodes"},
-        {"key", "beats signed with a key that is not here",
+        {"mac", "heartbeats signed with another key",
          "make keys/cluster.keys the same on all nodes"},
-        {"version", "beats of another version of Inquest", "install one version on all nodes"},
-        {"ancient", "beats of a node that counts its boots from an older number",
+        {"key", "heartbeats signed with an unknown key",
+         "make keys/cluster.keys the same on all nodes"},
+        {"version", "heartbeats from another version of Inquest",
+         "install one version on all nodes"},
+        {"ancient", "heartbeats from a node whose boot counter went backwards",
          "see `inquest explain` of the node that is missing: its boot file was lost or restored"},
-        {"other-boot", "beats of another boot under a number that was used before",
+        {"other-boot", "heartbeats from a new boot that reuses a boot number",
          "see `inquest explain` of the node that is missing: its boot file was lost or restored"},
-        {"unknown-member", "beats of a node that cluster.toml here does not know",
+        {"unknown-member", "heartbeats from a node that is not in this node's cluster.toml",
          "make cluster.toml the same on all nodes"},
     };
     for (const Cure& cure : cures) {
@@ -112,13 +114,13 @@ void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agr
         if (found == refused.end()) continue;
         const std::string_view remedy = cure.remedy;
         const bool of_files = remedy.starts_with("make ");
-        checks.push_back(check(
-            std::string("refused: ") + cure.reason, "warning",
-            fmt::format("{} since the start: {}", found->second, cure.what),
-            // Where members agree nobody keeps files alike by hand.
-            agrees && of_files ? "some node was removed, or has not joined: `inquest status` there "
-                                 "says so, and `inquest reset-node` there ends it"
-                               : cure.remedy));
+        checks.push_back(check(std::string("refused: ") + cure.reason, "warning",
+                               fmt::format("{} since the start: {}", found->second, cure.what),
+                               // Where members agree nobody keeps files alike by hand.
+                               agrees && of_files
+                                   ? "a node was removed or has not joined: check `inquest status` "
+                                     "there, and stop it with `inquest reset-node`"
+                                   : cure.remedy));
     }
 }
 
@@ -133,18 +135,19 @@ void check_lease(const LeaseReport& report, const std::string& self, ordered_jso
     }
     checks.push_back(check(
         "lease", "warning",
-        fmt::format("none: no {} of the {} voters have granted a beat of this node for {}",
-                    blocking(report.grants.size()), report.grants.size(), phrase(report.length)),
-        fmt::format("see `inquest explain {}`: it names who grants and who does not", self)));
+        fmt::format(
+            "none: fewer than {} of the {} voters have granted a heartbeat of this node for {}",
+            blocking(report.grants.size()), report.grants.size(), phrase(report.length)),
+        fmt::format("see `inquest explain {}` for the voters that grant the lease", self)));
 }
 
 ordered_json check_supervisor(const Knowledge& k) {
     if (!k.kept)
         return check("keeper", "warning",
-                     "none: should inquestd die, this node looks lost to the others",
+                     "none: if inquestd crashes, the other nodes see this node as lost",
                      "start inquestd without --no-keeper");
     return check("keeper", "ok",
-                 fmt::format("beats for {} in place of inquestd should that die",
+                 fmt::format("sends heartbeats for {} if inquestd crashes",
                              phrase(k.config.cluster.timing.restart_grace)),
                  "");
 }
@@ -161,7 +164,7 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
     if (!report.open) {
         checks.push_back(check("watchdog", "ok",
                                k.config.watchdog
-                                   ? "not open: that comes with `inquest arm`, and the first lease"
+                                   ? "not open: it opens with the first lease after `inquest arm`"
                                    : "none in node.toml: no guarded VM runs on this node",
                                ""));
         return;
@@ -175,15 +178,13 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
         return;
     }
     const bool is_trusted = !enforcing.watchdog() || enforcing.watchdog()->trusted == Trusted::yes;
-    checks.push_back(check(
-        "watchdog", is_trusted ? "ok" : "warning",
-        fmt::format("{}: resets this machine within {} of its last lease{}", enforcing.device(),
-                    phrase(report.reset_within),
-                    enforcing.doubt().empty() ? "" : "; " + enforcing.doubt()),
-        is_trusted
-            ? ""
-            : "name a hardware watchdog, or say in `trusted_because` of node.toml why its reset "
-              "can be relied on"));
+    checks.push_back(check("watchdog", is_trusted ? "ok" : "warning",
+                           fmt::format("{}: resets this machine within {} of its last lease{}",
+                                       enforcing.device(), phrase(report.reset_within),
+                                       enforcing.doubt().empty() ? "" : "; " + enforcing.doubt()),
+                           is_trusted ? ""
+                                      : "configure a hardware watchdog, or state why this one is "
+                                        "reliable in `trusted_because` in node.toml"));
 }
 
 /// New rules wait for members that do not know them; only the coordinator is told who that is.
@@ -199,7 +200,7 @@ void check_releases(const Knowledge& k, ordered_json& checks) {
               fmt::format("{} run{} an older release, or {} away: what {} adds is not in force yet",
                           listed(older), older.size() == 1 ? "s" : "",
                           older.size() == 1 ? "is" : "are", release_of(level_read)),
-              "upgrade them one by one, or remove a node that is gone for good"));
+              "upgrade them one by one, or remove a node that is permanently lost"));
 }
 
 /// How long it takes until a node that nobody hears has certainly reset itself.
@@ -214,8 +215,8 @@ void check_takeover(const Knowledge& k, ordered_json& checks) {
             if (std::none_of(levels.begin(), levels.end(), has_device))
                 checks.push_back(
                     check("failover of " + member.name, "warning",
-                          "its guests never start elsewhere by themselves: no fence device and no "
-                          "reset proves it off",
+                          "its VMs cannot fail over automatically: no fence device or watchdog can "
+                          "confirm fencing",
                           "give it a fence device, or a trusted watchdog and the level `self`"));
             continue;
         }
@@ -226,7 +227,7 @@ void check_takeover(const Knowledge& k, ordered_json& checks) {
     if (waits.empty()) return;
     checks.push_back(
         check("self-fence", "ok",
-              "after its last beat a node has reset itself for certain: " + listed(waits), ""));
+              "time from a node's last heartbeat to its guaranteed reset: " + listed(waits), ""));
 }
 
 ordered_json check_events(const Diary::Health& diary) {
@@ -234,7 +235,7 @@ ordered_json check_events(const Diary::Health& diary) {
         diary.lost == 0 ? "" : fmt::format("; {} are lost since the start", diary.lost);
     if (diary.trouble.empty()) {
         return check("events", diary.lost == 0 ? "ok" : "warning", "written to events.db" + lost,
-                     diary.lost == 0 ? "" : "look whether the disk is full or slow");
+                     diary.lost == 0 ? "" : "check whether the disk is full or slow");
     }
     return check("events", "warning", diary.trouble,
                  fmt::format("{} are kept in memory meanwhile{}", diary.unsaved, lost));
@@ -247,15 +248,16 @@ void check_fences(const Knowledge& k, ordered_json& checks) {
     for (const Fenceability& one : runner->fenceability()) {
         ready += one.ready.value_or(false) ? 1 : 0;
         if (!one.ready || *one.ready) continue;
-        checks.push_back(check("fencing", "warning",
-                               fmt::format("{} could not switch {} off, asked from here: {}",
-                                           one.device.name, one.node, one.why),
-                               "see docs/guides/fencing.md; `inquest fence status` asks for all"));
+        checks.push_back(
+            check("fencing", "warning",
+                  fmt::format("{} could not power off {} from this node: {}", one.device.name,
+                              one.node, one.why),
+                  "see docs/guides/fencing.md; `inquest fence status` shows all nodes"));
     }
     if (ready == runner->fenceability().size())
         checks.push_back(
             check("fencing", "ok",
-                  fmt::format("all {} fence devices that this node may ask are ready", ready), ""));
+                  fmt::format("all {} fence devices that this node may use are ready", ready), ""));
 }
 
 /// Where a guest's fault is one of this node, or would keep it from being started.
@@ -263,14 +265,14 @@ void check_vm(const GuardedVm& vm, const wire::VmSeen& seen, ordered_json& check
     const std::string name = "vm " + vm.name;
     if (!seen.storage.empty())
         checks.push_back(check(name, "failed", "its storage does not answer: " + seen.storage,
-                               "mend the way to its storage, or move it: `inquest vm move`"));
+                               "restore access to its storage, or move it: `inquest vm move`"));
     else if (seen.state == wire::VmState::vetoed || seen.state == wire::VmState::failed)
         checks.push_back(check(name, "warning",
                                fmt::format("{}: {}", wire::word(seen.state), seen.why),
                                "see `inquest explain " + vm.name + "`"));
     else if (seen.epoch == 0 && wire::may_run(seen.state))
-        checks.push_back(check(name, "warning", "it runs here, and belongs to no node",
-                               "`inquest vm guard " + vm.name + "` here makes it this node's"));
+        checks.push_back(check(name, "warning", "it runs here but has no owner",
+                               "`inquest vm guard " + vm.name + "` here assigns it to this node"));
 }
 
 /// Could this node take them all over?
@@ -279,8 +281,8 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
     constexpr const char* name = "guarded VMs";
     if (k.fitness == nullptr) {
         checks.push_back(check(name, "warning", "it is not known yet whether they could run here",
-                               "ask again in a few seconds; if it stays so, see whether libvirt "
-                               "and the storage of their disks answer on this node"));
+                               "try again in a few seconds; if this persists, check libvirt and "
+                               "the VMs' storage on this node"));
         return;
     }
     const std::vector<guests::HostFinding> findings =
@@ -313,7 +315,7 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
         return;
     }
     checks.push_back(check("guard", "ok",
-                           fmt::format("in touch with the hypervisor; {} of {} MiB are free",
+                           fmt::format("connected to the hypervisor; {} of {} MiB are free",
                                        room->memory_free_mib, room->memory_mib),
                            ""));
     check_fitness(k, state, self, checks);
@@ -334,8 +336,7 @@ std::string doctor_reply(const Knowledge& k) {
     }
     if (k.membership.removed()) {
         checks.push_back(check("member", "failed", k.membership.word(),
-                               "`inquest reset-node` makes it a bare node, which can be invited "
-                               "anew"));
+                               "run `inquest reset-node`, then invite this node again"));
         return dump({{"checks", std::move(checks)}, {"refused", ordered_json::object()}});
     }
     checks.push_back(check_supervisor(k));
@@ -345,15 +346,15 @@ std::string doctor_reply(const Knowledge& k) {
                                finding.what, finding.remedy));
     check_bus(k, checks);
     check_peers(report, checks);
-    checks.push_back(check(
-        "waking in time", report.stalls.cannot_testify ? "warning" : "ok",
-        fmt::format(
-            "late {} since the start, {} in all, at worst {}",
-            report.stalls.count == 1 ? "once" : fmt::format("{} times", report.stalls.count),
-            phrase(report.stalls.total), phrase(report.stalls.longest)),
-        report.stalls.cannot_testify
-            ? "this node is too busy to testify: give inquestd real-time priority and a processor"
-            : ""));
+    checks.push_back(
+        check("waking in time", report.stalls.cannot_testify ? "warning" : "ok",
+              fmt::format(
+                  "late {} since the start, {} in all, at worst {}",
+                  report.stalls.count == 1 ? "once" : fmt::format("{} times", report.stalls.count),
+                  phrase(report.stalls.total), phrase(report.stalls.longest)),
+              report.stalls.cannot_testify ? "this node is too busy to monitor its peers: give "
+                                             "inquestd real-time priority and a CPU"
+                                           : ""));
     check_fences(k, checks);
     checks.push_back(check_events(k.diary));
     if (k.log_dropped > 0) {
@@ -369,14 +370,13 @@ std::string doctor_reply(const Knowledge& k) {
     check_releases(k, checks);
     check_guard(k, checks);
     if (report.isolated) {
-        checks.push_back(check(
-            "hearing", "warning", "this node hears nobody on any path",
-            bus_is_up(k)
-                ? "the bus gets through, so let the firewall pass the heartbeats too (UDP 7740)"
-                : "look at its links and switches: `inquest explain self`"));
+        checks.push_back(
+            check("hearing", "warning", "this node receives no heartbeats on any path",
+                  bus_is_up(k) ? "the bus works, so open the firewall for heartbeats too (UDP 7740)"
+                               : "check its links and switches: `inquest explain self`"));
     } else if (!report.quorate) {
         checks.push_back(check("quorum", "warning", "this node has no quorum",
-                               "see who does not hear whom: `inquest status --matrix`"));
+                               "check connectivity: `inquest status --matrix`"));
     }
     ordered_json bus = nullptr;
     if (const AgreementRunner* runner = k.membership.runner()) {

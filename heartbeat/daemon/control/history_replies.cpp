@@ -60,8 +60,8 @@ std::vector<netmon::Finding> joint_loss_findings(const Knowledge& k) {
             {fmt::format("{} and {}", paths[pair.one.value].name, paths[pair.other.value].name),
              fmt::format("they were lost together {} times out of {}: they share something",
                          pair.together, pair.times),
-             "look for a switch, its power or a card that both need, and part them; or give both "
-             "the same `fate` in cluster.toml"});
+             "separate any switch, power supply or NIC that they share, or give both the same "
+             "failure domain (`fate`) in cluster.toml"});
     }
     return found;
 }

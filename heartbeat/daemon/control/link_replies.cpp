@@ -55,7 +55,7 @@ void check_fates(const Knowledge& k, std::vector<Finding>& found) {
             if (!both_here || paths[i].fate.empty() || paths[i].fate != paths[j].fate) continue;
             found.push_back({fmt::format("{} and {}", paths[i].name, paths[j].name),
                              fmt::format("both go over {}: they fail together", paths[i].fate),
-                             "two paths are worth two only over different switches"});
+                             "use a separate switch for each path"});
         }
     }
 }

@@ -107,7 +107,7 @@ std::optional<Explanation> last_words_of(const std::string& name, const Knowledg
     const Verdict verdict = k.node.verdict(*place);
     if (verdict == Verdict::alive || verdict == Verdict::degraded) return std::nullopt;
     Explanation said;
-    said.claim = "what it told last, read from its memory over RDMA";
+    said.claim = "its last report, read from its memory over RDMA";
     said.instant = found->second.read;
     said.age = k.clocks.now - found->second.read;
     for (const std::string& line : found->second.lines) {
@@ -184,10 +184,11 @@ ordered_json peer(const PeerReport& report, const Knowledge& k) {
 /// What is wrong with its storage, before how it is heard.
 Explanation with_storage(Explanation heard, const std::string& name, const std::string& trouble) {
     Explanation told;
-    told.claim = fmt::format("{} is degraded: it runs, and storage fails its guests.", name);
+    told.claim =
+        fmt::format("{} is degraded: it is running, but its VMs have storage errors.", name);
     told.rule =
-        "QEMU pauses a guest whose disk does not answer; inquest-guardd has it go on as soon as "
-        "that is over. No node is ever fenced for it";
+        "QEMU pauses a guest whose disk does not answer; inquest-guardd resumes it when the disk "
+        "recovers. No node is ever fenced for it";
     told.because.push_back({.claim = trouble,
                             .instant = std::nullopt,
                             .age = std::nullopt,
@@ -264,7 +265,7 @@ const Tombstone* tombstone_of(const std::string& name, const Knowledge& k) {
 std::string no_such_node(const std::string& name, const Knowledge& k) {
     if (const Tombstone* gone = tombstone_of(name, k))
         return wire::to_text(wire::ErrorReply{
-            {name + " is no member",
+            {name + " is not a member",
              fmt::format("it was removed from the cluster by entry {}", gone->index),
              fmt::format("see `inquest history {}`; `inquest invite` adds it again", name)},
             wire::Exit::usage});
@@ -275,7 +276,7 @@ std::string no_such_node(const std::string& name, const Knowledge& k) {
     return wire::to_text(
         wire::ErrorReply{{fmt::format("no node `{}`", name),
                           "it is not in cluster.toml, and no VM of that name is guarded",
-                          fmt::format("say one of: {}", known)},
+                          fmt::format("use one of: {}", known)},
                          wire::Exit::usage});
 }
 
@@ -486,9 +487,10 @@ std::string paths_reply(const Knowledge& k) {
 
 std::string explain_reply(const Knowledge& k, const std::string& node) {
     if (k.membership.removed())
-        return wire::to_text(wire::ErrorReply{{"this node judges nobody", k.membership.word(),
-                                               "`inquest reset-node` makes it a bare node"},
-                                              wire::Exit::failed});
+        return wire::to_text(
+            wire::ErrorReply{{"this node does not monitor any peers", k.membership.word(),
+                              "run `inquest reset-node` to clear its state"},
+                             wire::Exit::failed});
     const NodeReport report = k.node.report(k.clocks.now);
     const std::string& name = node == "self" ? report.name : node;
     auto explanation = k.node.explain(name, k.clocks.now);

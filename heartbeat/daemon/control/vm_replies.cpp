@@ -126,7 +126,7 @@ ordered_json room(const guests::VmPicture& picture, const AgreedMember& member) 
     const guests::VmView::Room* told = picture.view.room(member.id, picture.now);
     ordered_json json{{"node", member.name}, {"role", word(member.role)}};
     json["ready"] = told != nullptr && told->ready;
-    json["trouble"] = told == nullptr ? "it says nothing of its guests" : told->trouble;
+    json["trouble"] = told == nullptr ? "it does not report its VMs" : told->trouble;
     json["enforces"] = member.self_fencing.has_value();
     json["memory_mib"] = told == nullptr ? 0 : told->memory_mib;
     json["memory_free_mib"] = told == nullptr ? 0 : told->memory_free_mib;

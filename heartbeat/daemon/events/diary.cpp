@@ -56,7 +56,7 @@ bool Diary::open() {
 
 void Diary::failed(const std::error_code& error) {
     trouble_ = options_.file.string() + ": cannot be written (" + error.message() +
-               "): free space or mend the disk";
+               "): free space or fix the disk";
     // Opening it anew sets it aside.
     if (store::is_damage(error)) store_.reset();
 }
@@ -93,7 +93,7 @@ Bookmark Diary::begin(std::optional<endings::Wall> since) {
 Page Diary::read(Bookmark bookmark) {
     Page page;
     if (bookmark.opening != opening_) {
-        page.trouble = "the store of events was opened anew meanwhile: ask again";
+        page.trouble = "the event store was reopened: try again";
         return page;
     }
     catch_up(bookmark);

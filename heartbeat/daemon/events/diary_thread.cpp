@@ -162,7 +162,7 @@ void DiaryThread::tell_health() {
                      fmt::format("{}; events are kept in memory meanwhile", health.trouble)});
     }
     if (health.trouble.empty() && !told_.trouble.empty()) {
-        sink_(Remark{Level::notice, "events are written again"});
+        sink_(Remark{Level::notice, "writing events to disk again"});
     }
     if (health.lost != told_.lost) {
         sink_(Remark{Level::warning, fmt::format("{} events are lost: they could not be written",
@@ -190,8 +190,8 @@ void DiaryThread::note_ending(endings::Word word) {
 void DiaryThread::complain(const std::error_code& error) {
     if (std::exchange(run_file_failed_, true)) return;
     sink_(Remark{Level::warning,
-                 fmt::format("{}: cannot be written ({}): `inquest why-rebooted` will know less of "
-                             "this run: free space or mend the disk",
+                 fmt::format("{}: cannot be written ({}): `inquest why-rebooted` will lack details "
+                             "of this run: free space or fix the disk",
                              (state_ / "run").string(), error.message())});
 }
 

@@ -26,7 +26,7 @@ tl::expected<std::uint32_t, std::string> number(const std::string& text, int lin
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (error != std::errc{} || end != text.data() + text.size() || value == 0) {
         return tl::unexpected(
-            fmt::format("line {}: {}: `{}` is no number from 1", line, key, text));
+            fmt::format("line {}: {}: `{}` is not a positive number", line, key, text));
     }
     return value;
 }
@@ -130,9 +130,8 @@ tl::expected<BootCount, std::string> count_boot(const std::filesystem::path& fol
     if (full && write_over(file, text, 0) == 0) error = 0;
     if (error != 0) {
         return tl::unexpected(
-            fmt::format("{}: cannot be written ({}): a run that is not counted would be refused by "
-                        "all peers: free space "
-                        "or make {} writable, then start again",
+            fmt::format("{}: cannot be written ({}): peers would reject a run that is not counted: "
+                        "free space or make {} writable, then start again",
                         file.string(), std::strerror(error), folder.string()));
     }
     return count;

@@ -32,7 +32,7 @@ tl::expected<wire::Keyring, config::Complaint> read_keyring(const std::filesyste
 }
 
 config::Complaint no_addresses(const std::error_code& error) {
-    return {config::Severity::error, "getifaddrs", 0, "", error.message(), "try it again"};
+    return {config::Severity::error, "getifaddrs", 0, "", error.message(), "try again"};
 }
 
 }  // namespace

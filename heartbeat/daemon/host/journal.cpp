@@ -97,7 +97,7 @@ void Journal::run() {
         if (const std::uint64_t now = dropped(); now != told) {
             write({Target::log,
                    Level::warning,
-                   fmt::format("{} log lines found no room and were dropped", now - told),
+                   fmt::format("log queue full: dropped {} lines", now - told),
                    false,
                    {}});
             told = now;

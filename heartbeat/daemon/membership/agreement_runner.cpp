@@ -23,8 +23,7 @@ using namespace std::chrono_literals;
 namespace asio = boost::asio;
 
 constexpr const char* no_room =
-    "the disk of the ledger is nearly full: this node gives no vote until there is room: free some "
-    "space under the state folder";
+    "not voting: the ledger's disk is nearly full: free disk space under the state directory";
 
 /// How long this node asks for something of its own before it asks anew.
 constexpr Duration own_request_time = 30s;
@@ -212,8 +211,8 @@ void AgreementRunner::meet(MemberId stranger, const bus::Lane& lane) {
                              [&](const bus::Peer& known) { return known.id == stranger; });
     if (peer == peers_.end()) {
         journal_.say(Level::notice,
-                     fmt::format("member {} is not known here, and nobody is heard that leads: it "
-                                 "beats with the cluster's key, so the bus reaches it at {}",
+                     fmt::format("member {} is unknown here and no leader is reachable: its "
+                                 "heartbeats carry the cluster key, so the bus contacts it at {}",
                                  stranger.value, lane.remote));
         peer = peers_.insert(peers_.end(), bus::Peer{.id = stranger, .lanes = {}});
     }
@@ -310,7 +309,7 @@ void AgreementRunner::tell_space(store::Space space) {
     Transition told = transition(Transition::Kind::space);
     told.from = word(space_);
     told.to = word(space);
-    told.reason = low ? no_room : "there is room for the ledger: this node takes part again";
+    told.reason = low ? no_room : "voting again: the ledger has enough disk space";
     space_ = space;
     followers_.tell(told);
 }
@@ -327,8 +326,7 @@ void AgreementRunner::carry(ledger::Persist& persist) {
     asked_ = persist.number;
     if (writer_->submit(std::move(persist))) return;
     followers_.failed(
-        "the disk of the ledger has stood still for too long: see to the disk, then "
-        "start inquestd again");
+        "the ledger's disk has stalled for too long: fix the disk, then restart inquestd");
 }
 
 void AgreementRunner::carry(const agreement::SendMessage& message) {
@@ -385,8 +383,8 @@ void AgreementRunner::carry(const agreement::Answered& answered) {
         if (used_before) {
             refused_invitation_ = outcome;
             trouble_ =
-                "the token was used before, and what this node knew since is gone: remove this "
-                "node on a member, run `inquest reset-node` here, and invite it anew";
+                "the token was used before, and this node has lost its state since: remove this "
+                "node on a member, run `inquest reset-node` here, and invite it again";
             journal_.say(Level::error, trouble_);
         } else if (!done && outcome != EntryRefusal::none &&
                    outcome != EntryRefusal::joined_already) {
@@ -404,9 +402,8 @@ void AgreementRunner::carry(const agreement::Answered& answered) {
         wait_for_former_machine(outcome == EntryRefusal::other_machine);
         if (outcome == EntryRefusal::other_boot || outcome == EntryRefusal::old_incarnation) {
             trouble_ = fmt::format(
-                "this boot is not accepted ({}): another machine runs as this "
-                "node, or its state is an old copy: remove it, reset it and "
-                "invite it anew",
+                "this boot is not accepted ({}): another machine runs as this node, or its state "
+                "is an old copy: remove it, reset it and invite it again",
                 word(outcome));
             journal_.say(Level::error, trouble_);
         }
@@ -420,9 +417,9 @@ void AgreementRunner::wait_for_former_machine(bool waits) {
     count_again_ = read_clocks().now + boot_told_again;
     if (!not_accepted_.empty()) return;
     not_accepted_ = fmt::format(
-        "another machine ran as {0} before, and may run its guarded VMs still: the cluster accepts "
+        "another machine ran as {0} before, and may still run its guarded VMs: the cluster accepts "
         "this one when that one is proven off: see `inquest explain {0}` on another node; if you "
-        "have switched it off: `inquest confirm-off {0}` there",
+        "have powered it off: `inquest confirm-off {0}` there",
         name_);
     journal_.say(Level::warning, not_accepted_);
 }
@@ -454,8 +451,8 @@ void AgreementRunner::carry(const agreement::Dismissed&) {
 
 void AgreementRunner::carry(const agreement::Diverged& diverged) {
     trouble_ = fmt::format(
-        "what {} has agreed on differs from what this node has, at entry {}: one "
-        "of the two disks or programs is wrong",
+        "the cluster state of {} differs from this node's at entry {}: one of the two has a faulty "
+        "disk or program",
         name_of(diverged.member), diverged.index);
     journal_.say(Level::error, trouble_);
 }
@@ -471,7 +468,7 @@ void AgreementRunner::carry(const agreement::Unreadable& unreadable) {
 void AgreementRunner::carry(const agreement::Outdated& outdated) {
     trouble_ = fmt::format(
         "the cluster runs Inquest {} or later, and this node an older one: it takes no part until "
-        "it is upgraded (its guests run on): install the release that the other nodes run, then "
+        "it is upgraded (its VMs keep running): install the release that the other nodes run, then "
         "`systemctl restart inquestd`",
         outdated.release);
     journal_.say(Level::error, trouble_);

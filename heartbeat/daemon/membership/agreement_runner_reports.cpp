@@ -42,10 +42,11 @@ void AgreementRunner::tell_lifted(const StandingCut& cut, const std::string& why
     told.to = why.empty() ? "cut-again" : "lifted";
     told.reason =
         why.empty()
-            ? fmt::format("{} had let it back to its storage, and keeps it out again",
+            ? fmt::format("{} had restored its storage access, and has fenced it again",
                           cut.device.name)
-            : fmt::format("{} may have let it back to its storage, and does not keep it out: {}",
-                          cut.device.name, why);
+            : fmt::format(
+                  "{} may have restored its storage access, and failed to fence it again: {}",
+                  cut.device.name, why);
     followers_.tell(told);
 }
 

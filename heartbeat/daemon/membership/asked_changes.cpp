@@ -16,8 +16,8 @@ namespace {
 using Answer = tl::expected<AskedChange, wire::Complaint>;
 
 tl::unexpected<wire::Complaint> refused(std::string why, std::string remedy) {
-    return tl::unexpected(
-        wire::Complaint{"this cannot be agreed on", std::move(why), std::move(remedy)});
+    return tl::unexpected(wire::Complaint{"the cluster cannot accept this change", std::move(why),
+                                          std::move(remedy)});
 }
 
 class Translator {
@@ -90,7 +90,7 @@ class Translator {
             return refused("there is no node " + change.node,
                            "see `inquest status` for their names");
         if (member->boot_tag == 0)
-            return refused(change.node + " has never run as a member", "it needs no switching off");
+            return refused(change.node + " has never run as a member", "it needs no fencing");
         return AskedChange{Condemned{.member = member->id,
                                      .incarnation = member->incarnation,
                                      .wall_seconds = std::time(nullptr),

@@ -72,8 +72,7 @@ tl::expected<std::optional<Begin>, std::string> read_begin(const fs::path& state
     const auto begin = parse_begin(**text);
     if (!begin)
         return tl::unexpected(
-            fmt::format("{}: {}: remove it with `inquest reset-node`, and begin "
-                        "again",
+            fmt::format("{}: {}: remove it with `inquest reset-node`, and start over",
                         begin_file(state).string(), begin.error()));
     return *begin;
 }
@@ -123,7 +122,7 @@ tl::expected<Begin, std::string> parse_begin(std::string_view text) {
         std::string hex;
         words >> hex;
         if (const auto uuid = wire::from_hex<ClusterUuid>(hex)) return BeginFounding{*uuid};
-        return tl::unexpected<std::string>("`found` wants 32 hexadecimal digits");
+        return tl::unexpected<std::string>("`found` needs 32 hexadecimal digits");
     }
     if (verb == "join") {
         unsigned member = 0;
@@ -133,13 +132,12 @@ tl::expected<Begin, std::string> parse_begin(std::string_view text) {
         if (member >= 1 && member <= 0xffff && secret)
             return BeginJoining{MemberId(static_cast<std::uint16_t>(member)), *secret};
         return tl::unexpected<std::string>(
-            "`join` wants a member's number and 32 hexadecimal "
-            "digits");
+            "`join` needs a member's number and 32 hexadecimal digits");
     }
     if (verb == "restore") {
         BeginRestoring restoring;
         if (words >> restoring.wall_seconds >> restoring.person) return restoring;
-        return tl::unexpected<std::string>("`restore` wants a time and who confirmed it");
+        return tl::unexpected<std::string>("`restore` needs a time and who confirmed it");
     }
     return tl::unexpected<std::string>("it begins with neither `found`, `join` nor `restore`");
 }
@@ -181,11 +179,11 @@ tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
         if (is_member && !is_restoring(*begin)) {
             return LedgerStart{
                 .mode = LedgerStart::Mode::ledger_lost,
-                .word = fmt::format("{} is gone, and with it what this node has acknowledged: it "
-                                    "gives no vote: remove it on another node, reset it and "
-                                    "invite it anew; if all others are lost, see `inquest "
-                                    "ledger restore --help`",
-                                    ledger_file(state).string())};
+                .word = fmt::format(
+                    "{} is gone, and with it the entries that this node has acknowledged: not "
+                    "voting: remove it on another node, reset it and invite it again; if all "
+                    "others are lost, see `inquest ledger restore --help`",
+                    ledger_file(state).string())};
         }
         if (const auto problem = create(state, here, **begin, keys, wall_seconds))
             return tl::unexpected(*problem);

@@ -272,23 +272,23 @@ std::string blocker(const Knowledge& k, agreement::Holdup holdup) {
         case agreement::Holdup::no_answer: {
             const AgreedMember* leader =
                 k.runner->agreement().state().member(k.runner->agreement().coordinator());
-            return fmt::format("an answer of the coordinator {}",
+            return fmt::format("an answer from the coordinator {}",
                                leader == nullptr ? "" : leader->name);
         }
         case agreement::Holdup::change_pending:
-            return "the last change of members, which must be settled first" + silent;
+            return "the previous membership change to commit" + silent;
         case agreement::Holdup::not_caught_up:
-            return "a member that must follow the ledger before it votes" + silent;
+            return "a member that must catch up with the ledger before it votes" + silent;
         case agreement::Holdup::coordinator_new:
             return "the new coordinator's first entry" + silent;
         case agreement::Holdup::busy: return "the coordinator, which is busy or has a slow disk";
         case agreement::Holdup::members_behind:
-            return "members that have not followed the last change yet" + silent;
+            return "members that have not applied the last change yet" + silent;
         case agreement::Holdup::majority_away:
-            return "a majority of the voters that would be left: without it the cluster could "
-                   "agree on nothing any more" +
+            return "a majority of the remaining voters, without which the cluster would lose "
+                   "quorum" +
                    silent + ": start or remove those first";
-        case agreement::Holdup::no_space: return "room on this node's disk";
+        case agreement::Holdup::no_space: return "free space on this node's disk";
         case agreement::Holdup::outdated: return "the upgrade of this node";
     }
     return "";
@@ -316,7 +316,7 @@ std::string token_reply(const Knowledge& k, const std::string& node, const wire:
         return error_reply("no token", "there is no node " + node, "invite it first");
     if (wire::digest(secret) != member->invitation)
         return error_reply("no token", "the secret is not that of " + node + "'s invitation",
-                           "invite it anew");
+                           "invite it again");
     wire::JoinToken token{.member = member->id,
                           .secret = secret,
                           .expires_seconds = expires_seconds,
@@ -337,7 +337,7 @@ std::string backup_reply(const Knowledge& k, const std::string& made) {
                                     .state = wire::without_secrets(agreement.state())};
     if (!backup.state.founded())
         return error_reply("there is no backup", "this node has not joined yet",
-                           "make it on a node that has joined");
+                           "create it on a node that has joined");
     return dump({{"backup", wire::encode(backup)},
                  {"summary", wire::summary(backup)},
                  {"coordinated", agreement.coordinator() != nobody}});
@@ -346,17 +346,17 @@ std::string backup_reply(const Knowledge& k, const std::string& made) {
 std::string no_ledger_reply(const Knowledge& k) {
     switch (k.mode) {
         case LedgerStart::Mode::files_only:
-            return error_reply("this node has no ledger", "its members are those of cluster.toml",
-                               "found a cluster with `inquest init`, or join one with `inquest "
-                               "join`");
+            return error_reply(
+                "this node has no ledger", "its members are those of cluster.toml",
+                "create a cluster with `inquest init`, or join one with `inquest join`");
         case LedgerStart::Mode::ledger_lost:
             return error_reply("this node has lost its ledger", k.word, "");
         case LedgerStart::Mode::removed:
             return error_reply("this node was removed from its cluster", k.word,
-                               "`inquest reset-node` makes it a bare node again");
+                               "run `inquest reset-node` to clear its state");
         case LedgerStart::Mode::ledger: break;
     }
-    return error_reply("the ledger is not there yet", "inquestd is starting", "ask again");
+    return error_reply("the ledger is not ready yet", "inquestd is starting", "ask again");
 }
 
 }  // namespace inquest::daemon

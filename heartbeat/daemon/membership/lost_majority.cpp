@@ -15,10 +15,10 @@ constexpr int listening_factor = 2;
 
 std::optional<Obstacle> obstacle_here(const AgreedMember* self) {
     if (self == nullptr || self->standing == AgreedMember::Standing::invited)
-        return Obstacle{Kind::stays, "this node has not joined, so it has nothing to go on with",
+        return Obstacle{Kind::stays, "this node has not joined, so it has no state to recover from",
                         "run it on a node that has joined"};
     if (self->may_vote == Vote::no)
-        return Obstacle{Kind::stays, self->name + " was invited to give no vote",
+        return Obstacle{Kind::stays, self->name + " is a non-voting member",
                         "run it on a node that votes"};
     return std::nullopt;
 }
@@ -28,9 +28,9 @@ std::optional<Obstacle> coordinator_obstacle(const agreement::Agreement& agreeme
     if (coordinator == nullptr) return std::nullopt;
     return Obstacle{Kind::stays,
                     coordinator->id == self
-                        ? "this node coordinates the cluster: its majority is here"
-                        : coordinator->name + " coordinates the cluster: its majority lives",
-                    "nothing is lost; `inquest remove NODE` takes out a node that is gone"};
+                        ? "this node coordinates the cluster: quorum is intact"
+                        : coordinator->name + " coordinates the cluster: quorum is intact",
+                    "nothing is lost; `inquest remove NODE` removes a node that is gone"};
 }
 
 std::optional<Obstacle> heard_obstacle(const Knowledge& k) {
@@ -40,8 +40,7 @@ std::optional<Obstacle> heard_obstacle(const Knowledge& k) {
             heard += (heard.empty() ? "" : ", ") + member.name;
     }
     if (heard.empty()) return std::nullopt;
-    return Obstacle{Kind::stays,
-                    "it still hears " + heard + ", and whoever is left out must be off",
+    return Obstacle{Kind::stays, "it still hears " + heard + ", and all excluded nodes must be off",
                     "stop inquestd on " + heard +
                         "; then run this on the one with the newest ledger: `inquest "
                         "recover-quorum` shows its last entry"};
@@ -54,7 +53,7 @@ std::optional<Obstacle> listening_obstacle(const Knowledge& k) {
     return Obstacle{Kind::passes,
                     fmt::format("inquestd has listened for others for {} only, {} are needed",
                                 phrase(listened), phrase(needed)),
-                    "give the command again then"};
+                    "wait, then run the command again"};
 }
 
 }  // namespace
@@ -71,12 +70,12 @@ std::optional<Obstacle> obstacle_to(const wire::RecoveryOrder& order, const Know
     const agreement::Agreement& agreement = k.runner->agreement();
     const ClusterState& state = agreement.state();
     if (order.cluster != state.name)
-        return Obstacle{Kind::stays, "this node is of the cluster " + state.name,
+        return Obstacle{Kind::stays, "this node belongs to the cluster " + state.name,
                         "type that name to confirm"};
     if (order.generation != state.generation ||
         order.entry != agreement.ledger().log().last().value)
-        return Obstacle{Kind::stays, "the ledger has gone on since it was shown",
-                        "look at it again: `inquest recover-quorum`"};
+        return Obstacle{Kind::stays, "the ledger has changed since it was shown",
+                        "review it again: `inquest recover-quorum`"};
     return obstacle_to_recovery(k);
 }
 

@@ -232,7 +232,7 @@ void Membership::be_removed(const std::string& word) {
     mode_ = LedgerStart::Mode::removed;
     word_ = word;
     journal_.say(Level::error,
-                 word + ": it takes no part any more: `inquest reset-node` makes it a bare node");
+                 word + ": it is no longer a member: run `inquest reset-node` to clear its state");
     // Its own bus and store may be what calls: they end when the loop comes round.
     hooks_.fall_silent();
 }
@@ -275,7 +275,7 @@ void Membership::dismissed(MemberId by, std::uint64_t index) {
     const auto known = std::find_if(members.begin(), members.end(),
                                     [by](const MemberConfig& member) { return member.id == by; });
     const std::string name = known == members.end() ? "another member" : known->name;
-    be_removed(fmt::format("{} says that the cluster has agreed to remove this node (entry {})",
+    be_removed(fmt::format("{} reports that the cluster has agreed to remove this node (entry {})",
                            name, index));
 }
 
@@ -310,7 +310,7 @@ std::string Membership::reply(const wire::Request& request, const Node& node) {
 /// What is confirmed is carried out by the next start, which begins with what is on the disk and
 /// nothing else; so this run ends at once, before it can vote or follow any more.
 std::string Membership::recover(const wire::RecoveryOrder& order, const LedgerKnowledge& known) {
-    constexpr const char* what = "no new generation begins";
+    constexpr const char* what = "cannot start a new generation";
     const auto refused = [&](std::string why, std::string remedy) {
         return wire::to_text(
             wire::ErrorReply{{what, std::move(why), std::move(remedy)}, wire::Exit::failed});
@@ -328,11 +328,12 @@ std::string Membership::recover(const wire::RecoveryOrder& order, const LedgerKn
                                       .person = order.person};
     if (const auto problem = files::write_own_file(recover_file(state_), recovery_text(confirmed),
                                                    files::Readers::owner))
-        return refused(*problem, "give the command again then");
-    journal_.say(Level::error,
-                 fmt::format("{} has given up the majority of generation {}: generation {} begins "
-                             "at the next start, which is now",
-                             order.person, order.generation, confirmed.generation));
+        return refused(*problem, "wait, then run the command again");
+    journal_.say(
+        Level::error,
+        fmt::format(
+            "{} declared the quorum of generation {} lost: restarting to begin generation {}",
+            order.person, order.generation, confirmed.generation));
     boost::asio::post(io_, [this] { hooks_.end(); });
     return nlohmann::ordered_json{{"generation", confirmed.generation}}.dump();
 }
@@ -342,20 +343,20 @@ std::string Membership::ask(const wire::Request& request) {
     const ClusterState& state = runner_->agreement().state();
     const AgreedMember* self = state.member(identity_.self);
     if (self == nullptr || self->standing != AgreedMember::Standing::joined)
-        return wire::to_text(
-            wire::ErrorReply{{"nothing is asked for", "this node has not joined its cluster yet",
-                              "run it on a member; `inquest join` here says what is missing"},
-                             wire::Exit::failed});
+        return wire::to_text(wire::ErrorReply{
+            {"cannot submit the change", "this node has not joined its cluster yet",
+             "run it on a member; `inquest join` here shows what is missing"},
+            wire::Exit::failed});
     const auto* guarded = std::get_if<wire::VmGuardChange>(&*request.change);
     const AskedHere here{{identity_.self, identity_.incarnation, identity_.boot_tag},
                          guarded == nullptr ? nullptr : hooks_.domain(guarded->vm)};
     // What runs would be its own from that moment, and nothing of its own runs before that.
     if (here.found != nullptr && here.found->running && runner_->awaits_storage())
-        return wire::to_text(wire::ErrorReply{
-            {guarded->vm + " is not guarded",
-             "it runs, and this node's storage may be cut off still",
-             "`inquest doctor` says what it waits for; or shut the VM down before"},
-            wire::Exit::failed});
+        return wire::to_text(
+            wire::ErrorReply{{guarded->vm + " is not guarded",
+                              "it is running, and this node's storage may still be cut off",
+                              "see `inquest doctor` for the cause, or shut the VM down first"},
+                             wire::Exit::failed});
     auto sentence = sentence_of(*request.change, state, here);
     if (!sentence) return wire::to_text(wire::ErrorReply{sentence.error(), wire::Exit::failed});
     if (auto* lifted = std::get_if<HoldLifted>(&sentence->body);

@@ -36,7 +36,7 @@ std::string why_given_up(const ConfirmedRecovery& confirmed, const Identity& ide
         restored.entries.empty() ? restored.snapshot.index : restored.entries.back().index;
     const bool same_ledger = confirmed.term == restored.term && confirmed.vote == restored.vote &&
                              confirmed.last == last;
-    return same_ledger ? "" : "the ledger has gone on since it was confirmed";
+    return same_ledger ? "" : "the ledger has changed since it was confirmed";
 }
 
 Recovered sentence_for(const ClusterState& base, MemberId survivor, std::string person,
@@ -66,9 +66,9 @@ tl::expected<Recovering, std::string> replaced(const config::HostConfig& here,
 Recovering given_up(const fs::path& state, store::Database::Opened opened, std::string_view why) {
     files::remove_own_file(recover_file(state));
     return {std::move(opened),
-            fmt::format("recover-quorum was given up: {}: see `inquest status`, and give it again "
-                        "if it is needed",
-                        why),
+            fmt::format(
+                "recover-quorum was aborted: {}: see `inquest status`, and run it again if needed",
+                why),
             false};
 }
 
@@ -76,7 +76,7 @@ tl::expected<ConfirmedRecovery, std::string> confirmed_in(const fs::path& file,
                                                           std::string_view text) {
     auto confirmed = parse_recovery(text);
     if (!confirmed)
-        return Said(fmt::format("{}: {}: remove it, and give `inquest recover-quorum` again",
+        return Said(fmt::format("{}: {}: remove it, and run `inquest recover-quorum` again",
                                 file.string(), confirmed.error()));
     return confirmed;
 }
@@ -100,7 +100,7 @@ tl::expected<ConfirmedRecovery, std::string> parse_recovery(std::string_view tex
     words >> verb >> read.generation >> read.term.value >> read.vote.value >> read.last.value >>
         read.incarnation.value >> read.boot_tag >> read.wall_seconds >> read.person;
     if (verb != "recover" || !words || recovery_text(read) != text)
-        return Said("it is not what inquestd writes there");
+        return Said("its contents are invalid");
     return read;
 }
 
@@ -180,18 +180,18 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
                                                             std::string_view keys,
                                                             std::int64_t wall_seconds,
                                                             const std::string& person) {
-    constexpr const char* remedy = "give `inquest ledger restore` again";
+    constexpr const char* remedy = "run `inquest ledger restore` again";
     const fs::path file = restore_file(state);
     const auto text = files::read_own_file(file, wire::backup_text_max);
     if (!text) return Said(text.error());
-    if (!*text) return Said(fmt::format("{}: it is not here: {}", file.string(), remedy));
+    if (!*text) return Said(fmt::format("{}: file is missing: {}", file.string(), remedy));
     auto backup = wire::decode_backup(**text);
     if (!backup)
-        return Said(fmt::format("{}: it is no backup that can be used ({}): {}", file.string(),
+        return Said(fmt::format("{}: it is not a usable backup ({}): {}", file.string(),
                                 wire::word(backup.error()), remedy));
     ClusterState& base = backup->state;
     if (base.name != here.cluster.name)
-        return Said(fmt::format("{}: it is of the cluster {}, and cluster.toml of {}: {}",
+        return Said(fmt::format("{}: it belongs to the cluster {}, and cluster.toml to {}: {}",
                                 file.string(), base.name, here.cluster.name, remedy));
     // This host may count its boots from 1 again, and no other member remembers them.
     for (AgreedMember& member : base.members) {

@@ -19,7 +19,7 @@ class DevicePort : public Port {
         tried_ = now;
         if (!device_ || device_->is_open()) return;
         if (const auto opened = device_->open(); !opened)
-            reason_ = "no thread for " + interface() + ": " + opened.error().message();
+            reason_ = "cannot start a thread for " + interface() + ": " + opened.error().message();
     }
 
     Change reopen(Instant now) override {

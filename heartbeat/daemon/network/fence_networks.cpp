@@ -61,11 +61,11 @@ std::vector<netmon::Finding> fence_network_findings(const ClusterState& state,
         if (found.devices.empty()) continue;
         findings.push_back(
             {"fencing over " + path.path,
-             fmt::format("{} can be asked only over the network of {}: where that fails together "
-                         "with a node, nobody can switch it off",
+             fmt::format("{} can be reached only over the network of {}: if it fails together with "
+                         "a node, that node cannot be powered off",
                          listed(found.devices), path.path),
-             fmt::format("give `self` as the last level of {}, or the devices a network of their "
-                         "own (docs/guides/fencing.md)",
+             fmt::format("add `self` as the last level of {}, or give the devices their own "
+                         "network (docs/guides/fencing.md)",
                          listed(found.nodes))});
     }
     return findings;

@@ -57,7 +57,7 @@ std::vector<netmon::Change> Links::read(Instant now) {
     retry_at_ = news ? never : now + retry_time;
     if (!news) {
         journal_.say(Level::warning,
-                     fmt::format("rtnetlink: {}: asked again in a second", news.error().message()));
+                     fmt::format("rtnetlink: {}: retrying in a second", news.error().message()));
         return {};
     }
     std::vector<netmon::LegChange> of_legs;
@@ -83,9 +83,8 @@ void Links::surveyed(Result<Surroundings> found) {
         hca_ports_ = std::move(found->hca_ports);
         return hooks_.ready();
     }
-    journal_.say(Level::warning,
-                 fmt::format("rtnetlink: {}: the links are surveyed again in a second",
-                             found.error().message()));
+    journal_.say(Level::warning, fmt::format("rtnetlink: {}: rescanning links in a second",
+                                             found.error().message()));
 }
 
 const netmon::Link* Links::link_of(PathId path) const {

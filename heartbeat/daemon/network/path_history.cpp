@@ -99,7 +99,7 @@ std::optional<Transition> PathHistory::went(const Subject& subject, Way way, con
     told.to = "flaps";
     told.facts = fmt::format("changes={}", flap->changes);
     told.reason = fmt::format(
-        "{} flaps: {} changes in {}; further ones are held back until it is calm for {} ({})",
+        "{} flaps: {} changes in {}; further ones are suppressed until it is stable for {} ({})",
         subject.name, flap->changes, phrase(flap->within), text(flap->calm_at - clocks.now),
         time_of_day(flap->calm_at, clocks));
     return told;
@@ -118,7 +118,7 @@ std::vector<Transition> PathHistory::tend(const Clocks& clocks) {
         told.to = "calm";
         told.facts = fmt::format("held={}", flap.held);
         told.reason =
-            fmt::format("{} is calm again, and {}; changes held back: {}", flap.subject.name,
+            fmt::format("{} is stable again, and {}; changes suppressed: {}", flap.subject.name,
                         flap.way == Way::up ? "up" : "DOWN", flap.held);
         news.push_back(std::move(told));
     }

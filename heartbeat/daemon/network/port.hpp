@@ -102,7 +102,7 @@ class Port {
     using Peers = std::vector<std::pair<MemberId, paths::Endpoint>>;
 
     static constexpr Duration reopen_every = std::chrono::seconds(1);
-    static constexpr const char* not_looked_at = "not looked at yet";
+    static constexpr const char* not_looked_at = "not checked yet";
 
     virtual void configure(const config::HostConfig& config, Instant now) = 0;
     /// The other members on the path. An address that is not of IP gives an empty endpoint.

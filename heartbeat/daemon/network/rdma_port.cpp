@@ -73,9 +73,9 @@ class RdmaPort final : public DevicePort<rdma::CardPath> {
     std::vector<Check> checks() const override {
         if (!good())
             return {{"path", reason(),
-                     "fix the card, its driver or the address; the path comes back by itself"}};
+                     "fix the card, its driver or the address; the path recovers automatically"}};
         return {{"path",
-                 fmt::format("{} on {}, {} bytes a datagram; pulses of others were read {} times",
+                 fmt::format("{} on {}, {} bytes per datagram; pulses of peers were read {} times",
                              device_->options().address, interface(), device_->mtu_bytes(),
                              device_->counters().pulses)}};
     }

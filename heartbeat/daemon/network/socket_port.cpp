@@ -86,7 +86,7 @@ class SocketPort final : public Port {
     std::vector<Check> checks() const override {
         if (!good())
             return {
-                {"path", reason(), "fix the link or the address; the path comes back by itself"}};
+                {"path", reason(), "fix the link or the address; the path recovers automatically"}};
         const std::string& address = socket_.options().address;
         std::vector<Check> found{
             {"path", fmt::format("{} on {}", address.empty() ? "frames" : address, interface())}};

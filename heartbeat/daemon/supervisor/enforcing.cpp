@@ -100,9 +100,9 @@ void Enforcing::accept(const wire::WatchdogIsOpen& open) {
     timeout_ = open.timeout;
     if (open.identity == watchdog::ipmi_identity && !feeder_) start_feeder();
     const bool shared = open.kind == WatchdogKind::shared;
-    doubt_ = open.kind == WatchdogKind::software ? "softdog is a timer of the kernel that it is to "
-                                                   "reset"
-             : shared ? "watchdog-mux ages its clients by the clock of day"
+    doubt_ = open.kind == WatchdogKind::software
+                 ? "softdog depends on the kernel that it must reset"
+             : shared ? "watchdog-mux times its clients by the wall clock"
                       : why_no_reset_is_certain();
     const bool is_trusted = doubt_.empty() || !open.trusted_because.empty();
     watchdog_ = Watchdog{.kind = open.kind,
@@ -118,7 +118,7 @@ void Enforcing::accept(const wire::WatchdogIsOpen& open) {
         journal_.say(Level::warning,
                      fmt::format("{}: {}", doubt_,
                                  is_trusted ? "trusted because: " + open.trusted_because
-                                            : "its reset proves nothing to the others"));
+                                            : "its reset does not count as fencing"));
     if (!doubt_.empty() && is_trusted) doubt_ += "; trusted because: " + open.trusted_because;
 }
 
@@ -127,9 +127,11 @@ void Enforcing::start_feeder() {
     if (started)
         feeder_.emplace(std::move(*started));
     else
-        journal_.say(Level::warning,
-                     fmt::format("no thread for the watchdog ({}): a slow BMC will delay beats",
-                                 started.error().message()));
+        journal_.say(
+            Level::warning,
+            fmt::format(
+                "cannot start a thread for the watchdog ({}): a slow BMC will delay heartbeats",
+                started.error().message()));
 }
 
 /// Feeds, and returns an errno or 0.
@@ -143,8 +145,9 @@ void Enforcing::feed() {
     if (error != 0 && !starves_)
         journal_.say(
             Level::error,
-            fmt::format("the watchdog takes no feed ({}): this machine will be reset if that lasts",
-                        std::strerror(error)));
+            fmt::format(
+                "cannot feed the watchdog ({}): this machine will be reset if this persists",
+                std::strerror(error)));
     starves_ = error != 0;
 }
 

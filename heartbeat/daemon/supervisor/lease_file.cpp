@@ -45,7 +45,7 @@ LeaseFile::LeaseFile(const std::filesystem::path& run, const Identity& identity)
     : file_(::open((run / lease_file).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)),
       identity_(identity) {
     if (file_.is_open()) return;
-    throw service::Failure(fmt::format("{}: {}: make the folder writable for inquestd",
+    throw service::Failure(fmt::format("{}: {}: make the directory writable for inquestd",
                                        (run / lease_file).string(), std::strerror(errno)));
 }
 

@@ -128,7 +128,7 @@ std::optional<int> Supervisor::start() {
     start_at_ = read_clocks().now + restart_pause;  // should it fail here
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
-        say(fmt::format("socketpair: {}: tried again", std::strerror(errno)));
+        say(fmt::format("socketpair: {}: retrying", std::strerror(errno)));
         return std::nullopt;
     }
     line_ = Descriptor(ends[0]);
@@ -137,7 +137,7 @@ std::optional<int> Supervisor::start() {
     const pid_t child = ::fork();
     if (child == 0) return be_the_daemon(supervisor, std::move(other_end));
     if (child < 0)
-        say(fmt::format("inquestd cannot be started: {}: tried again", std::strerror(errno)));
+        say(fmt::format("inquestd cannot be started: {}: retrying", std::strerror(errno)));
     else
         child_ = child;
     return std::nullopt;
@@ -174,7 +174,7 @@ void Supervisor::hear_daemon() {
         }
         auto read = wire::decode_last_will(message);
         if (!read) {
-            say("inquestd has left a testament that is none: nothing is said for it");
+            say("inquestd left an invalid last will: sending no heartbeats on its behalf");
             supervisor_.daemon_speaks(std::nullopt);
         } else if (!*read) {
             supervisor_.daemon_speaks(std::nullopt);
@@ -249,18 +249,18 @@ std::optional<int> Supervisor::has_ended(int status) {
         if (ending_ || code == 0 || !has_spoken_ || !is_held) return code;
         // The holder feeds only until the lease ends.
         start_at_ = now + restart_pause;
-        say(fmt::format("inquestd has ended with {}: started again, since the watchdog is open",
+        say(fmt::format("inquestd exited with {}: restarting it because the watchdog is open",
                         code));
         return std::nullopt;
     }
-    const std::string how = fmt::format("inquestd was ended by signal {} ({})", WTERMSIG(status),
+    const std::string how = fmt::format("inquestd was killed by signal {} ({})", WTERMSIG(status),
                                         ::strsignal(WTERMSIG(status)));
     if (ending_) {
         say(how);
         return aborted_ ? 1 : 0;
     }
     if (!has_spoken_) {
-        say(how + " before it had begun: not started again");
+        say(how + " during startup: not restarting it");
         return 1;
     }
     // What it left on the line before it died is read by now.
@@ -268,8 +268,8 @@ std::optional<int> Supervisor::has_ended(int status) {
     start_at_ = supervisor_.speaks() ? now : now + restart_pause;
     speak();
     say(how + (supervisor_.speaks()
-                   ? ": started again; its keeper beats meanwhile"
-                   : ": started again in a second; nobody speaks for it meanwhile"));
+                   ? ": restarting it; inquest-keeper sends heartbeats meanwhile"
+                   : ": restarting it in a second; no heartbeats are sent meanwhile"));
     return std::nullopt;
 }
 

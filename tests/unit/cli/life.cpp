@@ -305,7 +305,7 @@ TEST_SUITE("cli life") {
         CHECK(is_settled(checks));
         CHECK(drawn(ledger, status_of_n4("fresh", "late")) ==
               "state  check        finding\n"
-              "ok     path lan-a   beats both ways and full-size messages, 1 node\n"
+              "ok     path lan-a   heartbeats both ways and full-size messages, 1 node\n"
               "ok     member       member 4 of lab\n"
               "ok     vote         it votes\n"
               "ok     coordinator  n1\n");
@@ -322,9 +322,9 @@ TEST_SUITE("cli life") {
         // clang-format off
         const Row rows[] = {
             {"nobody is heard yet", ledger_of_n4("none", ""), status_of_n4("blind", "blind"), false,
-             "no beats from n1; no beats arrive at n1"},
+             "no heartbeats from n1; no heartbeats arrive at n1"},
             {"they hear nothing of it", ledger_of_n4("joined", voting),
-             status_of_n4("fresh", "silent"), true, "no beats arrive at n1"},
+             status_of_n4("fresh", "silent"), true, "no heartbeats arrive at n1"},
             {"the ledger has not come", ledger_of_n4("none", ""), status_of_n4("fresh", "fresh"),
              false, "the cluster's ledger, which no member has sent yet"},
             {"the daemon knows better", ledger_of_n4("none", R"(,"trouble":"port 7741 is taken")"),
@@ -346,7 +346,7 @@ TEST_SUITE("cli life") {
             {"it was invited without a vote",
              ledger_of_n4("joined",
          R"(,"coordinator":"n1","members":[{"name":"n4","may_vote":false,"votes":false}])"),
-             status_of_n4("fresh", "fresh"), true, "it gives no vote"},
+             status_of_n4("fresh", "fresh"), true, "it does not vote"},
         };
         // clang-format on
         for (const Row& row : rows) {
@@ -364,7 +364,7 @@ TEST_SUITE("cli life") {
                   .find("n1 (the MTU is not measured yet)") != std::string::npos);
         ledger["links"][0]["mtu"] = 1199;
         CHECK(drawn(ledger, status_of_n4("fresh", "fresh"))
-                  .find("no full-size messages with n1 (1199 bytes fit: look at the MTU)") !=
+                  .find("no full-size messages with n1 (1199 bytes fit: check the MTU)") !=
               std::string::npos);
         CHECK(checks_text(Screen{}, member_checks(ledger, status_of_n4("fresh", "fresh"), "2"))
                   .find("inquest is 2 and inquestd 1") != std::string::npos);

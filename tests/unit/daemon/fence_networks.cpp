@@ -66,9 +66,9 @@ TEST_CASE("fence networks: only where nothing but the device could help") {
     SUBCASE("a BMC on the path's network") {
         told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
         CHECK(findings(told) ==
-              "fencing over lan-a: bmc-n3 can be asked only over the network of lan-a: where that "
-              "fails together with a node, nobody can switch it off; give `self` as the last level "
-              "of n3, or the devices a network of their own (docs/guides/fencing.md)\n");
+              "fencing over lan-a: bmc-n3 can be reached only over the network of lan-a: if it "
+              "fails together with a node, that node cannot be powered off; add `self` as the last "
+              "level of n3, or give the devices their own network (docs/guides/fencing.md)\n");
     }
     SUBCASE("one on another") {
         told.accept(FencePlanSet{id(3), plan({"pdu-a"})});

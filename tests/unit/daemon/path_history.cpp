@@ -83,8 +83,8 @@ TEST_CASE("path history: the seventh change is told, in words that say what foll
     const auto told = story.flap("n2", "lan-a");
     REQUIRE(told.has_value());
     CHECK(told->reason ==
-          "lan-a to n2 flaps: 7 changes in 6s; further ones are held back until it is calm for 5m "
-          "(14:05:07Z)");
+          "lan-a to n2 flaps: 7 changes in 6s; further ones are suppressed until it is stable for "
+          "5m (14:05:07Z)");
     CHECK(is_alert(*told));
     CHECK(log_line(*told).starts_with("peer=n2 path=lan-a flapping=calm->flaps changes=7 "));
     CHECK_FALSE(story.path("n2", "lan-a", "fresh").has_value());
@@ -95,7 +95,7 @@ TEST_CASE("path history: the seventh change is told, in words that say what foll
     story.pass(1s);
     const auto calm = story.history.tend(story.clocks());
     REQUIRE(calm.size() == 1);
-    CHECK(calm[0].reason == "lan-a to n2 is calm again, and up; changes held back: 1");
+    CHECK(calm[0].reason == "lan-a to n2 is stable again, and up; changes suppressed: 1");
     CHECK(is_alert(calm[0]));
 }
 

@@ -195,9 +195,9 @@ TEST_SUITE("daemon: recovering") {
         const Row rows[] = {
             {"a boot has begun", [](auto& c) { c.incarnation = Incarnation(2); }, "booted"},
             {"another machine's boot", [](auto& c) { c.boot_tag = 1; }, "booted"},
-            {"a term has begun", [](auto& c) { c.term = ledger::Term(4); }, "gone on"},
-            {"a vote was given", [](auto& c) { c.vote = nobody; }, "gone on"},
-            {"an entry was followed", [](auto& c) { c.last = ledger::Index(17); }, "gone on"},
+            {"a term has begun", [](auto& c) { c.term = ledger::Term(4); }, "has changed"},
+            {"a vote was given", [](auto& c) { c.vote = nobody; }, "has changed"},
+            {"an entry was followed", [](auto& c) { c.last = ledger::Index(17); }, "has changed"},
             {"another generation", [](auto& c) { c.generation = 3; }, "another generation"},
             {"the one of now", [](auto& c) { c.generation = 1; }, "another generation"},
         };
@@ -309,7 +309,7 @@ TEST_SUITE("daemon: restoring") {
         const Row rows[] = {
             {"no backup",
              [](const RestoringNode& n) { files::remove_own_file(n.folder.path() / "restore"); },
-             "not here"},
+             "file is missing"},
             {"a damaged one", [](const RestoringNode& n) { n.put("restore", "hello"); },
              "no-backup"},
             {"another cluster's",
@@ -321,7 +321,7 @@ TEST_SUITE("daemon: restoring") {
                                                 .made = "now",
                                                 .state = wire::without_secrets(other)}));
              },
-             "of the cluster prod"},
+             "to the cluster prod"},
             {"one without this node",
              [](const RestoringNode& n) {
                  ClusterState other = agreed_cluster();
@@ -333,7 +333,7 @@ TEST_SUITE("daemon: restoring") {
              },
              "no-member"},
             {"a damaged mark", [](const RestoringNode& n) { n.put("begin", "restore x"); },
-             "wants a time"},
+             "needs a time"},
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);

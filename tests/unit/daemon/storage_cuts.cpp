@@ -111,7 +111,7 @@ TEST_CASE("storage cuts: a boot that is not agreed on yet waits") {
     CHECK(node.cuts.holds_starts());
     node.told.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
     CHECK(node.look() == "+san");
-    CHECK(node.cuts.trouble() == "its storage may be cut off still: san has not let it in yet");
+    CHECK(node.cuts.trouble() == "its storage may still be cut off: san has not unfenced it yet");
     SUBCASE("a VM that is given to it at once waits too") {
         node.told.enforce(3, 5);
         node.told.accept(guarded(1));
@@ -161,7 +161,7 @@ TEST_CASE("storage cuts: what an attempt has cut is lifted when no guest runs") 
     acquit(node.told.told);
     CHECK(node.look().empty());
     CHECK(node.cuts.trouble() ==
-          "its storage may be cut off: san lets it in when no guarded VM runs here");
+          "its storage may be cut off: san unfences it when no guarded VM runs here");
     CHECK_FALSE(node.cuts.holds_starts());
 
     Node next(4, node.cuts.lifted());

@@ -118,7 +118,7 @@ TEST_CASE("a node is let back to its storage, step by step") {
     }
     OnPlan plan;
     plan.heard(code(0), 1s);
-    CHECK(why(plan.heard(off(), pause_min)) == "time is up: on ended well, but status says off");
+    CHECK(why(plan.heard(off(), pause_min)) == "timed out: on succeeded, but status says off");
 }
 
 TEST_CASE("the pauses grow, and a status has a third of what is left") {
@@ -141,22 +141,22 @@ TEST_CASE("when the time is up, the reason is what was seen last") {
     plan.begin(10s);
     SUBCASE("before any status") {
         CHECK(why(plan.heard(code(0), 0s)) ==
-              "time is up: off ended well, and there was no time for a status");
+              "timed out: off succeeded, but no time was left to check the status");
     }
     SUBCASE("no room for another pause") {
         plan.heard(code(0), 5s);
-        CHECK(why(plan.heard(on(), pause_min)) == "time is up: off ended well, but status says on");
+        CHECK(why(plan.heard(on(), pause_min)) == "timed out: off succeeded, but status says on");
     }
     SUBCASE("a question that was cut short says less than the one before") {
         plan.heard(code(0), 5s);
         plan.heard(on(), 4s);
         plan.paused(1s);
-        CHECK(why(plan.heard(cut(), 0s)) == "time is up: off ended well, but status says on");
+        CHECK(why(plan.heard(cut(), 0s)) == "timed out: off succeeded, but status says on");
     }
     SUBCASE("unless it was the only one") {
         plan.heard(code(0), 5s);
         CHECK(why(plan.heard(cut(), 0s)) ==
-              "time is up: off ended well, but status: no answer in its time, ended");
+              "timed out: off succeeded, but status: timed out, killed");
     }
     SUBCASE("an answer that came in time counts, however little is left") {
         plan.heard(code(0), 5s);

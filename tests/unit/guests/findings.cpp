@@ -44,7 +44,7 @@ TEST_CASE("a cause is named once, with those whom it concerns") {
         {"two causes",
          {without(1), {What::no_link, "br0", uuid(1)}},
          "vm1 cannot run here: libvirt has no network dmz on this node\n"
-         "vm1 cannot run here: this node has no bridge or card br0\n"},
+         "vm1 cannot run here: this node has no bridge or interface br0\n"},
         {"unguarded meanwhile", {without(9)}, ""},
     };
     const VmsTold told = with_vms(5);

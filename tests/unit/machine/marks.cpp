@@ -54,8 +54,9 @@ TEST_CASE("machine: the file says what was noted, and what is wrong with it") {
         saved_by_windows += letter == '\n' ? std::string("\r\n") : std::string{letter};
     CHECK(parse_tie(saved_by_windows) == tie);
     CHECK(parse_tie("").error() == "it lacks `id`");
-    CHECK(parse_tie("id = x\n").error() == "line 1: `x` is no number of a machine");
-    CHECK(parse_tie("id = 1\ncolour = red").error() == "line 2: `colour` is no mark");
+    CHECK(parse_tie("id = x\n").error() == "line 1: `x` is not a machine ID");
+    CHECK(parse_tie("id = 1\ncolour = red").error() ==
+          "line 2: `colour` is not a hardware identifier");
 }
 
 }  // namespace inquest::machine::marks_test

@@ -93,15 +93,15 @@ TEST_SUITE("netmon.bonds") {
                  lose(table, bond0);
              },
              "br0", Fault::no_carrier,
-             "bond0: no carrier (eth0: no carrier, eth1: no carrier); br0 stands on it"},
+             "bond0: no carrier (eth0: no carrier, eth1: no carrier); br0 depends on it"},
             {"nobody watches the legs",
              [](Table& table) {
                  change(table, bond0, [](Link& link) { link.bond->miimon = 0ms; });
                  lose(table, eth0);
              },
              "br0", Fault::not_changed_over,
-             "eth0: no carrier, and bond0 sends on it all the same: it watches no leg (miimon 0); "
-             "br0 stands on it"},
+             "eth0: no carrier, but bond0 still sends on it: link monitoring is off (miimon 0); "
+             "br0 depends on it"},
             {"a VLAN is switched off together with its link: that one has to be switched on",
              [](Table& table) {
                  const auto off = [](Link& link) { link.admin = Admin::down; };
@@ -109,7 +109,7 @@ TEST_SUITE("netmon.bonds") {
                  change(table, bond0, off);
              },
              "bond0.7", Fault::switched_off,
-             "bond0: switched off (ip link set bond0 up); bond0.7 stands on it"},
+             "bond0: switched off (ip link set bond0 up); bond0.7 depends on it"},
             {"the VLAN alone",
              [](Table& table) {
                  change(table, vlan, [](Link& link) { link.admin = Admin::down; });
@@ -167,12 +167,12 @@ TEST_SUITE("netmon.bonds") {
              up_and_running,
              {.mii = BOND_LINK_DOWN},
              250,
-             "nobody answers on it (ARP)"},
+             "it gets no ARP replies"},
             {"back, and not trusted yet",
              up_and_running,
              {.mii = BOND_LINK_BACK},
              0,
-             "its carrier is back, and its updelay not over"},
+             "its carrier is back, but its updelay has not expired"},
             {"LACP as it should be",
              up_and_running,
              {.bundle = 1, .own = 0x3f, .partner = 0x3f},
@@ -182,12 +182,12 @@ TEST_SUITE("netmon.bonds") {
              up_and_running,
              {.bundle = 1, .own = 0x4f, .partner = 0x01},
              0,
-             "its switch says nothing of LACP"},
+             "its switch sends no LACP packets"},
             {"a switch that has hung up",
              up_and_running,
              {.bundle = 1, .own = 0x8f, .partner = 0x3f},
              0,
-             "its switch has stopped saying LACP"},
+             "its switch has stopped sending LACP packets"},
             {"churn",
              up_and_running,
              {.bundle = 1, .own = 0x07, .partner = 0x3f, .own_churn = 1},
@@ -220,7 +220,7 @@ TEST_SUITE("netmon.bonds") {
         lose(table, eth0);
         CHECK(said() == "bond0 changes over to eth1");
         lose(table, eth1);
-        CHECK(said() == "bond0 has no leg that works");
+        CHECK(said() == "bond0 has no working leg");
         const Table both = bonded({.mode = BOND_MODE_8023AD, .bundle = 1});
         CHECK(runs_on(both, *both.link(bond0)) == "bond0 runs on eth0 and eth1");
     }
@@ -356,7 +356,7 @@ TEST_SUITE("netmon.findings") {
              "bond0: balance-alb answers ARP"},
             {"balance-tlb fits", in_mode(BOND_MODE_TLB), nothing, nullptr},
             {"nobody watches", with(good, [](BondSaid& said) { said.miimon = 0; }), nothing,
-             "bond0: it watches no leg"},
+             "bond0: link monitoring is off"},
             {"ARP watches",
              with(good,
                   [](BondSaid& said) {

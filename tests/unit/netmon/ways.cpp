@@ -45,15 +45,13 @@ TEST_SUITE("netmon.ways") {
     TEST_CASE("two links in one network: all leaves by the first, and it is told once") {
         const std::string said =
             Host().said_of({way("lan-b", "n2", eth0), way("lan-b", "n3", eth0)});
-        CHECK(
-            said ==
-            "lan-b: what the members agree on leaves by eth0 and not by eth1, on the way to n2 and "
-            "n3\n");
+        CHECK(said ==
+              "lan-b: ledger traffic leaves by eth0 and not by eth1, on the way to n2 and n3\n");
     }
 
     TEST_CASE("a router in between is named") {
         CHECK(Host().said_of({way("lan-a", "n3", eth0, "192.0.2.254")}) ==
-              "lan-a: router 192.0.2.254 stands on the way to n3\n");
+              "lan-a: router 192.0.2.254 is on the way to n3\n");
     }
 
     TEST_CASE("where no way leads") {

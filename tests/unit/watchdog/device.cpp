@@ -119,11 +119,11 @@ TEST_SUITE("watchdog device") {
         const Row rows[] = {
             {"not there", folder.path() / "watchdog", "cannot be opened: No such file",
              "load the driver"},
-            {"a folder", folder.path(), "is no device", "name a watchdog"},
-            {"a file", folder.path() / "file", "is no device", "name a watchdog"},
-            {"a pipe, which would be waited for", folder.path() / "pipe", "is no device",
+            {"a folder", folder.path(), "is not a device", "name a watchdog"},
+            {"a file", folder.path() / "file", "is not a device", "name a watchdog"},
+            {"a pipe, which would be waited for", folder.path() / "pipe", "is not a device",
              "name a watchdog"},
-            {"another device", "/dev/null", "does not say what it is", "name a watchdog"},
+            {"another device", "/dev/null", "does not identify itself", "name a watchdog"},
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);

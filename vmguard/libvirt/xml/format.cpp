@@ -43,7 +43,7 @@ class LibvirtXml final : public Format {
         return vmguard::cause_in(message, bytes_max);
     }
     std::string unasked_hook() const override {
-        return "libvirt asks no hook: restart libvirtd or virtqemud, its guests go on";
+        return "libvirt has not loaded the hook: restart libvirtd or virtqemud; VMs keep running";
     }
     std::string unmark_command() const override {
         return fmt::format("virsh metadata DOMAIN {} --config --remove", mark_uri);

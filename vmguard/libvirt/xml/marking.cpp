@@ -183,11 +183,10 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
     found.problems = problems_of_disks(read.root);
     for (const std::string& disk : cached_disks(domain::disks_of(candidate.live)))
         found.problems.push_back(fmt::format(
-            "disk {} runs with a cache of this host: set cache='none' and start it anew", disk));
+            "disk {} uses the host's cache: set cache='none' and restart the VM", disk));
     if (drop_passwords(read.root))
         found.problems.emplace_back(
-            "its console has a password, which would be known to all "
-            "members: take it away");
+            "its console has a password, which would be visible to all members: remove it");
     mark(read.root);
     const std::string xml = read.text();
     if (xml.size() > definition_bytes_max) {
