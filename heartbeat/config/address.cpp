@@ -13,17 +13,17 @@ namespace {
 
 /// Why `address` (host order) is no host's own; nullptr where it is.
 const char* unusable(in_addr_t address) {
-    if (address >> 24 == 0) return " means no host";
+    if (address >> 24 == 0) return " is the unspecified address";
     if (address >> 28 == 0xe) return " is a multicast address";
     if (address >> 28 == 0xf) return " is reserved or broadcast";
     return nullptr;
 }
 
 const char* unusable(const in6_addr& address) {
-    if (IN6_IS_ADDR_UNSPECIFIED(&address)) return " means no host";
+    if (IN6_IS_ADDR_UNSPECIFIED(&address)) return " is the unspecified address";
     if (IN6_IS_ADDR_MULTICAST(&address)) return " is a multicast address";
     if (IN6_IS_ADDR_LINKLOCAL(&address)) return " is valid on its own link only";
-    if (IN6_IS_ADDR_V4MAPPED(&address)) return " is an IPv4 address in IPv6 dress";
+    if (IN6_IS_ADDR_V4MAPPED(&address)) return " is an IPv4-mapped IPv6 address";
     return nullptr;
 }
 
@@ -83,15 +83,15 @@ Family family_for(PathKind kind) {
 AddressProblem address_needed(PathKind kind) {
     switch (family_for(kind)) {
         case Family::slot:
-            return {" is no place on a disk",
+            return {" is not a place on a disk",
                     "write the node's slot there, for example \"slot-1\""};
         case Family::interface:
-            return {" is no interface, and the path is a link",
+            return {" is not an interface, and the path is a link",
                     "write the node's interface there, for example \"dev:eth1\""};
         case Family::ipv4:
         case Family::ipv6: break;
     }
-    return {" is no address on an IP network",
+    return {" is not an address on an IP network",
             "write an IPv4 or IPv6 address, for example \"192.0.2.1\""};
 }
 
@@ -102,7 +102,7 @@ tl::expected<Address, AddressProblem> parse_address(std::string_view written) {
     if (written.starts_with(slot_word)) {
         if (slot_number(written) != 0) return Address{std::string(written), Family::slot};
         return tl::unexpected(
-            AddressProblem{shown + " is no slot of a disk", "write \"slot-1\" to \"slot-64\""});
+            AddressProblem{shown + " is not a slot of a disk", "write \"slot-1\" to \"slot-64\""});
     }
     if (written.starts_with(interface_word)) return parse_interface(written);
     const std::string terminated(written);
@@ -123,7 +123,7 @@ tl::expected<Address, AddressProblem> parse_address(std::string_view written) {
     } else {
         const bool prefixed = written.find('/') != std::string_view::npos;
         return tl::unexpected(AddressProblem{
-            shown + " is no address",
+            shown + " is not an address",
             prefixed
                 ? "leave out the prefix length, for example \"192.0.2.1\""
                 : "write an IPv4 or IPv6 address, for example \"192.0.2.1\" or \"2001:db8::1\""});

@@ -56,7 +56,8 @@ class Comparison {
 
     Wanted compared() {
         if (wanted_.cluster.name != state_.name) {
-            complain("cluster", fmt::format("the cluster's name is {} for ever", state_.name),
+            complain("cluster",
+                     fmt::format("the cluster's name is {} and cannot change", state_.name),
                      "is this the file of another cluster?");
         }
         compare_paths();
@@ -108,7 +109,7 @@ class Comparison {
                 compare_member(i, member, *agreed);
             else
                 complain(
-                    node_key(i, "name"), member.name + " is no member",
+                    node_key(i, "name"), member.name + " is not a member",
                     fmt::format("run `inquest invite {}`, and leave it out here", member.name));
         }
         for (const AgreedMember& agreed : state_.members) {
@@ -136,7 +137,7 @@ class Comparison {
         const bool votes = std::count(voting_.begin(), voting_.end(), agreed.id) > 0;
         if (member.votes != votes)
             warn(node_key(place, "vote"),
-                 fmt::format("{} {}; the cluster gives votes by itself", member.name,
+                 fmt::format("{} {}; the cluster assigns votes automatically", member.name,
                              votes ? "votes" : "does not vote"),
                  "invite a node with --no-vote to keep it from voting");
         compare_addresses(place, member, agreed);

@@ -53,7 +53,7 @@ class ClusterReader {
         if (tables.size() > list_length_max) {
             root_.complain(*tables[list_length_max], name,
                            "has more than " + std::to_string(list_length_max) + " entries",
-                           "remove what is too much");
+                           "remove the excess");
             tables.resize(list_length_max);
         }
         return tables;
@@ -88,7 +88,7 @@ class ClusterReader {
         read.kind = path.choice<PathKind>("kind").value_or(PathKind::udp);
         if (!table.find("kind")) path.complain(table, "kind", "is missing", "add kind = \"udp\"");
         if (const Value* port = table.find("port"); port && !has_port(read.kind))
-            path.complain(*port, "port", "is of networks alone", "remove it");
+            path.complain(*port, "port", "applies only to network paths", "remove it");
         read.admin = path.flag("off").value_or(false) ? Switched::off : Switched::on;
         config_.cluster.paths.push_back(std::move(read));
         config_.ports.push_back(
@@ -118,7 +118,7 @@ class ClusterReader {
         for (const Field& field : section.value().fields) {
             const auto path = path_named(field.name);
             if (!path) {
-                section.complain(field.value, field.name, "is no path of this file",
+                section.complain(field.value, field.name, "is not a path of this file",
                                  suggestion(field.name, path_names()));
                 continue;
             }

@@ -48,13 +48,13 @@ tl::expected<Duration, std::string> parse_duration(std::string_view written) {
     const std::size_t whole_end =
         std::min(written.find_first_not_of(decimal_digits), written.size());
     const std::string_view whole = written.substr(0, whole_end);
-    if (whole.empty()) return refused(" is no length of time");
+    if (whole.empty()) return refused(" is not a duration");
     std::string_view rest = written.substr(whole_end);
     std::string_view fraction;
     if (rest.starts_with('.')) {
         rest.remove_prefix(1);
         fraction = rest.substr(0, std::min(rest.find_first_not_of(decimal_digits), rest.size()));
-        if (fraction.empty()) return refused(" is no length of time");
+        if (fraction.empty()) return refused(" is not a duration");
         rest.remove_prefix(fraction.size());
     }
     if (rest.empty()) return refused(" has no unit");

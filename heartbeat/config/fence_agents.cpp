@@ -26,7 +26,7 @@ constexpr std::string_view with_outlets =
 constexpr std::string_view of_storage = "brocade cisco_mds ifmib mpath sanbox2 scsi ";
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 10> without_proof{{
-    {"fence_ack_manual", "it only passes on the word of a person, as `inquest confirm-off` does"},
+    {"fence_ack_manual", "it only relays a manual confirmation, as `inquest confirm-off` does"},
     {"fence_compute", "it only marks the host as down in OpenStack"},
     {"fence_crosslink", "it says off when a ping gets no answer, as after a cut cable"},
     {"fence_dummy", "it only writes a state into a file"},

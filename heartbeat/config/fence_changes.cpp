@@ -23,12 +23,12 @@ std::vector<std::string> told(const ClusterState& state, const FenceDeviceSet& s
     const FenceDevice* before = state.device(set.device.name);
     if (before == nullptr)
         return {fmt::format("fence device {} ({}) is new", set.device.name, set.device.agent)};
-    return {fmt::format("fence device {} ({}) is asked in another way", set.device.name,
-                        set.device.agent)};
+    return {
+        fmt::format("fence device {} ({}) has new settings", set.device.name, set.device.agent)};
 }
 
 std::vector<std::string> told(const ClusterState&, const FenceDeviceDropped& dropped) {
-    return {fmt::format("fence device {} is there no more", dropped.name)};
+    return {fmt::format("fence device {} is removed", dropped.name)};
 }
 
 std::vector<std::string> told(const ClusterState& state, const FencePlanSet& set) {

@@ -56,7 +56,7 @@ std::optional<Objection> objection_in(const Cluster& cluster, const FenceDevice&
     if (device.proves == FenceProof::power && kind_of_agent(device.agent) == AgentKind::storage)
         return Objection{device.agent + " does not control power",
                          "it cuts a node off from its storage",
-                         "say proves = \"storage\", or choose another agent"};
+                         "set proves = \"storage\", or choose another agent"};
     if (!device.plugs.empty() && kind_of_agent(device.agent) == AgentKind::controller) {
         if (auto objection = objection_to_plugs(device.agent, device.options)) return objection;
     }

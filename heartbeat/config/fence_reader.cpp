@@ -43,7 +43,7 @@ class FenceReader {
             if (i == fence_devices_max) {
                 fence.complain(*devices[i], "device",
                                "has more than " + std::to_string(fence_devices_max) + " entries",
-                               "remove what is too much");
+                               "remove the excess");
                 return;
             }
             read_device(i, *devices[i]);
@@ -84,12 +84,12 @@ class FenceReader {
         device.covers = texts(section, "covers");
         const Value* written = section.value().find("covers");
         if (written != nullptr && device.proves != FenceProof::storage)
-            section.complain(*written, "covers", "goes with proves = \"storage\" alone",
+            section.complain(*written, "covers", "applies only with proves = \"storage\"",
                              "remove it");
         const bool fit = device.covers.size() <= fence_covers_max &&
                          std::all_of(device.covers.begin(), device.covers.end(), is_storage);
         if (!fit)
-            section.complain(*written, "covers", "is no list of storages",
+            section.complain(*written, "covers", "is not a list of storages",
                              "write up to " + std::to_string(fence_covers_max) +
                                  " as `inquest vm show VM` names them: [\"rbd:vms\"]");
         if (written == nullptr && device.proves == FenceProof::storage)
@@ -161,7 +161,7 @@ class FenceReader {
             if (auto level = parse_level(written))
                 read.levels.push_back(std::move(*level));
             else
-                plan.complain(*table.find("levels"), "levels", "\"" + written + "\" is no level",
+                plan.complain(*table.find("levels"), "levels", "\"" + written + "\" is not a level",
                               "write devices, `self` or `operator`, with + between those that "
                               "must all succeed");
         }
@@ -180,7 +180,7 @@ class FenceReader {
             std::all_of(list->items.begin(), list->items.end(),
                         [](const Value& item) { return item.type == Value::Type::text; });
         if (!of_texts) {
-            section.complain(*list, name, "is no list of strings",
+            section.complain(*list, name, "is not a list of strings",
                              "write it as " + std::string(name) + " = [\"...\", \"...\"]");
             return all;
         }
@@ -196,7 +196,7 @@ class FenceReader {
             names.push_back(member.name);
         }
         section.complain(*section.value().find(key), key,
-                         "\"" + name + "\" is no node of this file", suggestion(name, names));
+                         "\"" + name + "\" is not a node of this file", suggestion(name, names));
         return std::nullopt;
     }
 

@@ -63,11 +63,11 @@ Text read_file(const std::filesystem::path& folder, const WantedFile& wanted) {
     struct stat status {};
     if (fstat(file.descriptor(), &status) != 0) return failed(errno);
     if (!S_ISREG(status.st_mode)) {
-        return refused(path.string() + " is no plain file", "put a plain file there");
+        return refused(path.string() + " is not a plain file", "put a plain file there");
     }
     if ((status.st_mode & wanted.forbidden) != 0) {
         return refused(
-            "mode " + octal(status.st_mode & 07777) + " lets others than the owner at the keys",
+            "mode " + octal(status.st_mode & 07777) + " gives other users access to the keys",
             "run: chmod 0600 " + path.string());
     }
     if (wanted.forbidden != 0 && status.st_uid != 0 && status.st_uid != ::geteuid()) {

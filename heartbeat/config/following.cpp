@@ -138,10 +138,10 @@ void tell_votes(const HostConfig& before, const HostConfig& now, Phrases& told) 
         if (then->joined != member.joined)
             told.push_back(member.name + (member.joined ? " joined" : " is only invited"));
         if (then->votes != member.votes)
-            told.push_back(member.name + (member.votes ? " votes" : " votes no more"));
+            told.push_back(member.name + (member.votes ? " votes" : " no longer votes"));
         if (then->role != member.role)
             told.push_back(member.name +
-                           (member.role == Role::witness ? " is a witness" : " is no witness"));
+                           (member.role == Role::witness ? " is a witness" : " is not a witness"));
     }
 }
 

@@ -80,7 +80,7 @@ class NodeReader {
             names.push_back(member.name);
         }
         const std::string remedy = suggestion(*name, names);
-        root_.complain(*written, "node", "\"" + *name + "\" is no [[node]] of cluster.toml",
+        root_.complain(*written, "node", "\"" + *name + "\" is not a [[node]] of cluster.toml",
                        remedy.empty() ? "add it there" : remedy);
     }
 
@@ -90,7 +90,7 @@ class NodeReader {
         config_.http = parse_http_endpoint(*written);
         if (!config_.http && !written->empty())
             root_.complain(*root_.value().find("http"), "http",
-                           "\"" + *written + "\" is no address with a port",
+                           "\"" + *written + "\" is not an address with a port",
                            "write it as in \"127.0.0.1:9740\" or \"[::1]:9740\"; \"\" is off");
     }
 
@@ -100,7 +100,7 @@ class NodeReader {
         for (const PathConfig& path : config_.cluster.paths) names.push_back(path.name);
         const auto path = std::find(names.begin(), names.end(), field.name);
         if (path != names.end()) return static_cast<std::size_t>(path - names.begin());
-        section.complain(field.value, field.name, "is no path of cluster.toml",
+        section.complain(field.value, field.name, "is not a path of cluster.toml",
                          suggestion(field.name, names));
         return std::nullopt;
     }
@@ -110,14 +110,14 @@ class NodeReader {
             const auto written = section.text(field.name);
             if (written && (!written->starts_with('/') || written->size() > device_path_max ||
                             written->find('\0') != std::string::npos)) {
-                section.complain(field.value, field.name, "is no path of a device",
-                                 "write it from the root, such as \"/dev/disk/by-id/...\"");
+                section.complain(field.value, field.name, "is not a device path",
+                                 "use an absolute path, such as \"/dev/disk/by-id/...\"");
             }
             if (cluster_ == Cluster::absent) continue;
             const auto path = path_of(section, field);
             if (!path) continue;
             if (config_.cluster.paths[*path].kind != PathKind::disk)
-                section.complain(field.value, field.name, "is no path of kind \"disk\"",
+                section.complain(field.value, field.name, "is not a path of kind \"disk\"",
                                  "name its interface under [interface], or remove it");
             config_.devices[*path] = {written.value_or(""), field.value.line};
         }
@@ -143,7 +143,7 @@ class NodeReader {
         for (const Field& field : section.value().fields) {
             const auto written = section.text(field.name);
             if (written && !is_interface_name(*written)) {
-                section.complain(field.value, field.name, "is no name of an interface",
+                section.complain(field.value, field.name, "is not an interface name",
                                  "write it as `ip link` shows it, such as \"eth0\"");
             }
             if (cluster_ == Cluster::absent) continue;
@@ -196,13 +196,13 @@ class NodeReader {
         const auto program = section.text("notify");
         if (!section.value().find("notify"))
             section.complain(section.value(), "notify", "is missing",
-                             "name the program that is told, or remove [alerts]");
+                             "name the program to notify, or remove [alerts]");
         if (!program) return;
         if (!program->starts_with('/') || program->size() > program_path_max ||
             program->find('\0') != std::string::npos)
             return section.complain(*section.value().find("notify"), "notify",
-                                    "is no path of a program",
-                                    "write it from the root, such as \"/usr/local/bin/page\"");
+                                    "is not a program path",
+                                    "use an absolute path, such as \"/usr/local/bin/page\"");
         config_.notify = *program;
     }
 
@@ -220,7 +220,7 @@ class NodeReader {
         }
         for (const std::string_view key : {"socket", "client_timeout", "device_timeout"}) {
             if (const Value* written = section.value().find(key))
-                section.complain(*written, key, "is of watchdog-mux alone",
+                section.complain(*written, key, "applies only to watchdog-mux",
                                  "remove it, or write device = \"watchdog-mux\"");
         }
     }

@@ -11,7 +11,8 @@ std::optional<ProgramFault> program_fault(const std::string& file) {
     struct stat status {};
     if (::stat(file.c_str(), &status) != 0)
         return ProgramFault{std::strerror(errno), "", errno == ENOENT};
-    if (!S_ISREG(status.st_mode)) return ProgramFault{"it is no program", "give the name of one"};
+    if (!S_ISREG(status.st_mode))
+        return ProgramFault{"it is not a program", "give the name of one"};
     if (status.st_uid != 0 && status.st_uid != ::geteuid())
         return ProgramFault{"it belongs to user " + std::to_string(status.st_uid), "chown root it"};
     if ((status.st_mode & (S_IWGRP | S_IWOTH)) != 0)

@@ -22,7 +22,7 @@ std::optional<Value> parsed(std::string_view file, const Text& text, Complaints&
     const SyntaxError& error = document.error();
     complaints.push_back(
         {Severity::error, std::string(file), error.line, "",
-         "is no TOML at column " + std::to_string(error.column) + ": " + error.what,
+         "is not valid TOML at column " + std::to_string(error.column) + ": " + error.what,
          "correct the line"});
     return std::nullopt;
 }

@@ -72,7 +72,7 @@ std::vector<const Value*> Section::tables(std::string_view name) const {
         if (item.type == Value::Type::table) {
             tables.push_back(&item);
         } else {
-            complain(item, name, "is a list of something else than tables", example);
+            complain(item, name, "is not a list of tables", example);
         }
     }
     return tables;

@@ -53,11 +53,12 @@ std::string claim_of(BootEnd end) {
         case BootEnd::not_known: return "It is not known how an earlier boot of this node ended.";
         case BootEnd::crashed: return "The kernel crashed.";
         case BootEnd::watchdog: return "The watchdog reset the machine.";
-        case BootEnd::shut_down: return "The machine was shut down or rebooted in order.";
+        case BootEnd::shut_down: return "The machine was shut down or rebooted cleanly.";
         case BootEnd::after_goodbye:
-            return "The machine went down after inquestd had been told to stop: probably in order.";
+            return "The machine went down after inquestd had been asked to stop: probably a clean "
+                   "shutdown.";
         case BootEnd::without_word:
-            return "The machine went down without a word: its power was cut, it was reset, or it "
+            return "The machine went down without warning: its power was cut, it was reset, or it "
                    "hung.";
     }
     return "";
@@ -66,12 +67,14 @@ std::string claim_of(BootEnd end) {
 std::string ending_sentence(const RunRecord& run) {
     const std::string signal = signal_name(run.ending.signal);
     switch (run.ending.word) {
-        case Word::running: return "inquestd had not been told to stop, and noted no ending.";
+        case Word::running: return "inquestd had not been asked to stop, and recorded no exit.";
         case Word::told:
-            return fmt::format("inquestd was told to stop ({}), and noted no end of its goodbye.",
-                               signal);
+            return fmt::format(
+                "inquestd was asked to stop ({}), but did not record a completed shutdown.",
+                signal);
         case Word::left:
-            return fmt::format("inquestd was told to stop ({}), said goodbye and ended.", signal);
+            return fmt::format("inquestd was asked to stop ({}), notified its peers and exited.",
+                               signal);
         case Word::died: return fmt::format("inquestd caught the fatal signal {}.", signal);
     }
     return "";
@@ -88,7 +91,7 @@ void add_boot_sentence(const Facts& facts, const RunRecord& ended,
                        std::vector<std::string>& sentences) {
     sentences.push_back(fmt::format(
         "The boot id has changed since, so the {}.",
-        facts.boot_id->kernel == Kernel::own ? "machine has booted anew" : "node has booted anew"));
+        facts.boot_id->kernel == Kernel::own ? "machine has rebooted" : "node has rebooted"));
     if (!facts.booted) return;
     std::string sentence = fmt::format("This boot began at {}", wall_phrase(*facts.booted));
     if (*facts.booted > ended.alive) {
@@ -122,7 +125,7 @@ void add_shutdown_sentence(const Facts& facts, const RunRecord& ended,
     const std::string when = wall_phrase(*facts.shutdown);
     sentences.push_back(
         shut_down(facts, ended)
-            ? fmt::format("wtmp has the record of a shutdown in order at {}.", when)
+            ? fmt::format("wtmp records a clean shutdown at {}.", when)
             : fmt::format("wtmp's last shutdown, at {}, is older than that sign of life, so it is "
                           "another boot's.",
                           when));
@@ -191,14 +194,14 @@ std::string claim_of(RunEnd end, const RunRecord* ended) {
     const std::string signal = ended == nullptr ? "" : signal_name(ended->ending.signal);
     switch (end) {
         case RunEnd::not_known: return "No run of inquestd that has ended is on record.";
-        case RunEnd::left: return fmt::format("inquestd was told to stop ({}), and left.", signal);
+        case RunEnd::left:
+            return fmt::format("inquestd was asked to stop ({}), and exited.", signal);
         case RunEnd::told:
-            return fmt::format("inquestd was told to stop ({}), and ended before it was done.",
+            return fmt::format("inquestd was asked to stop ({}), and ended before it was done.",
                                signal);
         case RunEnd::died: return fmt::format("inquestd crashed ({}).", signal);
         case RunEnd::with_machine: return "inquestd ended with the boot of the machine.";
-        case RunEnd::without_word:
-            return "inquestd was ended from outside without a word, as SIGKILL does.";
+        case RunEnd::without_word: return "inquestd was killed without warning, as by SIGKILL.";
     }
     return "";
 }
@@ -208,8 +211,8 @@ std::vector<std::string> unknown_of_run(RunEnd end, const RunRecord& ended) {
     switch (end) {
         case RunEnd::told:
             unknown.emplace_back(
-                "Not known is what ended it then: systemd kills what takes longer "
-                "than TimeoutStopSec, and a disk that hangs holds it up.");
+                "The cause is unknown: systemd kills a service that exceeds TimeoutStopSec, and a "
+                "hung disk can delay the shutdown.");
             break;
         case RunEnd::died:
             unknown.push_back(fmt::format("Where it crashed: coredumpctl info inquestd{}",
@@ -220,17 +223,17 @@ std::vector<std::string> unknown_of_run(RunEnd end, const RunRecord& ended) {
             break;
         case RunEnd::without_word:
             unknown.emplace_back(
-                "Not known is who did it: the kernel when memory is short "
-                "(journalctl -k), systemd's watchdog, or a person.");
+                "The sender is unknown: the kernel's OOM killer (journalctl -k), systemd's "
+                "watchdog, or an operator.");
             break;
         case RunEnd::not_known:
         case RunEnd::left:
         case RunEnd::with_machine: break;
     }
     if (end == RunEnd::with_machine || end == RunEnd::without_word) {
-        unknown.push_back(fmt::format(
-            "The instant of the end is known to {}: so often a sign of life is written.",
-            phrase(alive_interval)));
+        unknown.push_back(
+            fmt::format("The end time is accurate to {}, the interval between liveness records.",
+                        phrase(alive_interval)));
     }
     return unknown;
 }
@@ -285,9 +288,9 @@ Conclusion<BootEnd> why_boot_ended(const Facts& facts) {
         add_unknown_of_kernel(facts, result.unknown);
         if (result.end == BootEnd::without_word || result.end == BootEnd::watchdog) {
             result.unknown.emplace_back(
-                "What its peers saw and did stands on them, with its last log lines where they "
-                "could read them over RDMA: `inquest history` with this node's name there. The "
-                "machine's BMC has a log too.");
+                "Run `inquest history` with this node's name on its peers for their view, "
+                "including its last log lines if they could read them over RDMA. The machine's BMC "
+                "has a log too.");
         }
     }
     add_unreadable(facts, result.unknown);

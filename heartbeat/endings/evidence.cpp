@@ -69,7 +69,7 @@ void gather_shutdown(const path& wtmp, Facts& facts) {
         facts.shutdown = last_shutdown(*records);
     } else if (is_absent(records.error())) {
         facts.unreadable.push_back(
-            fmt::format("{} is not here: it would say of a shutdown in order", wtmp.string()));
+            fmt::format("{} is not here: it would record a clean shutdown", wtmp.string()));
     } else {
         note(facts, wtmp, records.error().message());
     }

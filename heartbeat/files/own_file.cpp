@@ -21,7 +21,8 @@ std::optional<std::string> write_own_file(const std::filesystem::path& file, std
                                           Readers readers) {
     const Result<void> written = write_whole(file, text, readers);
     if (written) return std::nullopt;
-    return trouble(file, written.error()) + ": make room, or the folder writable for inquestd";
+    return trouble(file, written.error()) +
+           ": free space, or make the directory writable for inquestd";
 }
 
 tl::expected<std::optional<std::string>, std::string> read_own_file(

@@ -23,7 +23,7 @@ constexpr Purpose ledger_purpose{
     .noun = "this node's ledger",
     .application = 0x496e716c,  // "Inql"
     .version = 1,
-    .remedy = "keep what is here, remove this member from the cluster and invite it anew"};
+    .remedy = "keep what is here, remove this member from the cluster and invite it again"};
 
 constexpr const char* ledger_tables = R"(
 CREATE TABLE identity (one INTEGER PRIMARY KEY CHECK (one = 1), cluster TEXT NOT NULL,
@@ -114,7 +114,7 @@ OrRefusal<void> Database::replace(const path& file, const Identity& identity,
     const path old = file.string() + "-old";
     const auto failed_at = [&](const path& where) {
         return tl::unexpected(Refusal{
-            Reason::failed, fmt::format("{}: {}: make room or mend the disk, then try again",
+            Reason::failed, fmt::format("{}: {}: free space or fix the disk, then try again",
                                         where.string(), std::strerror(errno))});
     };
     for (const path& left_over : {next, write_ahead_file(next)}) ::unlink(left_over.c_str());

@@ -39,10 +39,10 @@ OrRefusal<std::string> set_aside(const path& file, const Refusal& why) {
     const int error = errno;
     const bool log_moved = std::rename(log.c_str(), write_ahead_file(aside).c_str()) == 0;
     if (!moved || (!log_moved && errno != ENOENT)) {
-        return tl::unexpected(
-            Refusal{Reason::failed, fmt::format("{}: cannot be moved aside ({}): make its folder "
-                                                "writable for inquestd",
-                                                file.string(), std::strerror(error))});
+        return tl::unexpected(Refusal{
+            Reason::failed,
+            fmt::format("{}: cannot be moved aside ({}): make its directory writable for inquestd",
+                        file.string(), std::strerror(error))});
     }
     return fmt::format("{}; it was moved to {} and a new one begun", why.line,
                        aside.filename().string());

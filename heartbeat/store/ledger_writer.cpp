@@ -97,8 +97,8 @@ void LedgerWriter::tell_space() {
 void LedgerWriter::fail(const std::error_code& error) {
     failed_ = true;
     sink_(
-        Failed{fmt::format("{}: cannot be written ({}): free space or mend the disk; the daemon "
-                           "ends here, because it cannot remember what it would answer",
+        Failed{fmt::format("{}: cannot be written ({}): free space or fix the disk; inquestd exits "
+                           "because it cannot persist its state",
                            database_.file().string(), error.message())});
 }
 

@@ -38,12 +38,12 @@ tl::unexpected<Refusal> cannot_open(const path& file, const Purpose& purpose, in
         case ENXIO:
         case ENODEV:
             return no(Reason::not_a_file, file,
-                      "is no ordinary file: move it aside and put the file itself there");
+                      "is not an ordinary file: move it aside and put the file itself there");
         case EACCES:
         case EPERM:
         case EROFS:
             return no(Reason::not_permitted, file,
-                      why + ": make the file and its folder writable for inquestd");
+                      why + ": make the file and its directory writable for inquestd");
         default: return no(Reason::failed, file, why + ": look for the disk in the kernel's log");
     }
 }
@@ -75,7 +75,7 @@ OrRefusal<void> judge_header(const path& file, const Purpose& purpose, int fd) {
     const bool whole = static_cast<std::size_t>(length) == header.size();
     if (!whole || std::memcmp(header.data(), magic.data(), magic.size()) != 0) {
         return no(Reason::foreign, file,
-                  fmt::format("is no SQLite database, or its beginning is destroyed: {}",
+                  fmt::format("is not an SQLite database, or its beginning is destroyed: {}",
                               purpose.remedy));
     }
     if (field(header, application_at) != purpose.application) {
@@ -94,10 +94,9 @@ OrRefusal<WriteAhead> judge_write_ahead(const path& file, const Purpose& purpose
             damaged(log, purpose, fmt::format("cannot be read ({})", found.error().message())));
     }
     if (found->state == WriteAhead::State::broken) {
-        return tl::unexpected(
-            damaged(log, purpose,
-                    fmt::format("is damaged at frame {}, and later writes stand behind it",
-                                found->frames + 1)));
+        return tl::unexpected(damaged(
+            log, purpose,
+            fmt::format("is damaged at frame {}, and later writes follow it", found->frames + 1)));
     }
     return *found;
 }
@@ -180,7 +179,7 @@ OrRefusal<void> make(const path& file, const Purpose& purpose,
     if (!filled) {
         ::unlink(fresh.c_str());
         return no(Reason::failed, file,
-                  fmt::format("cannot be made ({}): free space or mend the disk, then try again",
+                  fmt::format("cannot be made ({}): free space or fix the disk, then try again",
                               filled.error().message()));
     }
     // link(2) rather than rename(2): what has come there meanwhile is not replaced.

@@ -83,7 +83,7 @@ tl::expected<ledger::Entry, Misread> entry_in(const Statement& row, ledger::Inde
     const ledger::Index index(row.number(0));
     if (index != expected) {
         return wrong(
-            fmt::format("the log goes on with {} where {} belongs", index.value, expected.value));
+            fmt::format("the log continues with {} where {} belongs", index.value, expected.value));
     }
     const auto members = decoded_members(row.bytes(3));
     const std::uint64_t kind = row.number(2);

@@ -109,8 +109,8 @@ def test_bad_tokens_and_clashes_are_refused(lab: Lab) -> None:
     taken = lab.run("n1", "inquest", "invite", "n1", *plan.placed("n2"))
     refused(taken, "n1")
     token = lab.must("n1", "inquest", "invite", "n2", *plan.placed("n2")).out
-    refused(lab.run("n2", "inquest", "join", "-", text=token[: len(token) // 2]), "cut off")
-    refused(lab.run("n2", "inquest", "join", "-", text="hello"), "no token")
+    refused(lab.run("n2", "inquest", "join", "-", text=token[: len(token) // 2]), "truncated")
+    refused(lab.run("n2", "inquest", "join", "-", text="hello"), "not a token")
     expect(
         lab.run("n2", "test", "-e", "/etc/inquest/node.toml").code != 0,
         "a refused token leaves nothing behind",

@@ -115,7 +115,7 @@ def test_a_persons_word_is_taken_for_one_condemnation(lab: Lab) -> None:
     wrong = lab.run("n1", "inquest", "confirm-off", "n3", text="n2\n")
     expect(wrong.code == 1 and "another name" in wrong.err, f"the name is typed: {wrong.err}")
     given = lab.must("n1", "inquest", "confirm-off", "n3", text="n3\n").out
-    expect("is off by your word" in given, f"it says what that is worth: {given}")
+    expect("is confirmed off" in given, f"it says what that is worth: {given}")
     await_verdict(lab, ["n1", "n2"], "n3", "fenced")
     expect(condemned(lab, "n2", "n3")["person"] == "root", "whose word it is stays known")
     unheld = lab.must("n2", "inquest", "release", "n3").out

@@ -194,7 +194,7 @@ def test_fence_a_dead_bmc_is_told_of_and_a_person_ends_the_wait(lab: Lab) -> Non
         await_verdict(lab, ["n1", "n2"], "n3", "lost")
         again = lab.run("n1", "inquest", "confirm-off", "n3", "--revoke")
         expect(again.code == 1, f"there is nothing to take back: {again.out}")
-        expect_one_error(again.err, "nobody's word stands")
+        expect_one_error(again.err, "no manual confirmation")
         expect(any("takes back that n3 is off" in said for said in agreed(lab, "n1")), "an event")
 
 

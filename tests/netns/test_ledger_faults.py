@@ -67,7 +67,9 @@ def test_full_disk_costs_a_vote_and_no_beat(lab: Lab) -> None:
         any(e["event"] == "space" and e["to"] == "low" for e in events(lab, victim)),
         "and its events",
     )
-    refused(lab.run(victim, "inquest", "disarm", "--timeout", "1s"), "free space on this node's disk")
+    refused(
+        lab.run(victim, "inquest", "disarm", "--timeout", "1s"), "free space on this node's disk"
+    )
 
     eventually(
         lambda: coordinator(lab, others) in others, f"{victim} leads no more; another one does"
@@ -113,7 +115,7 @@ def test_failing_disk_ends_the_daemon_with_a_word(lab: Lab) -> None:
         lines = (lab.log(victim) + state_log(lab, victim)).splitlines()
         said = [line for line in lines if "cannot be written" in line and "ledger.db" in line]
         expect(len(said) == 1, f"{who}, {victim}, says so in one line: {lines[-5:]}")
-        expect("mend the disk" in said[0], f"and what to do: {said[0]}")
+        expect("fix the disk" in said[0], f"and what to do: {said[0]}")
         lab.must(victim, "sh", "-c", "rm -f /var/log/inquestd.log /var/lib/inquest/inquestd.log")
         lab.start(victim)
         await_agreement(lab, MEMBERS, lambda said: True, f"{victim} is back")

@@ -143,7 +143,7 @@ def test_recovery_goes_on_where_it_was_killed(lab: Lab) -> None:
     eventually(lambda: ledger(lab, "n1")["recovery"]["possible"], "it listens again")
     order(lab)
     again = lab.must("n1", *RECOVER, *FOR_REAL)
-    expect("confirmed before" in again.err, f"the same command goes on: {again.err!r}")
+    expect("already confirmed" in again.err, f"the same command goes on: {again.err!r}")
     is_alone_in_generation_2(lab)
     expect(not marker.exists(), "and it is done")
 
@@ -153,10 +153,10 @@ def damaged_copies(good: str) -> dict[str, tuple[str, str]]:
     middle = len(good) // 2
     flipped = good[:middle] + ("A" if good[middle] != "A" else "B") + good[middle + 1 :]
     return {
-        "cut off": (good[:middle], "cut off"),
+        "truncated": (good[:middle], "truncated"),
         "a changed letter": (flipped, "changed"),
         "a later version": (good.replace("backup 1\n", "backup 2\n", 1), "version"),
-        "something else": ("hello\n", "no file of"),
+        "something else": ("hello\n", "not a file of"),
     }
 
 
@@ -249,9 +249,9 @@ def test_a_damaged_or_foreign_ledger_is_refused_and_kept(lab: Lab) -> None:
     good = file.read_bytes()
     middle = len(good) // 2
     for what, data, word in (
-        ("truncated", good[: middle // 4096 * 4096], "invite it anew"),
-        ("empty", b"", "invite it anew"),
-        ("no database", b"hello" * 1000, "no SQLite database"),
+        ("truncated", good[: middle // 4096 * 4096], "invite it again"),
+        ("empty", b"", "invite it again"),
+        ("no database", b"hello" * 1000, "not an SQLite database"),
         ("foreign", good[:68] + b"\\0\\0\\0\\0" + good[72:], "move it aside"),
     ):
         file.write_bytes(data)

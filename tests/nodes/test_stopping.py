@@ -49,7 +49,7 @@ def test_restarts_and_a_poweroff_with_a_guest(node):
     node.power_on()
     expect(await_tick("vm1").boot == boot + 1, "the guest starts with the next boot")
     said = node.run("inquest why-rebooted")[1]
-    expect("shut down or rebooted in order" in said, f"why-rebooted knows it: {said}")
+    expect("shut down or rebooted cleanly" in said, f"why-rebooted knows it: {said}")
     vm = node.ask("vm show vm1")
     expect(not vm["failures"] and not vm["last_stop"], f"it was shut down in order: {vm}")
 

@@ -28,7 +28,7 @@ def monday(cluster: Cluster, log: Logbook) -> None:
         with log.chore(f"systemctl reboot on {node.name}", node, true="left"):
             node.reboot()
             said = node.run("inquest why-rebooted")[1]
-            expect("shut down or rebooted in order" in said, f"why-rebooted knows it: {said}")
+            expect("shut down or rebooted cleanly" in said, f"why-rebooted knows it: {said}")
 
 
 def tuesday(cluster: Cluster, log: Logbook) -> None:

@@ -10,10 +10,10 @@ namespace inquest::cli {
 namespace {
 
 constexpr const char* withdrawn =
-    "nothing is changed, now or later; give the command again when that is mended";
+    "nothing is changed, now or later; fix the cause and run the command again";
 constexpr const char* may_still_happen =
-    "it is written by a coordinator, and will be carried out once if a majority comes back: see "
-    "`inquest events`; the same command may be given again";
+    "the coordinator has logged the change, and it takes effect once if quorum returns: see "
+    "`inquest events`; the command is safe to run again";
 
 /// The request that the daemon's answer names, as the one that asks what became of it.
 std::optional<wire::Request> follow_up(const Json& answer) {
@@ -43,8 +43,8 @@ Judgement outcome(const Command& command, const wire::Request& question, Waiting
 }
 
 wire::ErrorReply names_no_request() {
-    return {{"inquestd's answer is not understood", "it names no request",
-             "install inquest and inquestd of one version"},
+    return {{"invalid reply from inquestd", "it names no request",
+             "install the same version of inquest and inquestd"},
             wire::Exit::failed};
 }
 
@@ -92,18 +92,18 @@ Or<Json> ledger(const Command& command) {
     const std::string mode = text_of(*reply, "mode");
     if (mode == "ledger") return reply;
     if (mode == "removed" || flag_of(*reply, "removed"))
-        return tl::unexpected(wire::ErrorReply{
-            {"this node was removed from its cluster", text_of(*reply, "word"),
-             "`inquest reset-node` makes it a bare node again, which can be invited anew"},
-            wire::Exit::failed});
+        return tl::unexpected(
+            wire::ErrorReply{{"this node was removed from its cluster", text_of(*reply, "word"),
+                              "run `inquest reset-node`, then invite this node again"},
+                             wire::Exit::failed});
     if (mode == "static")
         return tl::unexpected(wire::ErrorReply{
             {"this node has no ledger", "its members are those that cluster.toml lists by hand",
-             "`inquest reset-node` makes it a bare node; then `inquest init` or `inquest join`"},
+             "run `inquest reset-node`, then `inquest init` or `inquest join`"},
             wire::Exit::failed});
     return tl::unexpected(wire::ErrorReply{
         {"this node has lost its ledger", text_of(*reply, "word"),
-         "run `inquest remove` for it on another node, reset it, and invite it anew"},
+         "run `inquest remove` for it on another node, reset it, and invite it again"},
         wire::Exit::failed});
 }
 

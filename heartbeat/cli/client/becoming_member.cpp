@@ -20,13 +20,13 @@ namespace {
 using Checks = std::vector<MemberCheck>;
 
 constexpr const char* next =
-    "mend what it waits for; inquestd goes on by itself, and the same command shows how far it is";
+    "fix the cause; inquestd continues automatically, and the same command shows its progress";
 
 /// A refusal that no waiting mends: removed, another cluster.
 std::optional<wire::Complaint> hopeless(const Json& ledger, const std::string& uuid) {
     if (flag_of(ledger, "removed"))
         return wire::Complaint{"this node was removed from the cluster", text_of(ledger, "word"),
-                               "run `inquest reset-node`, and have it invited anew"};
+                               "run `inquest reset-node`, and invite it again"};
     if (text_of(ledger, "refused_by_cluster") == word(EntryRefusal::wrong_invitation))
         return wire::Complaint{"this node does not join",
                                "its token was replaced: the node was invited again since",
@@ -36,7 +36,7 @@ std::optional<wire::Complaint> hopeless(const Json& ledger, const std::string& u
     if (blank || uuid.empty() || found == uuid) return std::nullopt;
     return wire::Complaint{"this node belongs to another cluster of that name",
                            "its ledger says " + found + " instead of " + uuid,
-                           "to begin anew, run `inquest reset-node` first"};
+                           "to start over, run `inquest reset-node` first"};
 }
 
 bool hears_anybody(const Json& status) {
@@ -60,7 +60,7 @@ std::optional<wire::Complaint> outdated_keys(const Command& command, const Json&
         return std::nullopt;
     return wire::Complaint{"this node does not join",
                            "the cluster has changed its keys since the token was made, so the "
-                           "token opens nothing any more",
+                           "token is no longer valid",
                            "run the same `inquest invite` again on a member, and `inquest join` "
                            "here with the new token"};
 }
@@ -119,7 +119,7 @@ void name_interfaces(NodeFiles& files) {
 
 wire::Exit become_member(const Command& command, const std::string& uuid) {
     if (command.life.no_start) {
-        say("the files are written; start inquestd, and `inquest status` shows how far it is\n");
+        say("the files are written; start inquestd, and `inquest status` shows its progress\n");
         return wire::Exit::healthy;
     }
     Waiting waiting(command.life.timeout);
@@ -150,7 +150,7 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         say(warnings_text(screen_here(), *status));
     if (is_settled(checks)) return verdict(checks);
     const bool leaderless = blocked.starts_with("a coordinator");
-    return refused(waiting.ended("this node is no full member yet", next,
+    return refused(waiting.ended("this node is not a full member yet", next,
                                  leaderless ? wire::Exit::no_quorum : wire::Exit::failed));
 }
 

@@ -18,7 +18,7 @@ namespace {
 /// A reply about 32 nodes and 16 paths is below 2 MB; a longer one is not inquestd's.
 constexpr std::size_t reply_bytes_max = 16 * 1024 * 1024;
 
-constexpr const char* look_into_log = "see what it says: journalctl -u inquestd";
+constexpr const char* look_into_log = "check its log: journalctl -u inquestd";
 
 void set_wait(int socket, int option, std::chrono::seconds wait) {
     const timeval length{.tv_sec = wait.count(), .tv_usec = 0};
@@ -45,24 +45,23 @@ wire::ErrorReply refusal(const std::string& path, int error) {
                 return {{"inquestd is starting or stopping", why, "try again in a moment"},
                         wire::Exit::failed};
             return {{"inquestd is not running", why,
-                     "systemctl start inquestd; journalctl -u inquestd says why it ended"},
+                     "systemctl start inquestd; journalctl -u inquestd shows why it stopped"},
                     wire::Exit::failed};
         case EACCES:
         case EPERM:
             return {{"not permitted to ask inquestd", why, "run this as root"},
                     wire::Exit::not_permitted};
         case EAGAIN:
-            return {
-                {"inquestd does not answer",
-                 "nothing came from " + path + " within " + std::to_string(wait_max.count()) + " s",
-                 look_into_log},
-                wire::Exit::failed};
-        case EPIPE:
-        case ECONNRESET:
-            return {{"inquestd ended the conversation", path + " was closed before the answer",
+            return {{"inquestd does not answer",
+                     "no reply from " + path + " within " + std::to_string(wait_max.count()) + " s",
                      look_into_log},
                     wire::Exit::failed};
-        default: return {{"inquestd cannot be asked", why, look_into_log}, wire::Exit::failed};
+        case EPIPE:
+        case ECONNRESET:
+            return {{"inquestd closed the connection", path + " was closed before the answer",
+                     look_into_log},
+                    wire::Exit::failed};
+        default: return {{"cannot query inquestd", why, look_into_log}, wire::Exit::failed};
     }
 }
 

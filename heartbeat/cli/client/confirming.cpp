@@ -21,9 +21,8 @@ bool is_typed(const std::string& prompt, const std::string& word) {
 bool is_confirmed(const Command& command, const std::string& cluster) {
     const std::string& given = command.life.confirm;
     if (!given.empty()) return given == cluster;
-    return is_typed("\nThis cannot be taken back. Type the cluster's name (" + cluster +
-                        ") if all of this is so: ",
-                    cluster);
+    return is_typed(
+        "\nThis cannot be undone. Type the cluster's name (" + cluster + ") to confirm: ", cluster);
 }
 
 wire::Exit not_confirmed() {

@@ -7,8 +7,8 @@ namespace inquest::cli {
 namespace {
 
 wire::ErrorReply not_understood() {
-    return {{"inquestd's answer is not understood", "it is no JSON object",
-             "install inquest and inquestd of one version"},
+    return {{"invalid reply from inquestd", "it is not a JSON object",
+             "install the same version of inquest and inquestd"},
             wire::Exit::failed};
 }
 

@@ -77,7 +77,7 @@ wire::ErrorReply not_started(const std::string& why, const std::string& remedy) 
 tl::expected<pid_t, wire::ErrorReply> spawn(const Folders& folders) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-        return tl::unexpected(not_started(std::strerror(errno), "give the same command again"));
+        return tl::unexpected(not_started(std::strerror(errno), "run the same command again"));
     const Descriptor reader(ends[0]);
     Descriptor writer(ends[1]);
     const pid_t child = ::fork();
@@ -114,10 +114,10 @@ Done start_daemon(const Folders& folders, Waiting& waiting) {
     while (!Client::connect(folders.run)) {
         if (has_ended(child))
             return tl::unexpected(not_started(last_line(log_file(folders)),
-                                              "correct that; then give the same command again"));
+                                              "correct that; then run the same command again"));
         if (!waiting.goes_on("inquestd to answer"))
             return tl::unexpected(waiting.ended("inquestd does not answer",
-                                                "see its log, and give the same command again",
+                                                "see its log, and run the same command again",
                                                 wire::Exit::failed));
     }
     return {};
@@ -136,7 +136,7 @@ Done stop_daemon(const Folders& folders, Waiting& waiting) {
     while (daemon_pid(folders) != 0) {
         if (!waiting.goes_on("inquestd (pid " + std::to_string(pid) + ") to end"))
             return tl::unexpected(waiting.ended(
-                "inquestd does not end", "see its log; nothing was removed", wire::Exit::failed));
+                "inquestd does not stop", "see its log; nothing was removed", wire::Exit::failed));
     }
     return {};
 }

@@ -14,7 +14,7 @@ Client::Or<wire::Request> events_request(const Command& command) {
     if (!since) {
         return tl::unexpected(wire::ErrorReply{
             {"wrong usage", "--since: \"" + command.since + "\" " + since.error(),
-             "write a length such as 10m or 30d, or a moment such as 2026-11-22T10:00:00Z"},
+             "write a duration such as 10m or 30d, or a time such as 2026-11-22T10:00:00Z"},
             wire::Exit::usage});
     }
     request.since = std::chrono::floor<std::chrono::milliseconds>(*since);

@@ -12,8 +12,8 @@ namespace inquest::cli {
 
 inline std::string length_problem(const std::string& typed) {
     const auto length = config::parse_duration(typed);
-    if (!length) return length.error() + "; write a length of time such as 30s or 1h";
-    return *length > Duration::zero() ? "" : "a length of time above 0 is needed";
+    if (!length) return length.error() + "; write a duration such as 30s or 1h";
+    return *length > Duration::zero() ? "" : "the duration must be above 0";
 }
 
 inline const CLI::Validator is_length(length_problem, "LENGTH", "length");

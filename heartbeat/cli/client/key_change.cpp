@@ -21,8 +21,8 @@ void tell_void_tokens(const Json& ledger) {
     for (const Json& member : list_of(ledger, "members")) {
         if (text_of(member, "standing") != "invited") continue;
         const std::string name = text_of(member, "name");
-        say("the token that " + name + " was given opens nothing any more: `inquest invite " +
-            name + " --address ...` makes another\n");
+        say("the token that " + name + " was given is no longer valid: `inquest invite " + name +
+            " --address ...` issues a new one\n");
     }
 }
 
@@ -45,7 +45,7 @@ wire::Exit wait_for_key(const Command& command, Waiting& waiting) {
         if (waiting.goes_on(blocked)) continue;
         return refused(
             waiting.ended("the new key is agreed on, and does not sign yet",
-                          "it takes over by itself when these nodes are back, or are removed",
+                          "it takes effect automatically when these nodes are back, or are removed",
                           wire::Exit::degraded));
     }
 }

@@ -41,10 +41,10 @@ Traces::Begun begun(const fs::path& file) {
 
 tl::unexpected<wire::Complaint> not_written(const fs::path& path, int error) {
     return tl::unexpected(wire::Complaint{
-        "nothing is begun", path.string() + ": " + std::strerror(error),
-        error == EACCES || error == EPERM ? "run this as root"
-                                          : "make room there, or make the folder writable; then "
-                                            "give the same command again"});
+        "setup has not started", path.string() + ": " + std::strerror(error),
+        error == EACCES || error == EPERM
+            ? "run this as root"
+            : "free space there, or make the directory writable; then run the same command again"});
 }
 
 int make_folder(const fs::path& folder, mode_t mode) {
@@ -108,7 +108,7 @@ std::optional<wire::Complaint> occupied(const Traces& traces, Traces::Begun same
     constexpr const char* what = "this node is not bare";
     const auto reset = [&](std::string why) {
         return wire::Complaint{what, std::move(why),
-                               "to begin anew, run `inquest reset-node` first"};
+                               "to start over, run `inquest reset-node` first"};
     };
     const std::string who = traces.node.empty()
                                 ? "it belongs to a cluster, and its files cannot be read"
@@ -119,18 +119,17 @@ std::optional<wire::Complaint> occupied(const Traces& traces, Traces::Begun same
     switch (traces.begun) {
         case Traces::Begun::founding:
             return reset(
-                "a founding was begun here and is not finished; the same `inquest init` "
-                "goes on with it");
+                "a founding was started here and is not finished; the same `inquest init` resumes "
+                "it");
         case Traces::Begun::joining:
             return reset(
-                "a join was begun here and is not finished; the same `inquest join` goes "
-                "on with it");
+                "a join was started here and is not finished; the same `inquest join` resumes it");
         case Traces::Begun::restoring:
             return reset(
-                "a restore was begun here and is not finished; the same `inquest ledger restore` "
-                "goes on with it");
+                "a restore was started here and is not finished; the same `inquest ledger restore` "
+                "resumes it");
         case Traces::Begun::unreadable:
-            return reset("something was begun here, and the file that says what is damaged");
+            return reset("setup was started here, but its record is damaged");
         case Traces::Begun::nothing: break;
     }
     if (traces.configured) return reset("it has a cluster.toml that was written by hand");
@@ -141,17 +140,17 @@ std::optional<wire::Complaint> not_a_node(const Traces& traces) {
     using Begun = Traces::Begun;
     if (traces.begun == Begun::founding && !traces.member)
         return wire::Complaint{"this node is not founded yet",
-                               "a founding was begun here and is not finished",
-                               "give the same `inquest init` again"};
+                               "a founding was started here and is not finished",
+                               "run the same `inquest init` again"};
     if (traces.begun == Begun::joining && !traces.member)
         return wire::Complaint{"this node has not joined yet",
-                               "a join was begun here and is not finished",
-                               "give the same `inquest join` again"};
+                               "a join was started here and is not finished",
+                               "run the same `inquest join` again"};
     if (traces.configured) return std::nullopt;
     if (traces.member || traces.removed)
         return wire::Complaint{"this node is half reset",
                                "it has no cluster.toml, and files of a cluster are left",
-                               "give `inquest reset-node` again"};
+                               "run `inquest reset-node` again"};
     return wire::Complaint{"this node belongs to no cluster", "it has no cluster.toml",
                            "run `inquest init` here, or `inquest invite` on a member and "
                            "`inquest join` here"};

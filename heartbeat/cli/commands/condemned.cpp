@@ -32,7 +32,7 @@ Or<Json> condemned_peer(const Command& command, const std::string& what) {
         if (condemned != peer.end() && condemned->is_object()) return peer;
         return none(
             name + " is not condemned",
-            "only a lost node is, while the cluster is armed: see `inquest explain " + name + "`");
+            "only an armed cluster condemns a lost node: see `inquest explain " + name + "`");
     }
     if (text_of(*status, "node") == name)
         return none(name + " is this node, and it runs", "run it on another node");
@@ -42,18 +42,19 @@ Or<Json> condemned_peer(const Command& command, const std::string& what) {
 /// Nothing is typed for it: to wait for a proof is what would have been done without the word.
 wire::Exit revoke_word(const Command& command) {
     const std::string& name = command.life.name;
-    const std::string what = "nothing is taken back";
+    const std::string what = "nothing is revoked";
     const Or<Json> peer = condemned_peer(command, what);
     if (!peer) return refused(peer.error());
     Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed =
         agree(command, wire::WithdrawWordChange{name, person()}, what, waiting);
     if (!agreed) return refused(agreed.error());
-    print(command.json ? line({{"revoked", name}}) + "\n"
-                       : "the word that " + name +
-                             " is off is taken back: it waits for a proof again. See `inquest "
-                             "explain " +
-                             name + "`.\n");
+    print(
+        command.json
+            ? line({{"revoked", name}}) + "\n"
+            : "the confirmation that " + name +
+                  " is off is revoked: the cluster waits for fencing again. See `inquest explain " +
+                  name + "`.\n");
     return wire::Exit::healthy;
 }
 
@@ -67,11 +68,11 @@ wire::Exit run_confirm_off(const Command& command) {
     if (!peer) return refused(peer.error());
     if (is_heard(*peer))
         return refused(what, name + " is heard: it is not off",
-                       "look which machine you are at; see `inquest explain " + name + "`");
+                       "check which machine you are at; see `inquest explain " + name + "`");
     const std::string prompt =
-        "The cluster will take your word for it that the machine " + name +
-        " is off and stays off, and may run what it ran on other nodes.\nIf it runs all the same, "
-        "what both write is destroyed. Look at the machine itself: its lamps, its plug.\n"
+        "The cluster will assume that the machine " + name +
+        " is off and stays off, and may start its VMs on other nodes.\n"
+        "If it is still running, their disks will be corrupted. Check its power LEDs and cables.\n"
         "Type the node's name (" +
         name + ") if you have seen that it is off: ";
     const std::string& given = command.life.confirm;
@@ -82,9 +83,10 @@ wire::Exit run_confirm_off(const Command& command) {
     Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed = agree(command, wire::ConfirmOffChange{name, person()}, what, waiting);
     if (!agreed) return refused(agreed.error());
-    print(command.json
-              ? line({{"confirmed", name}}) + "\n"
-              : name + " is off by your word. A beat of it, or its next boot, ends that.\n");
+    print(command.json ? line({{"confirmed", name}}) + "\n"
+                       : name +
+                             " is confirmed off. A heartbeat from it, or its next boot, cancels "
+                             "the confirmation.\n");
     return wire::Exit::healthy;
 }
 
@@ -98,7 +100,7 @@ wire::Exit run_release(const Command& command) {
     if (!agreed) return refused(agreed.error());
     const bool news = agreed->news == Agreed::News::yes;
     print(command.json ? line({{"released", name}, {"changed", news}}) + "\n"
-          : news       ? "the condemnation of " + name + " is held no more\n"
+          : news       ? "the condemnation of " + name + " is no longer held\n"
                        : "the condemnation of " + name + " is not held\n");
     return wire::Exit::healthy;
 }

@@ -34,8 +34,8 @@ Or<ClusterState> agreed_state(const Command& command) {
     auto backup = wire::decode_backup(long_text_of(*reply, "backup"));
     if (backup) return std::move(backup->state);
     return tl::unexpected(wire::ErrorReply{
-        {"what is agreed cannot be read", "inquestd's answer is of another version",
-         "install inquest and inquestd of one version"},
+        {"cannot read the cluster configuration", "inquestd's answer is from another version",
+         "install the same version of inquest and inquestd"},
         wire::Exit::failed});
 }
 
@@ -168,7 +168,7 @@ wire::Exit ask_for_all(const Command& command, const Difference& found) {
                   "the configuration is not changed, or only in part", waiting);
         if (!agreed) return refused(agreed.error());
     }
-    if (!wanted.changes.empty()) say("agreed; every node follows by itself\n");
+    if (!wanted.changes.empty()) say("agreed; every node applies it automatically\n");
     return wire::Exit::healthy;
 }
 
@@ -193,7 +193,7 @@ wire::Exit run_config_push(const Command& command) {
     if (!found) return found.error();
     show(command, effects_of(*found));
     if (told(found->wanted.complaints) != wire::Exit::healthy)
-        return refused("nothing is changed", "the file asks for what cannot be",
+        return refused("nothing is changed", "the file contains an invalid change",
                        "correct it; `inquest config show` prints what is agreed");
     return ask_for_all(command, *found);
 }

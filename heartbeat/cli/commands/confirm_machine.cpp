@@ -16,7 +16,7 @@ constexpr const char* machine_refused = "the machine is not confirmed";
 
 bool is_meant(const Command& command, const std::string& node, const std::string& difference) {
     if (command.life.yes) return true;
-    return is_typed("This folder belongs to another machine: " + clean(difference) +
+    return is_typed("This directory belongs to another machine: " + clean(difference) +
                         ".\nThe machine that ran as " + clean(node) +
                         " before must not run as that node any more.\nType \"" + clean(node) +
                         "\" to confirm that this machine takes its place: ",
@@ -32,7 +32,7 @@ wire::Exit run_confirm_machine(const Command& command) {
     const std::string node = found.node.empty() ? "this node" : found.node;
     const machine::Marks marks = machine::read_marks(where.etc);
     const auto noted = machine::read_tie(where.state);
-    std::string difference = "the folder does not say which";
+    std::string difference = "the directory does not say which";
     if (noted && *noted) {
         if (machine::is_same_machine((*noted)->marks, marks)) {
             say("this is the machine that " + node + " has run on: nothing to confirm\n");
@@ -41,14 +41,14 @@ wire::Exit run_confirm_machine(const Command& command) {
         difference = machine::difference((*noted)->marks, marks);
     }
     if (!is_meant(command, node, difference))
-        return refused(machine_refused, "another word was typed", "give the command again");
+        return refused(machine_refused, "another word was typed", "run the command again");
     if (const auto tied = machine::tie(where.state, marks); !tied)
-        return refused(machine_refused, tied.error(), "run this as root, and make room there");
+        return refused(machine_refused, tied.error(), "run this as root, and free space there");
     // The test measured the watchdog of the other machine.
     std::error_code error;
     std::filesystem::remove(where.state / watchdog::measurement_file, error);
     say("this machine is " + node +
-        " from now on; next: `systemctl start inquestd`. Guarded VMs of the machine before start "
+        " from now on; next: `systemctl start inquestd`. Guarded VMs of the previous machine start "
         "elsewhere once that one is proven off: `inquest explain " +
         node + "` on another node\n");
     return wire::Exit::healthy;

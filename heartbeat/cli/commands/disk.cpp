@@ -70,9 +70,9 @@ wire::ErrorReply failure(const wire::Complaint& complaint) {
 }
 
 wire::ErrorReply unreadable(const std::string& device) {
-    return {{device, std::string("it cannot be read: ") + std::strerror(errno),
-             "look at the kernel's log"},
-            wire::Exit::failed};
+    return {
+        {device, std::string("it cannot be read: ") + std::strerror(errno), "check the kernel log"},
+        wire::Exit::failed};
 }
 
 using Marks = std::array<wire::DiskSlotMark, wire::disk_slots + 1>;
@@ -120,7 +120,7 @@ wire::Exit run_disk_init(const Command& command) {
     if (!target) return refused(target.error());
     wire::DiskHeader header{.cluster = cluster_of(command, *target)};
     if (header.cluster.empty())
-        return refused("the disk is as it was", "the files of this node do not say which cluster",
+        return refused("the disk is unchanged", "the files of this node do not say which cluster",
                        "give its name with --cluster", wire::Exit::usage);
     ::randombytes_buf(header.number.data(), header.number.size());
 
@@ -128,7 +128,8 @@ wire::Exit run_disk_init(const Command& command) {
     if (!disk) return refused(failure(disk.error()));
     header.sector_bytes = disk->sector_bytes();
     if (!wire::sound(header))
-        return refused("the disk is as it was", "\"" + header.cluster + "\" is no cluster's name",
+        return refused("the disk is unchanged",
+                       "\"" + header.cluster + "\" is not a valid cluster name",
                        "write 1 to 63 letters, digits and dashes", wire::Exit::usage);
     if (!disk->read()) return refused(unreadable(target->device));
     if (const std::string there = loss(*disk); !there.empty()) {
@@ -136,25 +137,24 @@ wire::Exit run_disk_init(const Command& command) {
         if (!written) return refused(unreadable(target->device));
         for (std::size_t slot = 1; slot < written->size(); ++slot) {
             if ((*written)[slot])
-                return refused("the disk is as it was",
-                               fmt::format("slot-{} of it is written right now", slot),
+                return refused("the disk is unchanged",
+                               fmt::format("slot-{} on it is being written", slot),
                                "stop inquestd on every node that uses it");
         }
         say(fmt::format("{} holds {}.\n", target->device, there));
         if (!command.life.yes &&
-            !is_typed("Its first 516 KiB would be written over. Type the name of the device if "
-                      "that is so: ",
-                      target->device))
-            return refused("the disk is as it was", "another name was typed",
+            !is_typed(
+                "Its first 516 KiB would be overwritten. Type the name of the device to confirm: ",
+                target->device))
+            return refused("the disk is unchanged", "another name was typed",
                            "type " + target->device + ", or give --yes");
     }
     if (!disk->set_up(header))
         return refused(target->device, std::string("it cannot be written: ") + std::strerror(errno),
-                       "look at the kernel's log, then give the same command again");
-    say(
-        fmt::format("{} is set up for cluster {}; inquestd takes it up by itself where node.toml "
-                    "names it.\n",
-                    target->device, header.cluster));
+                       "check the kernel log, then run the same command again");
+    say(fmt::format(
+        "{} is set up for cluster {}; inquestd uses it automatically where node.toml names it.\n",
+        target->device, header.cluster));
     return wire::Exit::healthy;
 }
 

@@ -73,11 +73,10 @@ tl::expected<DiskDevice, wire::Complaint> DiskDevice::open(const std::string& na
         return disk_refusal(name, "in use: it is mounted, or part of a volume or a RAID",
                             "name a disk that nothing else uses");
     if (!descriptor.is_open() && errno == EINVAL)
-        return disk_refusal(name, "takes no direct input and output",
+        return disk_refusal(name, "does not support direct I/O",
                             "name a block device, or a file on ext4 or xfs");
     if (!descriptor.is_open())
-        return disk_refusal(name, std::strerror(errno),
-                            "run this as root, on a disk that is there");
+        return disk_refusal(name, std::strerror(errno), "run this as root, on an existing disk");
     const off_t bytes = ::lseek(descriptor.get(), 0, SEEK_END);
     if (bytes < static_cast<off_t>(wire::disk_bytes))
         return disk_refusal(name,

@@ -165,7 +165,7 @@ Complaints metadata_complaints(const std::vector<wire::CheckedDevice>& devices,
     const auto answer = asked(wire::to_text(devices), etc);
     if (!answer) return not_checked(answer.error());
     const auto found = wire::parse_device_complaints(*answer);
-    if (!found) return not_checked("its answer is not understood");
+    if (!found) return not_checked("its reply is invalid");
     Complaints all;
     for (const wire::DeviceComplaint& complaint : *found)
         all.push_back(complaint_of(complaint, cluster));

@@ -83,11 +83,11 @@ Or<void> may_switch_off(const Command& command, const std::string& name) {
         return refusal(name, "there is no node " + name, "see `inquest status` for their names");
     const Json& stands = object_of(*peer, "condemned");
     if (number_of(stands, "attempts").value_or(0) > 0 || !text_of(stands, "wished_by").empty())
-        return refusal(name, "it is condemned already, and the cluster sees to it",
+        return refusal(name, "it is condemned already, and the cluster is handling it",
                        "see `inquest explain " + name + "`");
     const std::string prompt = fmt::format(
-        "{0} is {1}. It will lose its power: what runs on it ends there, without a shutdown.\n"
-        "Type the node's name ({0}) to switch it off: ",
+        "{0} is {1}. It will lose power: everything on it stops without a shutdown.\n"
+        "Type the node's name ({0}) to power it off: ",
         name, text_of(*peer, "verdict"));
     if (command.life.yes || is_typed(prompt, name)) return {};
     return refusal(name, "another name was typed", "type the node's name, or give --yes");
@@ -112,7 +112,7 @@ Or<Json> switch_off(const Command& command, const std::string& name) {
         }
         if (!waiting.goes_on(blocker))
             return tl::unexpected(waiting.ended(
-                what, "the cluster goes on with it: see `inquest explain " + name + "`",
+                what, "the cluster continues fencing it: see `inquest explain " + name + "`",
                 wire::Exit::failed));
     }
     const Duration took = Clock::now() - begun;
@@ -133,8 +133,8 @@ std::string switched_off_text(const Json& result) {
     const std::string receipt = text_of(result, "receipt");
     if (flag_of(result, "off"))
         return shown + fmt::format(
-                           "{0} is off, after {1}. It stays off until somebody switches it "
-                           "on; its next boot makes it a member as before.\n",
+                           "{0} is off, after {1}. It stays off until you power it on, and rejoins "
+                           "when it boots.\n",
                            name, phrase(*age_of(result, "took_ms")));
     if (!receipt.empty())
         return shown + fmt::format(
@@ -142,8 +142,8 @@ std::string switched_off_text(const Json& result) {
                            "off: see `inquest explain {0}`\n",
                            name, receipt);
     return shown + fmt::format(
-                       "{0} is NOT off: nothing is left that could switch it off now. It "
-                       "goes on as a member: see `inquest fence status`\n",
+                       "{0} is NOT off: no remaining fence level can power it off now. It remains "
+                       "a member: see `inquest fence status`\n",
                        name);
 }
 

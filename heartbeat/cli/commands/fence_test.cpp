@@ -71,7 +71,7 @@ Json tested(const FencePart& part, const ClusterConfig& cluster, MemberId self,
             const Rehearse& rehearse) {
     if (part.kind == Kind::itself)
         return not_rehearsed(part,
-                             "asks nobody: see `self-fence` in `inquest doctor` on that node");
+                             "uses no device: see `self-fence` in `inquest doctor` on that node");
     if (part.kind == Kind::operators_word)
         return not_rehearsed(part, "waits for a person: `inquest confirm-off`");
     const FenceDevice* device = device_of(cluster, part.device);
@@ -81,7 +81,7 @@ Json tested(const FencePart& part, const ClusterConfig& cluster, MemberId self,
         std::string names;
         for (const MemberId member : by)
             names += (names.empty() ? "" : ", ") + name_of(cluster, member);
-        return not_rehearsed(part, "this node may not ask it: run the same on " + names);
+        return not_rehearsed(part, "this node may not ask it: run this command on " + names);
     }
     return rehearsed(part, rehearse(*device));
 }
@@ -103,8 +103,9 @@ wire::Exit go_on_for_real(const Command& command, const Json& test) {
     const std::string& name = command.life.name;
     if (!command.json) print(fence_test_text(test));
     if (fence_test_exit(test) == wire::Exit::failed)
-        return refused(name + " is not switched off", "no device of it was found ready from here",
-                       "mend that first, or run the same on another node");
+        return refused(name + " is not switched off",
+                       "none of its fence devices is ready from this node",
+                       "fix that first, or run this command on another node");
     if (const auto may = may_switch_off(command, name); !may) return refused(may.error());
     const Or<Json> result = switch_off(command, name);
     if (!result) return refused(result.error());
@@ -157,8 +158,8 @@ std::string fence_test_text(const Json& test) {
     }
     if (shown.empty()) return text_of(test, "node") + " has no levels: nothing switches it off\n";
     return shown + fmt::format(
-                       "Nothing was switched. A power-off of {} would go on with `off`, and "
-                       "ask for the status until it is off.\n",
+                       "Nothing was switched. A power-off of {} would continue with `off`, and ask "
+                       "for the status until it is off.\n",
                        text_of(test, "node"));
 }
 

@@ -77,18 +77,18 @@ bool is_founded(const Traces& found, const Command& command) {
 wire::Exit run_init(const Command& command) {
     const auto addresses = parse_addresses(command.life.addresses);
     if (!addresses)
-        return refused("nothing is begun", "--address: " + addresses.error(),
+        return refused("setup has not started", "--address: " + addresses.error(),
                        "see `inquest init --help`", wire::Exit::usage);
     if (addresses->size() > paths_max)
-        return refused("nothing is begun", "a cluster has at most 16 paths", "name fewer",
+        return refused("setup has not started", "a cluster has at most 16 paths", "name fewer",
                        wire::Exit::usage);
     const auto devices = parse_devices(command.life.devices);
     if (!devices)
-        return refused("nothing is begun", "--device: " + devices.error(),
+        return refused("setup has not started", "--device: " + devices.error(),
                        "see `inquest init --help`", wire::Exit::usage);
     const Traces found = traces(folders(command));
     if (is_founded(found, command)) {
-        say("this cluster is founded already; here is how it is:\n");
+        say("this cluster is founded already; its status:\n");
         const Or<Json> known = ask(command.run, {.verb = wire::Verb::ledger});
         return become_member(command, known ? text_of(*known, "uuid") : "");
     }
@@ -101,7 +101,7 @@ wire::Exit run_init(const Command& command) {
                     .cluster = config::render(founded(command, *addresses, uuid)),
                     .node = node_toml(command.life.name, *devices)};
     if (const std::string why = complaints_of(files); !why.empty())
-        return refused("nothing is begun", why, "correct what was typed");
+        return refused("setup has not started", why, "correct the arguments");
     name_interfaces(files);
     const auto written = write_node_files(folders(command), files);
     wire::wipe(files.keys);

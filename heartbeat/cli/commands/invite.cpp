@@ -38,8 +38,8 @@ Or<std::string> token(const Command& command, const Json& invitation) {
     if (!made)
         return tl::unexpected(wire::ErrorReply{
             {"there is no token",
-             "inquestd's answer is none (" + std::string(wire::word(made.error())) + ")",
-             "give the same command again"},
+             "invalid reply from inquestd (" + std::string(wire::word(made.error())) + ")",
+             "run the same command again"},
             wire::Exit::failed});
     const Duration life = *config::parse_duration(command.life.expires);
     made->expires_seconds =
@@ -54,11 +54,11 @@ wire::Exit hand_out(const Command& command, const std::string& token) {
     } else if (const auto written = write_file({*typed.output, token + "\n", Readers::owner});
                !written) {
         return refused("the token is not written", written.error().why,
-                       "mend that, and give the same command again");
+                       "fix that, and run the same command again");
     }
-    say("\n" + typed.name + " is invited. Bring the token" +
+    say("\n" + typed.name + " is invited. Copy the token" +
         (typed.output ? " (" + typed.output->string() + ")" : "") +
-        " to it by a safe way, for it holds the cluster's keys; then run there:\n"
+        " to it securely, since it contains the cluster's keys; then run there:\n"
         "  inquest join TOKEN-FILE      (or: inquest join -   and paste it)\n"
         "It can be used once, within " +
         typed.expires + ".\n");
@@ -73,7 +73,7 @@ std::optional<std::string> output_trouble(const LifeOptions& typed) {
     if (std::filesystem::exists(*typed.output, error))
         return "--output: " + typed.output->string() + " is there already, and may hold a token";
     if (!folder.empty() && !std::filesystem::is_directory(folder, error))
-        return "--output: " + folder.string() + " is no folder";
+        return "--output: " + folder.string() + " is not a directory";
     return std::nullopt;
 }
 
@@ -130,7 +130,8 @@ void warn_of_paths_left_out(const Command& command, const wire::InviteChange& ch
 wire::Exit run_invite(const Command& command) {
     const LifeOptions& typed = command.life;
     if (!is_valid_name(typed.name))
-        return refused("nobody is invited", "\"" + clean(typed.name) + "\" is no name", name_rule);
+        return refused("no node is invited", "\"" + clean(typed.name) + "\" is not a name",
+                       name_rule);
     const auto addresses = parse_addresses(typed.addresses);
     std::string wrong = addresses ? "" : addresses.error();
     wire::InviteChange change{.name = typed.name,
@@ -138,14 +139,15 @@ wire::Exit run_invite(const Command& command) {
                               .vote = typed.no_vote ? Vote::no : Vote::yes,
                               .addresses = {}};
     for (const PlacedAddress& placed : addresses.value_or(std::vector<PlacedAddress>{})) {
-        if (!placed.fate.empty()) wrong = "the path " + placed.path + " has its fate already";
+        if (!placed.fate.empty())
+            wrong = "the path " + placed.path + " already has a failure domain";
         change.addresses[placed.path] = placed.address;
     }
     if (!wrong.empty())
-        return refused("nobody is invited", "--address: " + wrong, "see `inquest invite --help`",
+        return refused("no node is invited", "--address: " + wrong, "see `inquest invite --help`",
                        wire::Exit::usage);
     if (const auto why = output_trouble(typed))
-        return refused("nobody is invited", *why, "give another FILE", wire::Exit::usage);
+        return refused("no node is invited", *why, "give another FILE", wire::Exit::usage);
     if (const auto why = typed.anyway ? std::nullopt : false_redundancy(command, change))
         return refused(
             typed.name + " is not invited", *why,
@@ -156,8 +158,7 @@ wire::Exit run_invite(const Command& command) {
     if (!agreed) return refused(agreed.error());
     if (flag_of(agreed->answer, "anew"))
         say(typed.name +
-            " was invited before and has not joined; what it was given then opens "
-            "nothing any more.\n");
+            " was invited before and has not joined; its earlier token is no longer valid.\n");
     const Or<std::string> made = token(command, agreed->answer);
     return made ? hand_out(command, *made) : refused(made.error());
 }

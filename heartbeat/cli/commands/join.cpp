@@ -55,7 +55,7 @@ tl::expected<std::string, wire::Complaint> read_line(const std::string& timeout)
         pollfd input{STDIN_FILENO, POLLIN, 0};
         if (left.count() <= 0 || ::poll(&input, 1, static_cast<int>(left.count())) == 0)
             return join_refusal(
-                "no token has come on its input within " + timeout,
+                "no token arrived on standard input within " + timeout,
                 "give the file that `inquest invite` wrote, or the token and a new line");
         std::array<char, 4096> part{};
         const ssize_t length = ::read(STDIN_FILENO, part.data(), part.size());
@@ -79,11 +79,11 @@ tl::expected<std::string, wire::Complaint> read_text(const std::string& file,
 
 std::string refusal(wire::TokenRefusal reason) {
     switch (reason) {
-        case wire::TokenRefusal::no_token: return "that is no token of `inquest invite`";
-        case wire::TokenRefusal::version: return "the token is of another version of Inquest";
+        case wire::TokenRefusal::no_token: return "that is not a token of `inquest invite`";
+        case wire::TokenRefusal::version: return "the token is from another version of Inquest";
         case wire::TokenRefusal::truncated:
-            return "the token was cut off or changed on its way here";
-        case wire::TokenRefusal::malformed: return "the token is whole and makes no sense";
+            return "the token was truncated or changed on its way here";
+        case wire::TokenRefusal::malformed: return "the token is intact but invalid";
     }
     return "?";
 }
@@ -101,7 +101,7 @@ tl::expected<wire::JoinToken, wire::Complaint> token_of(const Command& command) 
     wire::wipe(*text);
     if (!token)
         return join_refusal(refusal(token.error()),
-                            "copy it again, or have `inquest invite` given again for a new one");
+                            "copy it again, or run `inquest invite` again for a new one");
     return std::move(*token);
 }
 
@@ -145,7 +145,7 @@ wire::Exit run_join(const Command& command) {
         return refused({*why, wire::Exit::failed});
     if (const Duration late = since(token->expires_seconds); late > Duration::zero())
         return refused(not_joined, "the token expired " + text(late) + " ago by this node's clock",
-                       "have `inquest invite` given again for a new one; is the clock right?");
+                       "check the clock, or run `inquest invite` again for a new token");
     const auto devices = parse_devices(command.life.devices);
     if (!devices)
         return refused(not_joined, "--device: " + devices.error(), "see `inquest join --help`",
@@ -153,8 +153,8 @@ wire::Exit run_join(const Command& command) {
     NodeFiles files = files_of(*token, *devices);
     if (const std::string why = complaints_of(files); !why.empty())
         return refused(not_joined, why,
-                       "give this node the addresses that it was invited with, or have it invited "
-                       "again with those that it has");
+                       "give this node the addresses that it was invited with, or invite it again "
+                       "with those that it has");
     if (begins_again) {
         Waiting waiting(command.life.timeout);
         if (const auto stopped = stop_daemon(folders(command), waiting); !stopped)

@@ -23,9 +23,9 @@ wire::Exit run_ledger_backup(const Command& command) {
     const std::string text =
         found != reply->end() && found->is_string() ? found->get<std::string>() : "";
     if (const auto sound = wire::decode_backup(text); !sound)
-        return refused(what,
-                       "inquestd's answer is none (" + std::string(wire::word(sound.error())) + ")",
-                       "install inquest and inquestd of one version");
+        return refused(
+            what, "invalid reply from inquestd (" + std::string(wire::word(sound.error())) + ")",
+            "install the same version of inquest and inquestd");
     if (const auto written = write_file({command.life.file, text, Readers::owner}); !written)
         return refused(what, written.error().why, "give a file that can be written");
     print(command.json

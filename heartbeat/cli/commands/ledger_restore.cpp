@@ -41,11 +41,11 @@ tl::unexpected<wire::Complaint> restore_refusal(std::string why, std::string rem
 
 std::string refusal(wire::BackupRefusal reason) {
     switch (reason) {
-        case wire::BackupRefusal::no_backup: return "that is no file of `inquest ledger backup`";
-        case wire::BackupRefusal::version: return "the backup is of another version of Inquest";
+        case wire::BackupRefusal::no_backup: return "that is not a file of `inquest ledger backup`";
+        case wire::BackupRefusal::version: return "the backup is from another version of Inquest";
         case wire::BackupRefusal::damaged:
-            return "the backup was cut off or changed since it was written";
-        case wire::BackupRefusal::malformed: return "the backup is whole and makes no sense";
+            return "the backup was truncated or changed since it was written";
+        case wire::BackupRefusal::malformed: return "the backup is intact but invalid";
     }
     return "?";
 }
@@ -60,7 +60,7 @@ tl::expected<wire::LedgerBackup, wire::Complaint> read_backup(const std::string&
     text.resize(static_cast<std::size_t>(in.gcount()));
     auto backup = wire::decode_backup(text);
     if (!backup)
-        return restore_refusal(refusal(backup.error()), "take another copy, or an older backup");
+        return restore_refusal(refusal(backup.error()), "use another copy, or an older backup");
     return std::move(*backup);
 }
 
@@ -82,7 +82,7 @@ OrWhy check_host(const Traces& found, const ClusterState& backed_up, const std::
     const bool other_cluster = !found.cluster.empty() && found.cluster != backed_up.name;
     if (other_cluster)
         return restore_refusal(
-            "this node is of the cluster " + found.cluster + ", the backup of " +
+            "this node belongs to the cluster " + found.cluster + ", the backup to " +
                 clean(backed_up.name),
             "run `inquest reset-node` first, if this node shall leave that cluster");
     if (!found.node.empty() && found.node != survivor)
@@ -102,9 +102,8 @@ tl::expected<ClusterState, wire::Complaint> state_after(const wire::LedgerBackup
                                                         const std::string& survivor) {
     const AgreedMember* member = backup.state.member(survivor);
     if (member == nullptr)
-        return restore_refusal(
-            "the backup knows no node " + survivor,
-            "say with --node which of them this is: " + member_names(backup.state));
+        return restore_refusal("the backup knows no node " + survivor,
+                               "use --node to select one of: " + member_names(backup.state));
     ClusterEntry entry{.asked_by = member->id};
     entry.body = Recovered{.generation = backup.state.generation + 1,
                            .survivor = member->id,
@@ -113,7 +112,7 @@ tl::expected<ClusterState, wire::Complaint> state_after(const wire::LedgerBackup
     ClusterState state = backup.state;
     const EntryRefusal refusal = apply(state, state.index + 1, entry, {});
     if (refusal == EntryRefusal::none) return state;
-    return restore_refusal(survivor + " had not joined by then, or gives no vote",
+    return restore_refusal(survivor + " had not joined by then, or does not vote",
                            "restore it on a node that voted");
 }
 
@@ -183,7 +182,7 @@ wire::Exit restore(const Command& command, const wire::LedgerBackup& backup, con
     const wire::Exit exit = become_member(command, wire::hex(backup.state.uuid));
     if (exit == wire::Exit::healthy)
         say("generation " + std::to_string(after.generation) + " has begun with " + survivor +
-            " alone. Next: `inquest reset-node` on each other node, and invite it anew.\n");
+            " alone. Next: `inquest reset-node` on each other node, and invite it again.\n");
     return exit;
 }
 
@@ -197,7 +196,7 @@ wire::Exit run_ledger_restore(const Command& command) {
     const std::string survivor = typed.name.empty() ? found.node : typed.name;
     if (survivor.empty())
         return refused(not_restored, "this host has no name in a cluster",
-                       "say with --node which of them this is: " + member_names(backup->state),
+                       "use --node to select one of: " + member_names(backup->state),
                        wire::Exit::usage);
     if (found.ledger && typed.for_real && is_restored(command, *backup)) {
         say("this backup was restored here already:\n");
@@ -211,8 +210,8 @@ wire::Exit run_ledger_restore(const Command& command) {
     print(command.json ? line(plan_json(plan)) + "\n" : plan_text(screen_here(), plan));
     if (const std::string names = heard(command); !names.empty())
         return refused(
-            not_restored, "this node hears " + names + ", so the cluster lives",
-            "run `inquest remove " + survivor + "` there, reset this node, and invite it anew");
+            not_restored, "this node hears " + names + ", so the cluster is still running",
+            "run `inquest remove " + survivor + "` there, reset this node, and invite it again");
     if (!typed.for_real) {
         say("Nothing was changed. To do it: inquest ledger restore " + clean(typed.file) +
             " --for-real\n");

@@ -58,7 +58,7 @@ Or<Found> find(const Command& command) {
     if (found == incidents.rend())
         return tl::unexpected(wire::ErrorReply{
             {"no such incident",
-             command.incident.empty() ? "nothing has happened that is worth a name"
+             command.incident.empty() ? "no incidents are recorded"
                                       : "none is called \"" + command.incident + "\"",
              "see `inquest incident list`"},
             wire::Exit::usage});
@@ -132,8 +132,7 @@ wire::Exit run_incident_export(const Command& command) {
             file["events"].push_back(std::move(*event));
     }
     print(file.dump(1, ' ', false, Json::error_handler_t::replace) + "\n");
-    say("`inquest-sim replay FILE` plays it again; --set path_limit=1s asks what that had "
-        "changed\n");
+    say("`inquest-sim replay FILE` replays it; --set path_limit=1s tries another timing\n");
     return wire::Exit::healthy;
 }
 

@@ -74,16 +74,17 @@ std::string report_text(const Screen& screen, const Ends& ends, const std::strin
     const std::string while_stopped = "its memory was read " +
                                       std::to_string(report.stopped_reads) +
                                       " times while its process stood still";
-    text += report.stopped_reads > 0 ? paint(screen, Tone::good, "  good: ") + while_stopped +
-                                           ": a node that hangs is told from one that is off\n"
-                                     : paint(screen, Tone::bad, "  bad: ") + while_stopped +
-                                           ": these cards do not answer for a node that hangs\n";
-    text +=
-        report.closed_after
-            ? paint(screen, Tone::good, "  good: ") + "its card said so " +
-                  phrase(*report.closed_after) + " after the process was killed\n"
-            : paint(screen, Tone::warning, "  note: ") +
-                  "nothing was told when the process was killed; Inquest does not depend on it\n";
+    text += report.stopped_reads > 0
+                ? paint(screen, Tone::good, "  good: ") + while_stopped +
+                      ": a hung node can be distinguished from one that is off\n"
+                : paint(screen, Tone::bad, "  bad: ") + while_stopped +
+                      ": these cards do not answer for a node that hangs\n";
+    text += report.closed_after
+                ? paint(screen, Tone::good, "  good: ") + "its card reported it " +
+                      phrase(*report.closed_after) + " after the process was killed\n"
+                : paint(screen, Tone::warning, "  note: ") +
+                      "the card reported nothing when the process was killed; Inquest does not "
+                      "depend on it\n";
     return text;
 }
 
@@ -93,7 +94,7 @@ wire::Exit run_rdma_selftest(const Command& command) {
     const auto config = config::read_folder(command.etc);
     if (!config)
         return refused("no selftest", "the configuration cannot be read",
-                       "`inquest config check` says more");
+                       "run `inquest config check`");
     const auto ends = ends_of(*config, command.node);
     if (!ends)
         return refused(
@@ -103,7 +104,7 @@ wire::Exit run_rdma_selftest(const Command& command) {
     if (command.answering) {
         const auto done = rdma::answer_selftest(ends->here, ends->there, progress);
         return done ? wire::Exit::healthy
-                    : refused("no selftest", done.error(), "look at `inquest paths`");
+                    : refused("no selftest", done.error(), "see `inquest paths`");
     }
     const auto report = rdma::ask_selftest(ends->here, ends->there, progress);
     if (!report)

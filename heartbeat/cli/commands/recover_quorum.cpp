@@ -25,7 +25,7 @@ namespace {
 
 using Done = tl::expected<void, wire::ErrorReply>;
 
-constexpr const char* not_recovered = "no new generation begins";
+constexpr const char* not_recovered = "cannot start a new generation";
 
 /// Between steps 3 and 4: inquestd is ending, was killed, or is just beginning.
 bool is_confirmed_on_disk(const Folders& where) {
@@ -67,7 +67,7 @@ Done order(const Command& command, const RecoveryPlan& plan, const std::string& 
     const Or<Json> reply = ask(command.run, request);
     if (!reply) return tl::unexpected(reply.error());
     while (daemon_pid(folders(command)) == asked && asked != 0) {
-        if (!waiting.goes_on("inquestd to end, so that it begins anew"))
+        if (!waiting.goes_on("inquestd to restart"))
             return tl::unexpected(waiting.ended(
                 not_recovered,
                 "end it (systemctl restart inquestd): the next start begins the generation",
@@ -81,11 +81,11 @@ wire::Exit finish(const Command& command, const RecoveryPlan& plan, const std::s
     const Or<Json> known = ledger(command);
     if (!known) return refused(known.error());
     if (number_of(*known, "generation") != plan.generation)
-        return refused(not_recovered, "inquestd has given it up, and its log says why",
+        return refused(not_recovered, "inquestd aborted the recovery; its log has the reason",
                        "journalctl -u inquestd; then look again: `inquest recover-quorum`");
     if (exit == wire::Exit::healthy)
         say("generation " + std::to_string(plan.generation) + " has begun with " + plan.survivor +
-            " alone. Next: `inquest reset-node` on each other node, and invite it anew.\n");
+            " alone. Next: `inquest reset-node` on each other node, and invite it again.\n");
     return exit;
 }
 
@@ -93,7 +93,7 @@ wire::Exit finish(const Command& command, const RecoveryPlan& plan, const std::s
 Done resume(const Command& command) {
     const Folders where = folders(command);
     if (!command.life.for_real || !is_confirmed_on_disk(where)) return {};
-    say("it was confirmed before, and is gone on with\n");
+    say("resuming a recovery that was already confirmed\n");
     Waiting waiting(command.life.timeout);
     while (is_confirmed_on_disk(where)) {
         if (daemon_pid(where) == 0) {
@@ -101,7 +101,7 @@ Done resume(const Command& command) {
         }
         if (!waiting.goes_on("inquestd to begin the generation that was confirmed"))
             return tl::unexpected(waiting.ended(
-                not_recovered, "see its log, and give the command again", wire::Exit::failed));
+                not_recovered, "see its log, and run the command again", wire::Exit::failed));
     }
     return {};
 }

@@ -27,8 +27,8 @@ wire::Exit wait_for_key_without(const Command& command, const std::string& node,
         print(line({{"removed", node}}) + "\n");
     else
         say(node +
-            " is removed, and nobody signs with its keys any more. On it, `inquest reset-node` "
-            "makes it a bare node, which can be invited anew.\n");
+            " is removed, and its keys are no longer in use. Run `inquest reset-node` on it before "
+            "you invite it again.\n");
     return exit;
 }
 
@@ -61,8 +61,7 @@ wire::Exit has_left(const Command& command) {
     if (command.json)
         print(line({{"left", true}}) + "\n");
     else
-        say("this node is a member of its cluster no more; `inquest reset-node` makes it a bare "
-            "node\n");
+        say("this node has left its cluster; run `inquest reset-node` to clear its state\n");
     return wire::Exit::healthy;
 }
 
@@ -74,7 +73,7 @@ wire::Exit run_remove(const Command& command) {
     if (!before) return refused(before.error());
     Waiting waiting(command.life.timeout);
     if (!lists(*before, "members", node) && lists(*before, "tombstones", node)) {
-        say(node + " was removed before; now it is seen to that its keys are void\n");
+        say(node + " was removed before; revoking its keys now\n");
         return wait_for_key_without(command, node, waiting);
     }
     if (text_of(*before, "node") == node)

@@ -39,12 +39,12 @@ std::string membership(const Command& command) {
     const Or<Json> here = ask(command.run, {.verb = wire::Verb::ledger});
     const bool joined = here && text_of(*here, "standing") == "joined";
     if (!joined)
-        return "\nThe cluster is not told: where this node is still a member, `inquest leave` "
-               "comes "
+        return "\n"
+               "The cluster is not notified: if this node is still a member, run `inquest leave` "
                "first.";
-    return "\nThis node IS A MEMBER of its cluster now, and the cluster is not told: the others "
-           "will "
-           "miss it, and its vote, until somebody removes it there. `inquest leave` does that "
+    return "\n"
+           "This node IS A MEMBER of its cluster now, and the cluster is not notified: the others "
+           "will miss it, and its vote, until you remove it there. `inquest leave` does that "
            "first.";
 }
 
@@ -58,7 +58,7 @@ wire::Exit remove_files(const Folders& where, const std::vector<fs::path>& files
         fs::remove(file, error);
         if (error)
             return refused("this node is not reset", file.string() + ": " + error.message(),
-                           "correct that, and give the same command again");
+                           "correct that, and run the same command again");
     }
     const std::vector<fs::path> left = manifest(where);
     if (left.empty()) {
@@ -66,7 +66,8 @@ wire::Exit remove_files(const Folders& where, const std::vector<fs::path>& files
         return wire::Exit::healthy;
     }
     return refused("this node is not reset", left.front().string() + " is there again",
-                   "see who writes it (is an inquestd running?), and give the same command again");
+                   "find the process that writes it (is an inquestd running?), and run the same "
+                   "command again");
 }
 
 }  // namespace
@@ -78,7 +79,7 @@ wire::Exit run_reset_node(const Command& command) {
         say("this is a bare node already\n");
         return wire::Exit::healthy;
     }
-    print("These files go:\n" + listed(files));
+    print("These files will be deleted:\n" + listed(files));
     if (!command.life.yes && !is_meant(command, word_to_type(traces(where))))
         return refused("nothing was removed", "another word was typed", "");
     Waiting waiting(command.life.timeout);

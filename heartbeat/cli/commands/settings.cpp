@@ -52,7 +52,7 @@ wire::Exit run_armed(const Command& command) {
                    "names is opened with the next lease (`inquest doctor` on that node says so)");
     }
     return set(command, wire::ArmChange{Armed::no}, "the cluster is not armed",
-               ": it observes and records, and acts on nothing");
+               ": it observes and records, but takes no action");
 }
 
 wire::Exit run_maintenance(const Command& command) {

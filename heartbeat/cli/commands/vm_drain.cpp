@@ -66,10 +66,10 @@ wire::Exit move(const Command& command, const std::vector<Departure>& leaving,
     }
     warn_of_restarts(command, leaving);
     if (stay.empty()) return wire::Exit::healthy;
-    return refused(what, stay + " could not move now",
-                   "`inquest explain VM` says why; then give the command again, or "
-                   "`inquest vm stop VM`",
-                   wire::Exit::degraded);
+    return refused(
+        what, stay + " could not move now",
+        "`inquest explain VM` says why; then run the command again, or `inquest vm stop VM`",
+        wire::Exit::degraded);
 }
 
 }  // namespace

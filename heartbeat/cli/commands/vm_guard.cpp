@@ -115,7 +115,7 @@ std::optional<wire::ErrorReply> unfit_node(const std::string& what, const Json& 
         if (text_of(room, "node") == text_of(vms, "node") && !flag_of(room, "enforces"))
             return wire::ErrorReply{{what, "it runs, and this node has no watchdog open",
                                      "name one in node.toml (`[watchdog]`) and restart inquestd: "
-                                     "`inquest doctor` says how far it is"},
+                                     "`inquest doctor` shows its state"},
                                     wire::Exit::failed};
     }
     return std::nullopt;
@@ -138,7 +138,7 @@ std::string untold(const std::string& name, const Json& vms) {
         nodes += (nodes.empty() ? "" : ", ") + text_of(room, "node");
     }
     if (nodes.empty()) return "";
-    return "Not told yet: " + nodes + ". If libvirt has " + name +
+    return "Not notified yet: " + nodes + ". If libvirt has " + name +
            " there too, disable its autostart there before the next boot: it would run twice.\n";
 }
 
@@ -146,7 +146,7 @@ std::string advice(const wire::VmGuardChange& change, const Json& vm, const Json
     const std::string& name = change.vm;
     std::string text = untold(name, vms);
     if (text_of(vm, "wanted") == "stopped")
-        text += "It is stopped: `inquest vm start " + name + "` has it run.\n";
+        text += "It is stopped: `inquest vm start " + name + "` starts it.\n";
     if (change.probes.empty())
         text +=
             "No address of the guest is known: with --probe, Inquest would also ask whether it "
@@ -193,8 +193,8 @@ wire::Exit run_vm_unguard(const Command& command) {
     if (!agreed) return refused(agreed.error());
     print(command.json ? line({{"unguarded", name}}) + "\n"
                        : name +
-                             " is guarded no more: nothing restarts it, and nothing keeps it from "
-                             "being started twice\n");
+                             " is no longer guarded: nothing restarts it, and nothing keeps it "
+                             "from being started twice\n");
     return wire::Exit::healthy;
 }
 

@@ -39,7 +39,7 @@ Or<Json> await(const Command& command, const Awaited& awaited, const std::string
         if (!waiting.goes_on(*blocker))
             return tl::unexpected(waiting.ended(
                 what,
-                "it is agreed on, and goes on without this command: see `inquest explain " +
+                "it is agreed on, and continues without this command: see `inquest explain " +
                     command.vm.name + "`",
                 wire::Exit::failed));
     }
@@ -75,11 +75,13 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
         return refused(
             what, "no sign of life keeps it from being started: it is " + text_of(*vm, "state"),
             "leave --override-veto out; `inquest explain " + name + "` says more");
-    const std::string prompt =
-        name + " gives signs of life elsewhere: " + text_of(*vm, "why") +
-        ".\nIf it runs there, and is started here too, both destroy its disk. Look for it on every "
-        "host that reaches\nits storage, also on those that are no nodes.\nType the VM's name (" +
-        name + ") if you have seen that it runs nowhere: ";
+    const std::string prompt = name + " gives signs of life elsewhere: " + text_of(*vm, "why") +
+                               ".\n"
+                               "If it runs there, and is started here too, both destroy its disk. "
+                               "Look for it on every host that reaches\n"
+                               "its storage, including hosts outside the cluster.\n"
+                               "Type the VM's name (" +
+                               name + ") if you have seen that it runs nowhere: ";
     const std::string& given = command.life.confirm;
     if (given.empty() ? !is_typed(prompt, name) : given != name)
         return refused(what, "another name was typed",
@@ -112,7 +114,7 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
             return tl::unexpected(wire::ErrorReply{
                 {what, "it was edited on " + where + ", and would start without that edit",
                  "run `inquest vm guard " + command.vm.name +
-                     "` there to take the edit over, or `inquest vm start --from-agreed`"},
+                     "` there to adopt the edit, or `inquest vm start --from-agreed`"},
                 wire::Exit::failed});
         node = where;
     }

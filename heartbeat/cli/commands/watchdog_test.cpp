@@ -93,12 +93,12 @@ sigset_t block_signals() {
 Obstacle await_reset(int device, watchdog::Measurement& test, const fs::path& file,
                      const sigset_t& cancelling) {
     if (!watchdog::feed_watchdog(device))
-        return wire::Complaint{not_tested, "it takes no feed", "see the kernel's log"};
+        return wire::Complaint{not_tested, "it cannot be fed", "see the kernel's log"};
     const auto fed = Clock::now();
     for (auto previous = fed; !test.survived;) {
         const timespec pause{0, note_interval / 1ns};
         if (::sigtimedwait(&cancelling, nullptr, &pause) > 0)
-            return wire::Complaint{not_tested, "the test was cancelled", "give the command again"};
+            return wire::Complaint{not_tested, "the test was cancelled", "run the command again"};
         const auto now = Clock::now();
         test.took = (now - fed) + (now - previous);
         test.survived = now - fed > 2 * test.promised;
@@ -115,7 +115,7 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
     ::sync();
     const sigset_t cancelling = block_signals();
     auto device = watchdog::open_watchdog(order);
-    if (!device) return refused(not_tested, device.error(), "then give the command again");
+    if (!device) return refused(not_tested, device.error(), "then run the command again");
     watchdog::Measurement test{.boot_id = boot_id,
                                .settings = watchdog::settings_of(order),
                                .identity = device->told.identity,
@@ -139,7 +139,7 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
 bool is_test_meant(const Command& command, const std::string& node) {
     return command.life.yes ||
            is_typed("The watchdog will reset this machine without a shutdown.\nType \"" +
-                        clean(node) + "\" to go on: ",
+                        clean(node) + "\" to continue: ",
                     node);
 }
 
@@ -157,11 +157,11 @@ wire::Exit run_watchdog_test(const Command& command) {
     if (::access(where.state.c_str(), W_OK) != 0)
         return refused(not_tested, where.state.string() + " is not writable", "run this as root");
     const auto boot = endings::read_boot_id(where.etc);
-    if (!boot) return refused(not_tested, boot.error(), "then give the command again");
+    if (!boot) return refused(not_tested, boot.error(), "then run the command again");
 
     Obstacle why = obstacle(where, found.node);
     if (!why && !is_test_meant(command, found.node))
-        return refused(not_tested, "another word was typed", "give the command again");
+        return refused(not_tested, "another word was typed", "run the command again");
     if (!why) why = obstacle(where, found.node);  // the prompt may have been open for long
     if (!why) why = release_watchdog(where, boot->text);
     if (why) return refused({*why, wire::Exit::failed});

@@ -27,10 +27,10 @@ std::string summary(const Screen& screen, const Json& status) {
         const std::string state = text_of(one, "state");
         if (state == "unfenceable")
             text += paint(screen, Tone::bad,
-                          node + " COULD NOT BE SWITCHED OFF: none of its levels would do") +
+                          node + " COULD NOT BE SWITCHED OFF: none of its levels would work") +
                     "\n";
         else if (state == "later-level")
-            text += node + " would be switched off by a later level only: the first would not do\n";
+            text += node + " would be switched off by a later level only: the first would fail\n";
         else if (state == "unknown")
             text += "of " + node + " it is not known yet\n";
     }

@@ -27,17 +27,18 @@ constexpr const char* again = "run the command again";
 wire::Complaint sentence(EntryRefusal refusal) {
     switch (refusal) {
         case EntryRefusal::none: return {"", "it was accepted", ""};
-        case EntryRefusal::repeated: return {"", "it was carried out before", "inquest status"};
+        case EntryRefusal::repeated: return {"", "it was already applied", "inquest status"};
         case EntryRefusal::founded_already: return {"", "the cluster is founded already", ""};
         case EntryRefusal::not_founded:
-            return {"", "the cluster is not founded yet", "found it with `inquest init`"};
+            return {"", "the cluster is not founded yet", "create it with `inquest init`"};
         case EntryRefusal::malformed:
-            return {"", "a value is out of its bounds", "see `inquest COMMAND --help`"};
+            return {"", "a value is out of range", "see `inquest COMMAND --help`"};
         case EntryRefusal::id_taken:
             return {"", "another node was invited at the same moment", again};
         case EntryRefusal::name_taken:
-            return {"", "a node of that name is a member already",
-                    "choose another name; or `inquest remove` that node first, and invite it anew"};
+            return {
+                "", "a node of that name is a member already",
+                "choose another name; or `inquest remove` that node first, and invite it again"};
         case EntryRefusal::address_taken:
             return {"", "a member has that address on that path",
                     "see `inquest config show`, and give each node addresses of its own"};
@@ -46,59 +47,59 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::no_path:
             return {"", "there is no such path", "see `inquest config show` for their names"};
         case EntryRefusal::kind_fixed:
-            return {"", "a path's name and kind stay as they are", "add a new path at the end"};
+            return {"", "a path's name and kind cannot change", "add a new path at the end"};
         case EntryRefusal::no_room:
             return {"",
-                    "the cluster is full: 32 nodes, 16 paths, 32 fence devices, and 256 VMs with "
-                    "4 MiB of XML are the most",
+                    "the cluster is full: the limits are 32 nodes, 16 paths, 32 fence devices, and "
+                    "256 VMs with 4 MiB of XML",
                     "remove one that is not needed any more"};
         case EntryRefusal::joined_already:
-            return {"", "the invitation was used already", "invite the node anew"};
+            return {"", "the invitation was used already", "invite the node again"};
         case EntryRefusal::wrong_invitation:
-            return {"", "the secret is not that of the invitation", "invite the node anew"};
+            return {"", "the secret does not match the invitation", "invite the node again"};
         case EntryRefusal::last_member:
             return {"", "it is the last member",
-                    "to end the cluster, run `inquest reset-node` on that node"};
+                    "to dissolve the cluster, run `inquest reset-node` on that node"};
         case EntryRefusal::old_incarnation:
             return {"", "a newer boot of that node has begun", "inquest explain NODE"};
         case EntryRefusal::other_boot:
             return {"", "two machines claim to be that node", "inquest explain NODE"};
         case EntryRefusal::key_taken:
-            return {"", "another key was drawn at the same moment", again};
+            return {"", "another key was generated at the same moment", again};
         case EntryRefusal::no_key: return {"", "there is no such key", again};
         case EntryRefusal::key_in_use:
-            return {
-                "", "a change of keys is under way already",
-                "wait until every node has the new key: `inquest rekey` says whom it waits for"};
-        case EntryRefusal::already: return {"", "it is so already", ""};
+            return {"", "a key rotation is already in progress",
+                    "wait until every node has the new key: `inquest rekey` lists the nodes that "
+                    "lack it"};
+        case EntryRefusal::already: return {"", "nothing needs to change", ""};
         case EntryRefusal::unsound:
             return {"",
-                    "the configuration would not hold together any more: two nodes would share "
-                    "no path, or timings or names would break a rule",
+                    "the configuration would be inconsistent: two nodes would share no path, or "
+                    "timings or names would break a rule",
                     "see what `inquest config show` prints, and try the change on a copy with "
                     "`inquest config diff COPY`"};
         case EntryRefusal::other_generation:
             return {"", "another generation of the cluster has begun", "see `inquest status`"};
         case EntryRefusal::not_armed:
-            return {"", "the cluster only observes", "`inquest arm` lets it act"};
+            return {"", "the cluster only observes",
+                    "run `inquest arm` to enable fencing and failover"};
         case EntryRefusal::in_maintenance:
             return {"", "the node is in maintenance", "`inquest maintenance off NODE` ends that"};
         case EntryRefusal::no_condemnation:
             return {"", "the node is not condemned any more: it was heard, or has booted",
                     "see `inquest explain NODE`"};
-        case EntryRefusal::same_kernel:
-            return {"", "that boot is the one that is condemned", "reboot the node"};
+        case EntryRefusal::same_kernel: return {"", "that boot is condemned", "reboot the node"};
         case EntryRefusal::condemned:
             return {"", "the node is condemned", "see `inquest explain NODE`"};
         case EntryRefusal::old_timing:
             return {"", "timings have changed at the same moment", again};
         case EntryRefusal::no_self_fencing:
-            return {"", "nothing says when that node resets itself",
+            return {"", "that node's self-fencing time is unknown",
                     "`inquest confirm-off NODE`, when you have seen that it is off"};
         case EntryRefusal::too_soon:
             return {"", "that node may still run", "see `inquest explain NODE`"};
         case EntryRefusal::being_fenced:
-            return {"", "a fence device may be switching that node off already",
+            return {"", "a fence device may already be powering off that node",
                     "see `inquest explain NODE`"};
         case EntryRefusal::no_device:
             return {"", "there is no fence device of that name",
@@ -107,17 +108,17 @@ wire::Complaint sentence(EntryRefusal refusal) {
             return {"", "a node's levels name that fence device",
                     "take it out of them in the same push"};
         case EntryRefusal::no_attempt:
-            return {"", "another attempt to switch that node off has begun",
+            return {"", "another attempt to power off that node has begun",
                     "see `inquest explain NODE`"};
         case EntryRefusal::not_fit:
-            return {"", "that node may not ask that fence device",
+            return {"", "that node may not use that fence device",
                     "see `run_by` in `inquest config show`"};
         case EntryRefusal::storm:
-            return {"", "as many nodes as fence.limit allows were switched off lately",
-                    "`inquest release NODE`, when you know that no common cause is at work"};
+            return {"", "the cluster has reached fence.limit",
+                    "run `inquest release NODE` after ruling out a common cause"};
         case EntryRefusal::no_word:
-            return {"", "nobody's word stands that the node is off",
-                    "see `inquest explain NODE` for what has proven it"};
+            return {"", "there is no manual confirmation that the node is off",
+                    "see `inquest explain NODE` for how fencing was confirmed"};
         case EntryRefusal::not_trusted:
             return {"",
                     "the watchdog of a node whose levels name `self` is not trusted as a proof, so "
@@ -133,15 +134,15 @@ wire::Complaint sentence(EntryRefusal refusal) {
             return {"", "that VM is guarded already, under another name",
                     "`inquest vm unguard` it under the old name first"};
         case EntryRefusal::no_definition:
-            return {"", "another VM's XML has come in the way of this one", again};
+            return {"", "another VM's XML was being uploaded at the same time", again};
         case EntryRefusal::owned:
             return {"", "a node owns VMs that it may still run",
                     "stop or move them first: see `inquest vm list`. If that node is lost, its VMs "
-                    "are free when something has proven that it is off: `inquest explain NODE`"};
+                    "are free once fencing is confirmed: `inquest explain NODE`"};
         case EntryRefusal::not_owner:
-            return {"", "another node owns that VM by now", "see `inquest vm list`"};
+            return {"", "another node owns that VM now", "see `inquest vm list`"};
         case EntryRefusal::not_wanted:
-            return {"", "that VM is to stay stopped", "`inquest vm start NAME` changes that"};
+            return {"", "that VM is set to stay stopped", "`inquest vm start NAME` changes that"};
         case EntryRefusal::old_epoch: return {"", "that VM has had another owner meanwhile", again};
         case EntryRefusal::not_allowed:
             return {"", "that node may not run that VM", "see `inquest vm show NAME`"};
@@ -152,21 +153,20 @@ wire::Complaint sentence(EntryRefusal refusal) {
                     "take `self` and `operator` out of that node's levels, or choose `stop` for "
                     "the VM"};
         case EntryRefusal::no_switch:
-            return {"", "none of that node's levels asks a fence device",
+            return {"", "none of that node's levels uses a fence device",
                     "give it one (docs/guides/fencing.md), and see `inquest fence status`"};
         case EntryRefusal::old_level:
-            return {"", "some members run a release that does not know this yet",
+            return {"", "some members run a release that does not support this yet",
                     "upgrade them first: `inquest doctor` names them"};
         case EntryRefusal::other_machine:
             return {"", "the machine that ran as this node before may still run its VMs",
-                    "switch that machine off, then `inquest confirm-off NODE` on another node"};
+                    "power off that machine, then `inquest confirm-off NODE` on another node"};
         case EntryRefusal::disk_taken:
             return {"", "another guarded VM writes to one of its disks",
-                    "give each its own; a disk that several may write to is marked <shareable/> in "
-                    "both"};
+                    "give each VM its own disk, or mark the disk <shareable/> in both"};
         case EntryRefusal::drifted:
             return {
-                "", "that node does not reach the disks that the VM writes by now",
+                "", "that node cannot reach the VM's current disks",
                 "see `inquest vm show VM`; to start it from the disks that were agreed on last: "
                 "`inquest vm start VM --from-agreed`"};
     }
@@ -179,7 +179,7 @@ wire::Complaint refusal_of_entry(std::string_view called) {
     const auto refusal = from_word<EntryRefusal>(called);
     if (refusal) return sentence(*refusal);
     return {"", "the cluster refused it (" + std::string(called) + ")",
-            "install inquest and inquestd of one version"};
+            "install the same version of inquest and inquestd"};
 }
 
 Judgement judge(const Json& handling) {
@@ -207,8 +207,8 @@ Judgement judge(const Json& handling) {
         judged.state = flag_of(handling, "handed") ? State::late : State::withdrawn;
     } else {
         judged.state = State::failed;
-        judged.failure = {"", "inquestd does not know the request any more, so it was restarted",
-                          "look at `inquest status`, then run the command again"};
+        judged.failure = {"", "inquestd was restarted and has lost the request",
+                          "check `inquest status`, then run the command again"};
     }
     return judged;
 }

@@ -12,7 +12,7 @@ std::string flapping_text(const Screen& screen, const Json& reply) {
                           paint(screen, Tone::warning, "Flapping:") + " " + text_of(flap, "what") +
                               ", " + (flag_of(flap, "up") ? "up" : "down") + " now, after " +
                               text_of(flap, "changes") +
-                              " changes. Alerts of it are held back until it is calm, for " +
+                              " changes. Its alerts are suppressed until it is stable, for " +
                               phrase(left.value_or(Duration::zero())) + " at least.",
                           screen.width);
     }

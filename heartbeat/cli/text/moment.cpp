@@ -30,7 +30,7 @@ tl::expected<Duration, std::string> parse_since(std::string_view written, Wall n
         return now - *moment;
     }
     if (const auto length = length_of(written)) return *length;
-    return tl::unexpected(std::string("is neither a length of time nor a moment"));
+    return tl::unexpected(std::string("is neither a duration nor a timestamp"));
 }
 
 }  // namespace inquest::cli

@@ -47,8 +47,7 @@ std::string failovers_text(const Screen& screen, const Past& past) {
     for (const incidents::Event& event : past.failovers)
         text += paragraph("  " + wall_phrase(event.time) + "  ",
                           clean(event.peer + ": " + event.reason), screen.width);
-    return text +
-           "  Look at each: was the node truly dead? `inquest incident list` has the stories.\n";
+    return text + "  Check whether each node had really failed: see `inquest incident list`.\n";
 }
 
 std::string closest_text(const Screen& screen, const Past& past, std::optional<Duration> limit) {
@@ -76,12 +75,11 @@ std::string paths_text(const Screen& screen, const Past& past) {
         longest.cells.push_back(one.silences == 0 ? "-" : phrase(one.longest));
     }
     if (past.paths.empty()) return "No path has changed its state in this time.\n";
-    return "Paths, as far as their state has changed:\n" +
-           table(screen, {peers, paths, shares, silences, longest});
+    return "Paths that changed state:\n" + table(screen, {peers, paths, shares, silences, longest});
 }
 
 std::string gaps_text(const Screen& screen, const Past& past) {
-    if (past.gaps.empty()) return "No node was without a fence device that works.\n";
+    if (past.gaps.empty()) return "Every node had a working fence device.\n";
     std::string text;
     for (const incidents::Unfenceable& gap : past.gaps)
         text += paint(screen, Tone::bad,
@@ -95,7 +93,7 @@ std::string gaps_text(const Screen& screen, const Past& past) {
 
 std::string incidents_text(const Screen& screen,
                            const std::vector<incidents::Incident>& incidents) {
-    if (incidents.empty()) return "Nothing has happened that is worth a name.\n";
+    if (incidents.empty()) return "No incidents are recorded.\n";
     Column names{"incident", {}}, worst{"worst", {}}, events{"events", {}}, what{"what", {}};
     for (const incidents::Incident& one : incidents) {
         names.cells.push_back(id_of(one));

@@ -124,7 +124,7 @@ std::string reason(const Json& peer) {
     if (state != "silent" && state != "late") return told;
     const Json& way = object_of(peer, "way");
     const std::string answered = text_of(way, "answered");
-    const std::string hint = answered == "none"    ? "nobody answers for its address there"
+    const std::string hint = answered == "none"    ? "no host answers for its address there"
                              : answered == "given" ? "its kernel answers for its address there"
                                                    : "";
     return told + (told.empty() || hint.empty() ? "" : "; ") + hint;

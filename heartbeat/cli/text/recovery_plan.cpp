@@ -34,13 +34,12 @@ std::string kept(const RecoveryPlan& plan) {
 }
 
 std::string lost(const RecoveryPlan& plan) {
-    return "whatever the others agreed on behind entry " + std::to_string(plan.last) +
-           ": nothing here can know of it. Go on with the survivor whose last entry is the "
-           "highest";
+    return "whatever the others agreed on after entry " + std::to_string(plan.last) +
+           ": this node has no record of it. Recover on the survivor with the highest last entry";
 }
 
 std::string must_be_off(const RecoveryPlan& plan) {
-    if (plan.left_out.empty()) return "nobody: there is no other member";
+    if (plan.left_out.empty()) return "none: there is no other member";
     return listed_or_none(plan.left_out) +
            ". That this node hears nothing is no proof: a cut cable looks the same. Proof is a "
            "power supply, a BMC or a switch port that you saw off, or their own console. If a "
@@ -49,10 +48,9 @@ std::string must_be_off(const RecoveryPlan& plan) {
 
 std::string afterwards(const RecoveryPlan& plan) {
     if (plan.left_out.empty()) return "a new key signs";
-    return "a new key signs, which the others do not have. Each of them that is switched on again "
-           "is told that it was removed as soon as it hears this node, and is made bare with "
-           "`inquest reset-node` and invited anew. Reset them one by one, before two of them can "
-           "meet without this node";
+    return "a new key signs, which the others do not have. A node that returns learns of its "
+           "removal as soon as it hears this node: run `inquest reset-node` on it and invite it "
+           "again. Reset them one by one, before two of them can meet without this node";
 }
 
 /// The only vote of the cluster is the one of this node.
@@ -112,12 +110,14 @@ std::string plan_text(const Screen& screen, const RecoveryPlan& plan) {
     text += row(screen, "survives", kept(plan));
     text += row(screen, "may be lost", lost(plan));
     if (!plan.left_out.empty())
-        text += row(screen, "left out",
-                    listed_or_none(plan.left_out) + ": members no more, and their votes are void");
+        text +=
+            row(screen, "left out",
+                listed_or_none(plan.left_out) + ": no longer members, and their votes are void");
     text += row(screen, "MUST BE OFF", must_be_off(plan));
     if (!plan.seen.empty()) text += row(screen, "seen from here", listed_or_none(plan.seen));
     if (!plan.deaf.empty())
-        text += row(screen, "DEAF on", listed_or_none(plan.deaf) + ": nobody could be heard there");
+        text +=
+            row(screen, "DEAF on", listed_or_none(plan.deaf) + ": no node could be heard there");
     return text + row(screen, "afterwards", afterwards(plan));
 }
 
@@ -134,7 +134,7 @@ std::optional<RecoveryObstacle> recovery_obstacle(const Json& ledger) {
     if (flag_of(recovery, "possible")) return std::nullopt;
     std::string why = text_of(recovery, "why");
     if (why.empty()) why = "inquestd does not say that it could";
-    return RecoveryObstacle{{"no new generation begins", why, text_of(recovery, "remedy")},
+    return RecoveryObstacle{{"cannot start a new generation", why, text_of(recovery, "remedy")},
                             flag_of(recovery, "passes")};
 }
 

@@ -87,7 +87,7 @@ std::string remarks(const Json& peer) {
     if (const Json& stands = object_of(peer, "condemned"); !stands.empty()) {
         text += (text.empty() ? "condemned at " : "; condemned at ") + text_of(stands, "time");
         if (const std::string person = text_of(stands, "wished_by"); !person.empty())
-            text += " by the wish of " + person;
+            text += " at the request of " + person;
         if (text_of(stands, "cause") == "no-lease") text += " as an owner without a lease";
         text += proof_text(peer, stands);
     }
@@ -202,7 +202,7 @@ std::string recovery_text(const Screen& screen, const Json& status) {
                        " alone; " + text_of(recovered, "person") +
                        " confirmed that the majority before it is lost.";
     if (!left_out.empty())
-        text += " Left out, to be reset (`inquest reset-node`) before they are invited anew: " +
+        text += " Left out, to be reset (`inquest reset-node`) before they are invited again: " +
                 left_out + ".";
     return paragraph("", text, screen.width);
 }

@@ -14,9 +14,8 @@ namespace inquest::cli {
 namespace {
 
 constexpr const char* none_guarded =
-    "No VM is guarded. `inquest vm guard NAME`, on a node that has it, begins; docs/guides/vms.md "
-    "has the "
-    "picture.\n";
+    "No VM is guarded. Run `inquest vm guard NAME` on a node that has the VM; see "
+    "docs/guides/vms.md.\n";
 
 bool is_wanted(const Json& vm) { return text_of(vm, "wanted") != "stopped"; }
 
@@ -88,7 +87,7 @@ std::string failures(const Json& vm) {
         text += "  " + text_of(failure, "time") + "  " + std::string(predicate(what)) + " on " +
                 text_of(failure, "node") + (why.empty() ? "" : ": " + why) + "\n";
     }
-    return text.empty() ? "" : "Failures since it was last started by a person:\n" + text;
+    return text.empty() ? "" : "Failures since the last manual start:\n" + text;
 }
 
 }  // namespace

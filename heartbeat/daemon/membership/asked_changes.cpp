@@ -159,7 +159,7 @@ class Translator {
         for (const std::string& written : change.levels) {
             auto level = parse_level(written);
             if (!level)
-                return refused(written + " is no level",
+                return refused(written + " is not a level",
                                "write devices, `self` or `operator`, with + between them");
             plan.levels.push_back(std::move(*level));
         }

@@ -59,12 +59,12 @@ TEST_SUITE("cli fence test") {
               "    ok    agent            3ms  \n"
               "    ok    status         409ms  on\n"
               "level 2: pdu+self\n"
-              "  pdu: not rehearsed: this node may not ask it: run the same on n2\n"
-              "  self: not rehearsed: asks nobody: see `self-fence` in `inquest doctor` on that "
+              "  pdu: not rehearsed: this node may not ask it: run this command on n2\n"
+              "  self: not rehearsed: uses no device: see `self-fence` in `inquest doctor` on that "
               "node\n"
               "level 3: operator\n"
               "  operator: not rehearsed: waits for a person: `inquest confirm-off`\n"
-              "Nothing was switched. A power-off of n3 would go on with `off`, and ask for the "
+              "Nothing was switched. A power-off of n3 would continue with `off`, and ask for the "
               "status until it is off.\n");
         CHECK(fence_test_exit(test) == wire::Exit::healthy);
         CHECK(test["levels"][0]["parts"][0]["steps"][1]["took_ms"] == 409);

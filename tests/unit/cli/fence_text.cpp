@@ -44,8 +44,8 @@ TEST_SUITE("cli fence text") {
               "node  device  from  state  seen      what was seen\n"
               "n2    bmc-n2  n1    ready  1.5s ago  on\n"
               "\n"
-              "n3 COULD NOT BE SWITCHED OFF: none of its levels would do\n"
-              "n4 would be switched off by a later level only: the first would not do\n"
+              "n3 COULD NOT BE SWITCHED OFF: none of its levels would work\n"
+              "n4 would be switched off by a later level only: the first would fail\n"
               "of n5 it is not known yet\n");
         CHECK(fence_status_exit(all) == wire::Exit::degraded);
     }

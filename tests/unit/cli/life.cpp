@@ -228,7 +228,7 @@ TEST_SUITE("cli life") {
             {"a key that waits", {{"stage", "refused"}, {"outcome", "key-in-use"}},
              State::overtaken, failed, "another request"},
             {"refused in its turn", {{"stage", "handled"}, {"outcome", "unsound"}}, State::failed,
-             failed, "would not hold together"},
+             failed, "would be inconsistent"},
             {"too late", {{"stage", "expired"}, {"holdup", "no-coordinator"}, {"blocker", "n2"}},
              State::withdrawn, no_quorum, "n2"},
             {"too late, and written",
@@ -419,10 +419,11 @@ TEST_SUITE("cli life") {
         };
         // clang-format off
         const Row rows[] = {
-            {"a founding goes on", "state/begin", "found 00\n", true, false, "founding was begun"},
-            {"a join goes on", "state/begin", "join 4 00\n", false, true, "join was begun"},
+            {"a founding goes on", "state/begin", "found 00\n", true, false,
+             "founding was started"},
+            {"a join goes on", "state/begin", "join 4 00\n", false, true, "join was started"},
             {"a restore has its own", "state/begin", "restore 5 root\n", false, false,
-             "restore was begun"},
+             "restore was started"},
             {"a damaged mark", "state/begin", "\xff", false, false, "is damaged"},
             {"files by hand", "etc/cluster.toml", "x", false, false, "by hand"},
             {"a ledger", "state/ledger.db", "x", false, false, "belongs to a cluster"},

@@ -50,8 +50,8 @@ TEST_SUITE("cli: recovery") {
              {"Generation 2 of the cluster prod would begin with n1 alone",
               "survives n1, with the ledger of this node, up to entry 44 (up to 42 a majority is "
               "known to have agreed",
-              "may be lost whatever the others agreed on behind entry 44",
-              "left out n2, n3: members no more", "MUST BE OFF n2, n3.", "is no proof",
+              "may be lost whatever the others agreed on after entry 44",
+              "left out n2, n3: no longer members", "MUST BE OFF n2, n3.", "is no proof",
               "n2 suspect since 2026-11-26T06:00:00Z, n3 lost since",
               "DEAF on lan-b (eth1: no carrier)", "inquest reset-node"}) {
             CAPTURE(part);
@@ -72,7 +72,7 @@ TEST_SUITE("cli: recovery") {
     TEST_CASE("an answer that lacks everything makes a plan that promises nothing") {
         const RecoveryPlan empty = recovery_plan(Json::object(), Json::object(), Json::object());
         CHECK(empty.left_out.empty());
-        CHECK(flat(plan_text(Screen{}, empty)).find("MUST BE OFF nobody") != std::string::npos);
+        CHECK(flat(plan_text(Screen{}, empty)).find("MUST BE OFF none") != std::string::npos);
         const auto obstacle = recovery_obstacle(Json::object());
         REQUIRE(obstacle.has_value());
         CHECK_FALSE(obstacle->passes);
@@ -131,7 +131,7 @@ TEST_SUITE("cli: recovery") {
         const std::string text = flat(status_text(Screen{}, status));
         CHECK(text.find("Recovered: generation 2 began at 2026-11-26T07:00:00Z with n1 alone; "
                         "root confirmed") != std::string::npos);
-        CHECK(text.find("before they are invited anew: n2, n3.") != std::string::npos);
+        CHECK(text.find("before they are invited again: n2, n3.") != std::string::npos);
         status["recovered"]["left_out"] = Json::array();
         CHECK(flat(status_text(Screen{}, status)).find("Left out") == std::string::npos);
         status["recovered"] = nullptr;

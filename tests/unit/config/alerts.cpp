@@ -41,12 +41,11 @@ TEST_SUITE("config alerts") {
             {named + "notify = \"/usr/local/bin/page\"\n", "/usr/local/bin/page", {}},
             {named + "notify = \"page\"\n",
              "",
-             {"node.toml:3: alerts.notify: is no path of a program: write it from the root, such "
-              "as "
+             {"node.toml:3: alerts.notify: is not a program path: use an absolute path, such as "
               "\"/usr/local/bin/page\""}},
             {named,
              "",
-             {"node.toml:2: alerts.notify: is missing: name the program that is told, or remove "
+             {"node.toml:2: alerts.notify: is missing: name the program to notify, or remove "
               "[alerts]"}},
         };
         for (const Row& row : rows) {

@@ -97,7 +97,7 @@ TEST_SUITE("config fence") {
              "cluster.toml:19: node.1.fence.levels: there is no fence device \"bmc-n2\": add it "
              "under [[fence.device]], or correct the name\n"},
             {"a node that is not there", bmc + "run_by = [\"n4\"]\n", level1, "",
-             "cluster.toml:6: fence.device.1.run_by: \"n4\" is no node of this file: did you "
+             "cluster.toml:6: fence.device.1.run_by: \"n4\" is not a node of this file: did you "
              "mean `n1`?\n"},
             {"a level that nobody can run", bmc + "run_by = [\"n1\"]\n", level1, "",
              "cluster.toml:20: node.1.fence.levels: only n1 itself may run bmc-n1, and no node "
@@ -129,10 +129,10 @@ TEST_SUITE("config fence") {
             {"no limit", "[fence]\nlimit = 0\n" + bmc, level1, "",
              "cluster.toml:3: fence.limit: 0 is out of bounds: set it to a number from 1 to 32\n"},
             {"a level of nothing", bmc, "fence = {levels = [\"bmc-n1+\"]}\n", "",
-             "cluster.toml:19: node.1.fence.levels: \"bmc-n1+\" is no level: write devices, "
+             "cluster.toml:19: node.1.fence.levels: \"bmc-n1+\" is not a level: write devices, "
              "`self` or `operator`, with + between those that must all succeed\n"},
             {"levels that are no list", bmc, "fence = {levels = \"bmc-n1\"}\n", "",
-             "cluster.toml:19: node.1.fence.levels: is no list of strings: write it as levels = "
+             "cluster.toml:19: node.1.fence.levels: is not a list of strings: write it as levels = "
              "[\"...\", \"...\"]\n"},
         };
         for (const Row& row : rows) {
@@ -184,7 +184,7 @@ TEST_SUITE("config fence") {
         CHECK(effects(state, found.changes[1]) ==
               std::vector<std::string>{"n1 is switched off by new instead of old"});
         CHECK(effects(state, found.changes[2]) ==
-              std::vector<std::string>{"fence device old is there no more"});
+              std::vector<std::string>{"fence device old is removed"});
     }
 }
 

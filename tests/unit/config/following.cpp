@@ -57,7 +57,7 @@ TEST_SUITE("config.following") {
             {"another interface", [](HostConfig& c) { c.interfaces[0].name = "eth7"; },
              "path lan-a interface eth0 -> eth7"},
             {"a vote less", [](HostConfig& c) { c.cluster.members[1].votes = false; },
-             "n2 votes no more"},
+             "n2 no longer votes"},
             {"a witness", [](HostConfig& c) { c.cluster.members[1].role = Role::witness; },
              "n2 is a witness"},
             {"another address", [](HostConfig& c) { c.endpoints[1].address.text = "192.0.2.77"; },

@@ -61,7 +61,7 @@ TEST_SUITE("config http") {
         const auto wrong = with("http = \"n1\"\n");
         REQUIRE_FALSE(wrong);
         CHECK(to_string(wrong.error().front()) ==
-              "node.toml:2: http: \"n1\" is no address with a port: write it as in "
+              "node.toml:2: http: \"n1\" is not an address with a port: write it as in "
               "\"127.0.0.1:9740\" or \"[::1]:9740\"; \"\" is off");
     }
 }

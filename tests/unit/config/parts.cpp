@@ -242,7 +242,8 @@ TEST_SUITE("config parts") {
         REQUIRE_FALSE(config);
         CHECK(config.error().size() == 2);
         std::filesystem::create_directory(folder / "node.toml");
-        CHECK(read_texts(folder).node.error().what.find("is no plain file") != std::string::npos);
+        CHECK(read_texts(folder).node.error().what.find("is not a plain file") !=
+              std::string::npos);
         std::filesystem::remove_all(folder);
     }
 }

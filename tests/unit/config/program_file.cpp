@@ -16,7 +16,7 @@ TEST_CASE("program file: only what is there, runs, and is nobody else's to chang
     REQUIRE(::mkdtemp(folder) != nullptr);
     const std::string file = std::string(folder) + "/page";
     CHECK(program_fault(file)->missing);
-    CHECK(program_fault(folder)->what == "it is no program");
+    CHECK(program_fault(folder)->what == "it is not a program");
     ::close(::open(file.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0700));
     struct Row {
         mode_t mode;

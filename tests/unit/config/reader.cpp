@@ -149,9 +149,8 @@ TEST_SUITE("config reader") {
             {"a bad address",
              "192.0.2.2",
              "192.0.2.256",
-             {"cluster.toml:29: node.2.address.lan-a: \"192.0.2.256\" is no address: write an IPv4 "
-              "or "
-              "IPv6 address, for example \"192.0.2.1\" or \"2001:db8::1\""}},
+             {"cluster.toml:29: node.2.address.lan-a: \"192.0.2.256\" is not an address: write an "
+              "IPv4 or IPv6 address, for example \"192.0.2.1\" or \"2001:db8::1\""}},
             {"an address twice, spelt differently",
              "2001:db8::2",
              "2001:db8::0:1",
@@ -169,7 +168,7 @@ TEST_SUITE("config reader") {
             {"an unknown path",
              "  lan-a = \"192.0.2.2\"",
              "  lan-x = \"192.0.2.2\"",
-             {"cluster.toml:29: node.2.address.lan-x: is no path of this file: did you mean "
+             {"cluster.toml:29: node.2.address.lan-x: is not a path of this file: did you mean "
               "`lan-a`?"}},
             {"a duplicate node",
              "\"n2\"",
@@ -208,14 +207,14 @@ TEST_SUITE("config reader") {
             {"a slot on a network",
              "192.0.2.2",
              "slot-2",
-             {"cluster.toml:29: node.2.address.lan-a: \"slot-2\" is no address on an IP "
+             {"cluster.toml:29: node.2.address.lan-a: \"slot-2\" is not an address on an IP "
               "network: write an IPv4 or IPv6 address, for example \"192.0.2.1\""}},
             {"a syntax error",
              "name = \"lan-b\"",
              "name = ",
-             {"cluster.toml:13: is no TOML at column 8: Error while parsing key-value pair: "
-              "expected "
-              "value, saw '\\n': correct the line"}},
+             {"cluster.toml:13: is not valid TOML at column 8: Error while parsing key-value pair: "
+              "expected value, saw '\\n"
+              "': correct the line"}},
             {"a table where a list belongs",
              "[[path]]\nname = \"lan-a\"",
              "[path]\nname = \"lan-a\"",
@@ -258,11 +257,11 @@ TEST_SUITE("config reader") {
     }
 
     TEST_CASE("a table where a list belongs is no reason to complain of all that follows") {
-        CHECK(text(complaints("node = \"n1\"\n", "cluster = \"lab\"\npath = 3\n")) ==
-              "node.toml:1: node: \"n1\" is no [[node]] of cluster.toml: add it there\n"
-              "cluster.toml: node: there is no [[node]]: add the nodes of the cluster\n"
-              "cluster.toml:2: path: is a whole number and must be a list: write each as "
-              "[[path]]\n");
+        CHECK(
+            text(complaints("node = \"n1\"\n", "cluster = \"lab\"\npath = 3\n")) ==
+            "node.toml:1: node: \"n1\" is not a [[node]] of cluster.toml: add it there\n"
+            "cluster.toml: node: there is no [[node]]: add the nodes of the cluster\n"
+            "cluster.toml:2: path: is a whole number and must be a list: write each as [[path]]\n");
     }
 
     TEST_CASE("node.toml is read with the same care") {
@@ -274,24 +273,23 @@ TEST_SUITE("config reader") {
         const Row rows[] = {
             {"not in cluster.toml",
              "node = \"n4\"\n",
-             {"node.toml:1: node: \"n4\" is no [[node]] of cluster.toml: did you mean `n1`?"}},
+             {"node.toml:1: node: \"n4\" is not a [[node]] of cluster.toml: did you mean `n1`?"}},
             {"empty",
              "",
              {"node.toml: node: is missing: add node = \"NAME\", the name of this host in "
               "cluster.toml"}},
             {"an unknown path",
              "node = \"n1\"\n[interface]\nlan-c = \"eth0\"\n",
-             {"node.toml:3: interface.lan-c: is no path of cluster.toml: did you mean `lan-a`?"}},
+             {"node.toml:3: interface.lan-c: is not a path of cluster.toml: did you mean "
+              "`lan-a`?"}},
             {"no name of an interface",
              "node = \"n1\"\n[interface]\nlan-a = \"eth0/1\"\n",
-             {"node.toml:3: interface.lan-a: is no name of an interface: write it as `ip link` "
-              "shows it, "
-              "such as \"eth0\""}},
+             {"node.toml:3: interface.lan-a: is not an interface name: write it as `ip link` shows "
+              "it, such as \"eth0\""}},
             {"16 letters",
              "node = \"n1\"\n[interface]\nlan-a = \"abcdefghijklmnop\"\n",
-             {"node.toml:3: interface.lan-a: is no name of an interface: write it as `ip link` "
-              "shows it, "
-              "such as \"eth0\""}},
+             {"node.toml:3: interface.lan-a: is not an interface name: write it as `ip link` shows "
+              "it, such as \"eth0\""}},
             {"15 letters", "node = \"n1\"\n[interface]\nlan-a = \"abcdefghijklmno\"\n", {}},
             {"a key that is unknown",
              "node = \"n1\"\nnoed = 1\n",
@@ -363,7 +361,7 @@ TEST_SUITE("config reader") {
         CHECK(hash(replaced(cluster_toml, "port = 7750", "off = true")) != plain);
     }
 
-    TEST_CASE("text that is no TOML never does worse than a complaint") {
+    TEST_CASE("text that is not valid TOML never does worse than a complaint") {
         for (std::size_t end = 0; end < cluster_toml.size(); end += 3) {
             const auto config = read({node_toml, cluster_toml.substr(0, end)});
             if (!config) CHECK(has_error(config.error()));

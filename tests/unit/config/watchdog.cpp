@@ -122,7 +122,7 @@ TEST_SUITE("config watchdog") {
         const std::string no_path =
             "is neither a path nor \"watchdog-mux\": write it as in \"/dev/watchdog\"\n";
         const std::string of_mux =
-            "is of watchdog-mux alone: remove it, or write device = \"watchdog-mux\"\n";
+            "applies only to watchdog-mux: remove it, or write device = \"watchdog-mux\"\n";
         const Row rows[] = {
             {"an empty table", "",
              "node.toml:2: watchdog.device: is missing: write device = \"/dev/watchdog\", or "

@@ -116,7 +116,7 @@ TEST_SUITE("diary") {
         Diary diary = diary_in(folder, 10);
         add(diary, 1, 14);
         diary.save();
-        CHECK(diary.health().trouble.find("no ordinary file") != std::string::npos);
+        CHECK(diary.health().trouble.find("not an ordinary file") != std::string::npos);
         CHECK(diary.health().unsaved == 10);
         CHECK(diary.health().lost == 4);
         CHECK(read(diary) == words(5, 14));

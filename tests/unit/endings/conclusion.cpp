@@ -173,7 +173,7 @@ TEST_SUITE("endings: conclusion") {
         facts.booted.reset();
         const auto boot = why_boot_ended(facts);
         CHECK(boot.end == BootEnd::without_word);
-        CHECK(says(boot.facts, "the node has booted anew"));
+        CHECK(says(boot.facts, "the node has rebooted"));
         CHECK(says(boot.unknown, "shares its kernel"));
         CHECK_FALSE(says(boot.unknown, "No watchdog"));
     }

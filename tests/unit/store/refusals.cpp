@@ -65,7 +65,7 @@ void meddle(const StoreFolder& folder, const std::string& sql,
 TEST_SUITE("store: refusals") {
     TEST_CASE("no file is no blank ledger") {
         const StoreFolder folder;
-        CHECK(has(refused(folder, Reason::missing), "invite it anew"));
+        CHECK(has(refused(folder, Reason::missing), "invite it again"));
         CHECK(std::filesystem::is_empty(folder.path()));
     }
 
@@ -99,7 +99,7 @@ TEST_SUITE("store: refusals") {
         CHECK(has(created.error().line, "/nonexistent/ledger.db"));
     }
 
-    TEST_CASE("no ordinary file") {
+    TEST_CASE("not an ordinary file") {
         const StoreFolder folder;
         SUBCASE("a folder") { std::filesystem::create_directory(folder.ledger()); }
         SUBCASE("a link") {
@@ -108,7 +108,7 @@ TEST_SUITE("store: refusals") {
             std::filesystem::create_symlink("elsewhere", folder.ledger());
         }
         SUBCASE("a pipe") { REQUIRE(::mkfifo(folder.ledger().c_str(), 0600) == 0); }
-        CHECK(has(refused(folder, Reason::not_a_file), "no ordinary file"));
+        CHECK(has(refused(folder, Reason::not_a_file), "not an ordinary file"));
     }
 
     TEST_CASE("the folder may be a link") {
@@ -121,7 +121,7 @@ TEST_SUITE("store: refusals") {
 
     TEST_CASE("another program's file") {
         const StoreFolder folder;
-        const char* part = "no SQLite database";
+        const char* part = "not an SQLite database";
         SUBCASE("empty") { write_file(folder.ledger(), ""); }
         SUBCASE("plain text") { write_file(folder.ledger(), std::string(5000, 't')); }
         SUBCASE("cut off within its header") {
@@ -219,8 +219,8 @@ TEST_SUITE("store: refusals") {
         };
         const Row rows[] = {
             {"the last entry is gone", "DELETE FROM entry WHERE place = 6", "ends at 5"},
-            {"one in the middle", "DELETE FROM entry WHERE place = 4", "goes on with 5 where 4"},
-            {"the first", "DELETE FROM entry WHERE place = 3", "goes on with 4 where 3"},
+            {"one in the middle", "DELETE FROM entry WHERE place = 4", "continues with 5 where 4"},
+            {"the first", "DELETE FROM entry WHERE place = 3", "continues with 4 where 3"},
             {"all of them", "DELETE FROM entry", "ends at 2"},
             {"other bytes", "UPDATE entry SET bytes = x'00' WHERE place = 5", "entry 5"},
             {"another term", "UPDATE entry SET term = 9 WHERE place = 6", "entry 6"},
