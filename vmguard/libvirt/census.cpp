@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/census.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/binary_text.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
@@ -134,7 +135,7 @@ Listing Census::take(const Connection& connection) {
               [](const ListedVm& a, const ListedVm& b) { return a.uuid < b.uuid; });
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
-        listing.trouble = "libvirt has gone while it was asked";
+        listing.trouble = "libvirt disconnected during the query";
     return listing;
 }
 

@@ -69,8 +69,8 @@ Or<ClusterState> agreed_state(const Command& command) {
     auto backup = wire::decode_backup(long_text_of(*reply, "backup"));
     if (backup) return std::move(backup->state);
     return tl::unexpected(wire::ErrorReply{
-        {"what is agreed cannot be read", "inquestd's answer is of another version",
-         "install inquest and inquestd of one version"},
+        {"cannot read the cluster configuration", "inquestd's answer is from another version",
+         "install the same version of inquest and inquestd"},
         wire::Exit::failed});
 }
 
