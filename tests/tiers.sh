@@ -8,7 +8,7 @@ stored_options=()
 
 # The tiers in labs mostly wait, so those that only compute run beside them. The fuzzers come last:
 # they get their time by the clock, and need the processors for themselves.
-lab_tiers=(netns compat dashboards rack nodes)
+lab_tiers=(netns compat dashboards rack package nodes)
 computing_tiers=(scenarios tidy unit sim mutants model)
 all_tiers=("${lab_tiers[@]}" "${computing_tiers[@]}" fuzz)
 
@@ -21,7 +21,8 @@ sections_of() {
         compat) echo lab guests ;;
         dashboards) echo lab guests prometheus browser javascript ;;
         rack) echo lab guests bmc rack ;;
-        nodes) echo lab guests bmc rack nodes ;;
+        package) echo package package-checks ;;
+        nodes) echo lab guests bmc rack nodes package ;;
         model | fuzz) echo "$1" ;;
     esac
 }
@@ -219,8 +220,16 @@ tier_rack() {
     runner rack tests/rack/command.py test --smoke
 }
 
-tier_nodes() {
+tier_package() {
     build_quietly programs || { failed=$((failed + 1)) && return; }
+    count "building the packages" ./dev package
+    # shellcheck disable=SC2034  # build_packages reads it
+    [[ ! -e $build/packages/Release ]] || has_packages=yes
+    runner package-checks tests/package/checks.py
+}
+
+tier_nodes() {
+    build_packages || { failed=$((failed + 1)) && return; }
     runner nodes tests/nodes/scenes.py test --smoke
 }
 

@@ -18,6 +18,14 @@ from plan import DISK_INSIDE
 # Pages and sections that need systemd, apt or hardware, and the test that runs them. Its source
 # holds each command, or imports `manual` and names the place in double quotes.
 ELSEWHERE = {
+    "README.md": "tests/nodes/test_packages.py",
+    "docs/getting-started.md": "tests/nodes/test_packages.py",
+    "docs/guides/install.md#build": "tests/tiers.sh",
+    "docs/guides/install.md#remove": "tests/nodes/test_packages.py",
+    "docs/guides/install.md#ask-for-help": "tests/nodes/test_packages.py",
+    "docs/guides/upgrade.md#one-node-after-the-other": "tests/nodes/test_packages.py",
+    "docs/guides/upgrade.md#from-010": "tests/nodes/test_last_release.py",
+    "docs/guides/witness.md": "tests/nodes/test_witness.py",
     "docs/operations.md#reboot-a-node": "tests/nodes/test_systemd.py",
     "docs/operations.md#restart-or-stop-inquestd": "tests/nodes/test_stopping.py",
     "docs/guides/rdma.md#test-your-cards": "tests/rack/test_rdma.py",

@@ -69,10 +69,11 @@ class Cluster:
 
 
 def prepare(node: Node) -> None:
-    installing.install(node)
+    """A libvirt host without Inquest."""
+    installing.plug_in(node)
     node.must(CERTIFICATES)
     node.must("systemctl stop libvirtd && systemctl enable --now libvirtd-tls.socket")
-    installing.become_hypervisor(node)
+    installing.load_watchdog(node)
 
 
 def add_fence_devices(cluster: Cluster) -> None:
@@ -91,9 +92,10 @@ def add_fence_devices(cluster: Cluster) -> None:
 
 
 @contextlib.contextmanager
-def founded(nodes: list[Node]) -> Iterator[Cluster]:
+def founded(nodes: list[Node], install: str = "dpkg -i /media/now/*.deb") -> Iterator[Cluster]:
     first, *others = nodes
     on_all(nodes, prepare)
+    on_all(nodes, lambda node: node.must(install))
     installing.initialise(first, timeout=20)
     for node in others:
         first.must(f"inquest invite {node.name} {installing.addresses(node)} >token")

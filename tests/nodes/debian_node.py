@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import base64
 import json
-import re
-import socket
 import subprocess
-import time
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from boot_image import kernel
+from console import PATIENCE, Line
 from shell import LabError, run
 
-PATIENCE = 300.0  # emulated processors on a busy host are slow
-PROMPT = r"root@n\d:~# "
+PROMPT = r"root@[nw]\d:~# "
 KERNEL_OPTIONS = (
     "console=ttyS0 quiet mitigations=off no_timer_check cryptomgr.notests printk.devkmsg=on"
 )
@@ -41,32 +38,6 @@ class Card:
         return f"enp0s{self.slot}"
 
 
-class Line:
-    """A socket to QEMU, with the text that has arrived and was not awaited yet."""
-
-    def __init__(self) -> None:
-        self.ours, self.theirs = socket.socketpair()
-        self.unread = ""
-
-    def send(self, line: str) -> None:
-        self.ours.sendall(line.encode() + b"\n")
-
-    def wait_for(self, pattern: str, seconds: float = PATIENCE) -> re.Match[str]:
-        end = time.monotonic() + seconds
-        while not (found := re.search(pattern, self.unread)):
-            self.ours.settimeout(max(end - time.monotonic(), 0.001))
-            try:
-                more = self.ours.recv(65536)
-            except TimeoutError:
-                last = self.unread[-600:]
-                raise TimeoutError(f"no {pattern!r} in {seconds:.0f} s: {last!r}") from None
-            if not more:
-                raise LabError("QEMU has ended: see qemu.log")
-            self.unread += more.decode(errors="replace").replace("\r", "")
-        self.unread = self.unread[found.end():]
-        return found
-
-
 class Node:
     """`folder` gets its disk and its logs. Changes of `cards` and `disks` need a power cycle."""
 
@@ -76,8 +47,9 @@ class Node:
         self.disks: dict[str, Path] = {}  # /dev/disk/by-id/virtio-NAME
         self.qemu: subprocess.Popen[bytes] | None = None
         folder.mkdir(parents=True)
-        overlay = ["qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b"]
-        run([*overlay, str(image / "system.img"), str(folder / "system.qcow2")])
+        base, form = (image, "qcow2") if image.is_file() else (image / "system.img", "raw")
+        overlay = ["qemu-img", "create", "-q", "-f", "qcow2", "-F", form, "-b"]
+        run([*overlay, str(base), str(folder / "system.qcow2")])
 
     def devices(self, machine: int) -> list[str]:
         words = []
@@ -91,6 +63,12 @@ class Node:
             words += ["-device", f"virtio-blk-pci,drive={name},share-rw=on,serial={name}"]
         return words
 
+    def boot_options(self) -> list[str]:
+        return [
+            *("-kernel", str(kernel() / "vmlinux"), "-initrd", str(self.image / "first.cpio")),
+            *("-append", f"{KERNEL_OPTIONS} systemd.hostname={self.name}"),
+        ]
+
     def power_on(self, machine: int = 0) -> None:
         self.switch_on(machine)
         self.await_boot()
@@ -103,8 +81,7 @@ class Node:
         command = [
             *("setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", *HARDWARE),
             *("-uuid", f"5a1e7c90-3b64-4d28-8f17-{machine:012x}", *self.devices(machine)),
-            *("-kernel", str(kernel() / "vmlinux"), "-initrd", str(self.image / "first.cpio")),
-            *("-append", f"{KERNEL_OPTIONS} systemd.hostname={self.name}"),
+            *self.boot_options(),
             *("-serial", "chardev:tty", "-mon", "qmp,mode=control"),
             *("-chardev", f"socket,id=tty,fd={tty},logfile=console.log,logappend=on"),
             *("-chardev", f"socket,id=qmp,fd={qmp},logfile=monitor.log,logappend=on"),

@@ -5,8 +5,9 @@ from __future__ import annotations
 import uuid
 from typing import Any
 
-from check import eventually
-from debian_node import PATIENCE, Node
+from check import eventually, expect
+from console import answer_wizard
+from debian_node import PATIENCE, PROMPT, Node
 from hypervisor import DOMAIN
 from server_room import DISKS
 from ticker import Tick, last_tick
@@ -25,10 +26,21 @@ def configure_network(node: Node, start: str = "auto") -> None:
     node.write("/etc/network/interfaces", "auto lo\niface lo inet loopback\n" + "".join(stanzas))
 
 
-def install(node: Node) -> None:
+def plug_in(node: Node) -> None:
     configure_network(node)
     node.must(f"ifup -a && echo {MEDIUM} >>/etc/fstab && mount /media")
-    node.must("dpkg -i /media/inquest_1.deb")
+
+
+def type_in(node: Node, command: str) -> str:
+    """A command of the manual. apt asks no questions."""
+    return node.must(f"DEBIAN_FRONTEND=noninteractive {command} </dev/null")
+
+
+def wizard(node: Node, answers: dict[str, str | list[str]]) -> str:
+    node.console.send("inquest setup; echo END=$?")
+    screen = answer_wizard(node.console, answers, rf"END=\d+\n.*{PROMPT}")
+    expect("END=0" in screen, f"the wizard ends well:\n{screen}")
+    return screen
 
 
 def addresses(node: Node) -> str:
@@ -51,14 +63,19 @@ def initialise(node: Node, timeout: int, **others: str) -> None:
 
 
 def found(node: Node, timeout: int = 10, **timing: str) -> None:
-    install(node)
+    plug_in(node)
+    node.must("dpkg -i /media/now/inquest_*.deb")
     initialise(node, timeout, **timing)
 
 
-def become_hypervisor(node: Node) -> None:
-    """Loads the watchdog's driver and starts the guard, at every boot."""
+def load_watchdog(node: Node) -> None:
+    """At every boot."""
     node.must("sed -i /i6300esb/d /etc/modprobe.d/watchdogs.conf && modprobe i6300esb")
-    node.must("systemctl enable --now inquest-guardd")
+
+
+def become_hypervisor(node: Node) -> None:
+    load_watchdog(node)
+    node.must("dpkg -i /media/now/inquest-guardd_*.deb")
 
 
 def await_tick(guest: str) -> Tick:
@@ -70,10 +87,15 @@ def await_tick(guest: str) -> Tick:
     return tick
 
 
-def guard(node: Node, guest: str) -> Tick:
+def run_guest(node: Node, guest: str) -> None:
     disk = f"/dev/disk/by-id/virtio-{guest}"
     node.write("vm.xml", DOMAIN.format(name=guest, uuid=uuid.uuid4(), disk=disk))
-    node.must(f"virsh define vm.xml && virsh start {guest} && inquest vm guard {guest}")
+    node.must(f"virsh define vm.xml && virsh start {guest}")
+
+
+def guard(node: Node, guest: str) -> Tick:
+    run_guest(node, guest)
+    node.must(f"inquest vm guard {guest}")
     return await_tick(guest)
 
 
@@ -98,7 +120,7 @@ def await_trouble(node: Node, words: str) -> None:
 def let_guests_be_unknown(node: Node) -> None:
     """A guard without libvirt cannot rule guests out, so inquestd keeps the watchdog armed."""
     node.must("systemctl mask --runtime --now libvirtd{,-ro,-admin}.socket libvirtd")
-    node.must("systemctl start inquest-guardd")
+    node.must("dpkg -i /media/now/inquest-guardd_*.deb && systemctl restart inquest-guardd")
     eventually(lambda: node.ask("status")["guests"] == "unknown", "guests may run")
 
 

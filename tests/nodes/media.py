@@ -1,4 +1,4 @@
-"""The installation medium of the nodes: two versions of a plain package, and TLS certificates."""
+"""The installation medium of the nodes: two versions of the packages, and TLS certificates."""
 
 from __future__ import annotations
 
@@ -10,30 +10,39 @@ from system_image import ROOT
 
 NETWORKS = {"lan-a": "192.0.2", "lan-b": "198.51.100"}
 CONTROL = """Package: inquest
-Version: {}
+Version: 0.1.0
 Architecture: amd64
 Maintainer: The Inquest developers <inquest@example.org>
-Description: Inquest as `cmake --install` installs it, for tests
+Description: an older version, for the refusal of a downgrade
 """
-# libvirtd looks for hooks only when it starts.
-POSTINST = "#!/bin/sh\nset -e\nsystemctl daemon-reload\nsystemctl try-restart libvirtd\n"
 
 
-def build_packages(folder: Path, other_programs: Path | None) -> None:
+def repack(package: Path, folder: Path, suffix: str, other_programs: Path | None = None) -> None:
+    """Uncompressed, which spares the emulated machines, and with `suffix` behind its version."""
+    folder.mkdir(parents=True, exist_ok=True)
+    version = package.name.split("_")[1]
     with tempfile.TemporaryDirectory() as name:
-        staged = Path(name)
-        install = ["cmake", "--install", str(ROOT / "build"), "--prefix", "/usr", "--strip"]
-        run(["env", f"DESTDIR={staged}", *install])
+        run(["dpkg-deb", "--raw-extract", str(package), name])
         if other_programs:
-            for program in staged.glob("usr/*bin/*"):
+            for program in Path(name).glob("usr/*bin/*"):
                 run(["strip", "-o", str(program), str(other_programs / program.name)])
-        staged.chmod(0o755)
-        (staged / "DEBIAN").mkdir()
-        (staged / "DEBIAN/postinst").write_text(POSTINST)
-        (staged / "DEBIAN/postinst").chmod(0o755)
-        for version in (1, 2):
-            (staged / "DEBIAN/control").write_text(CONTROL.format(version))
-            run(["dpkg-deb", "-Znone", "--build", name, str(folder / f"inquest_{version}.deb")])
+        control = Path(name, "DEBIAN/control")
+        control.write_text(control.read_text().replace(version, version + suffix))
+        run(["dpkg-deb", "-Znone", "--build", name, str(folder)])
+
+
+def built(name: str) -> Path:
+    (package,) = (ROOT / "build/packages").glob(f"{name}_*.deb")
+    return package
+
+
+def add_packages(folder: Path, other_programs: Path | None) -> None:
+    for name in ("inquest", "inquest-guardd"):
+        repack(built(name), folder / "now", "", other_programs)
+        repack(built(name), folder / "next", ".1", other_programs)
+    (folder / "older/DEBIAN").mkdir(parents=True)
+    (folder / "older/DEBIAN/control").write_text(CONTROL)
+    run(["dpkg-deb", "--build", str(folder / "older")])
 
 
 def issue_certificates(folder: Path) -> None:
@@ -50,9 +59,8 @@ def issue_certificates(folder: Path) -> None:
     run(["sh", "-ec", script, "sh", str(folder)])
 
 
-def pack(medium: Path, other_programs: Path | None) -> None:
-    """Writes a file system that the nodes mount at /media."""
-    with tempfile.TemporaryDirectory() as folder:
-        build_packages(Path(folder), other_programs)
-        issue_certificates(Path(folder))
-        run(["mkfs.ext4", "-q", "-F", "-O", "^has_journal", "-d", folder, str(medium), "128M"])
+def pack(folder: Path, medium: Path, other_programs: Path | None) -> None:
+    """Adds to `folder`, and writes it as the file system that the nodes mount at /media."""
+    add_packages(folder, other_programs)
+    issue_certificates(folder)
+    run(["mkfs.ext4", "-q", "-F", "-O", "^has_journal", "-d", str(folder), str(medium), "128M"])

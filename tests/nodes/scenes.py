@@ -28,6 +28,8 @@ from shell import LabError  # noqa: E402
 from system_image import STORE, image  # noqa: E402
 
 Scene = Callable[[Any], None]
+# By the name of a scene's parameter. Only a cluster has Inquest installed.
+MACHINES = {"node": 1, "pair": 2, "nodes": 3, "cluster": 3}
 SMOKE = ["restarts_and_a_poweroff"]
 
 
@@ -51,11 +53,11 @@ def play(scenes: dict[str, Scene], disk: Path, medium: Path) -> int:
     passed, began, nodes = 0, time.monotonic(), []
     with contextlib.ExitStack() as stack:
         try:
-            count = 3 if is_cluster else 1
+            count = MACHINES[next(iter(inspect.signature(first).parameters))]
             nodes = stack.enter_context(server_room.machines(folder, disk, medium, count))
             cluster = stack.enter_context(founded(nodes)) if is_cluster else None
             for name, scene in scenes.items():
-                scene(cluster or nodes[0])
+                scene(cluster or (nodes if count > 1 else nodes[0]))
                 if cluster:
                     cluster.settle()
                     expect_no_harm(cluster)
@@ -70,7 +72,7 @@ def play(scenes: dict[str, Scene], disk: Path, medium: Path) -> int:
 
 
 def play_all(scenes: dict[str, Scene], disk: Path, medium: Path) -> int:
-    """A scene of one node gets a fresh one; the others share a cluster. Returns the failures."""
+    """The scenes of a cluster share one; the others get fresh machines. Returns the failures."""
     shared = [(name, scene) for name, scene in scenes.items() if needs_cluster(scene)]
     alone = [{name: scene} for name, scene in scenes.items() if not needs_cluster(scene)]
     passed = sum(play(scene, disk, medium) for scene in alone)
@@ -88,6 +90,7 @@ def main() -> int:
     parser.add_argument("word", nargs="*", help="only scenes with it in their name, or these days")
     parser.add_argument("--smoke", action="store_true", help="only the scenes of ./dev test")
     parser.add_argument("--bin", type=Path, metavar="DIR", help="try the programs of this folder")
+    parser.add_argument("--old", type=Path, metavar="DIR", help="the last release's programs")
     args = parser.parse_intermixed_args()
     words = SMOKE if args.smoke else args.word or [""]
     scenes = {name: one for name, one in discover().items() if any(w in name for w in words)}
@@ -98,9 +101,13 @@ def main() -> int:
     if not scenes:
         parser.error(f"no such scene; choose from {', '.join(discover())}")
     disk = image()
-    server_room.leave_the_network()
-    with tempfile.NamedTemporaryFile(suffix=".img") as medium:
-        media.pack(Path(medium.name), args.bin)
+    with tempfile.TemporaryDirectory() as files, tempfile.NamedTemporaryFile() as medium:
+        # A module's `provide` builds what its scenes need, while the network is still there.
+        for module in {inspect.getmodule(scene) for scene in scenes.values()}:
+            if provide := getattr(module, "provide", None):
+                provide(Path(files), args)
+        server_room.leave_the_network()
+        media.pack(Path(files), Path(medium.name), args.bin)
         return 1 if play_all(scenes, disk, Path(medium.name)) else 0
 
 

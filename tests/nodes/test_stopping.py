@@ -52,6 +52,8 @@ def test_restarts_and_a_poweroff_with_a_guest(node):
     expect("shut down or rebooted cleanly" in said, f"why-rebooted knows it: {said}")
     vm = node.ask("vm show vm1")
     expect(not vm["failures"] and not vm["last_stop"], f"it was shut down in order: {vm}")
+    code, said = node.run("dpkg -r inquest-guardd")
+    expect(code != 0 and "guarded VMs run on n1" in said, f"the removal is refused: {said}")
 
 
 def test_an_idle_node_in_maintenance(node):

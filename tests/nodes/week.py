@@ -38,8 +38,8 @@ def tuesday(cluster: Cluster, log: Logbook) -> None:
         with log.chore(title, node, true="left"):
             daemon = node.must("pgrep -x inquestd")
             apt = "NEEDRESTART_MODE=a DEBIAN_FRONTEND=noninteractive apt-get -qy"
-            node.must(f"{apt} upgrade /media/inquest_2.deb </dev/null")
-            expect(node.must("dpkg-query -W inquest").split()[1] == "2", "it is upgraded")
+            node.must(f"{apt} upgrade /media/next/*.deb </dev/null")
+            expect(node.must("dpkg-query -W inquest").endswith(".1\n"), "it is upgraded")
             expect(node.must("pgrep -x inquestd") == daemon, "needrestart spares inquestd")
             node.must(f"systemctl restart {SERVICES}")
 

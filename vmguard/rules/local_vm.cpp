@@ -228,6 +228,12 @@ Judgement run(const LocalVm& guest, const Ground& ground) {
     return brought_up(guest, ground);
 }
 
+/// It has just migrated in, or has got its lease back. Only a running guest can move on.
+bool awaits_resume(const LocalVm& guest) {
+    return guest.is_active() && guest.domain->is == Is::paused &&
+           (taken_over(guest) || guest.note == Note{guest.duty->since, Noted::paused});
+}
+
 /// As it runs, if that can be: else like one that is to stop. It is not to be resumed here in
 /// between, whatever libvirt says of the move: only where it is gone here does it go on there.
 Judgement left(const LocalVm& guest, const Ground& ground) {
@@ -235,6 +241,7 @@ Judgement left(const LocalVm& guest, const Ground& ground) {
     if (ground.leased && guest.is_in_hand(Deed::move)) return as_it_is(guest, "it moves");
     // After a move that failed libvirt may still show it as paused, as it was for a moment.
     if (ground.leased && !guest.is_known() && guest.may_run()) return unknown(guest, ground);
+    if (ground.leased && awaits_resume(guest)) return kept_running(guest, ground);
     if (!ground.leased || !can_move) return stopped(guest, ground);
     if (!guest.holds.release.empty()) return as_it_is(guest, guest.holds.release);
     const Note leaving{guest.duty->since, Noted::leaving};

@@ -296,7 +296,7 @@ void describe_config(CLI::App& config, Command& command) {
                  "show how a file would change the cluster's behaviour",
                  "Exits with 0 whether or not there are changes; --json lists them in `effects`.");
     CLI::App* push = add_verb(config, command, "push", Verb::config_push,
-                              "apply a file's timings and paths to the cluster",
+                              "apply a file's timings, paths and fencing to the cluster",
                               "Example:\n"
                               "  inquest config show > new.toml; edit it\n"
                               "  inquest config diff new.toml\n"

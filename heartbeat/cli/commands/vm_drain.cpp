@@ -25,11 +25,14 @@ std::string place_for(const Json& vm, std::map<std::string, std::int64_t>& free_
     return best;
 }
 
-/// The first VM that has not left yet, as a wait names it; empty: they all have.
+/// The first VM that has not arrived yet, as a wait names it; empty: they all have.
 std::string still_there(const Json& reply, const std::vector<Departure>& leaving) {
     for (const Departure& one : leaving) {
         const Json* vm = vm_of(reply, one.vm);
-        if (!one.to.empty() && vm != nullptr && text_of(*vm, "owner") == one.from)
+        if (one.to.empty() || vm == nullptr) continue;
+        const std::string state = text_of(*vm, "state");
+        const bool is_settled = state == "running" || state == "stopped" || state == "failed";
+        if (text_of(*vm, "owner") == one.from || !is_settled)
             return vm_blocker(*vm, {Awaited::State::runs, one.to}).value_or("");
     }
     return "";

@@ -1,5 +1,6 @@
 // Chooses the names and the paths of a new cluster.
 #include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/commands/disk_device.hpp"
 #include "heartbeat/cli/setup/path_proposals.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/table.hpp"
@@ -60,6 +61,14 @@ tl::expected<Proposals, std::string> chosen_paths(const Proposals& proposals,
     return chosen;
 }
 
+/// An interrupted run may have prepared the disk. `disk init` still refuses one that is in use.
+bool is_prepared(const std::string& device, const std::string& cluster) {
+    auto disk = DiskDevice::open(device, DiskDevice::For::reading);
+    if (!disk || !disk->read()) return false;
+    const auto header = wire::decode_disk_header(disk->block(0));
+    return header && header->cluster == cluster;
+}
+
 Proposals ask_paths(const Session& session) {
     heading("Heartbeat paths");
     const Proposals proposals = propose_paths(find_hardware());
@@ -100,8 +109,11 @@ void create_cluster(const Session& session) {
                                      session.is_scripted() ? "" : path.device}));
         init.insert(init.end(), {"--device", path.name + "=" + disks.back()});
     }
-    for (const std::string& disk : disks)
-        must(session.run({"disk", "init", disk, "--cluster", cluster}));
+    for (const std::string& disk : disks) {
+        std::vector<std::string> words{"disk", "init", disk, "--cluster", cluster};
+        if (is_prepared(disk, cluster)) words.emplace_back("--yes");
+        must(session.run(words));
+    }
     must(session.run(init));
 }
 

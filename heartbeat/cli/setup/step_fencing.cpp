@@ -24,6 +24,11 @@ std::filesystem::path secrets_file(const Session& session, const FenceDevice& de
     return session.command.etc / "fence" / device.secrets;
 }
 
+std::string bmc_name(const AgreedMember& member) {
+    const std::string name = "bmc-" + member.name;
+    return name.size() <= fence_name_bytes_max ? name : "bmc-" + std::to_string(member.id.value);
+}
+
 std::string password_key(const FenceDevice& device) {
     return device.secrets == common_secrets ? "bmc.password" : "password." + device.secrets;
 }
@@ -58,13 +63,13 @@ bool reports_on(const Session& session, const FenceDevice& device, const AgreedM
     return answer.answer == wire::AgentOutcome::ready && !is_off;
 }
 
-/// Empty where the cluster has no witness: then every node may ask.
+/// Empty, which lets every node ask, where the cluster has no witness or only one other node.
 std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
     std::vector<MemberId> members;
     for (const AgreedMember& member : state.members) {
         if (member.role != Role::witness) members.push_back(member.id);
     }
-    if (members.size() == state.members.size()) members.clear();
+    if (members.size() == state.members.size() || members.size() < 2) members.clear();
     return members;
 }
 
@@ -93,10 +98,8 @@ bool finds_cipher(const Session& session, FenceDevice& device, const AgreedMembe
 
 std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterState& state,
                                        const AgreedMember& self) {
-    const bool is_long = self.name.size() + 4 > fence_name_bytes_max;
-    FenceDevice device{.name = "bmc-" + (is_long ? std::to_string(self.id.value) : self.name),
-                       .agent = ipmi_agent,
-                       .run_by = all_but_witnesses(state)};
+    FenceDevice device{
+        .name = bmc_name(self), .agent = ipmi_agent, .run_by = all_but_witnesses(state)};
     std::string address =
         session.is_scripted() && !session.has_answer("bmc.password") ? "" : find_bmc();
     std::string user = usual_user(state);
@@ -124,7 +127,9 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
         if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, "bmc.password", "");
         if (finds_cipher(session, device, self)) return device;
-        tell("A BMC that shares a port with its host often answers only other hosts.");
+        tell(
+            "Check the address, the login, and that IPMI over LAN is enabled. A BMC that shares a "
+            "port with its host often answers only other hosts.");
         if (session.confirms({"bmc.keep_untested", "Keep it, for the other nodes to test?", "no"}))
             return device;
         if (session.is_scripted())
@@ -152,7 +157,8 @@ void test_other_bmcs(const Session& session, const ClusterState& state, MemberId
 void excuse_witness(const Session& session) {
     const ClusterState state = session.state();
     for (FenceDevice device : state.devices) {
-        if (has_agent(device.agent) || !device.run_by.empty()) continue;
+        if (has_agent(device.agent) || !device.run_by.empty() || all_but_witnesses(state).empty())
+            continue;
         tell("This witness has no " + device.agent + ", so the other nodes run " + device.name +
              ".");
         device.run_by = all_but_witnesses(state);
@@ -178,16 +184,24 @@ void set_up_fencing(const Session& session) {
     if (self.role == Role::witness) return excuse_witness(session);
     heading("Fencing");
     test_other_bmcs(session, state, self.id);
-    if (!self.fence.levels.empty()) return tell("Fencing of this node is configured.");
+    if (!self.fence.levels.empty() || state.device(bmc_name(self)) != nullptr)
+        return tell("Fencing of this node is configured.");
     tell("The other nodes power this node off through its BMC before they start its VMs.");
-    const auto device = ask_own_bmc(session, state, self);
-    if (!device) return;
+    if (const auto device = ask_own_bmc(session, state, self))
+        session.change(FenceDeviceSet{*device});
+}
+
+void set_fence_levels(const Session& session) {
+    const ClusterState state = session.state();
+    const AgreedMember& self = *state.member(session.host().self);
+    const std::string device = bmc_name(self);
+    if (state.members.size() < 2 || !self.fence.levels.empty() || state.device(device) == nullptr)
+        return;
     FencePlan plan = self.fence;
-    plan.levels = {{FencePart{.device = device->name}},
-                   {FencePart{.kind = FencePart::Kind::itself}}};
-    session.change(FenceDeviceSet{*device});
+    plan.levels = {{FencePart{.device = device}}, {FencePart{.kind = FencePart::Kind::itself}}};
     session.change(FencePlanSet{self.id, plan});
-    tell("Added the fence device " + device->name + ". Its watchdog is this node's second level.");
+    tell("The other nodes fence " + self.name + " through " + device +
+         ", or else by its watchdog.");
 }
 
 }  // namespace inquest::cli::setup

@@ -20,6 +20,8 @@ void choose_watchdog(const Session& session);
 /// Passwords never travel, so each node asks for those of the other nodes' BMCs.
 void ask_fence_passwords(const Session& session);
 void set_up_fencing(const Session& session);
+/// A level needs another node to run it, so this follows the invitations.
+void set_fence_levels(const Session& session);
 
 void invite_nodes(const Session& session);
 

@@ -20,7 +20,7 @@ void write_first_files(const Session& session) {
         stop(why->why, why->remedy);
     heading("Cluster");
     if (is_joining || is_appliance()) return join_cluster(session);
-    tell("The first node creates the cluster, and prints a token for each node that joins.");
+    tell("The first node creates the cluster, and prints a token for each other node.");
     if (session.ask({"action", "Create a cluster, or join one? (create/join)",
                      session.has_answer("token")     ? "join"
                      : session.has_answer("cluster") ? "create"
@@ -49,6 +49,7 @@ wire::Exit take_steps(const Session& session) {
         return wire::Exit::healthy;
     }
     invite_nodes(session);
+    set_fence_levels(session);
     if (!offer_arming(session)) return wire::Exit::healthy;
     offer_vms(session);
     tell("Setup is complete. Watch the cluster with `inquest status` and `inquest doctor`.");

@@ -5,6 +5,7 @@
 #include "heartbeat/wire/cluster_codec.hpp"
 #include "heartbeat/wire/join_token.hpp"
 #include "heartbeat/wire/ledger_backup.hpp"
+#include "tests/unit/compat/kept.hpp"
 #include "tests/unit/store/files.hpp"
 
 #include <doctest/doctest.h>
@@ -16,16 +17,6 @@ namespace inquest::test::release_0995000_test {
 namespace {
 
 using namespace std::chrono_literals;
-
-/// From wherever in the tree the tests are run.
-std::filesystem::path kept(const char* file) {
-    const std::filesystem::path below = std::filesystem::path("tests/compat/0995000") / file;
-    std::filesystem::path folder = std::filesystem::current_path();
-    while (!std::filesystem::exists(folder / below) && folder != folder.root_path())
-        folder = folder.parent_path();
-    REQUIRE_MESSAGE(std::filesystem::exists(folder / below), "run the tests inside the tree");
-    return folder / below;
-}
 
 }  // namespace
 

@@ -576,6 +576,18 @@ TEST_CASE("what a VM of another node is started from is here before it is needed
     CHECK(world.was(Deed::start));
 }
 
+TEST_CASE("a guest that has just migrated in moves on live, but only if it was handed over") {
+    for (const bool is_complete : {true, false}) {
+        GuardWorld world;
+        world.is = ListedVm::Is::paused;
+        world.handover = Handover{3, is_complete};
+        world.say(wire::VmPart::leave, 4);
+        world.settle();
+        CHECK(world.done ==
+              (is_complete ? std::vector{Deed::resume, Deed::move} : std::vector{Deed::destroy}));
+    }
+}
+
 TEST_CASE("a libvirt that asks no hook is noticed") {
     GuardWorld world;
     world.holds = true;

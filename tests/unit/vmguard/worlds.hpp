@@ -47,7 +47,7 @@ class GuardWorld {
     /// What the hypervisor has of web; nothing: no such domain.
     void show() {
         clock += 1ms;
-        Listing listing{.asked = now().now};
+        Listing listing{.asked = now().now, .hook = hook};
         const std::string silent = is == ListedVm::Is::stuck ? "vda" : "";
         if (is) listing.domains.push_back({web, "web", *is, marked, false, handover, silent});
         reconciler.see(listing, now());
@@ -114,6 +114,7 @@ class GuardWorld {
     std::string life;  ///< what answers at its addresses
     std::optional<ListedVm::Is> is;
     bool marked = true;
+    HookState hook;
     std::optional<Handover> handover;
     bool notes_fail = false;
     bool holds = false;  ///< the hypervisor takes its time

@@ -1,0 +1,134 @@
+#!/usr/bin/python3
+"""Makes the man pages and the command reference from `--help` and from the manual's pages."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import subprocess
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+# Each page's summary, and its source where that is not the program's help.
+PAGES = {
+    "inquest.1": ("monitor and manage an Inquest cluster", ""),
+    "inquest-sim.1": ("simulate faults of an Inquest cluster", ""),
+    "inquest-cluster.toml.5": ("settings of an Inquest cluster", "docs/reference/cluster-toml.md"),
+    "inquest-node.toml.5": ("settings of one Inquest node", "docs/reference/node-toml.md"),
+    "inquest.7": ("heartbeats, fencing and VM failover for KVM clusters", "docs/concepts.md"),
+    "inquestd.8": ("Inquest cluster daemon", ""),
+    "inquest-fenced.8": ("Inquest fencing daemon", ""),
+    "inquest-guardd.8": ("Inquest VM guard", ""),
+    "inquest-hook.8": ("refuse a second start of a guarded VM", "packaging/manual/hook.md"),
+    "inquest-webd.8": ("Inquest status page and metrics", ""),
+}
+LIST = re.compile(r"^(Positionals|Options|Subcommands):\n((?:  .*\n)+)", re.MULTILINE)
+
+
+@dataclass
+class Help:
+    """The parts of one `--help`, as CLI11 lays them out."""
+
+    name: str
+    summary: str
+    usage: str
+    lists: dict[str, list[tuple[str, str]]]
+    footer: str
+
+
+def rows(text: str) -> Iterator[tuple[str, str]]:
+    for row in re.split(r"\n(?=  \S)", text.rstrip()):
+        # A term of 27 characters has only one space behind it.
+        row = re.sub(r"^(  \S.{25}\S) (?=[a-z]+ )", r"\1  ", row)
+        term, *meaning = re.split(r"\s{2,}", row.strip())
+        term = re.sub(r" (Needs|Excludes):.*|TEXT:", "", term)
+        if term != "-h,--help":
+            yield term, " ".join(meaning)
+
+
+def helps(programs: Path, words: list[str], inherited: str = "") -> Iterator[Help]:
+    """Of a command, and of all commands below it."""
+    text = subprocess.check_output([programs / words[0], *words[1:], "--help"], text=True)
+    summary, _, rest = text.partition("Usage: ")
+    usage, _, rest = rest.partition("\n")
+    lists = {title: list(rows(body)) for title, body in LIST.findall(rest)}
+    footer = LIST.sub("", rest).strip()
+    name = " ".join(words)
+    usage = name + " " + usage[usage.index("["):]
+    yield Help(name, " ".join(summary.split()), usage, lists, "" if footer == inherited else footer)
+    for below, _ in lists.get("Subcommands", []):
+        yield from helps(programs, [*words, below], footer)
+
+
+def body_of(command: Help) -> str:
+    summary = command.summary.removeprefix(f"{command.name}: ").rstrip(".")
+    terms = command.lists.get("Positionals", []) + command.lists.get("Options", [])
+    footer = re.sub(r"(?m)(?:^  .*\n)+", r"\n```\n\g<0>```\n\n", command.footer + "\n")
+    parts = [f"{summary[0].upper()}{summary[1:]}.", footer]
+    return "\n\n".join(parts + [f"**{term}**\n: {meaning}" for term, meaning in terms]) + "\n\n"
+
+
+def program_page(programs: Path, name: str) -> str:
+    top, *commands = helps(programs, [name])
+    text = f"# SYNOPSIS\n\n{top.usage}\n\n# DESCRIPTION\n\n{body_of(top)}"
+    text += "# COMMANDS\n\n" if commands else ""
+    for command in commands:
+        if "Subcommands" not in command.lists:
+            text += f"## {command.usage}\n\n{body_of(command)}"
+    return text
+
+
+def written_page(source: str) -> str:
+    text = (ROOT / source).read_text(encoding="utf-8").partition("\n")[2]
+    text = re.sub(r"\[([^]]+)\]\(([^)#]+)[^)]*\)", r"\1", text)
+    return "# DESCRIPTION\n" + re.sub(r"(?m)^#(# .*)", lambda title: title[1].upper(), text)
+
+
+def man_page(programs: Path, page: str) -> str:
+    name, section = page.rsplit(".", 1)
+    summary, source = PAGES[page]
+    others = ", ".join("**{}**({})".format(*one.rsplit(".", 1)) for one in PAGES if one != page)
+    text = written_page(source) if source else program_page(programs, name)
+    text += f"\n# SEE ALSO\n\n{others}\n\nThe manual is in /usr/share/doc/inquest/docs.\n"
+    lowdown = ["lowdown", "-Tman", "--out-no-smarty", "--parse-no-metadata", "--parse-no-autolink"]
+    roff = subprocess.check_output(lowdown, input=text, encoding="utf-8")
+    # A terminal has no typewriter font, and an option needs a minus to be pasted.
+    roff = re.sub(r"\\f(\[C\w*\]|\(C\w)", r"\\fB", re.sub(r"(?m)^\.ft.*\n", "", roff))
+    roff = re.sub(r"(?m)^[^.].*", lambda line: re.sub(r"(?<!\\)-", r"\\-", line[0]), roff)
+    version = subprocess.check_output([programs / "inquest", "--version"], text=True).strip()
+    head = f'.TH {name.upper()} {section} "" "{version}"\n.nh\n.ad l\n'
+    return f"{head}.SH NAME\n{name} \\- {summary}\n{roff}"
+
+
+def reference(programs: Path) -> str:
+    top, *commands = helps(programs, ["inquest"])
+    text = "# Commands\n\n<!-- Written by packaging/manual/make.py --reference -->\n\n"
+    text += "`--help` behind a command explains its options, and so does `man inquest`.\n"
+    text += f"{top.footer}\n\n| command | purpose | options |\n|---|---|---|\n"
+    for command in commands:
+        if "Subcommands" in command.lists:
+            continue
+        usage = command.name + command.usage.partition("[OPTIONS]")[2].upper()
+        options = (re.split("[ ,]", term)[0] for term, _ in command.lists["Options"])
+        text += f"| `{usage}` | {command.summary} | {' '.join(f'`{o}`' for o in options)} |\n"
+    return text
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=Path, default=ROOT / "build/bin")
+    parser.add_argument("--man", type=Path, metavar="DIR", help="write the man pages there")
+    parser.add_argument("--reference", action="store_true", help="print the command reference")
+    args = parser.parse_args()
+    if args.reference:
+        print(reference(args.bin), end="")
+    if args.man:
+        args.man.mkdir(parents=True, exist_ok=True)
+        for page in PAGES:
+            (args.man / page).write_text(man_page(args.bin, page), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main()

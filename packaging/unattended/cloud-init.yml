@@ -1,0 +1,12 @@
+#cloud-config
+# A node that joins at its first boot. Its image has the packages, or their apt repository.
+# The token holds the cluster's keys, and user data stays readable: run `inquest rekey` afterwards.
+packages: [inquest, inquest-guardd]
+write_files:
+  - path: /run/inquest-answers.toml
+    permissions: "0600"
+    content: |
+      token = "TOKEN"
+runcmd:
+  - inquest setup --answers /run/inquest-answers.toml
+  - rm /run/inquest-answers.toml

@@ -1,0 +1,104 @@
+#!/usr/bin/python3
+"""./dev upgrade: an armed cluster with guests goes from an earlier release to this tree."""
+
+from __future__ import annotations
+
+import argparse
+import itertools
+import os
+import signal
+import sys
+import time
+import traceback
+from pathlib import Path
+
+import earlier_release
+from check import await_all, eventually, expect, status
+from laboratory import Lab
+from plan import Plan
+from power import BINARIES
+from record import folder
+from shell import LabError
+from upgrading import NODES, install, undisturbed_guests
+
+ORDERS = ["".join(order) for order in itertools.permutations("123")]
+
+
+def upgrade(lab: Lab, node: str) -> str:
+    install(lab, node, BINARIES)
+    shown = " ".join(lab.run(node, "inquest", "status").out.split())
+    expect("is installed: run `inquest upgrade" in shown, f"status names both versions: {shown}")
+    return lab.must(node, "inquest", "upgrade", "--no-install").out
+
+
+def downgrade(lab: Lab, node: str, old: Path) -> None:
+    lab.must(node, "inquest", "maintenance", "on")
+    eventually(lambda: status(lab, node)["guests"] == "none", f"{node} is empty")
+    install(lab, node, old)
+    lab.must(node, "systemctl", "restart", "inquestd", "inquest-fenced", "inquest-guardd")
+    ended = ("inquest", "maintenance", "off")
+    eventually(lambda: lab.run(node, *ended).code == 0, f"{node} runs the old release again")
+    await_all(lab, "alive")
+
+
+def change_things(lab: Lab, node: str) -> None:
+    """Entries of several kinds, which the other release has to read."""
+    for words in ("rekey", "invite n9 --address lan-a=192.0.2.9", "remove n9"):
+        lab.must(node, "inquest", *words.split())
+
+
+def roll(lab: Lab, order: str, old: Path) -> None:
+    first, second, last = (f"n{digit}" for digit in order)
+    with undisturbed_guests(lab):
+        level = status(lab, first).get("level", 0)
+        upgrade(lab, first)
+        downgrade(lab, first, old)
+        for node in (first, second):
+            said = upgrade(lab, node)
+            expect(last in said.partition("Next")[2], f"it names the next node: {said}")
+            change_things(lab, node)
+            change_things(lab, last)
+            expect(status(lab, node)["level"] == level, "the level waits for the last node")
+        expect("on all nodes" in upgrade(lab, last), "it reports the end")
+        for node in NODES:
+            eventually(lambda: status(lab, node)["level"] > level, "the level rises by itself")
+            noted = ("test", "-s", "/var/lib/inquest/oldest-release")
+            eventually(lambda: lab.run(node, *noted).code == 0, "packages will refuse a downgrade")
+
+
+def passes(order: str, old: Path) -> bool:
+    lab, began = Lab(f"t{os.getpid()}"), time.monotonic()
+    try:
+        lab.up(Plan(vms=2, disk=True, members="ledger", binaries=str(old)))
+        roll(lab, order, old)
+    except (AssertionError, LabError):
+        for log in sorted(folder(lab.name).glob("n?/log/inquest*.log")):
+            print(log, *log.read_text().splitlines()[-60:], sep="\n")
+        print(f"{traceback.format_exc()}FAIL  {order}", flush=True)
+        return False
+    finally:
+        lab.down()
+    print(f"PASS  {order}  {time.monotonic() - began:.0f} s", flush=True)
+    return True
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="./dev upgrade", description=__doc__)
+    parser.add_argument("--from", dest="commit", default=earlier_release.LAST)
+    parser.add_argument("--old", type=Path, metavar="DIR")
+    parser.add_argument("order", nargs="*", default=ORDERS)
+    args = parser.parse_args()
+    if not set(args.order) <= set(ORDERS):
+        parser.error(f"choose from {' '.join(ORDERS)}")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    old = args.old.resolve() if args.old else earlier_release.programs(args.commit)
+    results = [passes(order, old) for order in args.order]
+    print(f"{results.count(True)} passed, {results.count(False)} failed")
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except LabError as failure:
+        sys.exit(f"upgrade: {failure}")

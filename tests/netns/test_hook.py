@@ -1,0 +1,62 @@
+"""The proof that libvirt asks the hook, and the guarded VMs of a node that loses the hook."""
+
+from __future__ import annotations
+
+import json
+import signal
+
+import hypervisor
+from check import ask, eventually, expect, needs
+from guests import expect_no_twins, hosts, start_guarded, ticks, virsh
+from laboratory import Lab
+from test_guardd import restart_libvirtd
+
+HOOK = f"{hypervisor.HOOKS}/inquest"
+
+
+def await_hook(lab: Lab, node: str, state: str, words: str = "") -> None:
+    def found() -> list[dict[str, str]]:
+        checks = json.loads(lab.run(node, "inquest", "doctor", "--json").out)["checks"]
+        return [check for check in checks if check["name"] == "hook"]
+
+    eventually(
+        lambda: any(one["state"] == state and words in one["what"] for one in found()),
+        f"doctor on {node} says {state}: {words}", seen=found,
+    )
+
+
+@needs(nodes=2, vms=2, members="ledger")
+def test_a_libvirtd_that_started_before_the_hook(lab):
+    await_hook(lab, "n1", "ok")
+    start_guarded(lab, "n1", "vm1")
+    lab.must("n1", "mv", HOOK, "/tmp")
+    await_hook(lab, "n1", "failed", "is missing")
+    restart_libvirtd(lab, "n1")
+    lab.must("n1", "mv", "/tmp/inquest", HOOK)
+    await_hook(lab, "n1", "failed", "does not ask it")
+
+    expect(hosts(lab, "vm1") == ["n1"] and ticks(lab, "vm1"), "the guest runs on")
+    eventually(lambda: "no-hook" in str(ask(lab, "n2", "vm", "list")), "n2 alerts")
+    virsh(lab, "n1", "define", "/etc/libvirt/vm2.xml")
+    said = lab.run("n1", "inquest", "vm", "guard", "vm2")
+    expect(said.code == 1 and "reload libvirtd" in said.err, f"vm guard refuses: {said}")
+    virsh(lab, "n1", "destroy", "vm1")
+    eventually(lambda: hosts(lab, "vm1") == ["n2"], "its next start is on the other node")
+
+    hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGHUP)
+    await_hook(lab, "n1", "ok")
+    lab.must("n1", "inquest", "vm", "guard", "vm2")
+    expect_no_twins(lab)
+
+
+@needs(nodes=2, vms=2, members="ledger")
+def test_guarded_domains_are_undefined_before_a_removal(lab):
+    start_guarded(lab, "n1", "vm1")
+    virsh(lab, "n1", "define", "/etc/libvirt/vm2.xml")
+    undefine = ("inquest-guardd", "--undefine-guarded", "/tmp/kept")
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGTERM)
+    eventually(lambda: "vm1 runs here" in lab.run("n1", *undefine).err, "it refuses")
+    virsh(lab, "n1", "destroy", "vm1")
+    lab.must("n1", *undefine)
+    expect(virsh(lab, "n1", "list", "--all", "--name").out.split() == ["vm2"], "vm2 stays")
+    lab.must("n1", "sh", "-c", "virsh define /tmp/kept/vm1.*/domain.xml && virsh dominfo vm1")

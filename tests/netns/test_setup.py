@@ -1,0 +1,188 @@
+"""`inquest setup` at a terminal and from files, `inquest bundle`, and completion."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shlex
+import subprocess
+import tempfile
+import textwrap
+from collections.abc import Iterator
+from pathlib import Path
+
+import power
+from bmc import Bmc
+from check import await_all, expect, expect_one_error, needs, status
+from console import CTRL_C, Line, answer_wizard, tokens_on
+from guests import start_guarded
+from laboratory import Lab, Output
+from manual import ROOT
+from plan import DISK_INSIDE
+
+EXAMPLES = ROOT / "packaging/unattended"
+PASSWORD = "let-me-in"
+
+
+def at_terminal(lab: Lab, node: str, answers: dict[str, str | list[str]]) -> str:
+    line = Line()
+    typed = "trap : INT; inquest setup --timeout 20s; code=$?; stty -a; echo END=$code"
+    argv, env = lab.command(node, ["script", "-qE", "always", "-c", typed, "/dev/null"])
+    with line.ours, line.theirs:
+        ends = line.theirs.fileno()
+        terminal = subprocess.Popen(argv, env=env | {"TERM": "dumb"}, stdin=ends, stdout=ends)
+        try:
+            screen = answer_wizard(line, answers, r"END=\d+\n")
+        finally:
+            terminal.kill()
+            terminal.wait()
+    print(screen)
+    expect("\x1b" not in screen and PASSWORD not in screen, "no escape code, no password")
+    expect(" echo " in screen, "the terminal echoes afterwards")
+    return " ".join(screen.split())
+
+
+def scripted(lab: Lab, node: str, answers: str) -> Output:
+    lab.write(node, "answers", answers)
+    return lab.run(node, *"inquest setup --answers /etc/inquest/answers".split(), timeout=180)
+
+
+def address(lab: Lab, node: str, path: int = 0) -> str:
+    plan = lab.record().plan
+    return plan.address(node, plan.path_list()[path])
+
+
+@contextlib.contextmanager
+def bmcs(lab: Lab) -> Iterator[dict[str, str]]:
+    """The address of a BMC for each node. Fails if one of them is switched."""
+    record = lab.record()
+    anchor = record.nodes["n1"].anchor
+    assert anchor
+    enter = ("nsenter", f"--net=/proc/{anchor.pid}/ns/net")
+    with contextlib.ExitStack() as stack:
+        all_bmcs = {}
+        for port, node in enumerate(record.plan.node_names(), start=9601):
+            power.launch(record, node, "inquest-fenced", "/var/log/fenced.log")
+            # The lab's nodes share this machine's watchdogs, and must not be offered one.
+            lab.must(node, "touch", "/run/watchdog-mux.sock")
+            all_bmcs[node] = stack.enter_context(Bmc(address(lab, "n1"), port, enter=enter))
+        yield {node: f"{bmc.address}:{bmc.port}" for node, bmc in all_bmcs.items()}
+        expect(not any(bmc.switched for bmc in all_bmcs.values()), "no BMC has switched")
+
+
+@needs(nodes=2, members="nobody")
+def test_mistakes_and_ctrl_c(lab):
+    with bmcs(lab) as bmc:
+        at_terminal(lab, "n1", {"Create": "create", "Failure domain of lan-b": CTRL_C})
+        expect(not power.is_configured(lab.record(), "n1"), "nothing is written yet")
+        login: dict[str, str | list[str]] = {"this node's BMC": bmc["n1"], "IPMI user": "inquest"}
+        screen = at_terminal(lab, "n1", {
+            "Create": ["", "create"], "of the cluster": ["My Cluster", "prod"],
+            "Paths": ["eth9", ""], **login, "Password": CTRL_C,
+        })
+        expect(screen.count("Not accepted") == 3 and "END=130" in screen, "three mistakes")
+        screen = at_terminal(lab, "n1", {
+            **login, "Password": ["wrong", PASSWORD], "nodes to invite": "n2",
+            "n2 on lan-a": [address(lab, "n1"), address(lab, "n2")],
+        })
+        expect("FAILED" in screen and "n2 has not joined" in screen, "it says what is missing")
+        (token,) = tokens_on(screen)
+        screen = at_terminal(lab, "n2", {
+            "Create": "join", "Token": ["hello", textwrap.fill(token, 80)],
+            "Password": ["wrong", PASSWORD], "this node's BMC": bmc["n2"],
+        })
+        expect(screen.count("full-size messages, 1 node") == 2, "both paths are tested")
+        expect("Missing: a third vote" in screen and "END=0" in screen, "two nodes are too few")
+        expect(not status(lab, "n1")["armed"], "Enter does not arm a cluster with gaps")
+        lab.must("n1", "inquest", "fence", "test", "n2")
+
+
+@needs(nodes=1, members="nobody")
+def test_wrong_answers_change_nothing(lab):
+    for text, words in {
+        'cluster = "prod"\nwatchdgo = "none"\n': "answers:2: watchdgo",
+        'cluster = "prod"\n\n[bmc]\naddress = "192.0.2.1:99999"\n': "answers:4: bmc.address",
+        'cluster = "prod"\npaths = ["lan-z"]\n': "answers:2: paths",
+        'cluster = "prod"\narm = "perhaps"\n': "answers:2: arm",
+        f"bmc.password = {PASSWORD}\n": "answers:1:",
+        'token = "inquest-join-1.AAAA"\n': "cut off",
+        "": "action: is missing",
+    }.items():
+        said = scripted(lab, "n1", text)
+        expect_one_error(said.err, words)
+        expect(said.code == 1 and PASSWORD not in said.err, f"it fails, and quotes nothing: {said}")
+    example = (EXAMPLES / "answers.toml").read_text()
+    public = "umask 022; cat >/tmp/a; inquest setup --answers /tmp/a"
+    expect_one_error(lab.run("n1", "sh", "-c", public, text=example).err, "chmod 600")
+    expect_one_error(lab.run("n1", "inquest", "setup").err, "the input has ended")
+    expect(not power.is_configured(lab.record(), "n1"), "the node is still bare")
+
+
+@needs(nodes=2, disk=True, members="nobody")
+def test_a_windows_file_and_the_cloud_init_example(lab):
+    common = f"watchdog = 'none'\ndisk.san = '{DISK_INSIDE}'\n"
+    first = (
+        f"\ufeffcluster = 'lab'\npaths = ['lan-a', 'lan-b', 'san=slot-1']\n{common}"
+        f"invite = ['n2']\naddress.n2.lan-a = '{address(lab, 'n2')}'\ntoken_folder = '/tmp'"
+    )
+    for _ in range(2):
+        said = scripted(lab, "n1", first.replace("\n", "\r\n"))
+        expect(said.code == 0 and not tokens_on(said.out), f"the token is in a file: {said.err}")
+    token = lab.must("n1", "cat", "/tmp/n2.token").out.strip()
+    example = (EXAMPLES / "cloud-init.yml").read_text().partition("content: |")[2]
+    answers, *commands = example.replace("runcmd:", "").replace("TOKEN", token).split("\n  - ")
+    script = "\n".join(["umask 077; cat >/run/inquest-answers.toml", *commands])
+    lab.must("n2", "sh", "-ec", script, text=answers + common)
+    await_all(lab, "alive")
+    expect(len(status(lab, "n1")["peers"][0]["paths"]) == 3, "n2 is on all paths")
+
+
+@needs(nodes=2, members="nobody", slow=True)
+def test_the_ansible_example(lab):
+    with bmcs(lab) as bmc, tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
+        hosts = {}
+        for node in bmc:
+            argv, env = lab.command(node, ["sh"])
+            enter = Path(folder, node)
+            enter.write_text(f'#!/bin/sh\nPATH={env["PATH"]} exec {shlex.join(argv)} "$@"\n')
+            enter.chmod(0o755)
+            hosts[node] = {
+                "ansible_connection": "local", "ansible_shell_executable": str(enter),
+                "ansible_python_interpreter": "/usr/bin/python3", "ansible_shell_type": "sh",
+                "lan_a": address(lab, node), "lan_b": address(lab, node, 1),
+                "bmc_address": bmc[node], "bmc_user": "inquest", "bmc_password": PASSWORD,
+            }
+        Path(folder, "hosts.json").write_text(json.dumps({"inquest": {"hosts": hosts}}))
+        env |= {"HOME": folder, "ANSIBLE_REMOTE_TMP": folder, "LC_ALL": "C.UTF-8"}
+        play = ["ansible-playbook", "-vi", f"{folder}/hosts.json", str(EXAMPLES / "ansible.yml")]
+        done = subprocess.run(play, env=env, input="", capture_output=True, text=True)
+        expect(done.returncode == 0, done.stdout + done.stderr)
+        expect(PASSWORD not in done.stdout and not tokens_on(done.stdout), "its log has no secret")
+        expect(status(lab, "n1")["armed"], "the last node has armed the cluster")
+
+
+@needs(nodes=2, vms=1, members="ledger")
+def test_bundle_and_completion(lab):
+    start_guarded(lab, "n1", "vm1")
+    for typed, wanted in {
+        "vm move ": ["vm1"], "vm move vm1 --timeout 5s ": ["n1", "n2"],
+        "explain ": ["n1", "n2", "vm1"], "readdress n1 ": ["lan-a=", "lan-b="],
+    }.items():
+        offered = lab.must("n1", "inquest", "__complete", *typed.split(" ")).out.split()
+        expect(offered == wanted, f"`{typed}` completes to {wanted}: {offered}")
+
+    token = lab.must("n1", *"inquest invite n3 --address lan-a=192.0.2.3".split()).out.strip()
+    key = lab.must("n1", "cat", "/etc/inquest/keys/cluster.keys").out.split()[-1]
+    lab.must("n1", "sh", "-ec", f"""cd /etc/inquest; mkdir -p fence
+        printf 'password="planted one"\\r\\n#password=planted-old\\n' >fence/bmc
+        echo '# root has planted-note' >>node.toml
+        printf '%s\\n' 'login planted one failed' 'tried planted-old' 'Passwd = planted-other' \\
+            'key {key}' 'pasted {token}' 'harmless line' >>/var/lib/inquest/inquestd.log""")
+    for file, sign in (("/tmp/running", "quorate"), ("/tmp/stopped", "inquestd is not running")):
+        lab.must("n1", "inquest", "bundle", file)
+        text = lab.must("n1", "cat", file).out
+        expect(not [one for one in ("planted", key, token[20:60]) if one in text], text)
+        expect(all(one in text for one in (sign, "harmless line", "[[path]]")), text)
+        expect(lab.must("n1", "stat", "-c%a", file).out == "600\n", "only root reads it")
+        expect_one_error(lab.run("n1", "inquest", "bundle", file).err, "exists")
+        lab.stop_daemon("n1")

@@ -1,0 +1,28 @@
+"""`inquest upgrade` within one release. `./dev upgrade` starts from the last one."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import power
+from check import expect, needs, status
+from guests import hosts
+from upgrading import install, undisturbed_guests
+
+
+@needs(nodes=3, vms=2, members="ledger")
+def test_it_refuses_and_continues(lab):
+    with undisturbed_guests(lab):
+        install(lab, "n1", Path(lab.record().plan.binaries))
+        lab.must("n1", "ln", "-s", "/bin/false", f"{power.BIN_INSIDE}/apt-get")
+        said = lab.run("n1", "inquest", "upgrade")
+        expect(said.code == 1 and "apt-get failed" in said.err, f"it stops: {said}")
+        expect(hosts(lab, "vm1") != ["n1"], "n1 is drained")
+
+        said = lab.run("n3", "inquest", "upgrade", "--no-install")
+        expect("n1 is in maintenance" in said.err, f"one node at a time: {said}")
+        expect(not status(lab, "n3")["maintenance"], "n3 is as it was")
+
+        said = lab.must("n1", "inquest", "upgrade", "--no-install")
+        expect("on all nodes" in said.out and not status(lab, "n1")["maintenance"], f"{said}")
+        lab.must("n1", "inquest", "upgrade", "--no-install", "--keep-vms")

@@ -1,0 +1,49 @@
+"""A rolling upgrade from the last release, as it was installed from source, to the packages."""
+
+from __future__ import annotations
+
+import argparse
+import shutil
+import tempfile
+from pathlib import Path
+
+import earlier_release
+import manual
+from check import eventually, expect
+from cluster import founded
+from installing import doctor, type_in
+from logbook import Logbook
+from shell import run
+
+PLACES = {"inquest": "usr/bin/inquest", "inquest-hook": "etc/libvirt/hooks/qemu.d/inquest"}
+INSTALL = (
+    "cp -r /media/last/* / && cp /media/now/* . && systemctl daemon-reload && "
+    "systemctl restart libvirtd && systemctl enable --now inquest-fenced inquest-guardd"
+)
+
+
+def provide(medium: Path, options: argparse.Namespace) -> None:
+    programs = options.old or earlier_release.programs()
+    for name in earlier_release.PROGRAMS:
+        place = medium / "last" / PLACES.get(name, f"usr/sbin/{name}")
+        run(["install", "-D", "--strip", str(programs / name), str(place)])
+    with tempfile.TemporaryDirectory() as source:
+        earlier_release.export(earlier_release.LAST, Path(source))
+        shutil.copytree(f"{source}/packaging/systemd", medium / "last/usr/lib/systemd/system")
+        shutil.copytree(f"{source}/dashboards/web", medium / "last/usr/share/inquest/web")
+
+
+def test_a_rolling_upgrade(nodes):
+    with founded(nodes, INSTALL) as cluster:
+        log = Logbook(cluster)
+        expect(nodes[0].ask("status")["version"] == "0.1.0", "the last release runs")
+        for command in manual.commands("docs/guides/upgrade.md#from-010"):
+            node = cluster.named(command.node)
+            true = "left" if command.text.startswith("inquest") else ""
+            with log.chore(f"{command.text} on {node.name}", node, true=true):
+                print(type_in(node, command.text)[-900:])
+        for node in nodes:
+            eventually(lambda: node.ask("status")["level"] > 0, "the level rises")
+            expect(doctor(node, "hook")["state"] == "ok", "libvirt asks the new hook")
+            programs = node.must("for id in $(pgrep inquest); do readlink /proc/$id/exe; done")
+            expect("deleted" not in programs, f"no old program runs: {programs}")

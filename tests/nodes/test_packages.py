@@ -1,0 +1,126 @@
+"""The manual on three fresh machines: install, set up, lose a node, upgrade, remove."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+
+import manual
+from check import eventually, expect
+from cluster import Cluster, prepare
+from console import tokens_on
+from debian_node import PATIENCE, Node
+from installing import await_tick, doctor, guard, run_guest, type_in, wizard
+from logbook import Logbook, expect_no_harm
+from server_room import NodeBmc, on_all
+
+TRACES = (
+    r"find / /run -xdev \( -path /root -o -path /var/backups -o -path /run/systemd \) -prune -o "
+    r"-iname '*inquest*' -print; pgrep -l inquest; systemctl list-units -q --state=loaded 'inq*'"
+)
+
+
+def follow(cluster: Cluster, place: str) -> str:
+    commands = manual.commands(place)
+    expect(commands, f"{place} has commands")
+    return "".join(type_in(cluster.named(one.node), one.text) for one in commands)
+
+
+def set_up(cluster: Cluster) -> None:
+    n1, n2, n3 = cluster.nodes
+    typed = [one.text for one in manual.commands("docs/getting-started.md") if one.node == "n2"]
+    expect(typed == [one.text for one in manual.commands("README.md")][::3], "the README agrees")
+    expect(typed[1:] == ["inquest setup"], "the wizard is all that follows the installation")
+    on_all(cluster.nodes, lambda node: type_in(node, typed[0]))
+    n1.must("systemctl start inquestd; sleep 2; ! pgrep -x inquestd")
+
+    def login(node: Node) -> dict[str, str | list[str]]:
+        bmc = cluster.bmcs[node.number - 1]
+        return {"node's BMC": f"{bmc.address}:{bmc.port}", "user": bmc.user, "Pass": bmc.password}
+
+    began = time.monotonic()
+    screens = wizard(n1, {
+        "Create": "create", **login(n1), "nodes to invite": "n2 n3",
+        "on lan-a": [node.cards["lan-a"].address for node in (n2, n3)],
+    })
+    second, third = tokens_on(screens)
+    screens += wizard(n2, {"Create": "join", "Token": second, **login(n2)})
+    screens += wizard(n3, {"Create": "join", "Token": third, **login(n3), "VMs to guard": "vm1"})
+    print(f"{screens}\n  the three wizards took {time.monotonic() - began:.0f} s", flush=True)
+    expect("vm1 is guarded" in screens and n1.ask("status")["armed"], "the wizard alone did it")
+    expect(not any(bmc.switched for bmc in cluster.bmcs), "it has switched nothing")
+    cluster.settle()
+    print(follow(cluster, "docs/getting-started.md#check"), n3.must("journalctl -u 'inq*' -o cat"))
+    expect(doctor(n3, "hook")["state"] == "ok", "the libvirtd that ran before asks the hook")
+
+
+def lose_a_node(cluster: Cluster) -> None:
+    n1, _, n3 = cluster.nodes
+    boot = await_tick("vm1").boot
+    n3.power_off()
+    expect(await_tick("vm1").boot == boot + 1, "the guest starts elsewhere")
+    eventually(lambda: n1.run("inquest vm list")[0] == 0, "n1 knows it", PATIENCE)
+    print(follow(cluster, "docs/getting-started.md#lose-a-node"), flush=True)
+    n3.power_on()
+    cluster.settle()
+    code, said = n3.run("virsh start vm1")
+    expect(code != 0 and "owns it" in said, f"the hook refuses a second start: {said}")
+    for bmc in cluster.bmcs:
+        bmc.switched.clear()
+
+
+def refuse(node: Node, command: str, words: str) -> None:
+    daemons = node.must("pgrep -x 'inquestd|inquest-guardd'")
+    code, said = node.run(f"{command} </dev/null")
+    expect(code != 0 and words in said, f"`{command}` is refused: {said}")
+    expect(node.must("pgrep -x 'inquestd|inquest-guardd'") == daemons, "the daemons run on")
+    expect(not node.must("dpkg --audit"), "no package is half installed")
+
+
+def upgrade_and_remove(cluster: Cluster) -> None:
+    n3 = cluster.nodes[2]
+    guard(n3, "vm2")
+    log = Logbook(cluster)
+    with log.chore("a removal and a downgrade are refused"):
+        refuse(n3, "apt-get remove -y inquest", "guarded VMs run on n3")
+        refuse(n3, "dpkg -i /media/older.deb", "refusing the downgrade")
+    with log.chore("inquest upgrade, node by node", *cluster.nodes, true="left"):
+        on_all(cluster.nodes, lambda node: node.must("rm *.deb; cp /media/next/* ."))
+        print(follow(cluster, "docs/guides/upgrade.md#one-node-after-the-other")[-2500:])
+        expect(n3.must("dpkg-query -W inquest-guardd").endswith(".1\n"), "n3 is upgraded")
+    follow(cluster, "docs/guides/install.md#ask-for-help")
+    cluster.nodes[0].must("grep -q 'inquestd.*runs on n1' inquest-n1-*.txt")
+
+    print(follow(cluster, "docs/guides/install.md#remove"), flush=True)
+    expect(not n3.run(TRACES)[1], f"nothing is left: {n3.run(TRACES)[1]}")
+    expect(not n3.must("virsh list --all --name").strip(), "the guarded VMs are undefined")
+    n3.must("grep -q virtio-vm2 /var/backups/inquest/vm2.*/domain.xml")
+    expect(not n3.is_reset_within(45), "the watchdog is off")
+
+
+def test_from_the_installation_to_the_purge(nodes):
+    on_all(nodes, prepare)
+    on_all(nodes, lambda node: node.must("cp /media/now/* ."))
+    run_guest(nodes[2], "vm1")
+    with contextlib.ExitStack() as stack:
+        cluster = Cluster(nodes, [stack.enter_context(NodeBmc(node)) for node in nodes])
+        for step in (set_up, lose_a_node, upgrade_and_remove):
+            step(cluster)
+            expect_no_harm(cluster)
+
+
+def test_a_member_keeps_its_keys(node):
+    prepare(node)
+    node.must("dpkg -i /media/now/*.deb")
+    wizard(node, {"Create": "create", "Arm": "yes"})
+    eventually(lambda: node.ask("status")["terms"], "the watchdog opens by its identity")
+    said = node.must("dpkg --purge inquest-guardd inquest")
+    expect("keeping the keys" in said, f"purge says so: {said}")
+    expect(not node.is_reset_within(25), "the watchdog is off")
+    node.must("! pgrep inquest && dpkg -i /media/now/*.deb")
+    expect("The cluster is armed" in wizard(node, {}), "it is the same member")
+
+    node.run("echo wrong >>/etc/inquest/node.toml; systemctl restart inquestd")
+    expect("node.toml:" in node.must("journalctl -p err -u inquestd"), "the refusal is an error")
+    node.must("inquest reset-node --yes && dpkg --purge inquest-guardd inquest")
+    expect(not node.run(TRACES)[1], f"nothing is left: {node.run(TRACES)[1]}")

@@ -1,0 +1,22 @@
+// Versions in the status, and when a node may go down for an upgrade.
+#include "heartbeat/cli/text/versions.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::cli::versions_test {
+
+TEST_CASE("upgrade: the versions, and what the cluster cannot spare") {
+    Json status = Json::parse(R"({"node":"n2","version":"0.1.0","quorate":true,"coordinator":"n1",
+        "votes_needed":2,"peers":[{"name":"n1","version":"0.1.0","verdict":"alive","votes":true},
+        {"name":"n3","version":"0.1.1","verdict":"degraded","votes":true}]})");
+    CHECK(versions_sentence(status, "0.1.1") ==
+          "Versions: n1 and n2 run 0.1.0; n3 runs 0.1.1. Here 0.1.0 runs, 0.1.1 is installed: run "
+          "`inquest upgrade --no-install`.");
+    CHECK(upgrade_obstacle(status) == "");
+    status["peers"][1]["verdict"] = "left";
+    CHECK(upgrade_obstacle(status) == "n3 has the verdict left");
+    status["peers"][1]["standing"] = "invited";
+    CHECK(upgrade_obstacle(status) == "the other nodes have no quorum without this one");
+}
+
+}  // namespace inquest::cli::versions_test

@@ -1,0 +1,114 @@
+// Messages that the daemons of commit 0995000 have sent. Today's code reads each, and at level 0
+// writes the same bytes. A form that changes without a new level fails here.
+#include "heartbeat/agreement/messages.hpp"
+#include "heartbeat/bus/message.hpp"
+#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/disk_slot.hpp"
+#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/fence_sight.hpp"
+#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/vm_sight.hpp"
+#include "tests/unit/compat/kept.hpp"
+
+#include <doctest/doctest.h>
+
+#include <fstream>
+#include <span>
+#include <string>
+#include <vector>
+
+namespace inquest::test::traffic_0995000_test {
+namespace {
+
+using wire::Bytes;
+
+std::vector<Bytes> recorded(const std::string& wanted) {
+    std::vector<Bytes> all;
+    std::ifstream lines(kept("traffic.txt"));
+    for (std::string kind, hex; lines >> kind >> hex;) {
+        if (kind != wanted) continue;
+        Bytes& bytes = all.emplace_back();
+        for (std::size_t at = 0; at < hex.size(); at += 2)
+            bytes.push_back(static_cast<std::byte>(std::stoi(hex.substr(at, 2), nullptr, 16)));
+    }
+    REQUIRE_FALSE(all.empty());
+    return all;
+}
+
+std::string as_text(const Bytes& bytes) {
+    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
+
+Bytes beat_again(std::span<const std::byte> bytes) {
+    const auto keys = wire::parse_keys(as_text(recorded("keys").front()), wire::cluster_tag("lab"));
+    Beat beat;
+    REQUIRE(wire::decode(bytes, keys.value(), beat).has_value());
+    Bytes again(wire::beat_bytes_max);
+    again.resize(wire::encode(beat, *keys, again));
+    return again;
+}
+
+Bytes body_again(const bus::Message& heard, const bus::Route& route) {
+    if (heard.kind == bus::Kind::request)
+        return agreement::encode(agreement::decode_request(heard.body).value());
+    if (heard.kind == bus::Kind::reply)
+        return agreement::encode(agreement::decode_answer(heard.body).value());
+    if (heard.kind == bus::Kind::sight)
+        return wire::encode(wire::decode_fence_sight(heard.body).value());
+    if (heard.kind == bus::Kind::guests)
+        return wire::encode(wire::decode_vm_sight(heard.body).value()).at(0);
+    const ledger::Message message =
+        wire::decode(heard.body, wire::LedgerRoute{route.sender, route.receiver}).value();
+    Bytes again(wire::body_bytes(message));
+    wire::encode(message, again);
+    return again;
+}
+
+}  // namespace
+
+TEST_CASE("compat 0995000: heartbeats and disk slots") {
+    for (const Bytes& bytes : recorded("beat")) CHECK(beat_again(bytes) == bytes);
+    std::size_t slots = 0;
+    for (Bytes bytes : recorded("slot")) {
+        bytes.resize(wire::disk_block_bytes);
+        const auto slot = wire::decode_disk_slot(wire::DiskBlock(bytes));
+        if (!slot) continue;  // a poison pill
+        wire::DiskSlotWriter writer;
+        slot->each([&](std::span<const std::byte> beat) { writer.add(beat); });
+        Bytes again(wire::disk_block_bytes);
+        writer.finish(slot->owner(), slot->number(), wire::DiskBlockBytes(again));
+        CHECK(again == bytes);
+        ++slots;
+    }
+    CHECK(slots > 0);
+}
+
+TEST_CASE("compat 0995000: the bus") {
+    for (const Bytes& bytes : recorded("bus")) {
+        const bus::Route route{wire::cluster_tag("lab"), bus::sender_of(bytes),
+                               bus::receiver_of(bytes)};
+        const bus::Message heard = bus::decode(bytes, route).value();
+        Bytes again = body_again(heard, route);
+        const bus::Header header = bus::encode(route, heard.kind, again.size());
+        again.insert(again.begin(), header.begin(), header.end());
+        CHECK(again == bytes);
+    }
+}
+
+TEST_CASE("compat 0995000: the local lines") {
+    for (const Bytes& bytes : recorded("to-guard"))
+        CHECK(wire::encode(wire::decode_guard_order(bytes).value(), 0) == bytes);
+    for (const Bytes& bytes : recorded("from-guard"))
+        CHECK(wire::encode(wire::decode_guard_report(bytes).value(), 0) == bytes);
+    for (const Bytes& bytes : recorded("to-fenced"))
+        CHECK(to_text(wire::parse_agent_job(as_text(bytes)).value()) == as_text(bytes));
+    for (const Bytes& bytes : recorded("from-fenced"))
+        CHECK(to_text(wire::parse_agent_report(as_text(bytes)).value()) == as_text(bytes));
+    for (const Bytes& bytes : recorded("request"))
+        CHECK(to_text(wire::parse_request(as_text(bytes)).value()) == as_text(bytes));
+}
+
+}  // namespace inquest::test::traffic_0995000_test

@@ -1,0 +1,37 @@
+// The guard on a node whose hypervisor may not ask the hook.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::hook_proof_test {
+
+TEST_CASE("hook: a start waits for the test") {
+    GuardWorld node;
+    node.hook = {HookState::Is::untested};
+    node.say(wire::VmPart::run, 4);
+    node.settle();
+    CHECK_FALSE(node.was(Deed::start));
+    CHECK(node.reconciler.presence(node.now()).trouble == wire::hook_unproven);
+    node.hook = {};
+    node.settle();
+    CHECK(node.was(Deed::start));
+}
+
+TEST_CASE("hook: after a failed test a guest runs on, and is released when it has ended") {
+    GuardWorld node;
+    node.say(wire::VmPart::run, 4);
+    node.settle();
+    node.done.clear();
+    node.hook = {HookState::Is::failed, "reload it"};
+    node.settle();
+    const wire::Presence presence = node.reconciler.presence(node.now());
+    CHECK(presence.guests == RunningVms::some);
+    CHECK(presence.trouble == "the hook is not proven: reload it");
+    CHECK(presence.news.remarks.at(0).what == wire::VmRemark::What::no_hook);
+    node.is = ListedVm::Is::off;
+    node.settle();
+    CHECK(node.done.empty());
+    CHECK(node.seen().state == wire::VmState::gone);
+}
+
+}  // namespace inquest::vmguard::hook_proof_test
