@@ -319,6 +319,9 @@ void Orders::log(const Order& order, const wire::AgentReport& said) const {
     } else {
         whom = fmt::format("program={}", std::get<wire::FenceNotify>(order.order).program);
     }
+    // Probes come every minute, and inquestd logs when their result changes.
+    if (std::holds_alternative<wire::FenceProbe>(order.order) && said.why == wire::status_on)
+        return;
     std::string why = wire::presentable(said.why, wire::agent_why_bytes_max);
     std::replace(why.begin(), why.end(), '"', '\'');
     surroundings_.log(

@@ -195,6 +195,8 @@ std::vector<std::string> differences(const HostConfig& before, const HostConfig&
     tell_votes(before, now, told);
     tell_addresses(before, now, told);
     tell_timings(before.cluster.timing, now.cluster.timing, told);
+    if (told.empty() && before.cluster != now.cluster)
+        told.emplace_back("fencing or other settings");
     return told;
 }
 

@@ -69,7 +69,8 @@ verb_package() {
         die_usage "package: unknown argument $*: see ./dev package --help"
     ensure build programs package
     build_packages
-    [[ $# -eq 0 ]] || gpg --local-user "$2" --clearsign --output "$build"/packages/{InRelease,Release}
+    [[ $# -eq 0 ]] ||
+        gpg --local-user "$2" --clearsign --output "$build"/packages/{InRelease,Release}
     ls build/packages/*.deb
 }
 

@@ -41,7 +41,7 @@ class Help:
 def rows(text: str) -> Iterator[tuple[str, str]]:
     for row in re.split(r"\n(?=  \S)", text.rstrip()):
         # A term of 27 characters has only one space behind it.
-        row = re.sub(r"^(  \S.{25}\S) (?=[a-z]+ )", r"\1  ", row)
+        row = re.sub(r"^(  (?:\S| (?! )){27}) (?=\S.* [a-z]+ )", r"\1  ", row)
         term, *meaning = re.split(r"\s{2,}", row.strip())
         term = re.sub(r" (Needs|Excludes):.*|TEXT:", "", term)
         if term != "-h,--help":
@@ -66,6 +66,7 @@ def body_of(command: Help) -> str:
     summary = command.summary.removeprefix(f"{command.name}: ").rstrip(".")
     terms = command.lists.get("Positionals", []) + command.lists.get("Options", [])
     footer = re.sub(r"(?m)(?:^  .*\n)+", r"\n```\n\g<0>```\n\n", command.footer + "\n")
+    footer = re.sub(r"\n(?=[A-Z][a-z])", "\n\n", footer)
     parts = [f"{summary[0].upper()}{summary[1:]}.", footer]
     return "\n\n".join(parts + [f"**{term}**\n: {meaning}" for term, meaning in terms]) + "\n\n"
 

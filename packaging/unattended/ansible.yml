@@ -1,5 +1,5 @@
 # Sets up the hosts of the group `inquest`, which have the packages. It can be run again.
-# Variables of each host: lan_a, lan_b, bmc_address, bmc_user, bmc_password.
+# Variables of each host: lan_a, lan_b, bmc_address, bmc_user. All BMCs share bmc_password.
 - name: Set up an Inquest cluster
   hosts: inquest
   gather_facts: false
@@ -12,6 +12,7 @@
       ansible.builtin.shell:
         cmd: cat {{ token_file }} && rm {{ token_file }}
         removes: "{{ token_file }}"
+        executable: /bin/sh
       delegate_to: "{{ first }}"
       register: token
       no_log: true

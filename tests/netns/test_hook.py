@@ -53,6 +53,8 @@ def test_a_libvirtd_that_started_before_the_hook(lab):
 def test_guarded_domains_are_undefined_before_a_removal(lab):
     start_guarded(lab, "n1", "vm1")
     virsh(lab, "n1", "define", "/etc/libvirt/vm2.xml")
+    said = lab.run("n1", "inquest", "reset-node", "--yes")
+    expect("watchdog would reset" in said.err, f"reset-node refuses: {said}")
     undefine = ("inquest-guardd", "--undefine-guarded", "/tmp/kept")
     hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGTERM)
     eventually(lambda: "vm1 runs here" in lab.run("n1", *undefine).err, "it refuses")

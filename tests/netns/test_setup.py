@@ -15,10 +15,12 @@ import power
 from bmc import Bmc
 from check import await_all, expect, expect_one_error, needs, status
 from console import CTRL_C, Line, answer_wizard, tokens_on
+from guardd import Guardd
 from guests import start_guarded
 from laboratory import Lab, Output
 from manual import ROOT
 from plan import DISK_INSIDE
+from test_guardd import restart_libvirtd
 
 EXAMPLES = ROOT / "packaging/unattended"
 PASSWORD = "let-me-in"
@@ -89,7 +91,7 @@ def test_mistakes_and_ctrl_c(lab):
         (token,) = tokens_on(screen)
         screen = at_terminal(lab, "n2", {
             "Create": "join", "Token": ["hello", textwrap.fill(token, 80)],
-            "Password": ["wrong", PASSWORD], "this node's BMC": bmc["n2"],
+            "Password": ["wrong", PASSWORD], "this node's BMC": [bmc["n1"], bmc["n2"]],
         })
         expect(screen.count("full-size messages, 1 node") == 2, "both paths are tested")
         expect("Missing: a third vote" in screen and "END=0" in screen, "two nodes are too few")
@@ -137,8 +139,12 @@ def test_a_windows_file_and_the_cloud_init_example(lab):
     expect(len(status(lab, "n1")["peers"][0]["paths"]) == 3, "n2 is on all paths")
 
 
-@needs(nodes=2, members="nobody", slow=True)
+@needs(nodes=2, vms=1, members="nobody", slow=True)
 def test_the_ansible_example(lab):
+    for node in ("n1", "n2"):
+        guard = Guardd(lab, node)
+        restart_libvirtd(lab, node)
+        guard.start()
     with bmcs(lab) as bmc, tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
         hosts = {}
         for node in bmc:

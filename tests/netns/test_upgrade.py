@@ -14,7 +14,11 @@ from upgrading import install, undisturbed_guests
 def test_it_refuses_and_continues(lab):
     with undisturbed_guests(lab):
         install(lab, "n1", Path(lab.record().plan.binaries))
-        lab.must("n1", "ln", "-s", "/bin/false", f"{power.BIN_INSIDE}/apt-get")
+        apt = ("install", "/dev/stdin", f"{power.BIN_INSIDE}/apt-get")
+        lab.must("n1", *apt, text="#!/bin/sh\necho 0 upgraded\n")
+        said = lab.must("n1", "inquest", "upgrade")
+        expect("no newer version" in said.err and "[2/6]" not in said.err, f"it ends: {said}")
+        lab.must("n1", *apt, text='#!/bin/sh\necho Inst inquest; [ "$2" != --yes ]\n')
         said = lab.run("n1", "inquest", "upgrade")
         expect(said.code == 1 and "apt-get failed" in said.err, f"it stops: {said}")
         expect(hosts(lab, "vm1") != ["n1"], "n1 is drained")

@@ -103,7 +103,9 @@ def test_from_the_installation_to_the_purge(nodes):
     on_all(nodes, lambda node: node.must("cp /media/now/* ."))
     run_guest(nodes[2], "vm1")
     with contextlib.ExitStack() as stack:
-        cluster = Cluster(nodes, [stack.enter_context(NodeBmc(node)) for node in nodes])
+        cluster = Cluster(nodes, [NodeBmc(node) for node in nodes])
+        for bmc in cluster.bmcs:
+            stack.enter_context(bmc)
         for step in (set_up, lose_a_node, upgrade_and_remove):
             step(cluster)
             expect_no_harm(cluster)

@@ -117,9 +117,10 @@ Done start_daemon(const Folders& folders, Waiting& waiting) {
     return {};
 }
 
-Done stop_daemon(const Folders& folders, Waiting& waiting) {
+Done stop_daemon(const Folders& folders, Waiting& waiting, AtBoot at_boot) {
     if (by_systemd(folders)) {
-        if (auto done = systemctl("disable"); !done) return done;
+        if (auto done = systemctl(at_boot == AtBoot::starts ? "stop" : "disable"); !done)
+            return done;
     }
     const pid_t pid = daemon_pid(folders);
     if (pid <= 1) return {};

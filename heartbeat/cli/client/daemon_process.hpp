@@ -14,8 +14,11 @@ namespace inquest::cli {
 /// Starts inquestd where none runs, and returns when it answers.
 tl::expected<void, wire::ErrorReply> start_daemon(const Folders& folders, Waiting& waiting);
 
+enum class AtBoot : std::uint8_t { stays_off, starts };
+
 /// Stops it, where one runs, and returns when it has ended.
-tl::expected<void, wire::ErrorReply> stop_daemon(const Folders& folders, Waiting& waiting);
+tl::expected<void, wire::ErrorReply> stop_daemon(const Folders& folders, Waiting& waiting,
+                                                 AtBoot at_boot = AtBoot::stays_off);
 
 /// The pid in the lock of an inquestd that runs; 0 where none does.
 pid_t daemon_pid(const Folders& folders);

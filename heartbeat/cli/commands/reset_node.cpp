@@ -79,6 +79,11 @@ wire::Exit run_reset_node(const Command& command) {
         say("this is a bare node already\n");
         return wire::Exit::healthy;
     }
+    const Json status = ask(command.run, {.verb = wire::Verb::status}).value_or(Json());
+    if (flag_of(object_of(status, "watchdog"), "open") && text_of(status, "guests") != "none")
+        return refused("this node is not reset",
+                       "guarded VMs may run here, so the watchdog would reset the machine",
+                       "move, stop or unguard them first; inquest-guardd and libvirtd must run");
     print("These files will be deleted:\n" + listed(files));
     if (!command.life.yes && !is_meant(command, word_to_type(traces(where))))
         return refused("nothing was removed", "another word was typed", "");

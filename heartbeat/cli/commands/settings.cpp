@@ -1,10 +1,12 @@
 // inquest arm, disarm, maintenance: one word that all agree on.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
+#include "heartbeat/files/own_file.hpp"
 
 #include <optional>
 
@@ -66,6 +68,9 @@ wire::Exit run_maintenance(const Command& command) {
     const wire::Exit exit =
         set(command, wire::MaintenanceChange{node, wanted},
             node + (command.life.on ? " is in maintenance" : " is not in maintenance"));
+    // The administrator has taken over from an unfinished `inquest upgrade`.
+    if (exit == wire::Exit::healthy && node == traces(folders(command)).node)
+        files::remove_own_file(command.state / "upgrading");
     if (exit != wire::Exit::healthy || command.life.keep_vms) return exit;
     // A guest takes longer to shut down than the cluster to agree.
     const bool is_default = command.life.timeout == LifeOptions().timeout;

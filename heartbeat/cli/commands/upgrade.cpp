@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <csignal>
 #include <filesystem>
 #include <functional>
 #include <string>
@@ -31,6 +32,7 @@ class Upgrade {
           mark_(command.state / "upgrading") {}
 
     wire::Exit run() {
+        if (const auto done = rehearse()) return *done;
         using Step = wire::Exit (Upgrade::*)();
         const std::array<std::pair<const char*, Step>, 6> steps{{
             {"Checking the cluster", &Upgrade::check},
@@ -45,19 +47,23 @@ class Upgrade {
             if (const wire::Exit exit = (this->*steps[i].second)(); exit != wire::Exit::healthy)
                 return exit;
         }
-        const std::vector<std::string> next = other_versions(after_);
-        const std::string version = text_of(after_, "version");
+        return conclude(after_);
+    }
+
+ private:
+    wire::Exit conclude(const Json& status) const {
+        const std::vector<std::string> next = other_versions(status);
+        const std::string version = text_of(status, "version");
         if (command_.json)
             print(line({{"version", version}, {"next", next}}) + "\n");
         else if (next.empty())
-            print(versions_sentence(after_, version) + "\n");
+            print(versions_sentence(status, version) + "\n");
         else
             print(fmt::format("{} runs {}. Next, upgrade {}.\n", node_, version,
                               join(next, ", then ")));
         return wire::Exit::healthy;
     }
 
- private:
     Json now(wire::Verb verb) const { return ask(command_, {.verb = verb}).value_or(Json()); }
 
     wire::Exit stopped(const std::string& why, const std::string& remedy) const {
@@ -109,16 +115,40 @@ class Upgrade {
         return drain(command_, node_, waiting);
     }
 
-    wire::Exit install() {
-        if (command_.no_install) return wire::Exit::healthy;
-        std::vector<std::string> apt{"apt-get", "install", "--yes", "--no-remove",
-                                     "--only-upgrade"};
+    std::vector<std::string> apt(const char* option) const {
+        std::vector<std::string> words{"apt-get", "install", option, "--no-remove",
+                                       "--only-upgrade"};
         for (const std::string& file : command_.packages)
-            apt.push_back(std::filesystem::absolute(file));
-        if (command_.packages.empty()) apt.emplace_back("?installed?source-package(^inquest$)");
-        const bool is_listed =
-            !command_.packages.empty() || service::succeeds({"apt-get", "update"});
-        if (is_listed && service::succeeds(apt)) return wire::Exit::healthy;
+            words.push_back(std::filesystem::absolute(file));
+        if (command_.packages.empty()) words.emplace_back("?installed?source-package(^inquest$)");
+        return words;
+    }
+
+    /// No VM moves for packages that apt would not install. Nothing: there is work to do.
+    std::optional<wire::Exit> rehearse() const {
+        if (command_.no_install) return std::nullopt;
+        if (command_.packages.empty() && !service::succeeds({"apt-get", "update"}))
+            return stopped("apt-get update failed", "check apt's sources");
+        const std::vector<std::string> words = apt("--simulate");
+        std::vector<const char*> call{"env", "LC_ALL=C"};
+        for (const std::string& word : words) call.push_back(word.c_str());
+        const std::string plan =
+            "\n" + service::output_of(call, std::chrono::minutes(5), service::Errors::kept).text;
+        if (plan == "\n" || plan.find("\nE: ") != std::string::npos ||
+            plan.find("DOWNGRADED") != std::string::npos) {
+            say(plan);
+            return stopped("apt-get would not upgrade to these packages",
+                           "give all installed packages of Inquest, in a newer version");
+        }
+        const bool is_pending =
+            text_of(before_, "version") != INQUEST_VERSION || std::filesystem::exists(mark_);
+        if (is_pending || plan.find("\nInst ") != std::string::npos) return std::nullopt;
+        say("apt has no newer version. --no-install restarts the daemons without one.\n");
+        return conclude(before_);
+    }
+
+    wire::Exit install() {
+        if (command_.no_install || service::succeeds(apt("--yes"))) return wire::Exit::healthy;
         return stopped("apt-get failed",
                        "fix that and run the command again, or end with `inquest maintenance off`");
     }
@@ -171,6 +201,8 @@ class Upgrade {
 }  // namespace
 
 wire::Exit run_upgrade(const Command& command) {
+    // A lost ssh connection must not stop dpkg, or leave half of the daemons restarted.
+    for (const int signal : {SIGHUP, SIGPIPE}) std::signal(signal, SIG_IGN);
     const Or<Json> status = ledger(command).and_then(
         [&](const Json&) { return ask(command, {.verb = wire::Verb::status}); });
     return status ? Upgrade(command, *status).run() : refused(status.error());

@@ -31,7 +31,7 @@ std::string still_there(const Json& reply, const std::vector<Departure>& leaving
         const Json* vm = vm_of(reply, one.vm);
         if (one.to.empty() || vm == nullptr) continue;
         const std::string state = text_of(*vm, "state");
-        const bool is_settled = state == "running" || state == "stopped" || state == "failed";
+        const bool is_settled = state == "running" || state == "stopped";
         if (text_of(*vm, "owner") == one.from || !is_settled)
             return vm_blocker(*vm, {Awaited::State::runs, one.to}).value_or("");
     }

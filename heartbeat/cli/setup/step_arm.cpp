@@ -3,6 +3,7 @@
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/service/program_output.hpp"
+#include "heartbeat/wire/fence_line.hpp"
 
 #include <algorithm>
 #include <set>
@@ -34,6 +35,10 @@ Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
                            ": without one, failover needs its hardware watchdog");
     }
     if (!host.watchdog) gaps.emplace_back("a watchdog on this node");
+    if (host.watchdog && host.watchdog->path.ends_with("Software Watchdog"))
+        gaps.emplace_back(
+            "a hardware watchdog in node.toml: with softdog, a node whose BMC does not answer "
+            "needs `inquest confirm-off`");
     return gaps;
 }
 
@@ -47,8 +52,8 @@ Gaps health_gaps(const Session& session) {
                            " on every path: see `inquest paths`");
     }
     for (const Json& probe : list_of(status, "fence")) {
-        if (!flag_of(probe, "ready"))
-            gaps.push_back("an answer of " + text_of(probe, "device") + " to " +
+        if (!flag_of(probe, "ready") || text_of(probe, "why") == wire::status_off)
+            gaps.push_back("the answer \"on\" of " + text_of(probe, "device") + " to " +
                            text_of(probe, "from") + ": see `inquest fence status`");
     }
     const Json vms = session.report(wire::Verb::vms);
@@ -109,6 +114,8 @@ bool offer_arming(const Session& session) {
         tell("The cluster only observes. Arm it later with `inquest setup` or `inquest arm`.");
         return false;
     }
+    if (session.is_scripted() && !passing.empty())
+        stop("the cluster is not armed: it lacks " + passing.front(), "");
     must(session.run({"arm"}));
     return true;
 }

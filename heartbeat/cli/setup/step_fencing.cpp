@@ -47,8 +47,10 @@ bool ask_password(const Session& session, const FenceDevice& device, const std::
     return true;
 }
 
+enum class Reported : std::uint8_t { on, off, nothing };
+
 /// The node runs, so a BMC that reports "off" belongs to another machine.
-bool reports_on(const Session& session, const FenceDevice& device, const AgreedMember& node) {
+Reported power_state(const Session& session, const FenceDevice& device, const AgreedMember& node) {
     tell("Asking " + device.name + " for the power state of " + node.name + "...");
     const wire::AgentReport answer = must(must(FenceLine::connect(session.command.run))
                                               .rehearse(wire::call_of(device, node.id, node.name)));
@@ -60,7 +62,8 @@ bool reports_on(const Session& session, const FenceDevice& device, const AgreedM
     else
         tell(is_off ? "FAILED: it reports off. Is it the BMC of another machine?"
                     : "OK: it reports on. Nothing was switched.");
-    return answer.answer == wire::AgentOutcome::ready && !is_off;
+    if (is_off) return Reported::off;
+    return answer.answer == wire::AgentOutcome::ready ? Reported::on : Reported::nothing;
 }
 
 /// Empty, which lets every node ask, where the cluster has no witness or only one other node.
@@ -84,28 +87,52 @@ std::string usual_user(const ClusterState& state) {
 
 /// Older BMCs know only cipher suite 3, newer ones only 17. Without one ipmitool negotiates, which
 /// takes some BMCs ten seconds.
-bool finds_cipher(const Session& session, FenceDevice& device, const AgreedMember& self) {
+Reported find_cipher(const Session& session, FenceDevice& device, const AgreedMember& self) {
     for (const std::string suite : {"3", "17"}) {
         FenceDevice tried = device;
         tried.options.insert(tried.options.begin(), {"cipher", suite});
         if (suite != "3") tell("Trying cipher suite " + suite + ".");
-        if (!reports_on(session, tried, self)) continue;
+        const Reported power = power_state(session, tried, self);
+        if (power == Reported::nothing) continue;
         device = tried;
-        return true;
+        return power;
     }
-    return false;
+    return Reported::nothing;
+}
+
+std::string taken_address(const ClusterState& state, const std::string& address) {
+    const auto [host, port] = host_and_port(address);
+    for (const FenceDevice& device : state.devices) {
+        std::map<std::string, std::string> options{{"ipport", "623"}};
+        for (const FenceOption& option : device.options) options[option.name] = option.value;
+        if (options["ip"] == host && options["ipport"] == (port.empty() ? "623" : port))
+            return "that is the address of " + device.name;
+    }
+    return "";
+}
+
+/// `is_other`: this host names another address for its BMC.
+bool is_accepted(const Session& session, Reported power, bool is_other) {
+    if (power == Reported::off) return false;
+    if (power == Reported::on && !is_other) return true;
+    tell(is_other ? "This host reports another address for its BMC. A wrong BMC would power off "
+                    "the wrong machine."
+                  : "Check the address, the login, and that IPMI over LAN is enabled. A BMC that "
+                    "shares a port with its host often answers only other hosts.");
+    return session.confirms({"bmc.keep_untested", "Keep this address?", "no"});
 }
 
 std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterState& state,
                                        const AgreedMember& self) {
     FenceDevice device{
         .name = bmc_name(self), .agent = ipmi_agent, .run_by = all_but_witnesses(state)};
-    std::string address =
-        session.is_scripted() && !session.has_answer("bmc.password") ? "" : find_bmc();
+    const std::string found = find_bmc();
+    std::string address = session.is_scripted() && !session.has_answer("bmc.password") ? "" : found;
     std::string user = usual_user(state);
     for (;;) {
         address = session.ask(
-            {"bmc.address", "Address of this node's BMC", address.empty() ? "none" : address});
+            {"bmc.address", "Address of this node's BMC", address.empty() ? "none" : address,
+             [&](const std::string& typed) { return taken_address(state, typed); }});
         if (address == "none") return std::nullopt;
         if (!has_agent(ipmi_agent))
             stop("fence_ipmilan is not installed", "run `apt install fence-agents ipmitool`");
@@ -126,14 +153,25 @@ std::optional<FenceDevice> ask_own_bmc(const Session& session, const ClusterStat
                         [&](const FenceDevice& other) { return other.secrets == device.secrets; });
         if (!is_in_use || !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, "bmc.password", "");
-        if (finds_cipher(session, device, self)) return device;
-        tell(
-            "Check the address, the login, and that IPMI over LAN is enabled. A BMC that shares a "
-            "port with its host often answers only other hosts.");
-        if (session.confirms({"bmc.keep_untested", "Keep it, for the other nodes to test?", "no"}))
+        if (is_accepted(session, find_cipher(session, device, self),
+                        !found.empty() && found != host))
             return device;
         if (session.is_scripted())
             stop("the BMC fails its test", "correct bmc.address, bmc.user or bmc.password");
+    }
+}
+
+/// Other devices may rely on the stored password, so only one that works replaces it.
+void try_other_passwords(const Session& session, const FenceDevice& device,
+                         const AgreedMember& node) {
+    FenceDevice trial = device;
+    trial.secrets = "setup-trial";
+    while (ask_password(session, trial, password_key(device), "keep")) {
+        if (power_state(session, trial, node) != Reported::nothing)
+            return std::filesystem::rename(secrets_file(session, trial),
+                                           secrets_file(session, device));
+        std::filesystem::remove(secrets_file(session, trial));
+        if (session.is_scripted()) return;
     }
 }
 
@@ -145,11 +183,28 @@ void test_other_bmcs(const Session& session, const ClusterState& state, MemberId
         if (member.id == self || device == nullptr || device->agent != ipmi_agent ||
             !may_ask(*device, self))
             continue;
-        while (!reports_on(session, *device, member) && !device->secrets.empty()) {
-            if (!ask_password(session, *device, password_key(*device), "keep") ||
-                session.is_scripted())
-                break;
-        }
+        if (power_state(session, *device, member) == Reported::nothing && !device->secrets.empty())
+            try_other_passwords(session, *device, member);
+    }
+}
+
+/// Beside a witness the wizard lists the nodes that run its devices; a new node adds itself.
+bool is_left_out(const FenceDevice& device, const config::HostConfig& host) {
+    const auto& members = host.cluster.members;
+    const MemberConfig& self = host.member(host.self);
+    return device.name.starts_with("bmc-") && !may_ask(device, self.id) &&
+           self.role != Role::witness && self.fence.levels.empty() &&
+           std::any_of(members.begin(), members.end(),
+                       [](const MemberConfig& one) { return one.role == Role::witness; });
+}
+
+void run_devices_here(const Session& session) {
+    const config::HostConfig host = session.host();
+    for (FenceDevice device : session.state().devices) {
+        if (!is_left_out(device, host)) continue;
+        device.run_by.insert(
+            std::upper_bound(device.run_by.begin(), device.run_by.end(), host.self), host.self);
+        session.change(FenceDeviceSet{device});
     }
 }
 
@@ -172,13 +227,15 @@ void ask_fence_passwords(const Session& session) {
     const config::HostConfig host = session.host();
     for (const FenceDevice& device : host.cluster.devices) {
         const bool is_needed = device.agent == ipmi_agent && has_agent(ipmi_agent) &&
-                               !device.secrets.empty() && may_ask(device, host.self);
+                               !device.secrets.empty() &&
+                               (may_ask(device, host.self) || is_left_out(device, host));
         if (is_needed && !std::filesystem::exists(secrets_file(session, device)))
             ask_password(session, device, password_key(device), "later");
     }
 }
 
 void set_up_fencing(const Session& session) {
+    run_devices_here(session);
     const ClusterState state = session.state();
     const AgreedMember& self = *state.member(session.host().self);
     if (self.role == Role::witness) return excuse_witness(session);
@@ -193,15 +250,18 @@ void set_up_fencing(const Session& session) {
 
 void set_fence_levels(const Session& session) {
     const ClusterState state = session.state();
-    const AgreedMember& self = *state.member(session.host().self);
-    const std::string device = bmc_name(self);
-    if (state.members.size() < 2 || !self.fence.levels.empty() || state.device(device) == nullptr)
-        return;
-    FencePlan plan = self.fence;
-    plan.levels = {{FencePart{.device = device}}, {FencePart{.kind = FencePart::Kind::itself}}};
-    session.change(FencePlanSet{self.id, plan});
-    tell("The other nodes fence " + self.name + " through " + device +
-         ", or else by its watchdog.");
+    if (state.members.size() < 2) return;
+    for (const AgreedMember& member : state.members) {
+        const std::string device = bmc_name(member);
+        if (!member.fence.levels.empty() || state.device(device) == nullptr) continue;
+        // The first node's wizard may have ended before it had another node.
+        if (member.id != session.host().self && state.armed == Armed::yes) continue;
+        FencePlan plan = member.fence;
+        plan.levels = {{FencePart{.device = device}}, {FencePart{.kind = FencePart::Kind::itself}}};
+        session.change(FencePlanSet{member.id, plan});
+        tell("The other nodes fence " + member.name + " through " + device +
+             ", or else by its watchdog.");
+    }
 }
 
 }  // namespace inquest::cli::setup

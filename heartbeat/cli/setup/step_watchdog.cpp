@@ -108,7 +108,7 @@ void choose_watchdog(const Session& session) {
         stop(to_string(read.error().front()), "");
     // inquestd stops first: a wizard that is interrupted leaves none running with the old file.
     Waiting waiting(session.command.life.timeout);
-    must(stop_daemon(folders(session.command), waiting));
+    must(stop_daemon(folders(session.command), waiting, AtBoot::starts));
     write(session.command.etc / "node.toml", text, files::Readers::everybody);
     must(start_daemon(folders(session.command), waiting));
     while (text_of(session.report(wire::Verb::status), "coordinator").empty()) {

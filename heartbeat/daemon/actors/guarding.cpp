@@ -66,6 +66,8 @@ void Guarding::heard(const wire::GuardReport& report) {
 
 void Guarding::take(const wire::Presence& presence) {
     const std::string before = presence_ ? presence_->trouble : "";
+    // Each start of the guard reports a hypervisor and a hook that have not answered yet.
+    const bool is_starting = !presence_ || presence.trouble == wire::hook_unproven;
     if (presence.trouble != before)
         journal_.say(
             presence.trouble.empty() || presence.trouble == wire::hook_unproven ? Level::notice
