@@ -70,8 +70,7 @@ void Guarding::take(const wire::Presence& presence) {
     const bool is_starting = !presence_ || presence.trouble == wire::hook_unproven;
     if (presence.trouble != before)
         journal_.say(
-            presence.trouble.empty() || presence.trouble == wire::hook_unproven ? Level::notice
-                                                                                : Level::error,
+            presence.trouble.empty() || is_starting ? Level::notice : Level::error,
             "guard: " + (presence.trouble.empty() ? "the hypervisor is ready" : presence.trouble));
     const bool is_first = !presence_;
     const std::string doubt = hooks_.said(presence);
