@@ -69,7 +69,10 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
       hook_(
           io, settings.run / "guard-hook.sock",
           [this](const HookQuestion& question) {
-              const std::string why = reconciler_.answer(question, read_clocks());
+              const std::string why =
+                  hypervisor_->answer(question, [this](const HookQuestion& asked) {
+                      return reconciler_.answer(asked, read_clocks());
+                  });
               if (!why.empty())
                   log_(fmt::format("vm={} hook=refused why=\"{}\"", uuid_text(question.uuid), why));
               return why;
@@ -102,6 +105,7 @@ void Guard::hear(const wire::GuardOrder& order) {
     if (const auto* duty = std::get_if<wire::Duty>(&order)) {
         if (!notebook_.mark_idle(false))
             return log_("duty=ignored why=\"guard.idle cannot be removed\"");
+        hypervisor_->follow(*duty);
         reconciler_.hear(*duty, read_clocks());
     } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&order)) {
         reconciler_.hear(*piece, read_clocks());

@@ -4,11 +4,11 @@
 
 #include "vmguard/duty_line.hpp"
 #include "vmguard/hook_socket.hpp"
+#include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/notebook.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/reconciler.hpp"
 #include "vmguard/run.hpp"
-#include "vmguard/storage_lanes.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>

@@ -5,6 +5,9 @@
 #include "vmguard/guard.hpp"
 #include "vmguard/libvirt/hypervisor.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
+#include "vmguard/proxmox/format.hpp"
+#include "vmguard/proxmox/hypervisor.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
@@ -47,10 +50,12 @@ int run(const Settings& settings) {
     stop.async_wait([&](boost::system::error_code error, int) {
         if (!error) io.stop();
     });
-    run_libvirt_events();
+    const bool is_proxmox = proxmox::is_installed();
+    if (!is_proxmox) run_libvirt_events();
     Guard guard(
-        io, settings, libvirt_xml(),
-        [&](const Hypervisor::Hearers& hearers) {
+        io, settings, is_proxmox ? proxmox::summary_format() : libvirt_xml(),
+        [&](const Hypervisor::Hearers& hearers) -> std::unique_ptr<Hypervisor> {
+            if (is_proxmox) return proxmox::make_hypervisor(io, hearers, say);
             const LibvirtHypervisor::Settings libvirt{settings.libvirt, settings.move,
                                                       settings.state};
             return std::make_unique<LibvirtHypervisor>(io, libvirt, hearers);

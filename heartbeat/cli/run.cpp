@@ -9,6 +9,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
 #include "heartbeat/cli/commands/past.hpp"
+#include "heartbeat/cli/commands/proxmox_host.hpp"
 #include "heartbeat/cli/commands/rdma_selftest.hpp"
 #include "heartbeat/cli/commands/watchdog_checks.hpp"
 #include "heartbeat/cli/commands/watching.hpp"
@@ -143,6 +144,7 @@ wire::Exit run_doctor(const Command& command) {
                    {"refused", Json::object()},
                    {"bus", Json::object()}};
     for (const Json& check : host_checks(host_signs())) report["checks"].push_back(check);
+    for (const Json& check : proxmox_checks()) report["checks"].push_back(check);
     const Or<Json> reply = ask(command, {.verb = wire::Verb::doctor});
     if (reply) {
         for (const Json& check : list_of(*reply, "checks")) report["checks"].push_back(check);
@@ -161,7 +163,9 @@ wire::Exit run_doctor(const Command& command) {
 
 }  // namespace
 
-wire::Exit run(const Command& command) {
+wire::Exit run(const Command& typed) {
+    Command command = typed;
+    command.vm.name = proxmox_id(typed.vm.name);
     switch (command.verb) {
         case Verb::status: return run_status(command);
         case Verb::paths: return run_simple(command, {.verb = wire::Verb::paths}, paths_text);

@@ -7,6 +7,6 @@
 namespace inquest::cli {
 
 /// Prints to standard output, and failures to standard error.
-wire::Exit run(const Command& command);
+wire::Exit run(const Command& typed);
 
 }  // namespace inquest::cli

@@ -58,6 +58,12 @@ struct WatchdogConfig {
 /// the device can be set to what is wanted; nothing: none can be.
 std::optional<Duration> reset_within(const WatchdogConfig& watchdog, const Timing& timing);
 
+/// The ways to start a VM of Proxmox VE while corosync has no quorum (docs/guides/proxmox.md).
+struct ProxmoxConfig {
+    bool lower_expected_votes = false;
+    bool start_without_quorum = false;
+};
+
 struct HostConfig {
     ClusterConfig cluster;
     MemberId self;
@@ -70,6 +76,7 @@ struct HostConfig {
     std::string notify;  ///< the program that is told of alerts; empty: none
     std::optional<HttpEndpoint> http = HttpEndpoint{};  ///< of the status page; nothing: it is off
     Complaints warnings;                                ///< nothing in here is an error
+    ProxmoxConfig proxmox{};
 
     /// Of a disk path here; empty where node.toml says nothing.
     std::string device(PathId path) const;

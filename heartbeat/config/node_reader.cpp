@@ -40,7 +40,8 @@ class NodeReader {
           complaints_(complaints) {}
 
     void read() {
-        root_.complain_of_unknown({"node", "http", "interface", "device", "watchdog", "alerts"});
+        root_.complain_of_unknown(
+            {"node", "http", "interface", "device", "watchdog", "alerts", "proxmox"});
         config_.interfaces.resize(config_.cluster.paths.size());
         config_.devices.resize(config_.cluster.paths.size());
         read_self();
@@ -54,6 +55,12 @@ class NodeReader {
         warn_of_disks_without_device();
         if (const Value* table = root_.table("watchdog")) {
             read_watchdog({node_file, "watchdog", *table, complaints_});
+        }
+        if (const Value* table = root_.table("proxmox")) {
+            const Section section(node_file, "proxmox", *table, complaints_);
+            section.complain_of_unknown({"lower_expected_votes", "start_without_quorum"});
+            config_.proxmox = {section.flag("lower_expected_votes").value_or(false),
+                               section.flag("start_without_quorum").value_or(false)};
         }
         if (const Value* table = root_.table("alerts")) {
             read_alerts({node_file, "alerts", *table, complaints_});

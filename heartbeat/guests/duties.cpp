@@ -103,6 +103,14 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDi
              .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
              .disks = vm.settings.disks,
              .shutdown_timeout = vm.settings.shutdown_timeout});
+        if (const AgreedMember* to = leaves ? state.member(vm.at) : nullptr)
+            duty.vms.back().to_node = to->name;
+    }
+    for (const AgreedMember& member : state.members) {
+        const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;
+        if (receipt == Receipt::power_off || receipt == Receipt::operators_word ||
+            receipt == Receipt::self_fence_elapsed)
+            duty.off.push_back(member.name);
     }
     return duty;
 }

@@ -30,6 +30,7 @@ bool is_lacking(What what) {
         case What::host_device:
         case What::own_path:
         case What::no_firmware_state:
+        case What::unfit:
         case What::no_machine:
         case What::no_processor: return true;
         case What::starts_itself:
@@ -97,6 +98,11 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
             return cannot(about, fmt::format("choose a CPU model that all nodes have ({}), or name "
                                              "the nodes that have it: `--nodes`",
                                              back_end.remedies.choose_processor));
+        case What::unfit: {
+            const std::size_t end = std::min(about.find("; "), about.size());
+            return {vms + ": " + about.substr(0, end),
+                    about.substr(std::min(end + 2, about.size()))};
+        }
         case What::other_disk:
             return cannot(fmt::format("{} is another disk on this node than the agreed one", about),
                           "name the disk by /dev/disk/by-id; if it was replaced, run `inquest vm "

@@ -67,6 +67,10 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                     fmt::format("{} caches the writes to {}, and may write them after a failover",
                                 node, about),
                     fmt::format("{}, or restart the VM", remedies_for(vm).bypass_cache)};
+        case Remark::misplaced:
+            return {"misplaced", node,
+                    fmt::format("it runs on {}, and its file is in the folder of {}", node, about),
+                    fmt::format("move {}.conf to /etc/pve/nodes/{}/qemu-server", vm.name, node)};
         case Remark::no_hook:
             return {"no-hook", node, fmt::format("{} would not refuse a second start of it", node),
                     about};

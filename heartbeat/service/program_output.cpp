@@ -19,8 +19,9 @@ using std::chrono::steady_clock;
 /// 256 neighbours of lldpd with all that they say of themselves are shorter.
 constexpr std::size_t answer_bytes_max = 1024 * 1024;
 
-/// 0: there is no such program here.
-pid_t begin(std::vector<const char*> words, int output, Errors errors) {
+}  // namespace
+
+pid_t begin_program(std::vector<const char*> words, int output, Errors errors) {
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
@@ -35,14 +36,12 @@ pid_t begin(std::vector<const char*> words, int output, Errors errors) {
     return error == 0 ? child : 0;
 }
 
-}  // namespace
-
 ProgramOutput output_of(std::vector<const char*> words, Duration patience, Errors errors) {
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {};
     const Descriptor reads(ends[0]);
     Descriptor writes(ends[1]);
-    const pid_t child = begin(std::move(words), writes.get(), errors);
+    const pid_t child = begin_program(std::move(words), writes.get(), errors);
     writes.close();
     if (child == 0) return {};
     ProgramOutput answer;

@@ -4,6 +4,7 @@
 #include "heartbeat/base/time.hpp"
 
 #include <string>
+#include <sys/types.h>
 #include <vector>
 
 namespace inquest::service {
@@ -21,5 +22,8 @@ ProgramOutput output_of(std::vector<const char*> words, Duration patience,
 
 /// Runs a program on this process's terminal, for as long as it takes. Has it ended with 0?
 bool succeeds(const std::vector<std::string>& words);
+
+/// Starts a program that writes to the descriptor `output`. 0: there is no such program here.
+pid_t begin_program(std::vector<const char*> words, int output, Errors errors);
 
 }  // namespace inquest::service

@@ -46,6 +46,7 @@ struct VmRemark {
         cached,         ///< the host caches the writes of a disk
         firmware,       ///< its NVRAM or TPM state cannot be copied to shared storage
         no_hook,        ///< the hypervisor has the VM, and would start it without asking
+        misplaced,      ///< it runs here, and the hypervisor's own record names another node
     };
     VmUuid vm{};
     What what = What::second_writer;
@@ -53,7 +54,7 @@ struct VmRemark {
 
     friend bool operator==(const VmRemark&, const VmRemark&) = default;
 };
-inline constexpr std::size_t vm_remark_kinds = 8;
+inline constexpr std::size_t vm_remark_kinds = 9;
 
 struct DiskNews {
     std::vector<DiskQuestion> questions;

@@ -84,6 +84,7 @@ void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
     if (pack.level() < 1) return;
     pack.word(vm.drift, vm_drifts);
     disks(pack, vm.disks);
+    pack.text(vm.to_node, name_bytes_max);
     pack.length(vm.shutdown_timeout);
     pack.must(vm.shutdown_timeout >= Duration::zero() &&
               vm.shutdown_timeout <= shutdown_timeout_max);
@@ -103,6 +104,7 @@ void fields(Pack& pack, typename Pack::template Of<Duty>& duty) {
     pack.word(duty.follows, truth_values);
     news(pack, duty.heard);
     pack.word(duty.vote_needed, truth_values);
+    pack.list(duty.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
 }
 
 template <typename Pack>

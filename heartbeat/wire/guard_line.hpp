@@ -100,6 +100,7 @@ struct VmDuty {
     VmDrift::What drift = VmDrift::What::none;  ///< as agreed, if it has drifted on this node
     std::vector<AgreedDisk> disks{};            ///< as agreed
     Duration shutdown_timeout{};                ///< zero: the guard's default
+    std::string to_node{};                      ///< with `leave`: the name of that node
 
     friend bool operator==(const VmDuty&, const VmDuty&) = default;
 };
@@ -131,6 +132,7 @@ struct Duty {
     DiskNews heard{};                  ///< questions and answers of the other nodes' guards
     /// Another node shuts its guests down, and needs this node's vote for its lease meanwhile.
     bool vote_needed = false;
+    std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
 
     friend bool operator==(const Duty&, const Duty&) = default;
 };
@@ -280,6 +282,7 @@ struct VmFault {
         host_device,         ///< one is there, and may be another kind of device
         own_path,            ///< a folder or a log of it is this node's alone
         no_firmware_state,   ///< its NVRAM or TPM state does not reach this node
+        unfit,               ///< `about` has the finding, `; ` and the remedy
     };
     What what = What::no_network;
     std::string about;  ///< cut to guest_fault_bytes_max
@@ -287,7 +290,7 @@ struct VmFault {
 
     friend auto operator<=>(const VmFault&, const VmFault&) = default;
 };
-inline constexpr std::size_t vm_faults = 20;
+inline constexpr std::size_t vm_faults = 21;
 inline constexpr std::size_t vm_faults_of_level_0 = 14;
 inline constexpr std::size_t storages_told_max = 512;
 inline constexpr std::size_t storage_name_bytes_max = 127;

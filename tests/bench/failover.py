@@ -44,6 +44,7 @@ class Case:
     off_seconds: float
     target: float
     status_seconds: float = 0.0
+    proxmox: bool = False
 
 
 CASES = {
@@ -52,6 +53,10 @@ CASES = {
     "witness": Case("a BMC that answers in 0.3 s, default", "default", 0.3, 3.0, 0.3),
     "fast-bmc": Case("a device that takes 3 s, fast", "fast", 3.0, 5.0),
     "default-bmc": Case("a device that takes 3 s, default", "default", 3.0, 8.0),
+    # corosync takes 8 s to drop a dead node, and qm one to begin.
+    "proxmox": Case(
+        "the stand-in for Proxmox VE (whose own HA took 129 s)", "default", 0.3, 12.0, 0.3, True
+    ),
 }
 
 NAMES = (*CASES, WATCHDOG)
@@ -102,6 +107,7 @@ def measure(
             profile=case.profile,
             off_seconds=case.off_seconds,
             status_seconds=case.status_seconds,
+            proxmox=case.proxmox,
             binaries=binaries,
         )
     )

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable
 
 import hypervisor
+import proxmox
 from check import eventually, expect
 from laboratory import Lab, Output
 from ticker import Tick, last_tick, twins
@@ -59,9 +60,13 @@ def expect_no_twins(lab: Lab) -> None:
 def start_guarded(lab: Lab, node: str, guest: str, *terms: str) -> None:
     """As an administrator does who has had it for long: it runs, and then it is guarded, on these
     terms."""
-    for words in (("define", f"/etc/libvirt/{guest}.xml"), ("start", guest)):
-        done = virsh(lab, node, *words)
-        expect(done.code == 0, f"{node}: virsh {' '.join(words)}: {done.err}")
+    if lab.record().plan.proxmox:
+        proxmox.place(lab.name, guest, node)
+        lab.must(node, "qm", "start", proxmox.vm_id(guest))
+    else:
+        for words in (("define", f"/etc/libvirt/{guest}.xml"), ("start", guest)):
+            done = virsh(lab, node, *words)
+            expect(done.code == 0, f"{node}: virsh {' '.join(words)}: {done.err}")
     before = await_boot(lab, guest, 1)
     lab.must(node, "inquest", "vm", "guard", guest, *terms)
     expect(ticks(lab, guest), f"{guest} goes on")

@@ -15,6 +15,7 @@ import time
 from pathlib import Path as FilePath
 
 import power
+import proxmox
 import ticker
 from plan import number
 from record import Record
@@ -118,8 +119,14 @@ def boot_script(record: Record, node: str) -> str:
     return "\n".join(lines)
 
 
+def daemon(record: Record) -> str:
+    return "pmxcfs" if record.plan.proxmox else "libvirtd"
+
+
 def start(record: Record, node: str) -> None:
     """Returns when it answers; if it ends instead, its own last words are reported."""
+    if record.plan.proxmox:
+        return proxmox.start(record, node)
     inner_id = power.launch(record, node, "libvirtd", "/var/log/libvirtd.out")
     deadline = time.monotonic() + START_LIMIT
     while virsh(record, node, "version").returncode != 0:

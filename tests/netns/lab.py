@@ -70,6 +70,7 @@ def parser() -> argparse.ArgumentParser:
     )
     up.add_argument("--disk", action="store_true", help="and a path over a disk that all share")
     up.add_argument("--bare", action="store_true", help="nodes without daemons")
+    up.add_argument("--proxmox", action="store_true", help="a stand-in for Proxmox VE, not libvirt")
     up.add_argument(
         "--vms",
         type=int,
@@ -145,6 +146,7 @@ def do_up(lab: Lab, args: argparse.Namespace) -> None:
         ipv6=args.ipv6,
         disk=args.disk,
         vms=args.vms,
+        proxmox=args.proxmox,
         timing=parse_timing(args.timing),
         binaries=args.bin,
         bare=args.bare,

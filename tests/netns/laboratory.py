@@ -23,6 +23,7 @@ import guarding
 import hypervisor
 import monitoring
 import power
+import proxmox
 import ticker
 import wires
 from plan import DISK_INSIDE, Plan
@@ -94,6 +95,8 @@ class Lab:
         if plan.disk:
             power.make_disk(self.name)
         ticker.make_disks(self.name, plan.guest_names())
+        if plan.proxmox:
+            proxmox.found(record)
         if plan.guarded:
             guarding.open_room(record)
         record.switchboard = power.anchor_namespace(record)
@@ -177,6 +180,7 @@ class Lab:
         def boot(node: str) -> None:
             more = [hypervisor.boot_script(record, node)] if plan.vms else []
             more += [guarding.boot_script(record)] if plan.guarded else []
+            more += [proxmox.boot_script(record, node)] if plan.proxmox else []
             record.nodes[node].init = power.boot(record, node, "\n".join(more))
             record.nodes[node].paused = False
 

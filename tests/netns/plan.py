@@ -60,6 +60,7 @@ class Plan:
     ipv6: bool = False
     disk: bool = False
     vms: int = 0  # guests; with any, each node has a hypervisor
+    proxmox: bool = False  # that hypervisor is the stand-in for Proxmox VE
     off_seconds: float = 0.0  # how long the power strip needs to switch a node off
     status_seconds: float = 0.0  # how long it needs to tell whether a node has power
     timing: dict[str, str] = field(default_factory=dict)
@@ -78,6 +79,8 @@ class Plan:
             raise UsageError(f"{self.paths} paths: a lab has 1 to {PATHS_MAX}")
         if not 0 <= self.vms <= GUESTS_MAX:
             raise UsageError(f"{self.vms} guests: a lab has up to {GUESTS_MAX}")
+        if self.proxmox and (not self.guarded or self.ipv6):
+            raise UsageError("--proxmox needs --vms, and neither --bare nor --ipv6")
         if self.profile not in PROFILES:
             raise UsageError(f"profile {self.profile}: there are {' and '.join(PROFILES)}")
         if self.members not in MEMBERS:

@@ -18,6 +18,7 @@ from plan import DISK_INSIDE
 # Pages and sections that need systemd, apt or hardware, and the test that runs them. Its source
 # holds each command, or imports `manual` and names the place in double quotes.
 ELSEWHERE = {
+    "docs/guides/proxmox.md": "tests/netns/test_proxmox.py",
     "README.md": "tests/nodes/test_packages.py",
     "docs/getting-started.md": "tests/nodes/test_packages.py",
     "docs/guides/install.md#build": "tests/tiers.sh",

@@ -28,7 +28,7 @@ PASSWORD = "let-me-in"
 
 def at_terminal(lab: Lab, node: str, answers: dict[str, str | list[str]]) -> str:
     line = Line()
-    typed = "trap : INT; inquest setup --timeout 20s; code=$?; stty -a; echo END=$code"
+    typed = "trap : INT; inquest setup; code=$?; stty -a; echo END=$code"
     argv, env = lab.command(node, ["script", "-qE", "always", "-c", typed, "/dev/null"])
     with line.ours, line.theirs:
         ends = line.theirs.fileno()

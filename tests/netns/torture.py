@@ -27,7 +27,7 @@ from laboratory import Lab
 from plan import Plan
 from shell import LabError
 from ticker import Tick, last_tick, last_ticks, lost_writes
-from torture_chores import Chores
+from torture_chores import Chores, ProxmoxChores
 
 NAME = "torture"
 RECOVERED_BOUND = 180.0
@@ -60,6 +60,10 @@ def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str, floa
     return lambda lab, node, _: hypervisor.send(lab.record(), node, program, sign)
 
 
+def hypervisor_gets(sign: int) -> Callable[[Lab, str, float], None]:
+    return lambda lab, node, _: killed(hypervisor.daemon(lab.record()), sign)(lab, node, _)
+
+
 # Guests are killed again and again here: none is given up for that.
 OFTEN_RESTARTED = ("--max-restarts", "15/1m")
 
@@ -72,8 +76,8 @@ FAULTS = (
     Fault("sees a switch die", switch),
     Fault("loses its inquestd", killed("inquestd")),
     Fault("loses its inquest-guardd", killed("inquest-guardd")),
-    Fault("loses its libvirtd", killed("libvirtd")),
-    Fault("has a libvirtd that hangs", killed("libvirtd", signal.SIGSTOP)),
+    Fault("loses its libvirtd or pmxcfs", hypervisor_gets(signal.SIGKILL)),
+    Fault("has a libvirtd or pmxcfs that hangs", hypervisor_gets(signal.SIGSTOP)),
     Fault("loses a guest", killed(hypervisor.QEMU)),
 )
 
@@ -102,8 +106,8 @@ def mend(lab: Lab) -> None:
 
 def start_all(lab: Lab, node: str) -> None:
     record = lab.record()
-    hypervisor.send(record, node, "libvirtd", signal.SIGCONT)
-    if not power.program_ids(record, node, "libvirtd"):
+    hypervisor.send(record, node, hypervisor.daemon(record), signal.SIGCONT)
+    if not power.program_ids(record, node, hypervisor.daemon(record)):
         hypervisor.start(record, node)
     guarding.start_services(record, node)
 
@@ -177,7 +181,7 @@ def torture(lab: Lab, minutes: float, chance: random.Random) -> int:
         start_guarded(lab, nodes[place % len(nodes)], guest, *OFTEN_RESTARTED)
     ends = time.monotonic() + 60 * minutes
     rounds = 0
-    chores = Chores(lab, chance)
+    chores = (ProxmoxChores if lab.record().plan.proxmox else Chores)(lab, chance)
     written: dict[str, list[Tick]] = {guest: [] for guest in guests}
     while time.monotonic() < ends:
         rounds += 1
@@ -208,12 +212,14 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=int(time.time()), help="the same faults again")
     parser.add_argument("--bin", default="", metavar="DIR", help="binaries (default build/bin)")
     parser.add_argument("--keep", action="store_true", help="leave a lab that has failed")
+    parser.add_argument("--proxmox", action="store_true", help="on the stand-in for Proxmox VE")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     lab = Lab(NAME)
     keep = False
     try:
-        lab.up(Plan(nodes=args.nodes, vms=args.vms, members="ledger", binaries=args.bin))
+        shape = {"nodes": args.nodes, "vms": args.vms, "proxmox": args.proxmox}
+        lab.up(Plan(**shape, members="ledger", binaries=args.bin))
         print(f"seed {args.seed}: {args.nodes} nodes, {args.vms} guests, {args.minutes:g} minutes")
         rounds = torture(lab, args.minutes, random.Random(args.seed))
         boots = {g: last_tick(lab.name, g).boot for g in lab.record().plan.guest_names()}

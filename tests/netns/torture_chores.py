@@ -7,6 +7,8 @@ import time
 from collections.abc import Callable
 
 import chores
+import power
+import proxmox
 from check import eventually, expect
 from guests import virsh
 from hypervisor import SHARED_INSIDE
@@ -78,3 +80,44 @@ class Chores:
             return False
 
         eventually(is_settled, f"{guest} is agreed", seen=lambda: chores.shown(lab, node, guest))
+
+
+class ProxmoxChores(Chores):
+    """Edits, moves that the faults interrupt, and starts on the wrong node."""
+
+    def other_node(self, guest: str) -> str:
+        host = chores.host_of(self.lab, guest)
+        return self.chance.choice([n for n in self.lab.record().plan.node_names() if n != host])
+
+    def do_one(self, guest: str) -> str:
+        node, vm = chores.host_of(self.lab, guest), proxmox.vm_id(guest)
+        if self.chance.random() < 0.3:
+            self.memory_mib[guest] += 1
+            self.lab.must(node, "qm", "set", vm, "--memory", str(self.memory_mib[guest]))
+            return f"{guest} is edited"
+        target = self.other_node(guest)
+        command = f"inquest vm move {vm} {target} --timeout 5s"
+        power.launch(self.lab.record(), node, command, "/dev/null")
+        time.sleep(self.chance.uniform(0.5, 4))
+        return f"{guest} moves from {node} to {target}"
+
+    def start_copy(self, guest: str) -> str:
+        node = self.other_node(guest)
+        source = ("--migratedfrom", chores.host_of(self.lab, guest))
+        said = self.lab.run(node, "qm", "start", proxmox.vm_id(guest), *source)
+        expect(said.code != 0, f"{node} refuses {guest}: {said}")
+        return f"{guest} is started on {node}"
+
+    def finish(self, guest: str) -> None:
+        def shown() -> dict:
+            return chores.shown(self.lab, "n1", proxmox.vm_id(guest))
+
+        def is_settled() -> bool:
+            vm = shown()
+            if vm["state"] != "running" or vm["why"] or vm["findings"]:
+                return False
+            file = self.lab.run(vm["owner"], "cat", f"/etc/pve/qemu-server/{vm['name']}.conf")
+            is_filed = file.code == 0 and "lock:" not in file.out
+            return is_filed and bool(vm["memory_mib"] == self.memory_mib[guest])
+
+        eventually(is_settled, f"{guest} runs, unlocked, where its file is", seen=shown)

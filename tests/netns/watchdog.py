@@ -3,7 +3,8 @@ when it is starved, and a guard that says what guests run.
 
 The mux speaks the protocol of Proxmox VE's watchdog-mux: a stream socket; any byte feeds; a client
 that leaves without a last 'V', or is silent for its timeout, ends all feeding of the device; the
-device resets the machine one timeout of its own later.
+device resets the machine one timeout of its own later. In a lab of Proxmox VE the mux also feeds the
+device only in a second in which no client speaks, as the real one does.
 """
 
 from __future__ import annotations
@@ -59,8 +60,16 @@ class Mux(threading.Thread):
 
     def run(self) -> None:
         clients: dict[socket.socket, list] = {}  # its last feed, its last byte
+        needs_silence = self.lab.record().plan.proxmox
+        spoken = device_fed = time.monotonic()
         while not self._ends.is_set() and self.cut_at is None:
             ready, _, _ = select.select([self._door, *clients], [], [], TICK)
+            if ready:
+                spoken = time.monotonic()
+            if not needs_silence or time.monotonic() - spoken >= 1:
+                device_fed = time.monotonic()
+            elif time.monotonic() - device_fed > self.device_timeout:
+                self._cut_power()
             for one in ready:
                 if one is self._door:
                     clients[one.accept()[0]] = [time.monotonic(), b""]

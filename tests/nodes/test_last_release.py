@@ -14,6 +14,7 @@ from cluster import founded
 from installing import doctor, type_in
 from logbook import Logbook
 from shell import run
+from test_packages import remove
 
 PLACES = {"inquest": "usr/bin/inquest", "inquest-hook": "etc/libvirt/hooks/qemu.d/inquest"}
 INSTALL = (
@@ -33,7 +34,7 @@ def provide(medium: Path, options: argparse.Namespace) -> None:
         shutil.copytree(f"{source}/dashboards/web", medium / "last/usr/share/inquest/web")
 
 
-def test_a_rolling_upgrade(nodes):
+def test_a_rolling_upgrade_and_a_purge(nodes):
     with founded(nodes, INSTALL) as cluster:
         log = Logbook(cluster)
         expect(nodes[0].ask("status")["version"] == "0.1.0", "the last release runs")
@@ -41,9 +42,10 @@ def test_a_rolling_upgrade(nodes):
             node = cluster.named(command.node)
             true = "left" if command.text.startswith("inquest") else ""
             with log.chore(f"{command.text} on {node.name}", node, true=true):
-                print(type_in(node, command.text)[-900:])
+                type_in(node, command.text)
         for node in nodes:
             eventually(lambda: node.ask("status")["level"] > 0, "the level rises")
             expect(doctor(node, "hook")["state"] == "ok", "libvirt asks the new hook")
             programs = node.must("for id in $(pgrep inquest); do readlink /proc/$id/exe; done")
             expect("deleted" not in programs, f"no old program runs: {programs}")
+        remove(cluster)

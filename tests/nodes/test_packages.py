@@ -77,7 +77,7 @@ def refuse(node: Node, command: str, words: str) -> None:
     expect(not node.must("dpkg --audit"), "no package is half installed")
 
 
-def upgrade_and_remove(cluster: Cluster) -> None:
+def upgrade(cluster: Cluster) -> None:
     n3 = cluster.nodes[2]
     guard(n3, "vm2")
     log = Logbook(cluster)
@@ -91,6 +91,11 @@ def upgrade_and_remove(cluster: Cluster) -> None:
     follow(cluster, "docs/guides/install.md#ask-for-help")
     cluster.nodes[0].must("grep -q 'inquestd.*runs on n1' inquest-n1-*.txt")
 
+
+def remove(cluster: Cluster) -> None:
+    """The end of test_last_release.py, where files of the older installation could be left."""
+    n3 = cluster.nodes[2]
+    cluster.move("vm2", n3)
     print(follow(cluster, "docs/guides/install.md#remove"), flush=True)
     expect(not n3.run(TRACES)[1], f"nothing is left: {n3.run(TRACES)[1]}")
     expect(not n3.must("virsh list --all --name").strip(), "the guarded VMs are undefined")
@@ -98,7 +103,7 @@ def upgrade_and_remove(cluster: Cluster) -> None:
     expect(not n3.is_reset_within(45), "the watchdog is off")
 
 
-def test_from_the_installation_to_the_purge(nodes):
+def test_from_the_installation_to_an_upgrade(nodes):
     on_all(nodes, prepare)
     on_all(nodes, lambda node: node.must("cp /media/now/* ."))
     run_guest(nodes[2], "vm1")
@@ -106,7 +111,7 @@ def test_from_the_installation_to_the_purge(nodes):
         cluster = Cluster(nodes, [NodeBmc(node) for node in nodes])
         for bmc in cluster.bmcs:
             stack.enter_context(bmc)
-        for step in (set_up, lose_a_node, upgrade_and_remove):
+        for step in (set_up, lose_a_node, upgrade):
             step(cluster)
             expect_no_harm(cluster)
 

@@ -1,5 +1,7 @@
 #include "vmguard/domain/back_end.hpp"
 
+#include "vmguard/domain/summary.hpp"
+
 #include <array>
 
 namespace inquest::domain {
@@ -25,7 +27,21 @@ constexpr BackEnd libvirt{
         .bypass_cache = "attach the disk with `--cache none`",
     }};
 
-constexpr std::array back_ends{&libvirt};
+/// Its guard reports no finding that needs one of the other remedies.
+constexpr BackEnd proxmox_ve{
+    .name = "Proxmox VE",
+    .reads = [](std::string_view definition) { return definition.starts_with(summary_head); },
+    .disks_of = [](std::string_view definition) { return parse_summary(definition).disks; },
+    .remedies =
+        {
+            .edit = "`qm set`",
+            .disable_autostart = "`qm set --onboot 0`",
+            .move_disks = "`qm disk move`",
+            .drop_edit = "`qm set {0}`",
+            .bypass_cache = "set cache=none with `qm set`",
+        }};
+
+constexpr std::array back_ends{&libvirt, &proxmox_ve};
 
 }  // namespace
 

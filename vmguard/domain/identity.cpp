@@ -1,6 +1,7 @@
 #include "vmguard/domain/identity.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
+#include "vmguard/domain/summary.hpp"
 
 #include <algorithm>
 
@@ -21,7 +22,8 @@ Identity network_identity(const Source& source) {
     const bool has_two_parts = name.find('/') != std::string::npos;
     if (source.protocol == "rbd" && !has_two_parts) name = "rbd/" + name;
     if (source.protocol == "iscsi" && !has_two_parts) name += "/0";
-    if (source.protocol != "rbd" && source.protocol != "iscsi" && source.protocol != "gluster") {
+    if (source.protocol != "rbd" && source.protocol != "iscsi" && source.protocol != "gluster" &&
+        source.protocol != shared_volume) {
         if (source.hosts.empty() || is_this_node(source.hosts.front())) return {};
         name = source.hosts.front() + "/" + name;
     }

@@ -2,16 +2,19 @@
 // what would be a second one. Installed as /etc/libvirt/hooks/qemu.d/inquest.
 //
 //   inquest NAME OPERATION SUB-OPERATION EXTRA < XML        (libvirt.org/hooks.html)
+//   inquest ID PHASE                                         (a hook script of Proxmox VE)
 //
 // Where no guard answers, guarded domains are refused and all others begin. Who is guarded is then
 // known by the mark in the XML, and by what inquestd wrote down last. A domain that would write a
 // disk of another, guarded VM is refused by the lists alone.
 #include "vmguard/domain/claims.hpp"
+#include "vmguard/domain/summary.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/storage/identify.hpp"
 
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
 #include <string>
@@ -75,10 +78,27 @@ bool takes_a_guarded_disk(const char* name, const std::string& xml) {
     return found.has_value();
 }
 
+/// Proxmox VE calls it only for a VM that names it, and shows its standard output. A clone names it
+/// too, so the guard decides whether the VM is guarded.
+int before_proxmox_start(const std::string& id) {
+    if (!inquest::domain::is_vm_id(id)) return 1;
+    const std::string file = "\n" + list_in(("/etc/pve/qemu-server/" + id + ".conf").c_str());
+    const bool is_backup = file.find("\nlock: backup\n") < file.find("\n[");
+    const std::string operation = std::getenv("PVE_MIGRATED_FROM") != nullptr ? "migrate"
+                                  : is_backup                                 ? "backup"
+                                                                              : "prepare";
+    const std::string answer = asked(operation + " " + inquest::domain::uuid_of_id(id) + " listed");
+    if (answer == "yes") return 0;
+    ::dup2(STDOUT_FILENO, STDERR_FILENO);
+    return refuse(id.c_str(),
+                  answer.starts_with("no ") ? answer.substr(3) : "inquest-guardd does not answer");
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
     using namespace inquest::vmguard;
+    if (argc == 3 && argv[2] == std::string_view("pre-start")) return before_proxmox_start(argv[1]);
     if (argc < 3 || !is_asked(argv[2])) return 0;
     const std::string xml = all_of(STDIN_FILENO, std::string::npos);
     if (uuid_in(xml) == trial_uuid) {

@@ -1,5 +1,5 @@
 // What a hypervisor is to the guard: a list of what is there, and a few things that can be asked of
-// it. vmguard/libvirt is one; format.hpp is the pure half of a back end.
+// it. vmguard/libvirt and vmguard/proxmox; format.hpp is the pure half of a back end.
 //
 // No call here waits: each answer comes later, on the thread that owns the hearers. A hypervisor
 // that is silent or restarts is not a lost guest, so a Listing that fails says only that.
@@ -50,6 +50,7 @@ struct ListedVm {
         live{};  ///< its definition as it runs, read after `defined`; empty: it does not run
     bool interrupted = false;  ///< the hypervisor has left it paused after a call that failed
     bool shut_down = false;    ///< it is off because its own operating system switched it off
+    std::string filed_at{};    ///< the other node that the hypervisor's own record names for it
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -76,6 +77,7 @@ struct Listing {
     std::uint32_t memory_free_mib = 0;
     std::uint16_t vcpus = 0;
     HookState hook{};
+    std::string hold{};  ///< why it starts nothing now, though it knows its guests
 };
 
 enum class Deed : std::uint8_t {
@@ -123,7 +125,9 @@ struct Candidate {
     bool running = false;
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
-    std::string live{};  ///< its definition as it runs
+    std::string live{};                   ///< its definition as it runs
+    std::vector<std::string> problems{};  ///< that the definition does not show
+    std::vector<std::string> notes{};
 };
 
 /// A guarded VM of which is asked whether it could run here.
@@ -139,6 +143,27 @@ using ExaminedFaults = std::optional<wire::Fitness>;
 
 enum class Guarded : std::uint8_t { not_yet, already };
 
+/// The hypervisor's hook asks before a start. For a `backup` QEMU only reads the disks.
+struct HookQuestion {
+    enum class Operation : std::uint8_t { prepare, migrate, restore, backup };
+    Operation operation = Operation::prepare;
+    VmUuid uuid{};
+    bool marked = false;
+    bool listed = false;  ///< it was guarded when this node last knew
+
+    friend bool operator==(const HookQuestion&, const HookQuestion&) = default;
+};
+
+constexpr std::string_view word(HookQuestion::Operation operation) {
+    switch (operation) {
+        case HookQuestion::Operation::prepare: return "prepare";
+        case HookQuestion::Operation::migrate: return "migrate";
+        case HookQuestion::Operation::restore: return "restore";
+        case HookQuestion::Operation::backup: return "backup";
+    }
+    return "?";
+}
+
 class Hypervisor {
  public:
     struct Hearers {
@@ -152,6 +177,15 @@ class Hypervisor {
     Hypervisor(const Hypervisor&) = delete;
     Hypervisor& operator=(const Hypervisor&) = delete;
     virtual ~Hypervisor() = default;
+
+    /// For a hypervisor whose refusals and clean-ups depend on the ledger.
+    virtual void follow(const wire::Duty& /*duty*/) {}
+
+    /// Returns why the hook's question is refused, which `rules` decide.
+    using Rules = std::function<std::string(const HookQuestion&)>;
+    virtual std::string answer(const HookQuestion& question, const Rules& rules) {
+        return rules(question);
+    }
 
     /// A Listing follows soon. One also comes each second, and when something has happened.
     virtual void look() = 0;

@@ -98,7 +98,7 @@ Judgement kept_running(const LocalVm& guest, const Ground& ground) {
     if (guest.domain->is == Is::paused && by_us) judgement.deed = Deed::resume;
     if (guest.domain->is == Is::stuck || guest.domain->interrupted) {
         judgement.why = guest.domain->interrupted
-                            ? "libvirt left it paused after a call that failed"
+                            ? "the hypervisor left it paused after a call that failed"
                             : "its storage did not answer";
         judgement.again = after(guest.resumed, storage_tried_again);
         if (ground.now >= judgement.again) judgement.deed = Deed::resume;
@@ -222,16 +222,17 @@ Judgement run(const LocalVm& guest, const Ground& ground) {
     if (ground.condemned || has_left(guest)) return ended(guest);
     if (!ground.leased) return {.state = State::absent, .why = "there is no lease"};
     if (!ground.attended) return {.state = State::absent, .why = "it waits for inquestd"};
-    if (ground.hook == HookState::Is::failed) return ended(guest);
+    if (ground.hook == HookState::Is::failed || ground.is_held) return ended(guest);
     if (ground.hook == HookState::Is::untested)
         return {.state = State::absent, .why = wire::hook_unproven};
     return brought_up(guest, ground);
 }
 
-/// It has just migrated in, or has got its lease back. Only a running guest can move on.
+/// Paused by its arrival, a lost lease or a failed call. Only a running guest can move on.
 bool awaits_resume(const LocalVm& guest) {
     return guest.is_active() && guest.domain->is == Is::paused &&
-           (taken_over(guest) || guest.note == Note{guest.duty->since, Noted::paused});
+           (guest.domain->interrupted || taken_over(guest) ||
+            guest.note == Note{guest.duty->since, Noted::paused});
 }
 
 /// As it runs, if that can be: else like one that is to stop. It is not to be resumed here in

@@ -46,6 +46,7 @@ struct Ground {
     Duration shutdown_grace = shutdown_grace_default;
     bool attended = true;  ///< false: inquestd has gone since its last Duty, so nothing starts
     HookState::Is hook = HookState::Is::proven;
+    bool is_held = false;  ///< the hypervisor starts nothing now
 };
 
 /// What a VM is started from, as far as it has come.

@@ -32,7 +32,7 @@ wire::VmSeen told(const LocalVm& guest, const Judgement& judgement, Instant now)
 wire::Presence Reconciler::presence(const Clocks& now) const {
     const Ground ground = this->ground(now);
     wire::Presence presence{.guests = RunningVms::none,
-                            .trouble = ground.in_touch ? "" : listing_.trouble,
+                            .trouble = ground.in_touch ? listing_.hold : listing_.trouble,
                             .memory_mib = listing_.memory_mib,
                             .memory_free_mib = listing_.memory_free_mib,
                             .vcpus = listing_.vcpus};

@@ -87,7 +87,8 @@ Ground Reconciler::ground(const Clocks& now) const {
             .unwritten = write_trouble_,
             .shutdown_grace = shutdown_grace_,
             .attended = attended_,
-            .hook = listing_.hook.is};
+            .hook = listing_.hook.is,
+            .is_held = !listing_.hold.empty()};
 }
 
 // ---- What is heard ------------------------------------------------------------------------------
@@ -417,6 +418,10 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
             return "only inquest vm move migrates it";
         case HookQuestion::Operation::restore:
             return "its disks have gone on since its memory was saved";
+        case HookQuestion::Operation::backup:
+            if (attended_ && is_named && found->second.guest.duty->part == wire::VmPart::unowned)
+                return "";
+            return "it is not stopped: back it up in snapshot mode, or after inquest vm stop";
         case HookQuestion::Operation::prepare: break;
     }
     if (!duty_) return "inquestd has not said yet whose it is: try again in a moment";

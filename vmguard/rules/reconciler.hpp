@@ -20,26 +20,6 @@
 
 namespace inquest::vmguard {
 
-/// Somebody wants to start a domain, and libvirt's hook asks.
-struct HookQuestion {
-    enum class Operation : std::uint8_t { prepare, migrate, restore };
-    Operation operation = Operation::prepare;
-    VmUuid uuid{};
-    bool marked = false;
-    bool listed = false;  ///< it was guarded when this node last knew
-
-    friend bool operator==(const HookQuestion&, const HookQuestion&) = default;
-};
-
-constexpr std::string_view word(HookQuestion::Operation operation) {
-    switch (operation) {
-        case HookQuestion::Operation::prepare: return "prepare";
-        case HookQuestion::Operation::migrate: return "migrate";
-        case HookQuestion::Operation::restore: return "restore";
-    }
-    return "?";
-}
-
 class Reconciler {
  public:
     /// `before`: what this node's guard had noted in this boot. `definitions`: in any boot.

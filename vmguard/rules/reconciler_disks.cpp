@@ -31,6 +31,9 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
     for (auto& [uuid, care] : cares_) {
         if (care.guest.duty && care.guest.domain && listing_.hook.is == HookState::Is::failed)
             news_.remarks.push_back({uuid, wire::VmRemark::What::no_hook, listing_.hook.why});
+        if (care.guest.duty && care.guest.domain && !care.guest.domain->filed_at.empty())
+            news_.remarks.push_back(
+                {uuid, wire::VmRemark::What::misplaced, care.guest.domain->filed_at});
         if (care.guest.duty)
             care.follower.step(care.guest, {*format_, now, *duty_, identities_, tasks, news_});
         else if (care.forgotten)

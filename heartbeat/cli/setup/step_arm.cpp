@@ -1,5 +1,6 @@
 // Lists what the cluster lacks for a failover, arms it, and guards the first VMs.
 #include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/service/program_output.hpp"
@@ -75,6 +76,12 @@ bool may_own_vms(const Session& session) {
 std::vector<std::string> unguarded_vms(const Session& session) {
     const ClusterState state = session.state();
     std::vector<std::string> names;
+    for (const auto& [id, guest] : proxmox_cluster().guests) {
+        if (guest.node == proxmox_cluster().self && !guest.is_container &&
+            state.vms.vm(std::string_view(id)) == nullptr)
+            names.push_back(id);
+    }
+    if (proxmox::is_installed()) return names;
     std::istringstream lines(service::output_of({"virsh", "-c", "qemu:///system", "list", "--all",
                                                  "--persistent", "--name"},
                                                 std::chrono::seconds(30))

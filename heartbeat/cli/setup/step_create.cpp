@@ -2,6 +2,7 @@
 #include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/commands/disk_device.hpp"
 #include "heartbeat/cli/setup/path_proposals.hpp"
+#include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
@@ -21,7 +22,7 @@ std::string host_name() {
     std::array<char, 256> whole{};
     ::gethostname(whole.data(), whole.size() - 1);
     const std::string name(whole.data());
-    const std::string first = name.substr(0, name.find('.'));
+    const std::string first = lower_case(name.substr(0, name.find('.')));
     return is_valid_name(first) ? first : "";
 }
 
@@ -32,7 +33,8 @@ void show_proposals(const Proposals& proposals) {
         names.cells.push_back(path.name);
         addresses.cells.push_back(path.address);
         devices.cells.push_back(clean(path.device));
-        remarks.cells.push_back(clean(path.remark));
+        remarks.cells.push_back(
+            clean((corosync_link(path.address).empty() ? "" : "(corosync) ") + path.remark));
     }
     print(table({.width = 79}, {names, addresses, devices, remarks}));
 }
@@ -77,6 +79,10 @@ Proposals ask_paths(const Session& session) {
     else
         show_proposals(proposals);
     tell("Use at least two independent paths. Write one of your own as NAME=ADDRESS.");
+    if (!proxmox_cluster().self.empty())
+        tell(
+            "Include a path that corosync does not use: it outlasts a fault of corosync's "
+            "network.");
     std::vector<std::string> recommended;
     for (const PathProposal& path : proposals) {
         if (path.is_recommended) recommended.push_back(path.name);
@@ -92,7 +98,9 @@ Proposals ask_paths(const Session& session) {
 }  // namespace
 
 void create_cluster(const Session& session) {
-    const std::string cluster = session.ask({"cluster", "Name of the cluster", "prod"});
+    const std::string known = lower_case(proxmox_cluster().cluster);
+    const std::string cluster =
+        session.ask({"cluster", "Name of the cluster", is_valid_name(known) ? known : "prod"});
     std::vector<std::string> init{
         "init",  "--no-start", "--cluster",
         cluster, "--node",     session.ask({"node", "Name of this node", host_name()})};

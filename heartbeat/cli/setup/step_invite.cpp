@@ -1,5 +1,6 @@
 // Invites further nodes, and hands out their tokens.
 #include "heartbeat/cli/setup/path_proposals.hpp"
+#include "heartbeat/cli/setup/proxmox_hints.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/files/reading.hpp"
@@ -44,11 +45,12 @@ std::vector<std::string> invite_command(const Session& session, const std::strin
     const ClusterState state = session.state();
     std::vector<std::string> words{"invite", name};
     if (role == Role::witness) words.insert(words.end(), {"--role", "witness"});
-    std::string first;
+    std::string first = corosync_address(name, "ring0_addr");
     for (std::size_t i = 0; i < state.paths.size(); ++i) {
         const AgreedPath& path = state.paths[i];
         const std::string own = address_on(state.member(session.host().self), i);
         std::string proposal = address_on(state.member(std::string_view(name)), i);
+        if (proposal.empty()) proposal = corosync_address(name, corosync_link(own));
         if (proposal.empty())
             proposal = role == Role::witness && path.kind != PathKind::udp ? "none"
                        : path.kind == PathKind::disk                       ? free_slot(state, i)
@@ -67,6 +69,15 @@ std::vector<std::string> invite_command(const Session& session, const std::strin
     if (words.back().find('=') == std::string::npos)
         stop(name + " has no address", "give it one on at least one path");
     return words;
+}
+
+std::string other_hosts(const Session& session) {
+    std::vector<std::string> names;
+    for (const auto& [host, settings] : proxmox_cluster().nodes) {
+        const std::string name = lower_case(host);
+        if (session.state().member(std::string_view(name)) == nullptr) names.push_back(name);
+    }
+    return names.empty() ? "none" : join(names, " ");
 }
 
 /// A script's output ends up in logs, so its tokens go to files.
@@ -99,7 +110,7 @@ void invite_nodes(const Session& session) {
                         (member.standing == AgreedMember::Standing::joined ? "" : " (invited)"));
     tell("The cluster has " + listing(names) + ".");
     for (const std::string& name :
-         items_of(session.ask({"invite", "Names of nodes to invite", "none"})))
+         items_of(session.ask({"invite", "Names of nodes to invite", other_hosts(session)})))
         invite(session, name, Role::voter);
     const ClusterState state = session.state();
     const bool awaits_witness =

@@ -280,9 +280,10 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
                    ordered_json& checks) {
     constexpr const char* name = "guarded VMs";
     if (k.fitness == nullptr) {
-        checks.push_back(check(name, "warning", "it is not known yet whether they could run here",
-                               "try again in a few seconds; if this persists, check libvirt and "
-                               "the VMs' storage on this node"));
+        checks.push_back(
+            check(name, "warning", "it is not known yet whether they could run here",
+                  "try again in a few seconds; if this persists, check the hypervisor and "
+                  "the VMs' storage on this node"));
         return;
     }
     const std::vector<guests::HostFinding> findings =
@@ -293,19 +294,19 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
         checks.push_back(check(name, "ok", "this node has what they need to run here", ""));
 }
 
-/// Nothing where no VM is guarded, and where nobody could run one.
 void check_hook(const Knowledge& k, ordered_json& checks) {
     if (k.guard == nullptr) return;
     const std::string& trouble = k.guard->trouble;
     if (trouble.empty())
         checks.push_back(
-            check("hook", "ok", "the hypervisor asks it: a test start was refused", ""));
+            check("hook", "ok", "the hypervisor asks it before a guarded VM starts", ""));
     else if (trouble == wire::hook_unproven)
         checks.push_back(check("hook", "warning", "its test is running", "try again in a moment"));
     else if (trouble.starts_with(wire::hook_unproven))
         checks.push_back(check("hook", "failed", trouble, "no guarded VM starts here until then"));
 }
 
+/// The guard is not checked on a witness, or while no VM is guarded.
 void check_guard(const Knowledge& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return;

@@ -51,7 +51,7 @@ void Facts::happened(const World& world, const Event& event) {
     const Moment now = world.now();
     Moment over = now;
     if (event.verb == Verb::crash) over += restart_delay;
-    if (event.verb == Verb::libvirt_hang) over += event.length;
+    if (event.verb == Verb::libvirt_hang || event.verb == Verb::corosync_cut) over += event.length;
     disturbed_ = std::max(disturbed_, over);
     for (const std::size_t place : event.nodes) {
         HostFacts& host = hosts_[place];

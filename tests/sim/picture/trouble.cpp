@@ -44,6 +44,7 @@ bool mends(const Event& event) {
         case Verb::pause:
         case Verb::crash:
         case Verb::guard_crash:
+        case Verb::corosync_cut:
         case Verb::libvirt_hang:
         case Verb::stop:
         case Verb::shutdown:
@@ -145,6 +146,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::pause:
         case Verb::crash:
         case Verb::guard_crash:
+        case Verb::corosync_cut:
         case Verb::libvirt_hang:
         case Verb::stop:
         case Verb::shutdown:

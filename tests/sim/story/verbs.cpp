@@ -30,6 +30,8 @@ constexpr std::array entries{
           "goes"),
     there("guard-crash", Verb::guard_crash, Shape::nodes, "NODE...",
           "the guard of its guests dies; it is started again after five seconds"),
+    there("corosync-cut", Verb::corosync_cut, Shape::nodes_length, "NODE... DURATION",
+          "its hypervisor has no quorum for a while: guests run on, none starts"),
     there("libvirt-hang", Verb::libvirt_hang, Shape::nodes_length, "NODE... DURATION",
           "its hypervisor answers nothing for a while: guests run on, none starts or ends"),
     there(

@@ -112,7 +112,7 @@ void Guard::act(Moment now) {
     const Clocks here = clocks(now);
     if (now >= looks_at_) {
         looks_at_ = now + interval;
-        if (!hypervisor_.hangs(now)) reconciler_->see(hypervisor_.list(here.now), here);
+        if (!hypervisor_.hangs(now)) reconciler_->see(hypervisor_.list(here.now, now), here);
     }
     vmguard::Tasks tasks = reconciler_->step(here);
     for (vmguard::Order& order : tasks.orders) hypervisor_.take(std::move(order), now);

@@ -17,6 +17,8 @@ constexpr Duration order_time = 10ms;
 /// For a guest to shut down, or a migration to connect.
 constexpr Duration slow_order_time = 100ms;
 constexpr Duration migration_time = 300ms;
+constexpr Duration pmxcfs_notices = 8s;
+constexpr const char* no_quorum = "corosync has no quorum";
 constexpr Duration block_job_time = 5s;
 /// More than all VMs of a world can take.
 constexpr std::uint32_t memory_mib = 1U << 20;
@@ -83,6 +85,12 @@ std::vector<vmguard::Outcome> Hypervisor::work(Moment now, const Peers& peers) {
 /// Nothing: the job goes on. Otherwise why it failed; empty: it is done.
 std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers& peers) {
     const vmguard::Order& order = job.order;
+    if (now < no_quorum_until_ && (order.deed == Deed::start || order.deed == Deed::move)) {
+        job.due = std::min(no_quorum_known_, no_quorum_until_);
+        if (now < job.due) return std::nullopt;
+        job.outcome.unanswered = order.deed == Deed::start;
+        return no_quorum;
+    }
     if (order.deed == Deed::start) {
         job.outcome = start(order, now);
         return job.outcome.trouble;
@@ -254,10 +262,16 @@ void Hypervisor::power_off() {
     hangs_until_ = {};
 }
 
-vmguard::Listing Hypervisor::list(Instant asked) const {
+void Hypervisor::lose_quorum(Moment now, Duration length) {
+    no_quorum_known_ = now + pmxcfs_notices;
+    no_quorum_until_ = now + length;
+}
+
+vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
     vmguard::Listing listing{
         .asked = asked, .memory_mib = memory_mib, .memory_free_mib = memory_mib, .vcpus = vcpus};
     for (const auto& [uuid, domain] : domains_) listing.domains.push_back(domain.seen);
+    if (now >= no_quorum_known_ && now < no_quorum_until_) listing.hold = no_quorum;
     return listing;
 }
 

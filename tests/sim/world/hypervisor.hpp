@@ -40,11 +40,14 @@ class Hypervisor {
     std::vector<vmguard::Outcome> work(Moment now, const Peers& peers);
     Moment due() const;
     bool hangs(Moment now) const { return now < hangs_until_; }
-    vmguard::Listing list(Instant asked) const;
+    vmguard::Listing list(Instant asked, Moment now) const;
 
     // Faults. Definitions, local images and storage cuts outlive the power.
     void power_off();
     void hang(Moment until) { hangs_until_ = until; }
+    /// As Proxmox VE when corosync is cut: a start waits until pmxcfs notices, and then none
+    /// begins.
+    void lose_quorum(Moment now, Duration length);
     /// A guest that reaches none of its disks is paused; one that reaches any may run on.
     void cut_off(const std::vector<std::string>& storages);
     void let_in() { cut_.clear(); }
@@ -87,6 +90,8 @@ class Hypervisor {
     Images local_images_;
     std::vector<std::string> cut_;  ///< fence devices keep the machine from these storages
     Moment hangs_until_{};
+    Moment no_quorum_known_{};
+    Moment no_quorum_until_{};
 };
 
 }  // namespace inquest::sim

@@ -20,6 +20,7 @@ enum class Verb : std::uint8_t {
     stop,          ///< its daemon is told to stop, and says goodbye
     shutdown,      ///< systemd stops the machine: guard, daemon, power
     guard_crash,   ///< whoever knows of its guests dies, and is started again in a while
+    corosync_cut,  ///< its hypervisor has no quorum for a while: guests run on and end, none starts
     libvirt_hang,  ///< its hypervisor answers nothing for a while: guests run on, none starts or
                    ///< ends
     invite,        ///< a machine is known as a member that may join

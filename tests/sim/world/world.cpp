@@ -302,6 +302,9 @@ void World::apply_to(const Event& event, std::size_t place) {
             carry_out(place);
             if (host.awake(now_)) arm(place);
             break;
+        case Verb::corosync_cut:
+            if (Guard* guard = host.guard()) guard->hypervisor().lose_quorum(now_, event.length);
+            break;
         case Verb::libvirt_hang:
             if (Guard* guard = host.guard()) guard->hypervisor().hang(now_ + event.length);
             break;

@@ -1,4 +1,4 @@
-#include "vmguard/storage_lanes.hpp"
+#include "vmguard/lanes/storage_lanes.hpp"
 
 #include <boost/asio/post.hpp>
 

@@ -1,0 +1,98 @@
+#include "heartbeat/cli/commands/proxmox_host.hpp"
+
+#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/program_output.hpp"
+#include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+#include <vector>
+
+namespace inquest::cli {
+namespace {
+
+bool is_running(const std::string& name) {
+    std::error_code ignored;
+    for (const auto& process : std::filesystem::directory_iterator("/proc", ignored)) {
+        if (files::read_start(process.path() / "comm").value_or("") == name + "\n") return true;
+    }
+    return false;
+}
+
+/// A node stays active for ten minutes after its last resource has gone.
+std::vector<std::string> nodes_with_ha(const proxmox::Survey& cluster) {
+    std::vector<std::string> names;
+    for (const auto& node : cluster.nodes) {
+        const auto status =
+            parse_reply(files::read_start("/etc/pve/nodes/" + node.first + "/lrm_status", 1 << 20)
+                            .value_or(""));
+        const auto is_there = [&](const std::string& id) {
+            return cluster.guest(id).node == node.first;
+        };
+        if ((status && text_of(*status, "state") == "active") ||
+            std::any_of(cluster.in_ha.begin(), cluster.in_ha.end(), is_there))
+            names.push_back(node.first);
+    }
+    return names;
+}
+
+std::vector<std::string> inactive_storages() {
+    const auto answer = service::output_of({"pvesm", "status"}, std::chrono::seconds(20));
+    if (answer.is_late) return {"a storage that does not answer"};
+    std::vector<std::string> names;
+    std::istringstream lines(answer.text);
+    for (std::string name, type, state, rest; std::getline(lines >> name >> type >> state, rest);) {
+        if (state == "inactive") names.push_back(name);
+    }
+    return names;
+}
+
+}  // namespace
+
+Json proxmox_checks() {
+    Json checks = Json::array();
+    if (!proxmox::is_installed()) return checks;
+    const proxmox::Surveyed cluster = proxmox::survey_in_time();
+    const auto warn = [&](const char* name, const std::string& what, const std::string& remedy) {
+        checks.push_back(doctor_check(name, "warning", what, remedy));
+    };
+    if (!cluster)
+        return Json::array(
+            {doctor_check("/etc/pve", "failed", cluster.error(), "no VM starts here until then")});
+    if (cluster->is_quorate)
+        checks.push_back(doctor_check("/etc/pve", "ok", "mounted and writable"));
+    else
+        warn("/etc/pve", "corosync has no quorum, so it is read-only", "see `pvecm status`");
+    const proxmox::Keys& own = cluster->nodes.at(cluster->self);
+    if (std::count_if(own.begin(), own.end(),
+                      [](const auto& key) { return key.first.starts_with("ring"); }) == 1)
+        warn("corosync", "it has one link, so one switch can stop all starts",
+             "`cp /etc/pve/corosync.conf{,.new}`; there give each node a ring1_addr and raise "
+             "config_version; `mv /etc/pve/corosync.conf{.new,}`");
+    if (!is_running("qmeventd"))
+        warn("qmeventd", "it does not run, so ended VMs are not cleaned up",
+             "systemctl start qmeventd");
+    if (const auto names = nodes_with_ha(*cluster); !names.empty())
+        warn("Proxmox HA",
+             "it resets " + listing(names) +
+                 ", with all guarded VMs, after 60 s without corosync's quorum",
+             "take every resource out with `ha-manager remove`, and wait ten minutes");
+    if (const auto names = inactive_storages(); !names.empty())
+        warn("storages", "inactive here: " + listing(names), "see `pvesm status`");
+    return checks;
+}
+
+std::string proxmox_id(const std::string& name) {
+    if (name.empty() || domain::is_vm_id(name) || !proxmox::is_installed()) return name;
+    std::vector<std::string> ids;
+    for (const auto& [id, guest] : proxmox::survey_in_time().value_or(proxmox::Survey{}).guests) {
+        if (proxmox::value_of(guest.settings, "name") == name) ids.push_back(id);
+    }
+    return ids.size() == 1 ? ids.front() : name;
+}
+
+}  // namespace inquest::cli

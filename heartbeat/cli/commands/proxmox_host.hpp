@@ -1,0 +1,16 @@
+// The part of the commands that reads /etc/pve. It does nothing on other hosts.
+#pragma once
+
+#include "heartbeat/cli/text/reply.hpp"
+
+#include <string>
+
+namespace inquest::cli {
+
+/// Checks for `inquest doctor`. The guard examines the VMs.
+Json proxmox_checks();
+
+/// The ID of the one VM with that name; else `name` itself.
+std::string proxmox_id(const std::string& name);
+
+}  // namespace inquest::cli

@@ -1,0 +1,14 @@
+# The Perl interface of Proxmox VE, as far as a start without a quorum uses it.
+package PVE::QemuServer;
+use strict;
+
+$INC{'PVE/RPCEnvironment.pm'} = __FILE__;
+sub PVE::RPCEnvironment::setup_default_cli_env { }
+sub PVE::Storage::config { return {}; }
+
+sub vm_start {
+    my ($storages, $id, $settings, $migration) = @_;
+    exec 'qm', 'vm_start', $id, %$settings, %$migration;
+}
+
+1;

@@ -1,0 +1,104 @@
+"""The files, locks and QEMU monitors of one stand-in node."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import json
+import os
+import socket
+import sys
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+NODE = socket.gethostname()
+PVE = Path("/etc/pve")
+RUN = Path("/run/qemu-server")
+SSH_PORT = 22
+
+
+class Refused(Exception):
+    """Carries the text that Proxmox VE prints."""
+
+
+def members() -> Any:
+    return json.loads((PVE / ".members").read_text())["nodelist"]
+
+
+def is_quorate() -> bool:
+    return bool(os.lstat(PVE / "local").st_mode & 0o200)
+
+
+def in_ha() -> list[str]:
+    return (PVE / "ha/resources.cfg").read_text().split()[1::2]
+
+
+def conf_file(vm: str, node: str = NODE) -> Path:
+    return PVE / f"nodes/{node}/qemu-server/{vm}.conf"
+
+
+def load(vm: str, node: str = NODE) -> dict[str, str]:
+    try:
+        return dict(line.split(": ", 1) for line in conf_file(vm, node).read_text().splitlines())
+    except FileNotFoundError:
+        name = conf_file(vm, node).relative_to(PVE)
+        raise Refused(f"Configuration file '{name}' does not exist") from None
+
+
+def change(vm: str, **keys: str) -> None:
+    """An empty value deletes its key."""
+    lines = [f"{key}: {value}\n" for key, value in sorted((load(vm) | keys).items()) if value]
+    draft = conf_file(vm).with_suffix(f".conf.tmp.{os.getpid()}")
+    draft.write_text("".join(lines))
+    draft.rename(conf_file(vm))
+
+
+@contextlib.contextmanager
+def locked(vm: str) -> Iterator[None]:
+    name = f"/run/lock/qemu-server/lock-{vm}.conf"
+    with open(name, "a") as file:
+        for tries in range(500):
+            with contextlib.suppress(BlockingIOError):
+                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                break
+            if tries == 0:
+                print("trying to acquire lock...", file=sys.stderr, flush=True)
+            time.sleep(0.02)
+        else:
+            raise Refused(f"can't lock file '{name}' - got timeout")
+        yield
+
+
+def pid_of(vm: str) -> int:
+    """0: no QEMU of it runs."""
+    with contextlib.suppress(OSError, ValueError):
+        pid = int((RUN / f"{vm}.pid").read_text())
+        if f"/{vm}.pid" in Path(f"/proc/{pid}/cmdline").read_text():
+            return pid
+    return 0
+
+
+def qmp(vm: str, command: str, **arguments: object) -> Any:
+    with socket.socket(socket.AF_UNIX) as line, contextlib.suppress(OSError):
+        line.connect(str(RUN / f"{vm}.qmp"))
+        line.settimeout(5)
+        asked = json.dumps({"execute": command, "arguments": arguments, "id": "qm"})
+        with line.makefile() as answers:
+            for answer in map(json.loads, answers):
+                if "QMP" in answer:
+                    line.sendall(b'{"execute":"qmp_capabilities"}' + asked.encode())
+                elif answer.get("id") == "qm":
+                    return answer.get("return", {})
+    raise Refused(f"VM {vm} qmp command '{command}' failed - got timeout")
+
+
+def remote_qm(node: str, *words: str) -> str:
+    """As over ssh: it waits without a limit for a node that has vanished."""
+    with socket.create_connection((members()[node]["ip"], SSH_PORT)) as line:
+        line.sendall(json.dumps(words).encode() + b"\n")
+        code, said = json.loads(line.makefile().readline() or '[255, "connection closed"]')
+    if code != 0:
+        raise Refused(said)
+    return str(said)

@@ -1,0 +1,188 @@
+"""Guarded VMs on the stand-in for Proxmox VE."""
+
+from __future__ import annotations
+
+import signal
+
+import guarding
+import hypervisor
+import manual
+import power
+import proxmox
+from check import ask, await_all, eventually, expect, needs, stays
+from console import tokens_on
+from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
+from laboratory import Lab
+from test_setup import PASSWORD, at_terminal, bmcs
+
+HOLD = "/run/hold-before-rename"
+
+
+def said(lab: Lab, node: str, command: str) -> str:
+    done = lab.run(node, "sh", "-c", command, timeout=180)
+    return " ".join((done.out + done.err).split())
+
+
+def await_words(lab: Lab, node: str, command: str, *wanted: str) -> None:
+    eventually(
+        lambda: all(map(said(lab, node, command).__contains__, wanted)),
+        f"{node}: `{command}` says {wanted}", seen=lambda: said(lab, node, command),
+    )
+
+
+def guard(lab: Lab, node: str) -> None:
+    start_guarded(lab, node, "vm1")
+    await_words(lab, node, "cat /etc/pve/qemu-server/101.conf", "snippets/inquest")
+
+
+def settled(lab: Lab, boot: int) -> str:
+    """The node on which it runs, and has its file without a lock."""
+
+    def node() -> str:
+        where = hosts(lab, "vm1")
+        text = said(lab, where[0], "cat /etc/pve/qemu-server/101.conf") if len(where) == 1 else ""
+        if "memory" not in text or "lock" in text or not ticks(lab, "vm1"):
+            return ""
+        vm = ask(lab, where[0], "vm", "show", "101")
+        return where[0] if vm["state"] == "running" and "move" not in vm["why"] else ""
+
+    found = eventually(node, "vm1 settles", 120, lambda: said(lab, "n2", "inquest vm list"))
+    await_boot(lab, "vm1", boot)
+    expect_no_twins(lab)
+    return str(found)
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_no_start_slips_past(lab):
+    guard(lab, "n3")
+    await_words(lab, "n3", "qm migrate 101 n1 --online", "only inquest vm move")
+    proxmox.place(lab.name, "vm1", "n1")
+    await_words(lab, "n1", "qm start 101", "n3 owns it")
+    await_words(lab, "n2", "inquest vm show 101", "its file is in the folder of n1")
+    hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGKILL)
+    await_words(lab, "n1", "qm start 101", "does not answer")
+    await_words(lab, "n1", "qm set 101 --delete hookscript; qm start 101", "systemd job failed")
+    guarding.start_services(lab.record(), "n1")
+    lab.must("n1", "ha-manager", "add", "vm:101")
+    await_words(lab, "n2", "inquest doctor", "ha-manager remove vm:101", "it has one link")
+    await_words(lab, "n3", "ls /etc/pve/qemu-server/", "101.conf")
+    lab.must("n1", "ha-manager", "remove", "vm:101")
+    expect(settled(lab, 1) == "n3", "the HA has moved its file round, and started nothing")
+
+    lab.must("n3", "qm", "set", "101", "--lock", "backup")
+    lab.kill("n3")
+    settled(lab, 2)
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_unfit_vms_and_a_backup(lab):
+    folder = proxmox.file_of(lab.name, "vm1").parent
+    (folder.parent / "lxc/200.conf").write_text("hostname: dns\n")
+    (folder / "201.conf").write_text("scsi0: local:201/a.raw\nscsi1: san:b,cache=writeback\n")
+    await_words(lab, "n1", "inquest vm guard 200", "containers yet")
+    await_words(lab, "n1", "inquest vm guard 201", "not on shared storage", "set cache=none")
+    await_words(lab, "n2", "inquest vm guard vm1", "it is on n1")
+    lab.must("n1", "qm", "set", "101", "--onboot", "1", "--net0", "virtio,bridge=vmbr7")
+    lab.must("n1", "inquest", "vm", "guard", "vm1")
+    await_words(lab, "n1", "cat /etc/pve/qemu-server/101.conf", "onboot: 0")
+    power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
+    eventually(lambda: hosts(lab, "vm1"), "the backup of the stopped VM runs")
+    lab.must("n2", "inquest", "vm", "start", "101")
+    await_words(lab, "n1", "cat /tmp/backup", "ended 0")
+    settled(lab, 1)
+    await_words(lab, "n2", "inquest doctor", "vmbr7")
+
+
+def allow(lab: Lab, node: str, way: str) -> None:
+    lab.must(node, "sh", "-c", f"printf '[proxmox]\n{way} = true\n' >>/etc/inquest/node.toml")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_a_node_is_lost_while_corosync_has_no_quorum(lab):
+    guard(lab, "n3")
+    allow(lab, "n1", "lower_expected_votes")
+    lab.cut_switch("sw-a")
+    lab.kill("n3")
+    await_words(lab, "n1", "inquest explain 101", "corosync has no quorum")
+    stays(lab, 4, lambda: hosts(lab, "vm1"), "n2 is missing and alive, so no votes are lowered")
+    allow(lab, "n2", "start_without_quorum")
+    await_boot(lab, "vm1", 2)
+    lab.start("n3")
+    await_words(lab, "n3", "pvecm expected 1; qm start 101", "n2 owns it")
+    lab.heal_all()
+    expect(settled(lab, 2) == "n2", "its file has followed")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger")
+def test_two_nodes_lower_their_votes(lab):
+    conf = proxmox.store(lab.name) / "corosync.conf"
+    conf.write_text(conf.read_text().rpartition("  node {")[0] + "}\n")
+    for node in ("n1", "n2", "n3"):
+        hypervisor.send(lab.record(), node, "pmxcfs", signal.SIGKILL)
+        eventually(lambda: not power.program_ids(lab.record(), node, "pmxcfs"), "it has ended")
+    for node in ("n1", "n2"):
+        proxmox.start(lab.record(), node)
+    allow(lab, "n2", "lower_expected_votes")
+    guard(lab, "n1")
+    lab.kill("n1")
+    expect(settled(lab, 2) == "n2", "n3 is only Inquest's third vote")
+
+
+def half_way(lab: Lab, source: str, target: str) -> None:
+    """The memory is at the target, and the file is not."""
+    lab.must(source, "touch", HOLD)
+    power.launch(lab.record(), "n2", f"inquest vm move 101 {target}", "/dev/null")
+    await_words(lab, source, "qm status 101", "postmigrate")
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="ledger", bound=420)
+def test_moves_that_break_off(lab):
+    guard(lab, "n3")
+    half_way(lab, "n3", "n1")
+    lab.kill("n1")
+    expect(settled(lab, 1) == "n3", "without its target it runs on")
+    lab.start("n1")
+    await_all(lab, "alive")
+    eventually(lambda: "n1" in ask(lab, "n2", "vm", "show", "101")["fits"], "n1 is ready")
+
+    half_way(lab, "n3", "n1")
+    hypervisor.send(lab.record(), "n3", "inquest-guardd", signal.SIGKILL)
+    lab.must("n3", "rm", HOLD)
+    await_words(lab, "n1", "qm status 101", "paused")
+    guarding.start_services(lab.record(), "n3")
+    expect(settled(lab, 1) == "n1", "the next guard hands it over")
+
+    half_way(lab, "n1", "n3")
+    lab.kill("n1")
+    settled(lab, 2)
+
+
+def set_up(lab: Lab, bmc: dict[str, str]) -> None:
+    tokens: list[str] = []
+    for node in bmc:
+        answers: dict[str, str | list[str]] = {"Create": "create"}
+        if tokens:
+            answers = {"Create": "join", "Token": tokens.pop(0)}
+        login = {"node's BMC": bmc[node], "IPMI user": "inquest", "Password": PASSWORD}
+        screen = at_terminal(lab, node, {**answers, **login})
+        expect("END=0" in screen, "Enter takes the nodes and addresses of /etc/pve")
+        tokens += tokens_on(screen)
+
+
+@needs(nodes=3, vms=1, proxmox=True, members="nobody", bound=420)
+def test_the_page_for_proxmox_users(lab):
+    lab.must("n1", "ha-manager", "add", "vm:101")
+    await_boot(lab, "vm1", 1)
+    with bmcs(lab) as bmc:
+        for command in manual.commands("docs/guides/proxmox.md"):
+            if command.text.startswith("qm"):
+                lab.must(command.node, "sleep", "10")
+            if command.text != "inquest setup":
+                done = lab.run(command.node, *command.text.split(), timeout=180)
+                expect(done.code == (3 if "doctor" in command.text else 0), f"{command}: {done}")
+            elif command.node == "n1":
+                set_up(lab, bmc)
+    expect(hosts(lab, "vm1") == ["n2"] and await_boot(lab, "vm1", 1), "it has moved live")
+    expect("hookscript" not in proxmox.file_of(lab.name, "vm1").read_text(), "the key is gone")
+    for node in bmc:
+        expect(not said(lab, node, "ls /etc/systemd/system"), f"{node} has no assertion")

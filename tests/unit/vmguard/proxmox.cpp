@@ -1,0 +1,70 @@
+// The files of Proxmox VE, and the ways past a lost quorum.
+#include "vmguard/domain/identity.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/format.hpp"
+#include "vmguard/proxmox/without_quorum.hpp"
+
+#include <doctest/doctest.h>
+
+#include <set>
+#include <string>
+
+namespace inquest::proxmox::files_test {
+namespace {
+
+Assessment assessed(const std::string& file) {
+    Survey cluster;
+    cluster.storages = parse_sections(
+        "dir: local\n\tpath /var/lib/vz\n\nzfspool: tank\n\nlvm: san\n\tshared 1\n\n"
+        "rbd: ceph\n\tpool vms\n\tkrbd 0\n\nrbd: mapped\n\tkrbd\n");
+    cluster.guests["100"].settings = parse_vm_file(file);
+    return assess(cluster, "100");
+}
+
+}  // namespace
+
+TEST_CASE("proxmox: the summary has the current disks, and no secret") {
+    const Assessment vm = assessed(
+        "#scsi9: a note\ncipassword: secret\ncores: 2\nsockets: 2\nmemory: current=4096\r\n"
+        "efidisk0: san:vm-100-disk-1,size=4M\nide2: none,media=cdrom\nunused0: tank:old\n"
+        "scsi0: ceph:base-9-disk-0/vm-100-disk-0,cache=writeback\nscsihw: virtio-scsi-pci\n"
+        "net0: virtio=00:00:5E:00:53:01,bridge=vmbr0\nusb0: spice\nhostpci0: 0000:01:00\n"
+        "\n[PENDING]\nmemory: 8192\n\n[nightly]\nscsi0: tank:vm-100-disk-0\n");
+    const std::string text = to_text(vm.summary);
+    CHECK(text ==
+          "proxmox-ve 100 4096 4\nefidisk0 none pve san/vm-100-disk-1\nscsi0 none rbd "
+          "vms/vm-100-disk-0\n");
+    CHECK(domain::parse_summary(text).disks == vm.summary.disks);
+    CHECK(domain::network_identity(vm.summary.disks.at(1).source).storage == "rbd:vms");
+    CHECK(vm.problems.empty());
+    CHECK(vm.bridges == std::set<std::string>{"vmbr0"});
+    CHECK(vm.devices.size() == 1);
+    const std::string moved =
+        to_text(assessed("efidisk0: san:vm-100-disk-1\nscsi0: san:b").summary);
+    CHECK(summary_format().differing_disks(text, moved) == vmguard::Targets{"scsi0"});
+}
+
+TEST_CASE("proxmox: local disks and media tie a VM to its node, and a cloud-init drive does not") {
+    for (const char* line : {"scsi0: tank:a", "tpmstate0: file=tank:a", "sata1: gone:a",
+                             "ide2: local:iso/a.iso,media=cdrom", "ide2: cdrom,media=cdrom"})
+        CHECK_MESSAGE(assessed(line).ties.size() == 1, std::string(line));
+    CHECK(assessed("ide2: tank:vm-100-cloudinit,media=cdrom").problems.empty());
+    CHECK(assessed("scsi0: mapped:a,cache=writeback").problems.size() == 1);
+    CHECK_FALSE(
+        domain::network_identity(assessed("scsi0: tank:a").summary.disks.at(0).source).is_known());
+}
+
+TEST_CASE("proxmox: votes are lowered only if allowed, and if every missing node is off") {
+    Survey cluster{.self = "n1",
+                   .online = {"n1"},
+                   .nodes = {{"n1", {{"quorum_votes", "2"}}}, {"N2", {}}, {"n3", {}}}};
+    CHECK(votes_present(cluster) == 2);
+    CHECK(way_to_start(cluster, {"n2", "n3"}, {}) == StartWay::none);
+    CHECK(way_to_start(cluster, {"n2", "n3"}, {true, true}) == StartWay::lower_votes);
+    CHECK(way_to_start(cluster, {"n2", "w1"}, {true, false}) == StartWay::none);
+    CHECK(way_to_start(cluster, {"n2"}, {true, true}) == StartWay::in_place);
+    cluster.is_quorate = true;
+    CHECK(way_to_start(cluster, {"n2", "n3"}, {true, true}) == StartWay::ordinary);
+}
+
+}  // namespace inquest::proxmox::files_test

@@ -1,0 +1,1 @@
+inquest_module(inquest_vmguard_lanes LIBS asio Threads::Threads)

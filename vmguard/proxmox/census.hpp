@@ -1,0 +1,33 @@
+// Lists this node's VMs. The processes say what runs, so a pmxcfs that hangs hides no guest.
+#pragma once
+
+#include "vmguard/proxmox/context.hpp"
+#include "vmguard/proxmox/qemu.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace inquest::proxmox {
+
+/// One thread at a time.
+class Census {
+ public:
+    vmguard::Listing take(const Context& context, Instant asked);
+
+ private:
+    struct Known {
+        std::optional<Qemu> qemu;
+        std::string status;              ///< QEMU's last answer
+        bool may_have_migrated = false;  ///< if it is gone next, and its file is elsewhere
+    };
+
+    void find_processes(const std::set<std::string>& guarded);
+    vmguard::ListedVm listed(const Context& context, const Context::View& view,
+                             const std::string& id);
+
+    std::map<std::string, Known> known_;
+};
+
+}  // namespace inquest::proxmox

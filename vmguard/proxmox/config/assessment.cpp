@@ -1,0 +1,106 @@
+#include "vmguard/proxmox/config/assessment.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+namespace inquest::proxmox {
+namespace {
+
+using domain::Source;
+
+bool is_numbered(const std::string& key, std::initializer_list<std::string_view> stems) {
+    const std::size_t digits = key.find_last_not_of("0123456789") + 1;
+    return digits < key.size() && std::count(stems.begin(), stems.end(), key.substr(0, digits)) > 0;
+}
+
+bool is_shared_storage(const Keys& storage) {
+    static const std::set<std::string> always{"iscsi", "iscsidirect", "nfs", "cifs",
+                                              "rbd",   "cephfs",      "zfs", "drbd"};
+    return always.contains(value_of(storage, "type")) || is_on(storage, "shared");
+}
+
+Source source_on(const Keys& storage, const std::string& name, const std::string& volume) {
+    if (value_of(storage, "type") != "rbd")
+        return {
+            .kind = Source::Kind::network,
+            .protocol = is_shared_storage(storage) ? domain::shared_volume : domain::local_volume,
+            .name = name + "/" + volume};
+    std::string pool = storage.contains("pool") ? value_of(storage, "pool") : "rbd";
+    if (storage.contains("namespace")) pool += "/" + value_of(storage, "namespace");
+    // A linked clone has its template in front.
+    return {.kind = Source::Kind::network,
+            .protocol = "rbd",
+            .name = pool + "/" + volume.substr(volume.rfind('/') + 1)};
+}
+
+void add_drive(const Survey& cluster, const std::string& drive, const Keys& options,
+               Assessment& vm) {
+    const std::string file = value_of(options, options.contains("volume") ? "volume" : "file");
+    const bool is_medium = value_of(options, "media") == "cdrom";
+    if (file == "none" || file.empty()) return;
+    const bool is_path = file.starts_with('/') || file == "cdrom";
+    const std::string name = is_path ? "" : file.substr(0, file.find(':'));
+    const Keys storage = cluster.storages.contains(name) ? cluster.storages.at(name) : Keys();
+    if (!is_path) vm.storages.insert(name);
+    const bool is_local = is_path ? is_medium : !is_shared_storage(storage);
+    if (is_local && file.find("-cloudinit") != std::string::npos && is_medium)
+        return vm.notes.push_back(drive +
+                                  " is a local cloud-init drive, which a failover makes again; "
+                                  "move it to shared storage for live migration");
+    if (is_local)
+        vm.ties.push_back(drive + " (" + file + ") is not on shared storage; " +
+                          (is_medium ? "eject it" : "move it with `qm disk move`"));
+    if (is_medium || is_on(options, "ro")) return;
+    domain::Disk disk{.target = drive, .cache = value_of(options, "cache")};
+    disk.source = is_path ? Source{.kind = Source::Kind::block, .path = file}
+                          : source_on(storage, name, file.substr(file.find(':') + 1));
+    // librbd's cache ends with QEMU.
+    if (disk.cache.empty() || (disk.source.protocol == "rbd" && !is_on(storage, "krbd")))
+        disk.cache = "none";
+    if (is_cached(disk))
+        vm.problems.push_back(drive + " has cache=" + disk.cache +
+                              ", which may write after a failover; set cache=none");
+    if (is_path)
+        vm.notes.push_back(drive + " is " + file +
+                           "; make sure that every node has this very disk under that name");
+    vm.summary.disks.push_back(disk);
+}
+
+}  // namespace
+
+Assessment assess(const Survey& cluster, const std::string& id) {
+    const Keys& settings = cluster.guest(id).settings;
+    Assessment vm{{.id = id,
+                   .memory_mib = count_of(parse_options(value_of(settings, "memory"), "current"),
+                                          "current", 512),
+                   .vcpus = static_cast<std::uint16_t>(count_of(settings, "cores", 1) *
+                                                       count_of(settings, "sockets", 1))}};
+    for (const auto& [key, value] : settings) {
+        const Keys options = parse_options(value, "file");
+        if (is_numbered(key, {"ide", "sata", "scsi", "virtio", "efidisk", "tpmstate"}))
+            add_drive(cluster, key, options, vm);
+        if (is_numbered(key, {"net"}) && options.contains("bridge"))
+            vm.bridges.insert(options.at("bridge"));
+        if (is_numbered(key, {"hostpci", "usb"}) && value.find("spice") == std::string::npos)
+            vm.devices.push_back("device " + key);
+    }
+    vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
+    if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(id));
+    if (is_on(settings, "template"))
+        vm.problems.emplace_back("it is a template; guard a clone of it");
+    if (settings.contains("hookscript") && settings.at("hookscript") != our_hook_script)
+        vm.notes.emplace_back(
+            "it has its own hook script, so only systemd refuses other starts; let the script run "
+            "/var/lib/vz/snippets/inquest");
+    return vm;
+}
+
+bool is_cached(const domain::Disk& disk) {
+    return disk.cache != "none" && disk.cache != "directsync";
+}
+
+std::string ha_conflict(const std::string& id) {
+    return "Proxmox's HA manages it; run `ha-manager remove vm:" + id + "`";
+}
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,33 @@
+// Judges whether a VM of Proxmox VE can fail over. Pure.
+#pragma once
+
+#include "vmguard/domain/summary.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::proxmox {
+
+inline constexpr const char* our_hook_script = "local:snippets/inquest";
+
+/// Each finding has `; ` in front of its remedy.
+struct Assessment {
+    domain::Summary summary;
+    std::vector<std::string> ties{};      ///< it must not, or cannot, start on another node
+    std::vector<std::string> problems{};  ///< these, and others for which it is not guarded
+    std::vector<std::string> notes{};
+    std::set<std::string> bridges{};
+    std::set<std::string> storages{};
+    std::vector<std::string> devices{};  ///< passed through
+};
+
+Assessment assess(const Survey& cluster, const std::string& id);
+
+/// May its last writes outlast QEMU in the host's cache?
+bool is_cached(const domain::Disk& disk);
+
+std::string ha_conflict(const std::string& id);
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,109 @@
+#include "vmguard/proxmox/config/survey.hpp"
+
+#include "heartbeat/files/reading.hpp"
+#include "vmguard/domain/summary.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <cstdint>
+#include <filesystem>
+#include <future>
+#include <strings.h>
+#include <sys/stat.h>
+#include <thread>
+
+namespace inquest::proxmox {
+namespace {
+
+constexpr std::size_t pve_file_bytes_max = 1024 * 1024;
+
+struct Unreadable {
+    std::string why;
+};
+
+enum class Missing : std::uint8_t { fails, is_empty };
+
+std::string read_pve(const std::string& file, Missing missing = Missing::fails) {
+    const auto text = files::read_start(file, pve_file_bytes_max);
+    if (text ||
+        (missing == Missing::is_empty && text.error() == std::errc::no_such_file_or_directory))
+        return text.value_or("");
+    throw Unreadable{file + ": " + text.error().message()};
+}
+
+/// A stopped pmxcfs leaves an empty folder. It lacks .members, so it never reads as "no VMs".
+Survey read_all(const std::function<bool(const std::string&)>& wanted) {
+    using nlohmann::json;
+    const json members = json::parse(read_pve("/etc/pve/.members"));
+    Survey found{.cluster = members.value("cluster", json::object()).value("name", ""),
+                 .self = members.at("nodename")};
+    found.online = {found.self};
+    const json nodes = members.value("nodelist", json::object());
+    for (const auto& [name, node] : nodes.items()) {
+        if (node.value("online", 0) != 0) found.online.insert(name);
+    }
+    struct stat link {};
+    found.is_quorate = ::lstat("/etc/pve/local", &link) == 0 && (link.st_mode & S_IWUSR) != 0;
+    found.nodes = parse_corosync_nodes(read_pve("/etc/pve/corosync.conf", Missing::is_empty));
+    found.nodes.try_emplace(found.self);
+    found.storages = parse_sections(read_pve("/etc/pve/storage.cfg", Missing::is_empty));
+    for (const auto& [id, resource] :
+         parse_sections(read_pve("/etc/pve/ha/resources.cfg", Missing::is_empty))) {
+        if (value_of(resource, "state") != "ignored") found.in_ha.insert(id);
+    }
+    const json places = json::parse(read_pve("/etc/pve/.vmlist")).value("ids", json::object());
+    for (const auto& [id, place] : places.items()) {
+        if (!domain::is_vm_id(id)) continue;
+        Guest& guest = found.guests[id] = {place.at("node"), place.at("type") != "qemu"};
+        if (!guest.is_container && (guest.node == found.self || wanted(id)))
+            guest.settings = parse_vm_file(read_pve(vm_file(guest.node, id)));
+    }
+    return found;
+}
+
+}  // namespace
+
+const Guest& Survey::guest(const std::string& id) const {
+    static const Guest none;
+    const auto found = guests.find(id);
+    return found == guests.end() ? none : found->second;
+}
+
+std::string Survey::node_named(const std::string& member) const {
+    for (const auto& [name, keys] : nodes) {
+        if (::strcasecmp(name.c_str(), member.c_str()) == 0) return name;
+    }
+    return "";
+}
+
+bool is_installed() { return std::filesystem::exists("/usr/sbin/qm"); }
+
+Surveyed survey(const std::function<bool(const std::string&)>& wanted) {
+    std::string why;
+    // A VM's file may move between two reads.
+    for (int tries = 0; tries < 3; ++tries) {
+        try {
+            return read_all(wanted);
+        } catch (const Unreadable& failure) {
+            why = failure.why;
+        } catch (const nlohmann::json::exception&) {
+            why = "/etc/pve lists its members or VMs in an unknown form";
+        }
+    }
+    return tl::unexpected(why + ": see `systemctl status pve-cluster`");
+}
+
+Surveyed survey_in_time() {
+    std::packaged_task task([] { return survey([](const std::string&) { return true; }); });
+    auto result = task.get_future();
+    std::thread(std::move(task)).detach();
+    if (result.wait_for(std::chrono::seconds(10)) == std::future_status::ready) return result.get();
+    return tl::unexpected<std::string>(
+        "/etc/pve does not answer: see `systemctl status pve-cluster`");
+}
+
+std::string vm_file(const std::string& node, const std::string& id) {
+    return "/etc/pve/nodes/" + node + "/qemu-server/" + id + ".conf";
+}
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,49 @@
+// One reading of /etc/pve. Every access may wait for ever while pmxcfs hangs.
+#pragma once
+
+#include "vmguard/proxmox/config/syntax.hpp"
+
+#include <tl/expected.hpp>
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+namespace inquest::proxmox {
+
+struct Guest {
+    std::string node;  ///< in whose folder its file is
+    bool is_container = false;
+    Keys settings{};  ///< empty: not read
+};
+
+struct Survey {
+    std::string cluster;
+    std::string self;
+    bool is_quorate = false;
+    std::set<std::string> online;
+    std::map<std::string, Keys> nodes;    ///< as corosync.conf has them
+    std::map<std::string, Guest> guests;  ///< by ID
+    std::map<std::string, Keys> storages;
+    std::set<std::string> in_ha;  ///< the IDs that pve-ha-manager manages
+
+    /// An empty one where there is none.
+    const Guest& guest(const std::string& id) const;
+    /// Proxmox's spelling of a member's name, which is in lower case; empty: it has no such node.
+    std::string node_named(const std::string& member) const;
+};
+
+/// The error is one line with a remedy.
+using Surveyed = tl::expected<Survey, std::string>;
+
+bool is_installed();
+
+/// Reads the settings of this node's VMs, and of the `wanted` ones.
+Surveyed survey(const std::function<bool(const std::string&)>& wanted);
+/// For the command line: all VMs, and an error after ten seconds.
+Surveyed survey_in_time();
+
+std::string vm_file(const std::string& node, const std::string& id);
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,28 @@
+// The syntax of the files in /etc/pve. Pure; a line that is not understood is skipped.
+#pragma once
+
+#include <map>
+#include <string>
+
+namespace inquest::proxmox {
+
+using Keys = std::map<std::string, std::string>;
+
+/// Empty where the key is missing.
+std::string value_of(const Keys& keys, const std::string& key);
+bool is_on(const Keys& keys, const std::string& key);
+unsigned count_of(const Keys& keys, const std::string& key, unsigned otherwise);
+
+/// A VM's current settings, without pending changes and snapshots.
+Keys parse_vm_file(const std::string& text);
+
+/// `san:vm-100-disk-0,cache=none`. A part without a name gets the name `first`.
+Keys parse_options(const std::string& text, const std::string& first);
+
+/// storage.cfg and resources.cfg: the sections by their names, each with its kind under "type".
+std::map<std::string, Keys> parse_sections(const std::string& text);
+
+/// The nodes of corosync.conf by their names.
+std::map<std::string, Keys> parse_corosync_nodes(const std::string& text);
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,66 @@
+#include "vmguard/proxmox/context.hpp"
+
+#include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/binary_text.hpp"
+#include "vmguard/domain/summary.hpp"
+
+namespace inquest::proxmox {
+
+std::string mark_file(const std::string& id) { return "/etc/pve/inquest/" + id; }
+
+std::string id_of(const VmUuid& uuid) { return domain::id_of_uuid(wire::uuid_text(uuid)); }
+
+void Context::follow(const wire::Duty& duty) {
+    const std::lock_guard lock(mutex_);
+    duty_ = std::make_shared<const wire::Duty>(duty);
+}
+
+std::shared_ptr<const wire::Duty> Context::duty() const {
+    const std::lock_guard lock(mutex_);
+    return duty_;
+}
+
+std::optional<wire::VmDuty> Context::duty_of(const std::string& id) const {
+    const auto all = duty();
+    if (!all) return std::nullopt;
+    for (const wire::VmDuty& vm : all->vms) {
+        if (vm.name == id && id_of(vm.uuid) == id) return vm;
+    }
+    return std::nullopt;
+}
+
+bool Context::has_lease() const {
+    const auto all = duty();
+    return all && wire::remaining(all->lease, read_clocks().reading()) > Duration::zero();
+}
+
+bool Context::has_part(const std::string& id, wire::VmPart part) const {
+    const auto vm = duty_of(id);
+    return vm && vm->part == part && has_lease();
+}
+
+Surveyed Context::read() {
+    const Instant began = boot_now();
+    Surveyed cluster = survey([&](const std::string& id) { return duty_of(id).has_value(); });
+    Keys marks;
+    for (const std::string& id : arrivals.ids())
+        marks[id] = files::read_start(mark_file(id)).value_or("");
+    const std::lock_guard lock(mutex_);
+    if (began < tried_) return cluster;
+    tried_ = began;
+    if (cluster)
+        view_ = {*cluster, marks, began, ""};
+    else
+        view_.trouble = cluster.error();
+    was_read_.notify_all();
+    return cluster;
+}
+
+Context::View Context::view(Instant since, Duration patience) const {
+    std::unique_lock lock(mutex_);
+    was_read_.wait_for(lock, patience, [&] { return tried_ >= since; });
+    return view_;
+}
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,66 @@
+// The state that the threads of this back end share: the newest Duty and the newest survey.
+#pragma once
+
+#include "vmguard/proxmox/config/survey.hpp"
+#include "vmguard/proxmox/refusals.hpp"
+#include "vmguard/rules/hypervisor.hpp"
+
+#include <condition_variable>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+
+namespace inquest::proxmox {
+
+/// A move is under way; the text is its mark.
+inline constexpr Flags departures("/run/inquest/proxmox/departures/");
+/// A failed move has left the guest paused here.
+inline constexpr Flags interruptions("/run/inquest/proxmox/interruptions/");
+/// A copy may come in, or has come in and not run yet; the text is the epoch of its source.
+inline constexpr Flags arrivals("/run/inquest/proxmox/arrivals/");
+/// It was started without a quorum, so its file has yet to follow.
+inline constexpr Flags unfiled("/run/inquest/proxmox/unfiled/");
+
+/// The source of a move writes "EPOCH TARGET" there, once its own QEMU has ended.
+std::string mark_file(const std::string& id);
+
+std::string id_of(const VmUuid& uuid);
+
+class Context {
+ public:
+    using Log = std::function<void(const std::string&)>;
+    explicit Context(Log logged) : log(std::move(logged)) {}
+
+    struct View {
+        Survey cluster;  ///< the last one that could be read
+        Keys marks;      ///< of the arrivals
+        Instant read;    ///< when that reading began
+        std::string trouble = "/etc/pve has not answered yet";
+    };
+
+    void follow(const wire::Duty& duty);
+    /// Null before the first.
+    std::shared_ptr<const wire::Duty> duty() const;
+    std::optional<wire::VmDuty> duty_of(const std::string& id) const;
+    bool has_lease() const;
+    /// Is that this node's part in the VM, under a lease?
+    bool has_part(const std::string& id, wire::VmPart part) const;
+
+    /// Reads /etc/pve, and may wait for ever.
+    Surveyed read();
+    /// Waits at most that long for a reading that began after `since`.
+    View view(Instant since, Duration patience) const;
+
+    const Log log;
+
+ private:
+    mutable std::mutex mutex_;
+    mutable std::condition_variable was_read_;
+    std::shared_ptr<const wire::Duty> duty_;
+    View view_;
+    Instant tried_;
+};
+
+}  // namespace inquest::proxmox

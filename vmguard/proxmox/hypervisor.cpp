@@ -1,0 +1,196 @@
+#include "vmguard/proxmox/hypervisor.hpp"
+
+#include "heartbeat/service/clocks.hpp"
+#include "vmguard/lanes/storage_lanes.hpp"
+#include "vmguard/proxmox/census.hpp"
+#include "vmguard/proxmox/examination.hpp"
+#include "vmguard/proxmox/move.hpp"
+#include "vmguard/proxmox/start.hpp"
+#include "vmguard/proxmox/task.hpp"
+#include "vmguard/proxmox/upkeep.hpp"
+
+#include <map>
+#include <utility>
+#include <vector>
+
+namespace inquest::proxmox {
+namespace {
+
+using namespace std::chrono_literals;
+using vmguard::Deed;
+
+std::string ordered(const std::string& id, const char* command) {
+    const auto done = qmp(id, command);
+    return done ? "" : done.error();
+}
+
+std::string destroy(const std::string& id) {
+    permits.clear(id);
+    if (const auto qemu = Qemu::of(id)) return qemu->end() ? "" : "its QEMU does not end";
+    // The rules repeat this order while a start is under way, or a process exits.
+    std::this_thread::sleep_for(100ms);
+    return "";
+}
+
+std::string resume(const std::string& id) {
+    std::string trouble = ordered(id, "cont");
+    if (!trouble.empty()) return trouble;
+    arrivals.clear(id);
+    interruptions.clear(id);
+    return "";
+}
+
+/// The rules repeat a failed order after a second, and each qm takes as long.
+std::string slowly(std::string trouble) {
+    std::this_thread::sleep_for(trouble.empty() ? 500ms : 10s);
+    return trouble;
+}
+
+vmguard::Outcome outcome_of(Context& context, const vmguard::Order& order) {
+    const std::string id = id_of(order.uuid);
+    const auto done = [&](const std::string& trouble) {
+        return vmguard::Outcome{order.deed, order.uuid, trouble};
+    };
+    switch (order.deed) {
+        case Deed::start: break;
+        case Deed::shut_down: return done(ordered(id, "system_powerdown"));
+        case Deed::destroy: return done(destroy(id));
+        case Deed::pause: return done(ordered(id, "stop"));
+        case Deed::resume: return done(resume(id));
+        case Deed::move: return done(move_live(context, id));
+        case Deed::secure: return done(slowly(secure(context, id)));
+        case Deed::unmark: return done(slowly(unmark(context, id)));
+    }
+    return start(context, order);
+}
+
+class ProxmoxHypervisor final : public vmguard::Hypervisor {
+ public:
+    ProxmoxHypervisor(boost::asio::io_context& io, Hearers hearers, Context::Log log)
+        : hearers_(std::move(hearers)),
+          context_(std::make_shared<Context>(std::move(log))),
+          lanes_(io) {
+        // A qm of the last guard may be past its permit. The first listing waits for it.
+        for (const std::string& id : permits.ids()) {
+            permits.clear(id);
+            run(
+                "census", [id](Context&) { return !Qemu::of(id) && lock_vm(id, 5min).is_open(); },
+                [](bool) {});
+        }
+        for (const std::string& id : departures.ids())
+            once("move " + id, [id](Context& context) { break_off(context, id); });
+    }
+
+    void follow(const wire::Duty& duty) override {
+        context_->follow(duty);
+        once("arrivals", [](Context& context) { keep_arrivals(*context.duty()); });
+    }
+
+    std::string answer(const vmguard::HookQuestion& question, const Rules& rules) override {
+        using Operation = vmguard::HookQuestion::Operation;
+        const std::string id = id_of(question.uuid);
+        vmguard::HookQuestion plain = question;
+        plain.operation = Operation::prepare;
+        // A start without a quorum looks like a migration.
+        if (permits.text(id) == own_start) return rules(plain);
+        std::string why = rules(question);
+        if (why.empty() && question.operation == Operation::migrate) return rules(plain);
+        if (why.empty() && question.operation == Operation::backup) permit_backup(id);
+        return why;
+    }
+
+    void look() override {
+        if (std::exchange(looks_, true)) {
+            looks_again_ = true;
+            return;
+        }
+        const Instant asked = boot_now();
+        once("survey", [](Context& context) { context.read(); });
+        once("sweep", [sweeper = sweeper_](Context& context) { sweeper->sweep(context); });
+        run(
+            "census",
+            [asked, census = census_](Context& context) {
+                const vmguard::HookState hook = keep_refusals(context);
+                vmguard::Listing listing = census->take(context, asked);
+                listing.hook = hook;
+                return listing;
+            },
+            [this](const vmguard::Listing& listing) {
+                looks_ = false;
+                hearers_.listed(listing);
+                if (std::exchange(looks_again_, false)) look();
+            });
+    }
+
+    /// A pause must not overtake a resume.
+    void carry_out(const vmguard::Order& order) override {
+        const Deed lane = order.deed == Deed::pause ? Deed::resume : order.deed;
+        run(
+            std::string(word(lane)) + " " + id_of(order.uuid),
+            [order](Context& context) { return outcome_of(context, order); }, hearers_.done);
+    }
+
+    void find(const std::string& name) override {
+        run(
+            "find", [name](Context& context) { return candidate(context, name); }, hearers_.found);
+    }
+
+    void examine(const std::vector<vmguard::Examined>& vms) override {
+        run(
+            "examine", [vms](Context& context) { return examination(context, vms); },
+            hearers_.examined);
+    }
+
+    /// The EFI and TPM state are volumes, like disks.
+    StorageJob firmware_saver(const std::string&) const override {
+        return [] { return ""; };
+    }
+    StorageJob firmware_adopter(const std::string& definition, vmguard::Guarded) const override {
+        return firmware_saver(definition);
+    }
+
+ private:
+    template <typename Work, typename Hearer>
+    void run(const std::string& lane, Work work, Hearer hearer) {
+        lanes_.take(lane, [context = context_, work, hearer] {
+            return [hearer, result = work(*context)] { hearer(result); };
+        });
+    }
+
+    /// At most one such job waits behind the one that runs.
+    void once(const std::string& lane, const std::function<void(Context&)>& work) {
+        if (queued_[lane] >= 2) return;
+        ++queued_[lane];
+        run(
+            lane, [work](Context& context) { return work(context), true; },
+            [this, lane](bool) { --queued_[lane]; });
+    }
+
+    /// The permit lasts until QEMU is there, or qm has given up.
+    void permit_backup(const std::string& id) {
+        permits.set(id, "backup");
+        once("backup " + id, [id](Context&) {
+            while (!Qemu::of(id) && !lock_vm(id, 200ms).is_open()) continue;
+            if (permits.text(id) == "backup") permits.clear(id);
+        });
+    }
+
+    Hearers hearers_;
+    std::shared_ptr<Context> context_;
+    std::shared_ptr<Census> census_ = std::make_shared<Census>();
+    std::shared_ptr<Sweeper> sweeper_ = std::make_shared<Sweeper>();
+    vmguard::StorageLanes lanes_;
+    std::map<std::string, int> queued_;
+    bool looks_ = false;
+    bool looks_again_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<vmguard::Hypervisor> make_hypervisor(boost::asio::io_context& io,
+                                                     const vmguard::Hypervisor::Hearers& hearers,
+                                                     std::function<void(const std::string&)> log) {
+    return std::make_unique<ProxmoxHypervisor>(io, hearers, std::move(log));
+}
+
+}  // namespace inquest::proxmox

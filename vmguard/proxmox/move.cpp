@@ -1,0 +1,171 @@
+#include "vmguard/proxmox/move.hpp"
+
+#include "heartbeat/service/clocks.hpp"
+#include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/task.hpp"
+
+#include <csignal>
+#include <filesystem>
+#include <fstream>
+#include <optional>
+#include <unistd.h>
+#include <vector>
+
+namespace inquest::proxmox {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// qm gives up on its lock after 10 s.
+constexpr Duration standstill_max = 8s;
+/// After corosync has lost the target, Inquest may still hear it; ssh would wait for ever.
+constexpr Duration silence_max = 2min;
+
+bool is_filed_at(const std::string& node, const std::string& id) {
+    return ::access(vm_file(node, id).c_str(), F_OK) == 0;
+}
+
+/// qm forks a task, which leads a process group with ssh in it.
+void kill_migration(const std::string& id) {
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator("/proc", ignored)) {
+        const auto pid =
+            static_cast<pid_t>(std::strtol(entry.path().filename().c_str(), nullptr, 10));
+        const std::vector<std::string> words =
+            pid > 1 ? command_line_of(std::to_string(pid)) : std::vector<std::string>();
+        if (!words.empty() && words[0].starts_with("task UPID:") &&
+            words[0].find(":qmigrate:" + id + ":") != std::string::npos)
+            ::kill(::getpgid(pid) == pid ? -pid : pid, SIGKILL);
+        for (std::size_t i = 0; i + 2 < words.size(); ++i) {
+            if (words[i].ends_with("/qm") && words[i + 1] == "migrate" && words[i + 2] == id)
+                ::kill(pid, SIGKILL);
+        }
+    }
+}
+
+/// Nothing: qm has not moved the guest yet.
+std::optional<std::string> hand_over(const std::string& id, const std::string& mark,
+                                     const std::optional<Qemu>& qemu) {
+    if (!is_filed_at(mark.substr(mark.find(' ') + 1), id)) return std::nullopt;
+    if (qemu && !qemu->ends_within({})) {
+        if (qmp(id, "query-status").value_or("") != "postmigrate") return std::nullopt;
+        if (!qemu->end()) return "its QEMU does not end";
+    }
+    std::ofstream file(mark_file(id));
+    file << mark;
+    file.close();
+    // The target's pmxcfs should have the mark before its guard has the VM.
+    std::this_thread::sleep_for(50ms);
+    return file ? "" : "moved, and not handed over: /etc/pve is not writable";
+}
+
+class Move {
+ public:
+    Move(Context& context, const wire::VmDuty& duty, const std::string& target)
+        : context_(context), duty_(duty), id_(duty.name), target_(target), qemu_(Qemu::of(id_)) {}
+
+    std::string run(Descriptor lock) const {
+        Task task({"qm", "migrate", id_, target_, "--online"});
+        std::string why = await(task, "trying to acquire lock", 30s);
+        if (why.empty() && !qmp(id_, "stop")) why = "QEMU does not pause";
+        // qm must not get the lock while the guest runs.
+        if (!why.empty()) kill_migration(id_);
+        lock.close();
+        if (why.empty()) why = await(task, "starting migration of VM", standstill_max);
+        if (why.empty() && !(is_wanted() && qmp(id_, "cont", 1s)))
+            why = "the guest does not resume";
+        return why.empty() ? follow(task) : why;
+    }
+
+ private:
+    bool is_wanted() const {
+        return context_.has_part(id_, wire::VmPart::leave) &&
+               context_.duty_of(id_).value_or(wire::VmDuty{}).to_node == duty_.to_node;
+    }
+
+    static std::string failure_of(Task& task) {
+        const std::string why = task.finish();
+        return why.empty() ? "qm migrate has ended without moving it" : why;
+    }
+
+    std::string await(Task& task, const std::string& words, Duration patience) const {
+        for (const Instant end = boot_now() + patience; !task.has_said(words);) {
+            if (!task.goes_on(50ms)) return failure_of(task);
+            if (boot_now() >= end || !is_wanted())
+                return "qm migrate has not said \"" + words + "\" in time";
+        }
+        return "";
+    }
+
+    std::string follow(Task& task) const {
+        const std::string mark = departures.text(id_);
+        Instant heard = boot_now();
+        while (is_wanted() && boot_now() - heard < silence_max) {
+            const std::size_t before = task.output().size();
+            const bool goes_on = task.goes_on(50ms);
+            if (const auto done = hand_over(id_, mark, qemu_)) return *done;
+            if (!goes_on) return failure_of(task);
+            if (task.output().size() != before) heard = boot_now();
+        }
+        return target_ + " no longer answers, or is no longer its destination";
+    }
+
+    const Context& context_;
+    const wire::VmDuty& duty_;
+    const std::string id_;
+    const std::string target_;
+    const std::optional<Qemu> qemu_;
+};
+
+/// The migration that brought the guest here unlocks it a moment after the hand-over.
+Surveyed once_unlocked(Context& context, const std::string& id) {
+    for (const Instant end = boot_now() + 10s;; std::this_thread::sleep_for(200ms)) {
+        Surveyed cluster = context.read();
+        if (!cluster || !cluster->guest(id).settings.contains("lock") || boot_now() >= end)
+            return cluster;
+    }
+}
+
+}  // namespace
+
+std::string move_live(Context& context, const std::string& id) {
+    const Surveyed cluster = once_unlocked(context, id);
+    const auto duty = context.duty_of(id);
+    if (!cluster) return cluster.error();
+    const std::string target = duty ? cluster->node_named(duty->to_node) : "";
+    if (!cluster->is_quorate || !cluster->online.contains(target))
+        return "corosync does not reach the other node";
+    if (cluster->guest(id).node != cluster->self) return "its file is not on this node";
+    if (cluster->in_ha.contains(id)) return "Proxmox's HA manages it";
+    std::error_code error;
+    std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
+    std::filesystem::remove(mark_file(id), error);
+    if (error) return mark_file(id) + ": " + error.message();
+    Descriptor lock = lock_vm(id, 10s);
+    if (!lock.is_open()) return "another task of Proxmox VE works on it";
+    if (qmp(id, "query-status").value_or("") != "running") return "it does not run";
+    if (!departures.set(id, std::to_string(duty->epoch) + " " + target))
+        return "/run is not writable";
+    const std::string why = Move(context, *duty, target).run(std::move(lock));
+    if (!why.empty()) break_off(context, id);
+    departures.clear(id);
+    return why;
+}
+
+void break_off(Context& context, const std::string& id) {
+    kill_migration(id);
+    lock_vm(id, 10s);
+    const std::optional<Qemu> qemu = Qemu::of(id);
+    // Until /etc/pve answers, it is not known whether qm has moved the file.
+    while (qemu && !qemu->ends_within({}) && !context.read()) std::this_thread::sleep_for(200ms);
+    if (!hand_over(id, departures.text(id), qemu) && qemu) {
+        qmp(id, "migrate_cancel");
+        if (qmp(id, "query-status").value_or("") != "running") interruptions.set(id);
+        const Surveyed cluster = context.read();
+        if (cluster && value_of(cluster->guest(id).settings, "lock") == "migrate")
+            const Task unlocking({"qm", "unlock", id});
+    }
+    departures.clear(id);
+}
+
+}  // namespace inquest::proxmox

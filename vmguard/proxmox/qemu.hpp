@@ -1,0 +1,47 @@
+// The QEMU process of one VM. Nothing here needs /etc/pve, a lock or a quorum.
+#pragma once
+
+#include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/time.hpp"
+
+#include <tl/expected.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::proxmox {
+
+class Qemu {
+ public:
+    /// Nothing: none runs.
+    static std::optional<Qemu> of(const std::string& id);
+    /// The IDs that have a pid file.
+    static std::vector<std::string> ids();
+
+    bool has_option(const std::string& option) const;
+    /// A process that is exiting may still write; this waits for its very end.
+    bool ends_within(Duration time) const;
+    /// Asks it to quit, then kills it. False: it is still there.
+    bool end() const;
+
+ private:
+    Qemu(std::string id, Descriptor process, std::vector<std::string> words)
+        : id_(std::move(id)), process_(std::move(process)), words_(std::move(words)) {}
+
+    std::string id_;
+    Descriptor process_;
+    std::vector<std::string> words_;
+};
+
+/// One command on a connection of its own, since QEMU serves one client at a time. Returns the
+/// answer's `status`, if it has one.
+tl::expected<std::string, std::string> qmp(const std::string& id, const std::string& command,
+                                           Duration patience = std::chrono::seconds(3));
+
+std::vector<std::string> command_line_of(const std::string& pid);
+
+/// Appends what arrives within that time. False: the other end has closed.
+bool read_within(const Descriptor& from, Duration time, std::string& text);
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,77 @@
+#include "vmguard/proxmox/refusals.hpp"
+
+#include "heartbeat/files/own_file.hpp"
+#include "vmguard/domain/summary.hpp"
+
+#include <filesystem>
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace inquest::proxmox {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path assertion_file(const std::string& id) {
+    return "/etc/systemd/system/" + id + ".scope.d/inquest.conf";
+}
+
+std::string keep_file(const fs::path& file, const std::string& text) {
+    if (files::read_private(file) == text) return "";
+    std::error_code ignored;
+    fs::create_directories(file.parent_path(), ignored);
+    return files::write_own_file(file, text, files::Readers::everybody).value_or("");
+}
+
+}  // namespace
+
+std::string install_hook_script() {
+    constexpr const char* script = "/var/lib/vz/snippets/inquest";
+    static const std::string hook =
+        fs::read_symlink("/proc/self/exe").replace_filename("inquest-hook");
+    if (::access(hook.c_str(), X_OK) != 0) return hook + " is missing: reinstall inquest-guardd";
+    const std::string trouble = keep_file(script, "#!/bin/sh\nexec '" + hook + "' \"$@\"\n");
+    if (::access(script, X_OK) != 0) ::chmod(script, 0755);
+    return trouble;
+}
+
+std::string add_assertion(const std::string& id) {
+    return keep_file(assertion_file(id), "[Unit]\nAssertPathExists=/run/inquest/starts/%N\n");
+}
+
+void remove_assertion(const std::string& id) {
+    files::remove_own_file(assertion_file(id));
+    ::rmdir(assertion_file(id).parent_path().c_str());
+}
+
+std::set<std::string> asserted_ids() {
+    std::set<std::string> all;
+    std::error_code ignored;
+    for (const auto& entry : fs::directory_iterator("/etc/systemd/system", ignored)) {
+        const std::string id = entry.path().stem().stem();
+        if (domain::is_vm_id(id) && fs::exists(assertion_file(id), ignored)) all.insert(id);
+    }
+    return all;
+}
+
+bool Flags::set(const std::string& id, const std::string& text) const {
+    return keep_file(folder_ + id, text).empty();
+}
+
+void Flags::clear(const std::string& id) const { ::unlink((folder_ + id).c_str()); }
+
+std::string Flags::text(const std::string& id) const {
+    return files::read_private(folder_ + id).value_or("");
+}
+
+std::vector<std::string> Flags::ids() const {
+    std::vector<std::string> all;
+    std::error_code ignored;
+    for (const auto& file : fs::directory_iterator(folder_, ignored)) {
+        if (domain::is_vm_id(file.path().filename().string()))
+            all.push_back(file.path().filename());
+    }
+    return all;
+}
+
+}  // namespace inquest::proxmox

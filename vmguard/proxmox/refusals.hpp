@@ -1,0 +1,39 @@
+// The two refusals of a start that the guard has not asked for. Both hold while no guard runs.
+//
+//   the hook script   a key in the VM's file names it, so it refuses on every node
+//   the assertion     systemd creates the VM's scope only while a permit exists
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::proxmox {
+
+/// Each returns why it failed; empty: it is done.
+std::string install_hook_script();
+std::string add_assertion(const std::string& id);
+
+void remove_assertion(const std::string& id);
+/// The IDs that have one.
+std::set<std::string> asserted_ids();
+
+/// Files below /run, one for each VM. They outlive the guard, and no boot.
+class Flags {
+ public:
+    explicit constexpr Flags(const char* folder) : folder_(folder) {}
+
+    bool set(const std::string& id, const std::string& text = "1") const;
+    void clear(const std::string& id) const;
+    /// Empty: it is not set.
+    std::string text(const std::string& id) const;
+    bool has(const std::string& id) const { return !text(id).empty(); }
+    std::vector<std::string> ids() const;
+
+ private:
+    const char* folder_;
+};
+
+inline constexpr Flags permits("/run/inquest/starts/");
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,147 @@
+#include "vmguard/proxmox/start.hpp"
+
+#include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/format.hpp"
+#include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/task.hpp"
+#include "vmguard/proxmox/without_quorum.hpp"
+#include "vmguard/storage/identify.hpp"
+
+#include <filesystem>
+#include <vector>
+
+namespace inquest::proxmox {
+namespace {
+
+/// An internal interface of Proxmox VE: `migratedfrom` reads another node's file, and writes none.
+/// systemd-run would expand a dollar sign.
+constexpr const char* start_in_perl =
+    "use PVE::QemuServer; use PVE::RPCEnvironment; PVE::RPCEnvironment->setup_default_cli_env(); "
+    "PVE::QemuServer::vm_start(PVE::Storage::config(), shift, {skiplock => 1}, {migratedfrom => "
+    "shift});";
+
+/// Why the VM cannot start here at all.
+std::string obstacle(const Survey& cluster, const vmguard::Order& order, const std::string& id) {
+    if (cluster.guest(id).settings.empty()) return "Proxmox VE has no VM " + id + " any more";
+    // `qm start` would only ask the HA, and report success.
+    if (cluster.in_ha.contains(id)) return ha_conflict(id);
+    if (cluster.guest(id).node == cluster.self) return "";
+    const Assessment vm = assess(cluster, id);
+    for (const domain::Disk& disk : vm.summary.disks) {
+        if (domain::is_another_disk(storage::identify(disk.source), order.disks))
+            return disk.source.path + " is another disk on this node";
+    }
+    return vm.ties.empty() ? "" : vm.ties.front();
+}
+
+/// A task that holds a lock word may live as long as its node does. A migration has ended with its
+/// ownership.
+bool is_stale(const std::string& lock, const Survey& cluster, const Guest& guest) {
+    return lock == "migrate" || (lock != "create" && !cluster.online.contains(guest.node));
+}
+
+class Start {
+ public:
+    Start(Context& context, const vmguard::Order& order)
+        : context_(context), order_(order), id_(id_of(order.uuid)) {}
+
+    vmguard::Outcome run() const {
+        const Surveyed cluster = context_.read();
+        if (!cluster) return later(cluster.error());
+        if (const std::string why = obstacle(*cluster, order_, id_); !why.empty())
+            return result(why);
+        const Guest& guest = cluster->guest(id_);
+        const std::string lock = value_of(guest.settings, "lock");
+        if (!lock.empty() && !is_stale(lock, *cluster, guest))
+            return in_use("locked (" + lock + "); if no task runs, `qm unlock " + id_ + "` on " +
+                          guest.node);
+        if (!is_wanted()) return later("it is no longer this node's to start");
+        if (Qemu::of(id_)) return later("a QEMU of it is still there");
+        if (const std::string why = add_assertion(id_); !why.empty()) return result(why);
+        switch (way_to_start(*cluster, context_.duty()->off, allowed_here(*cluster))) {
+            case StartWay::none: return later("corosync has no quorum");
+            case StartWay::lower_votes: return lower_votes(*cluster);
+            case StartWay::in_place: return start_unfiled(*cluster);
+            case StartWay::ordinary: break;
+        }
+        if (const std::string why = fetch_file(context_, *cluster, id_); !why.empty())
+            return later(why);
+        return permitted({"qm", "start", id_});
+    }
+
+ private:
+    vmguard::Outcome result(const std::string& trouble) const {
+        return {vmguard::Deed::start, order_.uuid, trouble};
+    }
+    /// No fault of the VM: the guard tries again.
+    vmguard::Outcome later(const std::string& why) const {
+        return {.uuid = order_.uuid, .trouble = why, .unanswered = true};
+    }
+    vmguard::Outcome in_use(const std::string& why) const {
+        return {.uuid = order_.uuid, .trouble = why, .locked = true};
+    }
+
+    bool is_wanted() const {
+        return context_.has_part(id_, wire::VmPart::run) && !context_.duty()->condemned;
+    }
+
+    vmguard::Outcome lower_votes(const Survey& cluster) const {
+        const std::string votes = std::to_string(votes_present(cluster));
+        context_.log("corosync=expected votes=" + votes + " why=\"every missing node is fenced\"");
+        const std::string why = Task({"pvecm", "expected", votes}).finish();
+        if (why.empty()) return later("waiting for corosync's quorum");
+        return allowed_here(cluster).start_without_quorum ? start_unfiled(cluster)
+                                                          : result("pvecm expected: " + why);
+    }
+
+    /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
+    vmguard::Outcome start_unfiled(const Survey& cluster) const {
+        if (!summary_format()
+                 .differing_disks(to_text(assess(cluster, id_).summary), order_.definition)
+                 .empty())
+            return result("this node's copy of its file names other disks than the ledger");
+        context_.log("vm=" + id_ + " start=without-quorum");
+        unfiled.set(id_);
+        return permitted({"perl", "-e", start_in_perl, id_, cluster.guest(id_).node});
+    }
+
+    vmguard::Outcome permitted(const std::vector<std::string>& words) const {
+        if (!is_wanted() || !permits.set(id_, own_start)) return later("it has no permit to start");
+        interruptions.clear(id_);
+        Task task(words);
+        vmguard::Outcome outcome = result(task.finish());
+        permits.clear(id_);
+        // The rules then take a file that differs from the ledger for an edit.
+        outcome.defined = order_.definition;
+        if (outcome.trouble.empty()) return outcome;
+        outcome.locked = task.has_said("\"write\" lock") || task.has_said("VM is locked") ||
+                         task.has_said("can't lock file");
+        const Surveyed after = context_.read();
+        outcome.unanswered =
+            !after || task.has_said("no quorum") || task.has_said("inquest: ") || Qemu::of(id_);
+        return outcome;
+    }
+
+    Context& context_;
+    const vmguard::Order& order_;
+    const std::string id_;
+};
+
+}  // namespace
+
+vmguard::Outcome start(Context& context, const vmguard::Order& order) {
+    return Start(context, order).run();
+}
+
+std::string fetch_file(const Context& context, const Survey& cluster, const std::string& id) {
+    const Guest& guest = cluster.guest(id);
+    if (guest.node != cluster.self) {
+        std::error_code error;
+        std::filesystem::rename(vm_file(guest.node, id), vm_file(cluster.self, id), error);
+        if (error) return "cannot move its file from " + guest.node + ": " + error.message();
+        context.log("vm=" + id + " file=moved from=" + guest.node);
+    }
+    return guest.settings.contains("lock") ? Task({"qm", "unlock", id}).finish() : "";
+}
+
+}  // namespace inquest::proxmox

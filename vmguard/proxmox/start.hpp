@@ -1,0 +1,18 @@
+// Starts a VM that the ledger has given to this boot: move its file here, unlock it, `qm start`.
+#pragma once
+
+#include "vmguard/proxmox/context.hpp"
+
+#include <string>
+
+namespace inquest::proxmox {
+
+/// The text of the permit during the guard's own start.
+inline constexpr const char* own_start = "start";
+
+vmguard::Outcome start(Context& context, const vmguard::Order& order);
+
+/// Moves the VM's file into this node's folder. Returns why that failed; empty: it is here.
+std::string fetch_file(const Context& context, const Survey& cluster, const std::string& id);
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,78 @@
+#include "vmguard/proxmox/task.hpp"
+
+#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/program_output.hpp"
+#include "vmguard/proxmox/qemu.hpp"
+
+#include <array>
+#include <fcntl.h>
+#include <filesystem>
+#include <sstream>
+#include <sys/file.h>
+#include <sys/wait.h>
+#include <thread>
+#include <unistd.h>
+
+namespace inquest::proxmox {
+
+Task::Task(const std::vector<std::string>& words) {
+    std::vector<const char*> call{"systemd-run", "--quiet", "--pipe", "--wait", "--collect"};
+    for (const std::string& word : words) call.push_back(word.c_str());
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return;
+    pipe_ = Descriptor(ends[0]);
+    const Descriptor writes(ends[1]);
+    child_ = service::begin_program(call, writes.get(), service::Errors::kept);
+}
+
+Task::~Task() {
+    if (child_ == 0) return;
+    std::thread([child = child_, pipe = std::move(pipe_)] {
+        for (std::string dropped; read_within(pipe, std::chrono::minutes(1), dropped);)
+            dropped.clear();
+        ::waitpid(child, nullptr, 0);
+    }).detach();
+}
+
+bool Task::goes_on(Duration time) {
+    constexpr std::size_t kept_bytes = 64 * 1024;
+    if (child_ == 0) return false;
+    if (output_.size() > 2 * kept_bytes) output_.erase(0, kept_bytes);
+    const std::size_t before = output_.size();
+    const bool is_open = read_within(pipe_, time, output_);
+    // A daemon that it has started may keep the pipe open.
+    if (output_.size() == before && ::waitpid(child_, &status_, is_open ? WNOHANG : 0) != 0)
+        child_ = 0;
+    return child_ != 0;
+}
+
+std::string Task::finish() {
+    while (goes_on(std::chrono::milliseconds(200))) continue;
+    if (status_ == 0) return "";
+    std::string last = "systemd-run has failed";
+    std::istringstream lines(output_);
+    for (std::string line; std::getline(lines, line);) {
+        for (const char* lead : {"inquest: ", "kvm: ", "ERROR: "}) {
+            if (const auto at = line.find(lead);
+                at != std::string::npos && line.find("warning") == std::string::npos)
+                return line.substr(at);
+        }
+        if (!line.empty()) last = line;
+    }
+    return last;
+}
+
+Descriptor lock_vm(const std::string& id, Duration patience) {
+    std::error_code ignored;
+    std::filesystem::create_directories("/run/lock/qemu-server", ignored);
+    Descriptor lock(::open(("/run/lock/qemu-server/lock-" + id + ".conf").c_str(),
+                           O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    const Instant end = boot_now() + patience;
+    while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
+        if (boot_now() >= end) return {};
+        std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    }
+    return lock;
+}
+
+}  // namespace inquest::proxmox

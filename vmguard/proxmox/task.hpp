@@ -1,0 +1,40 @@
+// Runs Proxmox's commands through systemd-run, so that neither they nor QEMU inherit the guard's
+// sandbox.
+#pragma once
+
+#include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/time.hpp"
+
+#include <string>
+#include <string_view>
+#include <sys/types.h>
+#include <vector>
+
+namespace inquest::proxmox {
+
+class Task {
+ public:
+    explicit Task(const std::vector<std::string>& words);
+    /// A command that still runs is left to finish.
+    ~Task();
+    Task(const Task&) = delete;
+    Task& operator=(const Task&) = delete;
+
+    /// Reads its output for at most that long. False: it has ended.
+    bool goes_on(Duration time);
+    bool has_said(std::string_view words) const { return output_.find(words) != std::string::npos; }
+    const std::string& output() const { return output_; }
+    /// Waits for its end. Returns why it failed; empty: it has not. qm's exit codes mean nothing.
+    std::string finish();
+
+ private:
+    pid_t child_ = 0;
+    int status_ = -1;
+    Descriptor pipe_;
+    std::string output_;
+};
+
+/// The lock under which qm works on a VM of this node. Not open: it stayed taken for that long.
+Descriptor lock_vm(const std::string& id, Duration patience);
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,98 @@
+#include "vmguard/proxmox/upkeep.hpp"
+
+#include "heartbeat/service/clocks.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/start.hpp"
+#include "vmguard/proxmox/task.hpp"
+
+#include <filesystem>
+#include <set>
+#include <vector>
+
+namespace inquest::proxmox {
+
+vmguard::HookState keep_refusals(const Context& context) {
+    std::string trouble = install_hook_script();
+    if (const auto duty = context.duty()) {
+        for (const wire::VmDuty& vm : duty->vms) {
+            if (trouble.empty() && !id_of(vm.uuid).empty()) trouble = add_assertion(id_of(vm.uuid));
+        }
+    }
+    return trouble.empty() ? vmguard::HookState{}
+                           : vmguard::HookState{vmguard::HookState::Is::failed, trouble};
+}
+
+void keep_arrivals(const wire::Duty& duty) {
+    constexpr const char* arrival = "arrival";
+    std::set<std::string> awaited;
+    for (const wire::VmDuty& vm : duty.vms) {
+        const std::string id = vm.part == wire::VmPart::arrive ? id_of(vm.uuid) : "";
+        if (id.empty()) continue;
+        awaited.insert(id);
+        // A copy that is here already keeps the epoch under which it came.
+        if (!Qemu::of(id) && arrivals.set(id, std::to_string(vm.epoch))) permits.set(id, arrival);
+    }
+    for (const std::string& id : permits.ids()) {
+        if (!awaited.contains(id) && permits.text(id) == arrival) permits.clear(id);
+    }
+}
+
+std::string secure(Context& context, const std::string& id) {
+    const Surveyed cluster = context.read();
+    if (!cluster) return cluster.error();
+    if (std::string trouble = add_assertion(id); !trouble.empty()) return trouble;
+    const Guest& guest = cluster->guest(id);
+    std::vector<std::string> words{"qm", "set", id, "--onboot", "0"};
+    if (guest.node != cluster->self) return "";
+    if (!guest.settings.contains("hookscript"))
+        words.insert(words.end(), {"--hookscript", our_hook_script});
+    else if (!is_on(guest.settings, "onboot"))
+        return "";
+    if (!cluster->is_quorate || guest.settings.contains("lock"))
+        return "its file cannot be changed now";
+    return Task(words).finish();
+}
+
+std::string unmark(Context& context, const std::string& id) {
+    const Surveyed cluster = context.read();
+    if (!cluster) return cluster.error();
+    if (context.duty_of(id)) return "it is guarded again";
+    const Guest& guest = cluster->guest(id);
+    if (guest.node == cluster->self && value_of(guest.settings, "hookscript") == our_hook_script) {
+        if (std::string why = Task({"qm", "set", id, "--delete", "hookscript"}).finish();
+            !why.empty())
+            return why;
+    }
+    std::error_code ignored;
+    std::filesystem::remove(mark_file(id), ignored);
+    for (const Flags& flags : {arrivals, unfiled, interruptions}) flags.clear(id);
+    remove_assertion(id);
+    return "";
+}
+
+bool Sweeper::lasts(const std::string& name, bool holds, Duration span) {
+    const bool is_due =
+        holds && boot_now() - since_.try_emplace(name, boot_now()).first->second >= span;
+    if (is_due || !holds) since_.erase(name);
+    return is_due;
+}
+
+void Sweeper::sweep(Context& context) {
+    using namespace std::chrono_literals;
+    const Survey cluster = context.view({}, {}).cluster;
+    for (const std::string& id : asserted_ids()) {
+        if (lasts("unguarded " + id, context.has_lease() && !context.duty_of(id), 5s))
+            unmark(context, id);
+        const bool is_locked = cluster.guest(id).node == cluster.self &&
+                               value_of(cluster.guest(id).settings, "lock") == "migrate";
+        const bool is_owed = (is_locked || unfiled.has(id)) && cluster.is_quorate &&
+                             context.has_part(id, wire::VmPart::run) && !departures.has(id) &&
+                             Qemu::of(id) && lock_vm(id, {}).is_open();
+        if (lasts("file " + id, is_owed, is_locked ? 10s : 1s) &&
+            fetch_file(context, cluster, id).empty())
+            unfiled.clear(id);
+    }
+}
+
+}  // namespace inquest::proxmox

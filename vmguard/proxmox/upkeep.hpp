@@ -1,0 +1,33 @@
+// Keeps the refusals and /etc/pve in line with the ledger.
+#pragma once
+
+#include "vmguard/proxmox/context.hpp"
+
+#include <map>
+#include <string>
+
+namespace inquest::proxmox {
+
+/// Puts the hook script and the assertions in place. Touches no file of /etc/pve.
+vmguard::HookState keep_refusals(const Context& context);
+
+/// Opens and closes the permits of incoming copies. Touches only /run.
+void keep_arrivals(const wire::Duty& duty);
+
+/// Each returns why it failed; empty: it is done.
+std::string secure(Context& context, const std::string& id);
+std::string unmark(Context& context, const std::string& id);
+
+/// Clears up what stands for longer than any ordinary step. One thread at a time.
+class Sweeper {
+ public:
+    void sweep(Context& context);
+
+ private:
+    /// True once in each such span for which the condition has held.
+    bool lasts(const std::string& name, bool holds, Duration span);
+
+    std::map<std::string, Instant> since_;
+};
+
+}  // namespace inquest::proxmox

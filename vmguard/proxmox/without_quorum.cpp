@@ -1,0 +1,36 @@
+#include "vmguard/proxmox/without_quorum.hpp"
+
+#include "heartbeat/config/files.hpp"
+
+#include <set>
+
+namespace inquest::proxmox {
+
+StartWay way_to_start(const Survey& cluster, const std::vector<std::string>& off,
+                      const config::ProxmoxConfig& allowed) {
+    if (cluster.is_quorate) return StartWay::ordinary;
+    std::set<std::string> missing;
+    for (const auto& [name, keys] : cluster.nodes) {
+        if (!cluster.online.contains(name)) missing.insert(name);
+    }
+    const bool lacks_nodes = !missing.empty();
+    for (const std::string& member : off) missing.erase(cluster.node_named(member));
+    if (allowed.lower_expected_votes && lacks_nodes && missing.empty())
+        return StartWay::lower_votes;
+    return allowed.start_without_quorum ? StartWay::in_place : StartWay::none;
+}
+
+unsigned votes_present(const Survey& cluster) {
+    unsigned votes = 0;
+    for (const auto& [name, keys] : cluster.nodes)
+        votes += cluster.online.contains(name) ? count_of(keys, "quorum_votes", 1) : 0;
+    return votes;
+}
+
+config::ProxmoxConfig allowed_here(const Survey& cluster) {
+    if (cluster.is_quorate) return {};
+    const auto host = config::read_folder(config::folder_default);
+    return host ? host->proxmox : config::ProxmoxConfig{};
+}
+
+}  // namespace inquest::proxmox

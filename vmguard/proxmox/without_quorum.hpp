@@ -1,0 +1,29 @@
+// Decides how a VM may start while corosync has no quorum. Pure, but for allowed_here().
+#pragma once
+
+#include "heartbeat/config/host_config.hpp"
+#include "vmguard/proxmox/config/survey.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace inquest::proxmox {
+
+enum class StartWay : std::uint8_t {
+    none,
+    ordinary,
+    lower_votes,  ///< `pvecm expected` first
+    in_place,     ///< from the file where it is, without a change in /etc/pve
+};
+
+/// `off`: the members that a receipt proves to be off.
+StartWay way_to_start(const Survey& cluster, const std::vector<std::string>& off,
+                      const config::ProxmoxConfig& allowed);
+
+unsigned votes_present(const Survey& cluster);
+
+/// Reads node.toml, so that an administrator can allow a way during the outage.
+config::ProxmoxConfig allowed_here(const Survey& cluster);
+
+}  // namespace inquest::proxmox
