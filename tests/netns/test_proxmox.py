@@ -102,6 +102,7 @@ def test_a_node_is_lost_while_corosync_has_no_quorum(lab):
     guard(lab, "n3")
     allow(lab, "n1", "lower_expected_votes")
     lab.cut_switch("sw-a")
+    stays(lab, 2, lambda: not ticks(lab, "vm1", 5), "it runs on")
     lab.kill("n3")
     await_words(lab, "n1", "inquest explain 101", "corosync has no quorum")
     stays(lab, 4, lambda: hosts(lab, "vm1"), "n2 is missing and alive, so no votes are lowered")

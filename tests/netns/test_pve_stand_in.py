@@ -32,7 +32,6 @@ WITHOUT_QUORUM = [
     ("n3", "qm start 101", False, "cluster not ready - no quorum?"),
     ("n1", f"mv {VMS.format('n3')}/101.conf {VMS.format('n1')}", True, ""),
     ("n1", "ha-manager add vm:101; qm start 101", True, "Requesting HA start"),
-    ("n3", "pvecm expected 1; echo >/etc/pve/x", True, ""),
 ]
 
 
@@ -51,5 +50,6 @@ def test_as_seen(lab):
     await_boot(lab, "vm1", 2)
     lab.must("n1", "sh", "-ec", "ha-manager remove vm:101; qm shutdown 101")
     expect(not hosts(lab, "vm1"), "qmeventd has ended its QEMU")
+    lab.must("n3", "sh", "-ec", "pvecm expected 1; echo >/etc/pve/x")
     hypervisor.send(lab.record(), "n1", "pmxcfs", signal.SIGKILL)
     eventually(lambda: "not connected" in lab.run("n1", "ls", "/etc/pve").err, "ENOTCONN")

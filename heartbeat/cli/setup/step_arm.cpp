@@ -128,6 +128,10 @@ bool offer_arming(const Session& session) {
 }
 
 void offer_vms(const Session& session) {
+    Waiting waiting(session.command.life.timeout);
+    while (session.host().watchdog && !may_own_vms(session) &&
+           waiting.goes_on("the watchdog to open"))
+        continue;
     heading("Virtual machines");
     const std::vector<std::string> names = unguarded_vms(session);
     if (names.empty() && !session.has_answer("guard"))
@@ -148,10 +152,6 @@ void offer_vms(const Session& session) {
     for (const std::string& name :
          items_of(session.ask({"guard", "VMs to guard", "none", check}))) {
         if (is_guarded(name)) continue;
-        Waiting waiting(session.command.life.timeout);
-        while (session.host().watchdog && !may_own_vms(session) &&
-               waiting.goes_on("the watchdog to open"))
-            continue;
         must(session.run({"vm", "guard", name}));
     }
 }
