@@ -139,6 +139,10 @@ def half_way(lab: Lab, source: str, target: str) -> None:
 @needs(nodes=3, vms=1, proxmox=True, members="ledger", bound=420)
 def test_moves_that_break_off(lab):
     guard(lab, "n3")
+    lab.must("n3", "qm", "set", "101", "--lock", "backup")
+    lab.run("n3", *"inquest vm move 101 n1 --timeout 12s".split())
+    expect(hosts(lab, "vm1") == ["n3"] and ticks(lab, "vm1"), "the move waits for the backup")
+    lab.must("n3", "sh", "-ec", f"touch {HOLD}; qm unlock 101")
     half_way(lab, "n3", "n1")
     lab.kill("n1")
     expect(settled(lab, 1) == "n3", "without its target it runs on")

@@ -1,6 +1,8 @@
 #include "vmguard/proxmox/census.hpp"
 
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
@@ -17,6 +19,8 @@ using Is = vmguard::ListedVm::Is;
 
 /// pmxcfs holds a write for up to 8 s after a node has died.
 constexpr Duration survey_lasts = 12s;
+
+constexpr Duration mark_lags = 3s;
 
 Is is_of(const std::string& status) {
     if (status == "io-error") return Is::stuck;
@@ -63,6 +67,7 @@ void Census::find_processes(const std::set<std::string>& guarded) {
         if (known.qemu) continue;
         known.qemu = Qemu::of(id);
         known.status.clear();
+        known.unowned_at = {};
     }
     std::map<std::string, std::future<std::string>> answers;
     for (const auto& one : known_) {
@@ -74,7 +79,7 @@ void Census::find_processes(const std::set<std::string>& guarded) {
     for (auto& [id, answer] : answers) {
         const std::string status = answer.get();
         // A guest that was paused may have been resumed.
-        if (!status.empty() || known_[id].status == "paused") known_[id].status = status;
+        if (!status.empty() || known_[id].status != "prelaunch") known_[id].status = status;
     }
 }
 
@@ -88,9 +93,12 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
     vm.autostart = is_filed && is_on(guest.settings, "onboot");
     if (!guest.settings.empty() && (is_filed || known.qemu))
         vm.defined = to_text(assess(view.cluster, id).summary);
+    if (orphans.has(id) && (known.qemu || (lock_vm(id, {}).is_open() && !Qemu::of(id))))
+        orphans.clear(id);
     if (!known.qemu) {
         if (!duty || !vmguard::is_ours(*duty)) known.may_have_migrated = false;
         if (known.may_have_migrated && !is_filed) vm.is = Is::migrated;
+        if (orphans.has(id)) vm.is = Is::running;
         return vm;
     }
     const bool is_held =
@@ -108,6 +116,9 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
         vm.is = Is::paused;
         vm.handover = {std::strtoull(epoch.c_str(), nullptr, 10),
                        value_of(view.marks, id) == epoch + " " + view.cluster.self};
+        if (!duty || !vmguard::is_ours(*duty) || known.unowned_at == Instant())
+            known.unowned_at = boot_now();
+        vm.handover->is_known = vm.handover->complete || view.read > known.unowned_at + mark_lags;
     }
     const bool departs = departures.has(id);
     if (departs) vm.is = Is::running;
@@ -122,11 +133,11 @@ vmguard::Listing Census::take(const Context& context, Instant asked) {
     vmguard::Listing listing{.asked = asked};
     const std::set<std::string> guarded = asserted_ids();
     find_processes(guarded);
-    // A mark that is read too early would cost the guest its memory.
-    const Context::View view = context.view(asked, arrivals.ids().empty() ? 300ms : 1500ms);
+    const Context::View view = context.view(asked, 300ms);
     for (const auto& [id, guest] : view.cluster.guests) {
         if (guest.node == view.cluster.self && !guest.is_container) known_.try_emplace(id);
     }
+    for (const std::string& id : orphans.ids()) known_.try_emplace(id);
     for (const auto& [id, known] : known_) {
         vmguard::ListedVm vm = listed(context, view, id);
         const Guest& guest = view.cluster.guest(id);

@@ -19,7 +19,8 @@ class Census {
  private:
     struct Known {
         std::optional<Qemu> qemu;
-        std::string status;              ///< QEMU's last answer
+        std::string status;  ///< QEMU's last answer
+        Instant unowned_at;  ///< of a copy that came in: last seen before it was this node's
         bool may_have_migrated = false;  ///< if it is gone next, and its file is elsewhere
     };
 

@@ -63,4 +63,11 @@ Context::View Context::view(Instant since, Duration patience) const {
     return view_;
 }
 
+Surveyed Context::fresh() const {
+    const Instant since = boot_now() - std::chrono::milliseconds(50);
+    View seen = view(since, std::chrono::seconds(5));
+    if (seen.read >= since) return std::move(seen.cluster);
+    return tl::unexpected(seen.trouble.empty() ? "/etc/pve does not answer" : seen.trouble);
+}
+
 }  // namespace inquest::proxmox

@@ -16,10 +16,12 @@ namespace inquest::proxmox {
 
 /// A move is under way; the text is its mark.
 inline constexpr Flags departures("/run/inquest/proxmox/departures/");
-/// A failed move has left the guest paused here.
+/// The guard, or a move that failed, has left the guest paused here.
 inline constexpr Flags interruptions("/run/inquest/proxmox/interruptions/");
 /// A copy may come in, or has come in and not run yet; the text is the epoch of its source.
 inline constexpr Flags arrivals("/run/inquest/proxmox/arrivals/");
+/// The last guard has left a permit, so a qm may still be starting it.
+inline constexpr Flags orphans("/run/inquest/proxmox/orphans/");
 /// It was started without a quorum, so its file has yet to follow.
 inline constexpr Flags unfiled("/run/inquest/proxmox/unfiled/");
 
@@ -50,6 +52,8 @@ class Context {
 
     /// Reads /etc/pve, and may wait for ever.
     Surveyed read();
+    /// The next reading of another thread; an error where /etc/pve hangs.
+    Surveyed fresh() const;
     /// Waits at most that long for a reading that began after `since`.
     View view(Instant since, Duration patience) const;
 

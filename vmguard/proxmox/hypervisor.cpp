@@ -55,9 +55,9 @@ vmguard::Outcome outcome_of(Context& context, const vmguard::Order& order) {
         case Deed::start: break;
         case Deed::shut_down: return done(ordered(id, "system_powerdown"));
         case Deed::destroy: return done(destroy(id));
-        case Deed::pause: return done(ordered(id, "stop"));
+        case Deed::pause: interruptions.set(id); return done(ordered(id, "stop"));
         case Deed::resume: return done(resume(id));
-        case Deed::move: return done(move_live(context, id));
+        case Deed::move: return move_live(context, order);
         case Deed::secure: return done(slowly(secure(context, id)));
         case Deed::unmark: return done(slowly(unmark(context, id)));
     }
@@ -70,12 +70,9 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         : hearers_(std::move(hearers)),
           context_(std::make_shared<Context>(std::move(log))),
           lanes_(io) {
-        // A qm of the last guard may be past its permit. The first listing waits for it.
         for (const std::string& id : permits.ids()) {
+            if (permits.text(id) == own_start) orphans.set(id);
             permits.clear(id);
-            run(
-                "census", [id](Context&) { return !Qemu::of(id) && lock_vm(id, 5min).is_open(); },
-                [](bool) {});
         }
         for (const std::string& id : departures.ids())
             once("move " + id, [id](Context& context) { break_off(context, id); });
@@ -124,6 +121,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     /// A pause must not overtake a resume.
     void carry_out(const vmguard::Order& order) override {
+        if (order.deed == Deed::start) once("survey", [](Context& context) { context.read(); });
         const Deed lane = order.deed == Deed::pause ? Deed::resume : order.deed;
         run(
             std::string(word(lane)) + " " + id_of(order.uuid),

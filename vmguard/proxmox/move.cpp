@@ -37,7 +37,8 @@ void kill_migration(const std::string& id) {
             words[0].find(":qmigrate:" + id + ":") != std::string::npos)
             ::kill(::getpgid(pid) == pid ? -pid : pid, SIGKILL);
         for (std::size_t i = 0; i + 2 < words.size(); ++i) {
-            if (words[i].ends_with("/qm") && words[i + 1] == "migrate" && words[i + 2] == id)
+            if (("/" + words[i]).ends_with("/qm") && words[i + 1] == "migrate" &&
+                words[i + 2] == id)
                 ::kill(pid, SIGKILL);
         }
     }
@@ -65,7 +66,9 @@ class Move {
         : context_(context), duty_(duty), id_(duty.name), target_(target), qemu_(Qemu::of(id_)) {}
 
     std::string run(Descriptor lock) const {
-        Task task({"qm", "migrate", id_, target_, "--online"});
+        // Without the guard qm would get the lock, find the guest running, and resume its copy.
+        Task task({"--property=BindsTo=inquest-guardd.service", "qm", "migrate", id_, target_,
+                   "--online"});
         std::string why = await(task, "trying to acquire lock", 30s);
         if (why.empty() && !qmp(id_, "stop")) why = "QEMU does not pause";
         // qm must not get the lock while the guest runs.
@@ -117,53 +120,70 @@ class Move {
     const std::optional<Qemu> qemu_;
 };
 
-/// The migration that brought the guest here unlocks it a moment after the hand-over.
-Surveyed once_unlocked(Context& context, const std::string& id) {
-    for (const Instant end = boot_now() + 10s;; std::this_thread::sleep_for(200ms)) {
-        Surveyed cluster = context.read();
-        if (!cluster || !cluster->guest(id).settings.contains("lock") || boot_now() >= end)
-            return cluster;
-    }
-}
-
 }  // namespace
 
-std::string move_live(Context& context, const std::string& id) {
-    const Surveyed cluster = once_unlocked(context, id);
+vmguard::Outcome move_live(Context& context, const vmguard::Order& order) {
+    const auto result = [&](const std::string& why) {
+        return vmguard::Outcome{order.deed, order.uuid, why};
+    };
+    // Two failures would have the guest shut down. These causes pass, so the move waits.
+    const auto later = [&](const std::string& why) {
+        std::this_thread::sleep_for(2s);
+        return vmguard::Outcome{
+            .deed = order.deed, .uuid = order.uuid, .trouble = why, .unanswered = true};
+    };
+    const std::string id = id_of(order.uuid);
+    const Surveyed cluster = context.fresh();
     const auto duty = context.duty_of(id);
-    if (!cluster) return cluster.error();
+    if (!cluster) return later(cluster.error());
+    const Guest& guest = cluster->guest(id);
     const std::string target = duty ? cluster->node_named(duty->to_node) : "";
     if (!cluster->is_quorate || !cluster->online.contains(target))
-        return "corosync does not reach the other node";
-    if (cluster->guest(id).node != cluster->self) return "its file is not on this node";
-    if (cluster->in_ha.contains(id)) return "Proxmox's HA manages it";
+        return later("corosync does not reach the other node");
+    if (guest.node != cluster->self) return later("its file is not on this node");
+    if (cluster->in_ha.contains(id)) return later("Proxmox's HA manages it");
+    if (guest.settings.contains("lock"))
+        return later("it is locked (" + guest.settings.at("lock") + ")");
     std::error_code error;
     std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
     std::filesystem::remove(mark_file(id), error);
-    if (error) return mark_file(id) + ": " + error.message();
-    Descriptor lock = lock_vm(id, 10s);
-    if (!lock.is_open()) return "another task of Proxmox VE works on it";
-    if (qmp(id, "query-status").value_or("") != "running") return "it does not run";
+    if (error) return later(mark_file(id) + ": " + error.message());
+    if (qmp(id, "query-status").value_or("") != "running") return result("it does not run");
+    Descriptor lock = lock_vm(id, 2s);
+    if (!lock.is_open()) return later("another task of Proxmox VE works on it");
     if (!departures.set(id, std::to_string(duty->epoch) + " " + target))
-        return "/run is not writable";
+        return result("/run is not writable");
     const std::string why = Move(context, *duty, target).run(std::move(lock));
     if (!why.empty()) break_off(context, id);
     departures.clear(id);
-    return why;
+    // qm has now ended the copy that an earlier try left at the target.
+    return why.find("already running") == std::string::npos ? result(why) : later(why);
 }
 
 void break_off(Context& context, const std::string& id) {
     kill_migration(id);
     lock_vm(id, 10s);
     const std::optional<Qemu> qemu = Qemu::of(id);
-    // Until /etc/pve answers, it is not known whether qm has moved the file.
-    while (qemu && !qemu->ends_within({}) && !context.read()) std::this_thread::sleep_for(200ms);
-    if (!hand_over(id, departures.text(id), qemu) && qemu) {
+    const std::string mark = departures.text(id);
+    for (;; std::this_thread::sleep_for(200ms)) {
+        if (!qemu || qemu->ends_within({})) {
+            hand_over(id, mark, qemu);
+            break;
+        }
         qmp(id, "migrate_cancel");
-        if (qmp(id, "query-status").value_or("") != "running") interruptions.set(id);
-        const Surveyed cluster = context.read();
-        if (cluster && value_of(cluster->guest(id).settings, "lock") == "migrate")
-            const Task unlocking({"qm", "unlock", id});
+        const std::string status = qmp(id, "query-status").value_or("");
+        if (status.empty() || status == "finish-migrate") continue;
+        // All memory is at the target. Only /etc/pve knows whether qm has gone further.
+        if (status == "postmigrate") {
+            const Surveyed cluster = context.fresh();
+            if (!cluster) continue;
+            if (cluster->guest(id).node != cluster->self) {
+                qemu->end();
+                continue;
+            }
+        }
+        if (status != "running") interruptions.set(id);
+        break;
     }
     departures.clear(id);
 }

@@ -9,10 +9,10 @@
 
 namespace inquest::proxmox {
 
-/// Returns why the guest has not moved; empty: it is handed over.
-std::string move_live(Context& context, const std::string& id);
+vmguard::Outcome move_live(Context& context, const vmguard::Order& order);
 
-/// Ends a move that has failed, or whose guard has died. It resumes nothing: the rules do that.
+/// Ends a move that has failed, or whose guard has died. It resumes nothing: the rules do that,
+/// and the Sweeper unlocks the VM.
 void break_off(Context& context, const std::string& id);
 
 }  // namespace inquest::proxmox

@@ -1,5 +1,6 @@
 #include "vmguard/proxmox/start.hpp"
 
+#include "heartbeat/files/reading.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/qemu.hpp"
@@ -8,6 +9,7 @@
 #include "vmguard/storage/identify.hpp"
 
 #include <filesystem>
+#include <unistd.h>
 #include <vector>
 
 namespace inquest::proxmox {
@@ -46,7 +48,7 @@ class Start {
         : context_(context), order_(order), id_(id_of(order.uuid)) {}
 
     vmguard::Outcome run() const {
-        const Surveyed cluster = context_.read();
+        const Surveyed cluster = context_.fresh();
         if (!cluster) return later(cluster.error());
         if (const std::string why = obstacle(*cluster, order_, id_); !why.empty())
             return result(why);
@@ -56,6 +58,8 @@ class Start {
             return in_use("locked (" + lock + "); if no task runs, `qm unlock " + id_ + "` on " +
                           guest.node);
         if (!is_wanted()) return later("it is no longer this node's to start");
+        if (departures.has(id_) || !drops_mark(*cluster))
+            return later("its last move is not cleared up");
         if (Qemu::of(id_)) return later("a QEMU of it is still there");
         if (const std::string why = add_assertion(id_); !why.empty()) return result(why);
         switch (way_to_start(*cluster, context_.duty()->off, allowed_here(*cluster))) {
@@ -83,6 +87,16 @@ class Start {
 
     bool is_wanted() const {
         return context_.has_part(id_, wire::VmPart::run) && !context_.duty()->condemned;
+    }
+
+    /// A copy that was handed over under this epoch is outdated from this start on.
+    bool drops_mark(const Survey& cluster) const {
+        const std::string epoch =
+            std::to_string(context_.duty_of(id_).value_or(wire::VmDuty{}).epoch);
+        const auto mark = files::read_start(mark_file(id_));
+        if (!mark) return mark.error() == std::errc::no_such_file_or_directory;
+        return !mark->starts_with(epoch + " ") ||
+               (cluster.is_quorate && ::unlink(mark_file(id_).c_str()) == 0);
     }
 
     vmguard::Outcome lower_votes(const Survey& cluster) const {
@@ -116,7 +130,7 @@ class Start {
         if (outcome.trouble.empty()) return outcome;
         outcome.locked = task.has_said("\"write\" lock") || task.has_said("VM is locked") ||
                          task.has_said("can't lock file");
-        const Surveyed after = context_.read();
+        const Surveyed after = context_.fresh();
         outcome.unanswered =
             !after || task.has_said("no quorum") || task.has_said("inquest: ") || Qemu::of(id_);
         return outcome;

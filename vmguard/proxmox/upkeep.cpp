@@ -87,9 +87,10 @@ void Sweeper::sweep(Context& context) {
         const bool is_locked = cluster.guest(id).node == cluster.self &&
                                value_of(cluster.guest(id).settings, "lock") == "migrate";
         const bool is_owed = (is_locked || unfiled.has(id)) && cluster.is_quorate &&
-                             context.has_part(id, wire::VmPart::run) && !departures.has(id) &&
-                             Qemu::of(id) && lock_vm(id, {}).is_open();
-        if (lasts("file " + id, is_owed, is_locked ? 10s : 1s) &&
+                             (context.has_part(id, wire::VmPart::run) ||
+                              context.has_part(id, wire::VmPart::leave)) &&
+                             !departures.has(id) && Qemu::of(id) && lock_vm(id, {}).is_open();
+        if (lasts("file " + id, is_owed, is_locked ? 5s : 1s) &&
             fetch_file(context, cluster, id).empty())
             unfiled.clear(id);
     }

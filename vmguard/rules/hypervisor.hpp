@@ -25,6 +25,7 @@ namespace inquest::vmguard {
 struct Handover {
     std::uint64_t epoch = 0;  ///< that it was moved under
     bool complete = false;
+    bool is_known = true;  ///< false: the word of its last owner may not have arrived yet
 
     friend constexpr bool operator==(const Handover&, const Handover&) = default;
 };

@@ -79,7 +79,7 @@ std::optional<Judgement> taken_over(const LocalVm& guest) {
     const bool is_new = !guest.note || guest.note->since < guest.duty->since;
     const auto& handover = guest.domain->handover;
     if (!is_new || !handover || guest.domain->is == Is::running) return std::nullopt;
-    if (!guest.is_known()) return as_it_is(guest, "it came in");
+    if (!guest.is_known() || !handover->is_known) return as_it_is(guest, "it came in");
     if (!handover->complete || handover->epoch + 1 != epoch)
         return destroyed("it came in, and was not handed over");
     Judgement judgement = as_it_is(guest, "it was handed over");

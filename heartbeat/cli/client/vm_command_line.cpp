@@ -36,7 +36,7 @@ std::string day_problem(const std::string& typed) {
 const CLI::Validator fits_a_day(day_problem, "", "day");
 
 void add_name(CLI::App* verb, VmOptions& typed) {
-    verb->add_option("name", typed.name, "the VM's name")->required();
+    verb->add_option("name", typed.name, "the VM's name; on Proxmox VE also its ID")->required();
 }
 
 void add_timeout(CLI::App* verb, VmOptions& typed) {
@@ -50,13 +50,13 @@ void describe_guard(CLI::App& vm, Command& command) {
     CLI::App* guard = add_verb(
         vm, command, "guard", Verb::vm_guard, "make a VM of this node highly available",
         "A guarded VM runs on one node at a time and restarts elsewhere if that node fails.\n"
-        "Run this on a node where libvirt has the VM; a running VM keeps running. Example:\n"
+        "Run this on the node that has the VM; a running VM keeps running. Example:\n"
         "  inquest vm guard web --priority 10 --probe 192.0.2.80\n"
         "Its disks must be on storage that the other nodes reach under the same names.\n"
         "The cluster starts the VM from a copy of its inactive XML, without passwords, which "
         "follows\n"
         "snapshots and edits. Run the command again to change options; omitted ones are kept.\n"
-        "libvirt then refuses to start the VM where the cluster has not placed it:\n"
+        "The hypervisor then refuses to start the VM where the cluster has not placed it:\n"
         "use `inquest vm start` and `inquest vm stop`. See docs/guides/vms.md.");
     add_name(guard, typed);
     guard->add_option("--priority", typed.priority,
@@ -113,7 +113,7 @@ void describe_running(CLI::App& vm, Command& command) {
                  "The VM stays stopped until `inquest vm start`, even after a failure.");
     CLI::App* move =
         add_verb(vm, command, "move", Verb::vm_move, "move a guarded VM to another node",
-                 "Uses live migration if libvirt can (see inquest-guardd --move). Otherwise shuts "
+                 "Uses live migration if possible (see inquest-guardd --move). Otherwise shuts "
                  "the VM down\n"
                  "and starts it on the target node, which causes downtime.\n"
                  "The VM never runs on two nodes at once, even if the move fails.");
@@ -153,10 +153,11 @@ void describe_vms(CLI::App& app, Command& command) {
         add_verb(*vm, command, "show", Verb::vm_show, "show the details of one VM", "");
     add_name(show, command.vm);
     describe_guard(*vm, command);
-    CLI::App* unguard = add_verb(
-        *vm, command, "unguard", Verb::vm_unguard, "stop guarding a VM and leave it to libvirt",
-        "Run this on the VM's node, where the VM keeps running, or on any node after\n"
-        "`inquest vm stop`.");
+    CLI::App* unguard =
+        add_verb(*vm, command, "unguard", Verb::vm_unguard,
+                 "stop guarding a VM and leave it to the hypervisor",
+                 "Run this on the VM's node, where the VM keeps running, or on any node after\n"
+                 "`inquest vm stop`.");
     add_name(unguard, command.vm);
     add_timeout(unguard, command.vm);
     describe_running(*vm, command);

@@ -580,8 +580,11 @@ TEST_CASE("a guest that has just migrated in moves on live, but only if it was h
     for (const bool is_complete : {true, false}) {
         GuardWorld world;
         world.is = ListedVm::Is::paused;
-        world.handover = Handover{3, is_complete};
+        world.handover = Handover{3, false, false};
         world.say(wire::VmPart::leave, 4);
+        world.settle();
+        CHECK(world.done.empty());
+        world.handover = Handover{3, is_complete};
         world.settle();
         CHECK(world.done ==
               (is_complete ? std::vector{Deed::resume, Deed::move} : std::vector{Deed::destroy}));
