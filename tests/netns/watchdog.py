@@ -3,8 +3,8 @@ when it is starved, and a guard that says what guests run.
 
 The mux speaks the protocol of Proxmox VE's watchdog-mux: a stream socket; any byte feeds; a client
 that leaves without a last 'V', or is silent for its timeout, ends all feeding of the device; the
-device resets the machine one timeout of its own later. In a lab of Proxmox VE the mux also feeds the
-device only in a second in which no client speaks, as the real one does.
+device resets the machine one timeout of its own later. In a lab of Proxmox VE the mux also feeds
+the device only in a second in which no client speaks, as the real one does.
 """
 
 from __future__ import annotations

@@ -13,6 +13,7 @@ from check import eventually, expect
 from cluster import founded
 from installing import doctor, type_in
 from logbook import Logbook
+from server_room import on_all
 from shell import run
 from test_packages import remove
 
@@ -38,11 +39,13 @@ def test_a_rolling_upgrade_and_a_purge(nodes):
     with founded(nodes, INSTALL) as cluster:
         log = Logbook(cluster)
         expect(nodes[0].ask("status")["version"] == "0.1.0", "the last release runs")
-        for command in manual.commands("docs/guides/upgrade.md#from-010"):
-            node = cluster.named(command.node)
-            true = "left" if command.text.startswith("inquest") else ""
-            with log.chore(f"{command.text} on {node.name}", node, true=true):
-                type_in(node, command.text)
+        commands = manual.commands("docs/guides/upgrade.md#from-010")
+        install, upgrade = (one.text for one in commands if one.node == "n1")
+        with log.chore(install):
+            on_all(nodes, lambda node: type_in(node, install))
+        for node in nodes:
+            with log.chore(f"{upgrade} on {node.name}", node, true="left"):
+                type_in(node, upgrade)
         for node in nodes:
             eventually(lambda: node.ask("status")["level"] > 0, "the level rises")
             expect(doctor(node, "hook")["state"] == "ok", "libvirt asks the new hook")

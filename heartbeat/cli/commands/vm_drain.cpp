@@ -75,6 +75,25 @@ wire::Exit move(const Command& command, const std::vector<Departure>& leaving,
         wire::Exit::degraded);
 }
 
+using Planner = std::vector<Departure> (*)(const Json&, const std::string&);
+
+/// A node's room is unknown for a moment after a restart or a change of the coordinator.
+Or<std::vector<Departure>> planned(const Command& command, const std::string& node, Planner plan,
+                                   Waiting& waiting) {
+    const Waiting patience("15s");
+    for (;;) {
+        const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+        if (!reply) return tl::unexpected(reply.error());
+        std::vector<Departure> all = plan(*reply, node);
+        const auto stays = std::find_if(all.begin(), all.end(),
+                                        [](const Departure& one) { return one.to.empty(); });
+        const bool is_over =
+            patience.left() <= Duration::zero() || waiting.left() <= patience.left();
+        if (stays == all.end() || is_over || !waiting.goes_on("a node that can take " + stays->vm))
+            return all;
+    }
+}
+
 }  // namespace
 
 std::vector<Departure> departures(const Json& reply, const std::string& node) {
@@ -105,16 +124,15 @@ std::vector<Departure> returns(const Json& reply, const std::string& node) {
 }
 
 wire::Exit drain(const Command& command, const std::string& node, Waiting& waiting) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-    if (!reply) return refused(reply.error());
-    return move(command, departures(*reply, node), node + " has not handed over all its VMs",
-                waiting);
+    const auto leaving = planned(command, node, departures, waiting);
+    if (!leaving) return refused(leaving.error());
+    return move(command, *leaving, node + " has not handed over all its VMs", waiting);
 }
 
 wire::Exit take_back(const Command& command, const std::string& node, Waiting& waiting) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-    if (!reply) return refused(reply.error());
-    return move(command, returns(*reply, node), node + " has not got back all its VMs", waiting);
+    const auto leaving = planned(command, node, returns, waiting);
+    if (!leaving) return refused(leaving.error());
+    return move(command, *leaving, node + " has not got back all its VMs", waiting);
 }
 
 }  // namespace inquest::cli
