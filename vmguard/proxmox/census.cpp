@@ -116,6 +116,7 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
         vm.is = Is::paused;
         vm.handover = {std::strtoull(epoch.c_str(), nullptr, 10),
                        value_of(view.marks, id) == epoch + " " + view.cluster.self};
+        vm.handover->has_never_run = true;
         if (!duty || !vmguard::is_ours(*duty) || known.unowned_at == Instant())
             known.unowned_at = boot_now();
         vm.handover->is_known = vm.handover->complete || view.read > known.unowned_at + mark_lags;

@@ -25,7 +25,8 @@ namespace inquest::vmguard {
 struct Handover {
     std::uint64_t epoch = 0;  ///< that it was moved under
     bool complete = false;
-    bool is_known = true;  ///< false: the word of its last owner may not have arrived yet
+    bool is_known = true;        ///< false: the word of its last owner may not have arrived yet
+    bool has_never_run = false;  ///< on this node; false where the hypervisor cannot tell
 
     friend constexpr bool operator==(const Handover&, const Handover&) = default;
 };

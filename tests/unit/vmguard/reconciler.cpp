@@ -591,6 +591,24 @@ TEST_CASE("a guest that has just migrated in moves on live, but only if it was h
     }
 }
 
+TEST_CASE("a copy that comes in after the start was ordered is ended, unless it may have run") {
+    for (const bool has_never_run : {true, false}) {
+        GuardWorld world;
+        world.holds = true;
+        world.say(Part::run, 4);
+        world.settle();
+        world.is = ListedVm::Is::paused;
+        world.handover = Handover{.epoch = 3, .has_never_run = has_never_run};
+        world.reconciler.done({.uuid = web, .trouble = "a QEMU is there", .unanswered = true},
+                              world.now());
+        world.clock += 2s;
+        world.say(Part::run, 4);
+        world.show();
+        world.settle();
+        CHECK(world.done.back() == (has_never_run ? Deed::destroy : Deed::start));
+    }
+}
+
 TEST_CASE("a libvirt that asks no hook is noticed") {
     GuardWorld world;
     world.holds = true;
