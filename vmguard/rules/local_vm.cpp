@@ -80,8 +80,8 @@ std::optional<Judgement> taken_over(const LocalVm& guest) {
     const auto& handover = guest.domain->handover;
     if (!handover || guest.domain->is == Is::running) return std::nullopt;
     // The copy of a source that died may appear after this node has noted its own start.
-    const bool came_late = handover->has_never_run && !handover->complete &&
-                           guest.note == Note{guest.duty->since, Noted::begun};
+    const bool came_late =
+        handover->has_never_run && guest.note == Note{guest.duty->since, Noted::begun};
     if (!is_new && !came_late) return std::nullopt;
     if (!guest.is_known() || !handover->is_known) return as_it_is(guest, "it came in");
     if (!handover->complete || handover->epoch + 1 != epoch)

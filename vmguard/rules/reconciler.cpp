@@ -127,7 +127,9 @@ void Reconciler::assign(const wire::VmDuty& duty, const Clocks& now) {
         care.failures_in_a_row = 0;
         // Its former owner has ended the hand-over before it gave the guest away: look again.
         const auto& handover = guest.domain ? guest.domain->handover : std::nullopt;
-        if (handover && !handover->complete) guest.doubted = now.now;
+        // Proxmox VE sends no event, so the last listing may be older than the whole move.
+        const bool was_awaited = guest.duty && guest.duty->part == wire::VmPart::arrive;
+        if (handover ? !handover->complete : was_awaited) guest.doubted = now.now;
     }
     if (handing_over_ && is_new) guest.evicted = now.now;
     const bool shall_run = duty.part == wire::VmPart::run && !handing_over_;

@@ -591,6 +591,22 @@ TEST_CASE("a guest that has just migrated in moves on live, but only if it was h
     }
 }
 
+TEST_CASE("a guest that migrates in between two listings is resumed, not started") {
+    GuardWorld world;
+    world.say(Part::arrive, 3);
+    world.settle();
+    world.blind = true;
+    world.is = ListedVm::Is::paused;
+    world.handover = Handover{3, true};
+    world.say(Part::run, 4);
+    world.settle();
+    CHECK(world.done.empty());
+    world.blind = false;
+    world.show();
+    world.settle();
+    CHECK(world.done == std::vector{Deed::resume});
+}
+
 TEST_CASE("a copy that comes in after the start was ordered is ended, unless it may have run") {
     for (const bool has_never_run : {true, false}) {
         GuardWorld world;
