@@ -141,7 +141,7 @@ class Node:
     def run(self, command: str) -> tuple[int, str]:
         """Types one line at the console, and returns its exit code and its output."""
         self.console.send(f"echo BEGIN''; {command}; echo END=$?")
-        found = self.console.wait_for(rf"(?s)BEGIN\n(.*?)END=(\d+)\n.*?{PROMPT}")
+        found = self.console.wait_for(rf"(?s)BEGIN\n(.*?)END=(\d+)\n.*?{PROMPT}", 3 * PATIENCE)
         return int(found[2]), found[1]
 
     def must(self, command: str) -> str:
