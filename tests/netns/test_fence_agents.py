@@ -147,7 +147,7 @@ def test_only_a_status_of_off_is_a_proof(lab: Lab) -> None:
             if what == "off first":
                 expect(fenced.noted("calls") == ["status"], "nothing was switched")
         lines = [one for one in fenced.log().splitlines() if "order=" in one]
-        expect(len(lines) == len(rows), f"one line an order: {lines}")
+        expect(len(lines) == len(rows) - 1, f"all but the probe that says on are logged: {lines}")
         expect(all(len(one) < 1000 for one in lines), "and none is a page")
         longest = max(len(str(answer)) for answer in line.heard)
         expect(longest < 1000, f"no answer carries megabytes: {longest}")

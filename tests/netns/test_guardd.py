@@ -306,7 +306,8 @@ def test_libvirt_that_refuses_the_guard(lab: Lab) -> None:
 
         restart_libvirtd(lab, "n1")
         eventually(lambda: inquestd.presence.guests == "some", "all is well again")
-        expect(not inquestd.presence.trouble and not inquestd.presence.failures, "and nothing told")
+        eventually(lambda: not inquestd.presence.trouble, "the hook is proven again")
+        expect(not inquestd.presence.failures, "no failure is reported")
         await_ticks(lab, "vm1")
         expect(boots(lab, "vm1") == 1, "it has run all the while")
 

@@ -29,7 +29,9 @@ PASSWORD = "let-me-in"
 def at_terminal(lab: Lab, node: str, answers: dict[str, str | list[str]]) -> str:
     line = Line()
     typed = "trap : INT; inquest setup; code=$?; stty -a; echo END=$code"
-    argv, env = lab.command(node, ["script", "-qE", "always", "-c", typed, "/dev/null"])
+    # A shell starts its background jobs, such as this tier, with SIGINT ignored.
+    script = ["env", "--default-signal=INT", "script", "-qE", "always"]
+    argv, env = lab.command(node, [*script, "-c", typed, "/dev/null"])
     with line.ours, line.theirs:
         ends = line.theirs.fileno()
         terminal = subprocess.Popen(argv, env=env | {"TERM": "dumb"}, stdin=ends, stdout=ends)
