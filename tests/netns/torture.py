@@ -57,7 +57,17 @@ def deaf(lab: Lab, node: str, choice: float) -> None:
 
 
 def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str, float], None]:
-    return lambda lab, node, _: hypervisor.send(lab.record(), node, program, sign)
+    def begin(lab: Lab, node: str, _: float) -> None:
+        def running() -> set[int]:
+            return set(power.program_ids(lab.record(), node, program))
+
+        victims = running()
+        hypervisor.send(lab.record(), node, program, sign)
+        # `mend` would take a dying daemon for a live one. A stopped libvirtd reaps no guest.
+        if sign == signal.SIGKILL and program != hypervisor.QEMU:
+            eventually(lambda: not victims & running(), f"{program} has ended")
+
+    return begin
 
 
 def hypervisor_gets(sign: int) -> Callable[[Lab, str, float], None]:

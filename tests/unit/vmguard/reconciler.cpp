@@ -595,14 +595,11 @@ TEST_CASE("a guest that migrates in between two listings is resumed, not started
     GuardWorld world;
     world.say(Part::arrive, 3);
     world.settle();
-    world.blind = true;
     world.is = ListedVm::Is::paused;
     world.handover = Handover{3, true};
     world.say(Part::run, 4);
-    world.settle();
+    for (int i = 0; i < 5; ++i) world.step();
     CHECK(world.done.empty());
-    world.blind = false;
-    world.show();
     world.settle();
     CHECK(world.done == std::vector{Deed::resume});
 }
