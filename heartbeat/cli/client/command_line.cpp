@@ -62,7 +62,8 @@ void describe_rdma(CLI::App& app, Command& command) {
     rdma->require_subcommand(1);
     CLI::App* selftest = rdma->add_subcommand(
         "selftest", "measure RDMA latency and test reads from a stalled process");
-    selftest->footer("Start it on the peer first, with --answer and this node's name.");
+    selftest->footer("Start it on the peer first, with --answer and this node's name.\n" +
+                     selftest->get_footer());
     selftest->add_option("node", command.node, "the peer node")->required();
     selftest->add_flag("--answer", command.answering, "act as the node under test");
     selftest->callback([&command] { command.verb = Verb::rdma_selftest; });
