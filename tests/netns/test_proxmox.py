@@ -142,6 +142,8 @@ def test_moves_that_break_off(lab):
     lab.must("n3", "qm", "set", "101", "--lock", "backup")
     lab.run("n3", *"inquest vm move 101 n1 --timeout 12s".split())
     expect(hosts(lab, "vm1") == ["n3"] and ticks(lab, "vm1"), "the move waits for the backup")
+    said = lab.run("n1", *"qm start 101 --migratedfrom n3 --skiplock 1".split())
+    expect("hookscript error" in said.err, f"the target admits only a real migration: {said}")
     lab.must("n3", "sh", "-ec", f"touch {HOLD}; qm unlock 101")
     half_way(lab, "n3", "n1")
     lab.kill("n1")

@@ -78,15 +78,34 @@ bool takes_a_guarded_disk(const char* name, const std::string& xml) {
     return found.has_value();
 }
 
+/// `qm start --migratedfrom` alone would boot the guest. Only with --stateuri does QEMU wait for
+/// its memory, and only the command line of the calling qm shows that.
+bool is_incoming_migration() {
+    using namespace std::string_literals;
+    if (std::getenv("PVE_MIGRATED_FROM") == nullptr) return false;
+    constexpr int ancestors_max = 8;
+    long pid = ::getppid();
+    for (int i = 0; i < ancestors_max && pid > 1; ++i) {
+        const std::string process = "/proc/" + std::to_string(pid);
+        if (list_in((process + "/cmdline").c_str()).find("\0--stateuri\0"s) != std::string::npos)
+            return true;
+        const std::string status = list_in((process + "/status").c_str());
+        const std::size_t place = status.find("\nPPid:");
+        if (place == std::string::npos) break;
+        pid = std::strtol(status.c_str() + status.find(':', place) + 1, nullptr, 10);
+    }
+    return false;
+}
+
 /// Proxmox VE calls it only for a VM that names it, and shows its standard output. A clone names it
 /// too, so the guard decides whether the VM is guarded.
 int before_proxmox_start(const std::string& id) {
     if (!inquest::domain::is_vm_id(id)) return 1;
     const std::string file = "\n" + list_in(("/etc/pve/qemu-server/" + id + ".conf").c_str());
     const bool is_backup = file.find("\nlock: backup\n") < file.find("\n[");
-    const std::string operation = std::getenv("PVE_MIGRATED_FROM") != nullptr ? "migrate"
-                                  : is_backup                                 ? "backup"
-                                                                              : "prepare";
+    const std::string operation = is_incoming_migration() ? "migrate"
+                                  : is_backup             ? "backup"
+                                                          : "prepare";
     const std::string answer = asked(operation + " " + inquest::domain::uuid_of_id(id) + " listed");
     if (answer == "yes") return 0;
     ::dup2(STDOUT_FILENO, STDERR_FILENO);
