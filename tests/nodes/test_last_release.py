@@ -32,6 +32,7 @@ def provide(medium: Path, options: argparse.Namespace) -> None:
     with tempfile.TemporaryDirectory() as source:
         earlier_release.export(earlier_release.LAST, Path(source))
         shutil.copytree(f"{source}/packaging/systemd", medium / "last/usr/lib/systemd/system")
+        Path(source, "dashboards/web/README.md").unlink()  # that release does not install it
         shutil.copytree(f"{source}/dashboards/web", medium / "last/usr/share/inquest/web")
 
 
