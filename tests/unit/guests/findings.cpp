@@ -68,7 +68,7 @@ TEST_CASE("every fault has a sentence and a remedy") {
     const VmsTold told = with_vms(1);
     for (std::size_t i = 0; i < wire::vm_faults; ++i) {
         CAPTURE(i);
-        const wire::Fitness fitness{{{static_cast<What>(i), "it", uuid(1)}}};
+        const wire::Fitness fitness{{{static_cast<What>(i), "it; mend it", uuid(1)}}};
         const auto findings = host_findings(fitness, told.told.state, id(1));
         REQUIRE(findings.size() == 1);
         CHECK(findings[0].what.starts_with("vm1"));
