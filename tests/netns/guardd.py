@@ -282,8 +282,11 @@ class Guardd:
         self.libvirt = power.home(lab.record(), node) / "libvirt/etc"  # /etc/libvirt to the node
         hook = self.libvirt / "hooks/qemu.d/inquest"
         expect((binaries / "inquest-hook").exists(), "inquest-hook is missing: ./dev build")
-        hook.write_bytes((binaries / "inquest-hook").read_bytes())
-        hook.chmod(0o755)
+        # libvirt may run the hook right now, and a running program cannot be written.
+        draft = self.libvirt / "hook.new"
+        draft.write_bytes((binaries / "inquest-hook").read_bytes())
+        draft.chmod(0o755)
+        draft.rename(hook)
 
     def start(self, *options: str) -> None:
         command = " ".join(("inquest-guardd", *options))
