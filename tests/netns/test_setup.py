@@ -91,8 +91,9 @@ def test_mistakes_and_ctrl_c(lab):
         })
         expect("FAILED" in screen and "n2 has not joined" in screen, "it says what is missing")
         (token,) = tokens_on(screen)
+        mailed = "inquest-join-\n" + textwrap.fill(token.removeprefix("inquest-join-"), 80)
         screen = at_terminal(lab, "n2", {
-            "Create": "join", "Token": ["hello", textwrap.fill(token, 80)],
+            "Create": "join", "Token": ["hello", mailed],
             "Password": ["wrong", PASSWORD], "this node's BMC": [bmc["n1"], bmc["n2"]],
         })
         expect(screen.count("full-size messages, 1 node") == 2, "both paths are tested")

@@ -50,6 +50,8 @@ std::string hidden_lines() {
     std::string text = typed_line();
     pollfd input{STDIN_FILENO, POLLIN, 0};
     const auto is_cut = [&] {
+        // Mail and chat programs break a long line at a hyphen.
+        if (text == "inquest-" || text == "inquest-join-") return true;
         const auto token = wire::decode_token(text);
         return !token && token.error() == wire::TokenRefusal::truncated;
     };
