@@ -2,7 +2,6 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
-#include "vmguard/life_probe.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -46,10 +45,13 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
               },
           .found = [this](const Candidate& candidate) { take(candidate); },
           .examined =
-              [this](const ExaminedFaults& faults) {
+              [this](ExaminedFaults fitness) {
                   is_examining_ = false;
                   examined_at_ = read_clocks().now;
-                  if (faults) line_.tell(*faults);
+                  if (!fitness) return;
+                  fitness->faults.insert(fitness->faults.end(), image_faults_.begin(),
+                                         image_faults_.end());
+                  line_.tell(*fitness);
               },
       })),
       line_(io, settings.run / "guard.sock",
@@ -160,12 +162,8 @@ void Guard::carry_out(const Tasks& tasks) {
         hypervisor_->carry_out(order);
     }
     for (const wire::PieceWanted& wanted : tasks.wants) line_.tell(wanted);
-    for (const Tasks::Probe& probe : tasks.probes) {
-        probe_life(io_, probe.addresses, [this, uuid = probe.uuid](const std::string& life) {
-            reconciler_.probed(uuid, life, read_clocks());
-            act_soon();
-        });
-    }
+    for (const Tasks::Probe& wanted : tasks.probes) probe(wanted);
+    for (const auto& [uuid, definition] : tasks.image_checks) check_images(uuid, definition);
     for (const wire::DefinitionProposal& proposal : tasks.proposals) line_.tell(proposal);
     ask_storage(tasks);
     if (!tasks.notes) return;
@@ -182,6 +180,7 @@ void Guard::examine() {
     if (!vms || vms->empty()) return;
     is_examining_ = true;
     hypervisor_->examine(*vms);
+    examine_images(*vms);
 }
 
 /// What has changed at once, and all of it each second.

@@ -55,6 +55,9 @@ class Guard {
     void act();
     void carry_out(const Tasks& tasks);
     void ask_storage(const Tasks& tasks);
+    void probe(const Tasks::Probe& probe);
+    void check_images(const VmUuid& uuid, const std::string& definition);
+    void examine_images(const std::vector<Examined>& vms);
     void mark_idle();
     void examine();
     void tell();
@@ -76,6 +79,8 @@ class Guard {
     Instant told_at_;
     Instant looked_at_;
     Instant examined_at_;
+    Instant images_due_;
+    std::vector<wire::VmFault> image_faults_;
     bool is_examining_ = false;
     bool acts_soon_ = false;
 };

@@ -5,6 +5,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
+#include "heartbeat/cli/commands/ceph_host.hpp"
 #include "heartbeat/cli/commands/host_checks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/local_checks.hpp"
@@ -54,6 +55,14 @@ wire::Exit run_simple(const Command& command, const wire::Request& request, Draw
     const Or<Json> reply = ask(command, request);
     if (!reply) return refused(reply.error());
     print(command.json ? line(*reply) + "\n" : draw(screen_here(), *reply));
+    return wire::Exit::healthy;
+}
+
+wire::Exit run_explain(const Command& command) {
+    Or<Json> reply = ask(command, {.verb = wire::Verb::explain, .node = command.node});
+    if (!reply) return refused(reply.error());
+    add_ceph_evidence(command, *reply);
+    print(command.json ? line(*reply) + "\n" : explain_text(screen_here(), *reply));
     return wire::Exit::healthy;
 }
 
@@ -150,6 +159,7 @@ wire::Exit run_doctor(const Command& command) {
         for (const Json& check : list_of(*reply, "checks")) report["checks"].push_back(check);
         for (const char* counts : {"refused", "bus"}) report[counts] = object_of(*reply, counts);
         add_switches(command, report["checks"]);
+        add_ceph_checks(command, report["checks"]);
     } else {
         const wire::Complaint& error = reply.error().error;
         report["checks"].push_back(
@@ -169,9 +179,7 @@ wire::Exit run(const Command& typed) {
     switch (command.verb) {
         case Verb::status: return run_status(command);
         case Verb::paths: return run_simple(command, {.verb = wire::Verb::paths}, paths_text);
-        case Verb::explain:
-            return run_simple(command, {.verb = wire::Verb::explain, .node = command.node},
-                              explain_text);
+        case Verb::explain: return run_explain(command);
         case Verb::events: return run_events(command);
         case Verb::why_rebooted: return run_why_rebooted(command);
         case Verb::incident_list: return run_incident_list(command);

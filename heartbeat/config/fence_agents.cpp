@@ -7,8 +7,8 @@
 namespace inquest::config {
 namespace {
 
-// The lists hold the agents of fence-agents 4.12, each without this prefix and with a space after
-// it.
+// The lists hold the agents of fence-agents 4.12 and our fence_ceph, each without this prefix and
+// with a space after it.
 constexpr std::string_view prefix = "fence_";
 
 constexpr std::string_view controllers =
@@ -23,7 +23,7 @@ constexpr std::string_view with_outlets =
     "pve raritan raritan_px3 rhevm skalar tripplite_snmp vbox virsh vmware vmware_rest "
     "vmware_soap vmware_vcloud wti xenapi zvmip ";
 
-constexpr std::string_view of_storage = "brocade cisco_mds ifmib mpath sanbox2 scsi ";
+constexpr std::string_view of_storage = "brocade ceph cisco_mds ifmib mpath sanbox2 scsi ";
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 10> without_proof{{
     {"fence_ack_manual", "it only relays a manual confirmation, as `inquest confirm-off` does"},

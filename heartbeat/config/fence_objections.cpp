@@ -1,5 +1,7 @@
 #include "heartbeat/config/fence_objections.hpp"
 
+#include "heartbeat/config/ceph_device.hpp"
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -60,6 +62,7 @@ std::optional<Objection> objection_in(const Cluster& cluster, const FenceDevice&
     if (!device.plugs.empty() && kind_of_agent(device.agent) == AgentKind::controller) {
         if (auto objection = objection_to_plugs(device.agent, device.options)) return objection;
     }
+    if (device.agent == ceph_agent) return objection_to_ceph(device, target);
     const Switch own = switch_of(device, target);
     if (lacks_plug(device, own)) return std::nullopt;
     for (const auto& member : cluster.members) {

@@ -5,6 +5,7 @@
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/deciding.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "vmguard/domain/back_end.hpp"
 
 #include <fmt/format.h>
 
@@ -202,10 +203,10 @@ std::string Deciding::find_domain(const std::string& name) {
     };
     if (!guarding_->has_guard())
         return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
-    if (guarding_->presence() && guarding_->presence()->trouble == wire::hook_unproven)
+    const std::string trouble = guarding_->presence() ? guarding_->presence()->trouble : "";
+    if (trouble == wire::hook_unproven || trouble == domain::not_answered_yet)
         return domain_reply(nullptr);
-    if (guarding_->presence() && !guarding_->presence()->trouble.empty())
-        return refused(guarding_->presence()->trouble, "see `journalctl -u inquest-guardd`");
+    if (!trouble.empty()) return refused(trouble, "see `journalctl -u inquest-guardd`");
     return domain_reply(guarding_->find(name));
 }
 

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <spawn.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -21,10 +22,11 @@ constexpr std::size_t answer_bytes_max = 1024 * 1024;
 
 }  // namespace
 
-pid_t begin_program(std::vector<const char*> words, int output, Errors errors) {
+pid_t begin_program(std::vector<const char*> words, int output, Errors errors, int input) {
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+    if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
     ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
     ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
     if (errors == Errors::kept) ::posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
@@ -36,12 +38,16 @@ pid_t begin_program(std::vector<const char*> words, int output, Errors errors) {
     return error == 0 ? child : 0;
 }
 
-ProgramOutput output_of(std::vector<const char*> words, Duration patience, Errors errors) {
+ProgramOutput output_of(std::vector<const char*> words, Duration patience, Errors errors,
+                        const std::string& input) {
+    const Descriptor given(input.empty() ? -1 : ::memfd_create("input", MFD_CLOEXEC));
+    if (!input.empty() && ::pwrite(given.get(), input.data(), input.size(), 0) != std::ssize(input))
+        return {};
     std::array<int, 2> ends{};
     if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {};
     const Descriptor reads(ends[0]);
     Descriptor writes(ends[1]);
-    const pid_t child = begin_program(std::move(words), writes.get(), errors);
+    const pid_t child = begin_program(std::move(words), writes.get(), errors, given.get());
     writes.close();
     if (child == 0) return {};
     ProgramOutput answer;

@@ -16,14 +16,14 @@ struct ProgramOutput {
 
 enum class Errors : std::uint8_t { dropped, kept };
 
-/// `words`: the program, which is looked for in PATH, and its arguments.
+/// `words`: the program, which is looked for in PATH, and its arguments. Secrets go into `input`.
 ProgramOutput output_of(std::vector<const char*> words, Duration patience,
-                        Errors errors = Errors::dropped);
+                        Errors errors = Errors::dropped, const std::string& input = "");
 
 /// Runs a program on this process's terminal, for as long as it takes. Has it ended with 0?
 bool succeeds(const std::vector<std::string>& words);
 
 /// Starts a program that writes to the descriptor `output`. 0: there is no such program here.
-pid_t begin_program(std::vector<const char*> words, int output, Errors errors);
+pid_t begin_program(std::vector<const char*> words, int output, Errors errors, int input = -1);
 
 }  // namespace inquest::service

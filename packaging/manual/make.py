@@ -18,6 +18,8 @@ PAGES = {
     "inquest-cluster.toml.5": ("settings of an Inquest cluster", "docs/reference/cluster-toml.md"),
     "inquest-node.toml.5": ("settings of one Inquest node", "docs/reference/node-toml.md"),
     "inquest.7": ("heartbeats, fencing and VM failover for KVM clusters", "docs/concepts.md"),
+    "fence_ceph.8": ("fence agent for Ceph's blocklist", "packaging/manual/fence_ceph.md"),
+    "inquest-ceph.8": ("ask Ceph on behalf of Inquest", "packaging/manual/inquest-ceph.md"),
     "inquestd.8": ("Inquest cluster daemon", ""),
     "inquest-fenced.8": ("Inquest fencing daemon", ""),
     "inquest-guardd.8": ("Inquest VM guard", ""),

@@ -29,14 +29,6 @@ Disk::Device device_of(std::string_view device) {
     return Disk::Device::disk;
 }
 
-std::string host_of(const pugi::xml_node& host) {
-    if (const std::string socket = attribute(host, "socket"); !socket.empty()) return socket;
-    const std::string name = attribute(host, "name");
-    const std::string port = attribute(host, "port");
-    const bool is_ipv6 = name.find(':') != std::string::npos && name.front() != '[';
-    return (is_ipv6 ? "[" + name + "]" : name) + (port.empty() ? "" : ":" + port);
-}
-
 /// 0x0000, 0x01, 0x00 and 0x0 of the XML are 0000:01:00.0, as lspci writes them.
 std::string pci_address(const pugi::xml_node& address) {
     const auto digits = [&](const char* name, std::size_t width) {
@@ -79,6 +71,14 @@ Source source_of(const pugi::xml_node& holder) {
 }
 
 }  // namespace
+
+std::string host_of(const pugi::xml_node& host) {
+    if (const std::string socket = attribute(host, "socket"); !socket.empty()) return socket;
+    const std::string name = attribute(host, "name");
+    const std::string port = attribute(host, "port");
+    const bool is_ipv6 = name.find(':') != std::string::npos && name.front() != '[';
+    return (is_ipv6 ? "[" + name + "]" : name) + (port.empty() ? "" : ":" + port);
+}
 
 Disk disk_of(const pugi::xml_node& element) {
     Disk disk;

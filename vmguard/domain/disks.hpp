@@ -65,6 +65,8 @@ std::vector<Disk> disks_of(std::string_view xml);
 
 /// Of one <disk> element.
 Disk disk_of(const pugi::xml_node& element);
+/// Of one <host> element, as in Source::hosts.
+std::string host_of(const pugi::xml_node& host);
 
 /// `file /srv/web.img`, `dev /dev/vg/web`, `rbd vms/web`, `volume fast/web`; empty for none.
 std::string text_of(const Source& source);

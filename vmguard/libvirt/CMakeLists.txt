@@ -2,4 +2,4 @@ add_subdirectory(xml)
 
 inquest_module(inquest_vmguard_libvirt
                USES inquest_files inquest_libvirt_xml inquest_service inquest_storage
-               LIBS asio PkgConfig::LIBVIRT fmt::fmt Threads::Threads)
+               LIBS asio PkgConfig::LIBVIRT PkgConfig::SODIUM pugixml fmt::fmt Threads::Threads)

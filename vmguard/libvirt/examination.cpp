@@ -6,7 +6,9 @@
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/shared_file.hpp"
 
+#include <algorithm>
 #include <cstdlib>
+#include <glob.h>
 #include <libvirt/virterror.h>
 #include <map>
 #include <memory>
@@ -56,7 +58,25 @@ bool has_secret(virConnectPtr connection, const std::string& name) {
         parse_uuid(name) ? virSecretLookupByUUIDString(connection, name.c_str())
                          : virSecretLookupByUsage(connection, kind, usage.c_str()),
         virSecretFree);
-    return secret != nullptr;
+    if (!secret) return false;
+    // A private secret with a value gives another error.
+    std::size_t size = 0;
+    const std::unique_ptr<unsigned char, decltype(&std::free)> value(
+        virSecretGetValue(secret.get(), &size, 0), std::free);
+    return value || virGetLastErrorCode() != VIR_ERR_NO_SECRET;
+}
+
+bool matches_a_file(const char* pattern) {
+    glob_t found{};
+    const bool matches = ::glob(pattern, 0, nullptr, &found) == 0;
+    ::globfree(&found);
+    return matches;
+}
+
+/// A QEMU without modules has its drivers built in.
+bool lacks_rbd_driver() {
+    return matches_a_file("/usr/lib/*/qemu/*.so") &&
+           !matches_a_file("/usr/lib/*/qemu/block-rbd.so");
 }
 
 /// Only a PCI device is looked for.
@@ -69,7 +89,12 @@ What device_fault(const std::string& name) {
 
 void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
                    std::set<std::string>& storages) {
-    for (const domain::Disk& disk : domain::disks_of(vm.definition)) {
+    const std::vector<domain::Disk> disks = domain::disks_of(vm.definition);
+    const auto is_rbd = [](const domain::Disk& disk) { return disk.source.protocol == "rbd"; };
+    if (std::any_of(disks.begin(), disks.end(), is_rbd) && lacks_rbd_driver())
+        faults.push_back(
+            {What::unfit, "this node's QEMU has no RBD driver; install qemu-block-extra", vm.uuid});
+    for (const domain::Disk& disk : disks) {
         if (!disk.is_written()) continue;
         const domain::Identity identity = storage::identify(disk.source);
         const std::string name = disk.source.path.empty() ? text_of(disk.source) : disk.source.path;

@@ -4,6 +4,7 @@
 #include "vmguard/libvirt/examination.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/move.hpp"
+#include "vmguard/libvirt/rbd_images.hpp"
 #include "vmguard/libvirt/start.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 
@@ -235,6 +236,10 @@ Hypervisor::StorageJob LibvirtHypervisor::firmware_adopter(const std::string& de
         return trouble.empty() ? note
                                : "Its firmware state (NVRAM, TPM) cannot be saved: " + trouble;
     };
+}
+
+domain::ImageFinder LibvirtHypervisor::image_finder() const {
+    return libvirt_image_finder(settings_.uri);
 }
 
 }  // namespace inquest::vmguard

@@ -38,6 +38,7 @@ class LibvirtHypervisor : public Hypervisor {
     void examine(const std::vector<Examined>& vms) override;
     StorageJob firmware_saver(const std::string& definition) const override;
     StorageJob firmware_adopter(const std::string& definition, Guarded guarded) const override;
+    domain::ImageFinder image_finder() const override;
 
  private:
     struct Ear;  ///< where answers go, until this object ends

@@ -3,6 +3,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/census.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/examination.hpp"
 #include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/start.hpp"
@@ -145,6 +146,16 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
     StorageJob firmware_adopter(const std::string& definition, vmguard::Guarded) const override {
         return firmware_saver(definition);
+    }
+
+    domain::ImageFinder image_finder() const override {
+        return [context = context_,
+                cluster = std::optional<Survey>()](const std::string& definition) mutable {
+            if (!cluster) cluster = context->view(Instant(), Duration::zero()).cluster;
+            const std::string id = domain::parse_summary(definition).id;
+            if (cluster->guest(id).settings.empty()) cluster = context->fresh().value_or(*cluster);
+            return assess(*cluster, id).images;
+        };
     }
 
  private:

@@ -9,6 +9,7 @@
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/domain/identity.hpp"
+#include "vmguard/domain/rbd_image.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -205,6 +206,8 @@ class Hypervisor {
     virtual StorageJob firmware_saver(const std::string& definition) const = 0;
     /// The same for `inquest vm guard`. Returns a note for the person, if there is one.
     virtual StorageJob firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
+    /// For one such job.
+    virtual domain::ImageFinder image_finder() const = 0;
 };
 
 }  // namespace inquest::vmguard

@@ -46,6 +46,14 @@ bool is_lost_sight_of(const LocalVm& guest) {
     return guest.strayed && guest.duty->vetoes == wire::Vetoes::heeded;
 }
 
+/// A volume of libvirt may lie in an RBD pool.
+bool may_use_ceph(const LocalVm& guest, const Ground& ground) {
+    const std::vector<domain::Disk> disks = ground.format.disks_of(guest.text.definition);
+    return std::any_of(disks.begin(), disks.end(), [](const domain::Disk& disk) {
+        return disk.source.protocol == "rbd" || disk.source.kind == domain::Source::Kind::volume;
+    });
+}
+
 // ---- The lease has ended ------------------------------------------------------------------------
 
 Judgement paused(const LocalVm& guest, const std::string& why) {
@@ -96,6 +104,8 @@ Judgement kept_running(const LocalVm& guest, const Ground& ground) {
     const Note begun{guest.duty->since, Noted::begun};
     Judgement judgement = as_it_is(guest, "");
     if (guest.domain->is == Is::crashed) return destroyed("it has crashed");
+    if (guest.domain->is == Is::stuck && guest.shut_out >= shut_out_checks)
+        return destroyed("Ceph has shut it out for good, and its images answer again");
     const bool by_us = guest.note && guest.note->what == Noted::paused;
     if (guest.past_hook) judgement.why = ground.format.unasked_hook();
     if (guest.domain->is == Is::paused && !by_us) judgement.why = "somebody has paused it";
@@ -106,6 +116,8 @@ Judgement kept_running(const LocalVm& guest, const Ground& ground) {
                             : "its storage did not answer";
         judgement.again = after(guest.resumed, storage_tried_again);
         if (ground.now >= judgement.again) judgement.deed = Deed::resume;
+        judgement.check_images =
+            judgement.deed && guest.domain->is == Is::stuck && may_use_ceph(guest, ground);
     }
     // Paused by us, it is noted as begun again only once it runs.
     const bool is_noted = guest.note == begun || (by_us && guest.domain->is == Is::paused);
@@ -130,7 +142,7 @@ Judgement brought_up(const LocalVm& guest, const Ground& ground) {
     const Instant worth_until =
         guest.probed ? after(*guest.probed, answered ? veto_lasts : silence_lasts) : Instant();
     Judgement judgement{.state = State::absent, .why = "it is about to start"};
-    if (heeded && has_text && !guest.text.probes.empty()) {
+    if (heeded && has_text && (!guest.text.probes.empty() || may_use_ceph(guest, ground))) {
         judgement.probe = !guest.probed || ground.now >= worth_until;
         if (guest.probed && answered) {
             judgement.state = State::vetoed;

@@ -35,6 +35,11 @@ inline constexpr Duration storage_tried_again = std::chrono::seconds(10);
 /// Who was resumed and runs for so long has disks that answer.
 inline constexpr Duration storage_settles = std::chrono::seconds(5);
 
+/// A guest that Ceph has shut out is ended after so many checks, with a resume between them.
+inline constexpr int shut_out_checks = 2;
+
+enum class ShutOut : std::uint8_t { no, yes };
+
 /// What holds for all guests of this node.
 struct Ground {
     const Format& format;
@@ -98,6 +103,8 @@ struct LocalVm {
     Instant resumed;      ///< last tried
     std::string storage;  ///< the disks that did not answer last
     Instant stuck;        ///< last seen so
+    bool checking_images = false;
+    int shut_out = 0;  ///< checks in a row that have found it so
     bool probing = false;
     std::optional<Instant> probed;
     std::string life_elsewhere;  ///< what the last probe found; empty: nothing answered
@@ -133,10 +140,11 @@ struct Judgement {
     wire::VmState state = wire::VmState::absent;
     std::string why;
     std::optional<Deed> deed;
-    std::optional<Note> note;  ///< to be on the disk
-    bool fetch = false;        ///< what it is started from is missing
-    bool probe = false;        ///< are its addresses silent?
-    Instant again = never;     ///< when to judge anew though nothing has happened
+    std::optional<Note> note;   ///< to be on the disk
+    bool fetch = false;         ///< what it is started from is missing
+    bool probe = false;         ///< are its addresses silent, and its RBD images unwatched?
+    bool check_images = false;  ///< has Ceph shut it out?
+    Instant again = never;      ///< when to judge anew though nothing has happened
 };
 
 /// From the power button to the power cut. Pre: the guest has a duty.

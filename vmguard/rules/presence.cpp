@@ -1,4 +1,5 @@
 // What the guard tells inquestd of its guests.
+#include "vmguard/domain/back_end.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <algorithm>
@@ -44,8 +45,7 @@ wire::Presence Reconciler::presence(const Clocks& now) const {
     }
     // Before the first Duty nobody knows which domains are guarded.
     if (!ground.in_touch || !duty_) presence.guests = RunningVms::unknown;
-    if (!ground.in_touch && presence.trouble.empty())
-        presence.trouble = "the hypervisor has not answered yet";
+    if (!ground.in_touch && presence.trouble.empty()) presence.trouble = domain::not_answered_yet;
     if (ground.in_touch && ground.hook != HookState::Is::proven)
         presence.trouble =
             wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);

@@ -190,6 +190,8 @@ void Reconciler::see(const Listing& listing, const Clocks& now) {
             guest.storage = guest.domain->storage;
             guest.stuck = listing.asked;
         }
+        if (!guest.is_active() || listing.asked >= after(guest.stuck, storage_settles))
+            guest.shut_out = 0;
         observe(care, now);
     }
 }
@@ -284,6 +286,13 @@ void Reconciler::probed(const VmUuid& uuid, const std::string& life, const Clock
     next_ = now.now;
 }
 
+void Reconciler::checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now) {
+    LocalVm& guest = care(uuid).guest;
+    guest.checking_images = false;
+    guest.shut_out = found == ShutOut::yes ? guest.shut_out + 1 : 0;
+    next_ = now.now;
+}
+
 // ---- What is done -------------------------------------------------------------------------------
 
 Tasks Reconciler::step(const Clocks& now) {
@@ -359,8 +368,11 @@ void Reconciler::carry_out(Care& care, const Judgement& judgement, const Clocks&
     }
     if (judgement.fetch) fetch(care, now, tasks);
     if (judgement.probe && !std::exchange(guest.probing, true))
-        tasks.probes.push_back({guest.uuid, guest.text.probes});
+        tasks.probes.push_back({guest.uuid, guest.text.probes, guest.text.definition});
     if (judgement.deed) order(care, *judgement.deed, now, tasks);
+    if (judgement.check_images && guest.resumed == now.now &&
+        !std::exchange(guest.checking_images, true))
+        tasks.image_checks[guest.uuid] = guest.domain->live;
     const bool is_forgotten = care.forgotten && now.now >= after(*care.forgotten, mark_kept);
     if (is_forgotten && ground(now).leased && guest.domain && guest.domain->marked)
         order(care, Deed::unmark, now, tasks);

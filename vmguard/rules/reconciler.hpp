@@ -33,8 +33,9 @@ class Reconciler {
     void done(const Outcome& outcome, const Clocks& now);
     /// The notes of the last Tasks are on the disk; `trouble` says why they are not.
     void noted(const std::string& trouble, const Clocks& now);
-    /// `life`: what answered at the guest's addresses; empty: nothing did.
+    /// `life`: what answered at the guest's addresses, or Ceph's veto; empty: neither.
     void probed(const VmUuid& uuid, const std::string& life, const Clocks& now);
+    void checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now);
     void identified(const domain::Source& source, const domain::Identity& identity,
                     const Clocks& now);
     /// `trouble`: why its firmware state is not saved; empty: it is.

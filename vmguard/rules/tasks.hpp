@@ -18,6 +18,7 @@ struct Tasks {
     struct Probe {
         VmUuid uuid{};
         std::vector<std::string> addresses;
+        std::string definition;  ///< its RBD images are asked for watchers
     };
     std::vector<Order> orders;                        ///< for the hypervisor
     std::vector<wire::PieceWanted> wants;             ///< for inquestd
@@ -26,6 +27,8 @@ struct Tasks {
     std::vector<domain::Source> sources;              ///< answered by `identified`
     /// The definition of VMs whose firmware state is to be saved; answered by `saved`.
     std::map<VmUuid, std::string> saves;
+    /// The definition of VMs that Ceph may have shut out; answered by `checked_images`.
+    std::map<VmUuid, std::string> image_checks;
     std::optional<Notes> notes;  ///< to be on the disk; answered by `noted`
     /// To be on the disk soon; nothing: to be removed.
     std::map<VmUuid, std::optional<Definition>> definitions;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/fence_objections.hpp"
+#include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/wire/fence_check.hpp"
 
 #include <fmt/format.h>
@@ -29,11 +30,6 @@ using config::Severity;
 
 constexpr const char* program = "inquest-fenced";
 constexpr const char* cluster_file = "cluster.toml";
-
-bool may_ask(const FenceDevice& device, MemberId self) {
-    return device.run_by.empty() ||
-           std::find(device.run_by.begin(), device.run_by.end(), self) != device.run_by.end();
-}
 
 /// What cuts this node off from its storage is asked by the node itself to let it in again.
 bool lets_in(const FenceDevice& device, const config::HostConfig& config) {

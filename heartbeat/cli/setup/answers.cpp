@@ -75,6 +75,7 @@ constexpr Key keys[] = {
     {"bmc.same_password", yes_or_no},
     {"bmc.keep_untested", yes_or_no},
     {"password.*", any_text},
+    {"ceph", yes_or_no},
     {"invite", {are_names, name_rule}},
     {"witnesses", {are_names, name_rule}},
     {"address.*.*",

@@ -2,8 +2,12 @@
 #include "heartbeat/cli/client/fence_line.hpp"
 #include "heartbeat/cli/setup/hardware.hpp"
 #include "heartbeat/cli/setup/steps.hpp"
+#include "heartbeat/config/ceph_device.hpp"
+#include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/files/own_file.hpp"
 
 #include <algorithm>
@@ -18,7 +22,11 @@ namespace {
 constexpr const char* ipmi_agent = "fence_ipmilan";
 constexpr const char* common_secrets = "bmc";
 
-bool has_agent(const std::string& agent) { return std::filesystem::exists("/usr/sbin/" + agent); }
+/// fence_ceph comes with Inquest, and needs ceph-common.
+bool has_agent(const std::string& agent) {
+    if (agent == config::ceph_agent) return std::filesystem::exists("/usr/bin/ceph");
+    return std::filesystem::exists("/usr/sbin/" + agent);
+}
 
 std::filesystem::path secrets_file(const Session& session, const FenceDevice& device) {
     return session.command.etc / "fence" / device.secrets;
@@ -40,10 +48,7 @@ bool ask_password(const Session& session, const FenceDevice& device, const std::
         {key, "Password of " + (device.secrets == common_secrets ? "the BMCs" : device.name),
          proposal});
     if (password == proposal) return false;
-    const std::filesystem::path file = secrets_file(session, device);
-    if (std::filesystem::create_directory(file.parent_path()))
-        std::filesystem::permissions(file.parent_path(), std::filesystem::perms::owner_all);
-    write(file, "password=" + password + "\n", files::Readers::owner);
+    write_secrets(session, device, "password=" + password + "\n");
     return true;
 }
 
@@ -64,16 +69,6 @@ Reported power_state(const Session& session, const FenceDevice& device, const Ag
                     : "OK: it reports on. Nothing was switched.");
     if (is_off) return Reported::off;
     return answer.answer == wire::AgentOutcome::ready ? Reported::on : Reported::nothing;
-}
-
-/// Empty, which lets every node ask, where the cluster has no witness or only one other node.
-std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
-    std::vector<MemberId> members;
-    for (const AgreedMember& member : state.members) {
-        if (member.role != Role::witness) members.push_back(member.id);
-    }
-    if (members.size() == state.members.size() || members.size() < 2) members.clear();
-    return members;
 }
 
 std::string usual_user(const ClusterState& state) {
@@ -221,7 +216,46 @@ void excuse_witness(const Session& session) {
     }
 }
 
+/// Ceph joins a first level that switches the power, and is the last device to be tried alone.
+std::vector<FenceLevel> recommended_levels(const ClusterState& state, const AgreedMember& member) {
+    const FencePart ceph{.device = ceph_device}, itself{.kind = FencePart::Kind::itself};
+    const bool adds_ceph =
+        has_ceph_plug(state, member.id) && !config::names_device(member.fence, ceph_device);
+    std::vector<FenceLevel> levels = member.fence.levels;
+    if (levels.empty()) {
+        if (state.device(bmc_name(member)) != nullptr)
+            levels.push_back({{.device = bmc_name(member)}});
+        if (!levels.empty() || adds_ceph) levels.push_back({itself});
+    }
+    if (!adds_ceph) return levels;
+    if (levels.size() < fence_levels_max && has_device(levels.front()) &&
+        levels.front().size() < fence_parts_max) {
+        levels.insert(levels.begin(), FenceLevel(levels.front()));
+        levels.front().push_back(ceph);
+    }
+    // keep-running needs a power device in each level.
+    if (levels.size() < fence_levels_max && !owns_one_that_keeps_running(state, member.id))
+        levels.insert(std::find_if_not(levels.begin(), levels.end(), has_device), FenceLevel{ceph});
+    return levels;
+}
+
 }  // namespace
+
+std::vector<MemberId> all_but_witnesses(const ClusterState& state) {
+    std::vector<MemberId> members;
+    for (const AgreedMember& member : state.members) {
+        if (member.role != Role::witness) members.push_back(member.id);
+    }
+    if (members.size() == state.members.size() || members.size() < 2) members.clear();
+    return members;
+}
+
+void write_secrets(const Session& session, const FenceDevice& device, const std::string& text) {
+    const std::filesystem::path file = secrets_file(session, device);
+    if (std::filesystem::create_directory(file.parent_path()))
+        std::filesystem::permissions(file.parent_path(), std::filesystem::perms::owner_all);
+    write(file, text, files::Readers::owner);
+}
 
 void ask_fence_passwords(const Session& session) {
     const config::HostConfig host = session.host();
@@ -252,15 +286,13 @@ void set_fence_levels(const Session& session) {
     const ClusterState state = session.state();
     if (state.members.size() < 2) return;
     for (const AgreedMember& member : state.members) {
-        const std::string device = bmc_name(member);
-        if (!member.fence.levels.empty() || state.device(device) == nullptr) continue;
-        // The first node's wizard may have ended before it had another node.
-        if (member.id != session.host().self && state.armed == Armed::yes) continue;
         FencePlan plan = member.fence;
-        plan.levels = {{FencePart{.device = device}}, {FencePart{.kind = FencePart::Kind::itself}}};
+        plan.levels = recommended_levels(state, member);
+        // The first node's wizard may have ended before it had another node.
+        if (plan == member.fence || (member.id != session.host().self && state.armed == Armed::yes))
+            continue;
         session.change(FencePlanSet{member.id, plan});
-        tell("The other nodes fence " + member.name + " through " + device +
-             ", or else by its watchdog.");
+        tell("The other nodes fence " + member.name + " by " + describe(plan) + ".");
     }
 }
 

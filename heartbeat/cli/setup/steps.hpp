@@ -20,6 +20,14 @@ void choose_watchdog(const Session& session);
 /// Passwords never travel, so each node asks for those of the other nodes' BMCs.
 void ask_fence_passwords(const Session& session);
 void set_up_fencing(const Session& session);
+void write_secrets(const Session& session, const FenceDevice& device, const std::string& text);
+/// Empty, which lets every node ask, where the cluster has no witness or only one other node.
+std::vector<MemberId> all_but_witnesses(const ClusterState& state);
+
+inline constexpr const char* ceph_device = "ceph";
+void set_up_ceph(const Session& session);
+bool has_ceph_plug(const ClusterState& state, MemberId member);
+
 /// A level needs another node to run it, so this follows the invitations.
 void set_fence_levels(const Session& session);
 

@@ -48,6 +48,7 @@ wire::Exit take_steps(const Session& session) {
         tell("This witness is ready. Run `inquest setup` on another node to arm the cluster.");
         return wire::Exit::healthy;
     }
+    set_up_ceph(session);
     invite_nodes(session);
     set_fence_levels(session);
     if (!offer_arming(session)) return wire::Exit::healthy;

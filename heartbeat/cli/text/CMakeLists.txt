@@ -1,3 +1,3 @@
 inquest_module(inquest_cli_text COLD
-               USES inquest_config inquest_incidents inquest_wire
+               USES inquest_ceph inquest_config inquest_incidents inquest_wire
                LIBS nlohmann_json::nlohmann_json)

@@ -159,6 +159,11 @@ class Teller {
     }
     std::string operator()(const FenceResultRecorded& answered) const {
         const std::string device = device_of(answered);
+        const FenceDevice* known = before_.device(device);
+        if (answered.result == FenceStatus::done && known != nullptr &&
+            known->proves == FenceProof::storage)
+            return fmt::format("{} has cut {} off from its storage: {} saw it", device,
+                               name(answered.member), name(answered.by));
         if (answered.result == FenceStatus::done)
             return fmt::format("{} has switched {} off: {} saw it", device, name(answered.member),
                                name(answered.by));

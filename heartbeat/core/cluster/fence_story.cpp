@@ -32,7 +32,9 @@ std::string told(const ClusterState& state, const FenceTask& task) {
         case FenceStatus::awaited:
             return fmt::format("{} is asked by {}", what, name_of(state, task.by));
         case FenceStatus::done:
-            return fmt::format("{} has switched it off, asked by {}", what,
+            return fmt::format("{} has {}, asked by {}", what,
+                               task.proves == FenceProof::power ? "switched it off"
+                                                                : "cut it off from its storage",
                                name_of(state, task.by));
         case FenceStatus::failed:
             return fmt::format("{} failed, asked by {}: {}", what, name_of(state, task.by),

@@ -90,8 +90,8 @@ void FenceProbes::take(const std::string& device, MemberId target, bool answers,
         if (one.ready != ready) {
             one.since = now;
             journal_.say(ready ? Level::notice : Level::warning,
-                         ready ? fmt::format("fence: {} is ready to power off {}", device, one.node)
-                               : fmt::format("fence: {} is not ready to power off {}: {}", device,
+                         ready ? fmt::format("fence: {} is ready to fence {}", device, one.node)
+                               : fmt::format("fence: {} is not ready to fence {}: {}", device,
                                              one.node, why));
         }
         one.ready = ready;

@@ -64,7 +64,7 @@ bool Fencing::connect() {
 
 void Fencing::ask(const agreement::FenceRequest& order) {
     journal_.say(Level::notice,
-                 fmt::format("fence: asking {} to power off {}{}", order.device.name, order.node,
+                 fmt::format("fence: asking {} to fence {}{}", order.device.name, order.node,
                              order.look_first ? " (checking status first)" : ""));
     this->order(
         {.id = order.id,
@@ -184,9 +184,8 @@ void Fencing::drop(const agreement::FenceRequestId& id) {
         if (line_)
             say(line_->native_handle(),
                 wire::to_text(wire::FenceGiveUp{wire::AgentJobId(waits->first)}));
-        journal_.say(Level::notice,
-                     fmt::format("fence: cancelling the request to {} to power off {}",
-                                 waits->second.device, waits->second.node));
+        journal_.say(Level::notice, fmt::format("fence: cancelling the request to {} to fence {}",
+                                                waits->second.device, waits->second.node));
         waits = waiting_.erase(waits);
     }
 }
@@ -238,8 +237,8 @@ void Fencing::settle(std::uint64_t number, bool good, const std::string& why) {
     const std::string shown = wire::presentable(why, inquest::fence_why_bytes_max);
     if (settled.probed) return settled.probed(good, shown);
     journal_.say(good ? Level::notice : Level::error,
-                 fmt::format("fence: {} {} {} off: {}", settled.device,
-                             good ? "has switched" : "has not switched", settled.node, shown));
+                 fmt::format("fence: {} {} {}: {}", settled.device,
+                             good ? "has fenced" : "has not fenced", settled.node, shown));
     answered_({settled.id, good ? FenceStatus::done : FenceStatus::failed, good ? "" : shown});
 }
 

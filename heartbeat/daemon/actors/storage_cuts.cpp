@@ -77,6 +77,10 @@ StorageCuts::Turn StorageCuts::consider(const Surroundings& now) {
             turn.give_up.push_back(cut.device.name);
             cut.asked = false;
         }
+        // A device that is new to a node with guests has usually never cut it off.
+        const bool is_new = now.guests == RunningVms::some && !words_.contains(cut.order);
+        if (is_new && now.now >= cut.due && !std::exchange(cut.is_queried, true))
+            turn.query.push_back(cut.device);
         if (cut.asked || !may_ask || is_lifted(cut) || now.now < cut.due) continue;
         cut.asked = true;
         turn.ask.push_back(cut.device);
@@ -149,6 +153,17 @@ void StorageCuts::answered(const std::string& device, bool done, const std::stri
         cut.due = now + pause;
         cut.why = done ? "" : why;
         if (done) words_[cut.order] = Word::in;
+    }
+}
+
+void StorageCuts::queried(const FenceDevice& device, Status status, Instant now) {
+    for (Cut& cut : cuts_) {
+        if (cut.device.name != device.name) continue;
+        cut.is_queried = false;
+        if (cut.device != device) continue;
+        cut.due = now + pause;
+        // An attempt since the query has made it doubtful, and that stands.
+        if (status == Status::on) words_.try_emplace(cut.order, Word::in);
     }
 }
 

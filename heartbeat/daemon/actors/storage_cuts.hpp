@@ -38,6 +38,7 @@ class StorageCuts {
     struct Turn {
         std::vector<std::string> give_up;  ///< devices whose answer is not waited for any more
         std::vector<FenceDevice> ask;      ///< after that
+        std::vector<FenceDevice> query;    ///< for their status alone; answered by `queried`
     };
 
     /// `lifted_before` is what `lifted()` said last in this boot or in an earlier one; any text
@@ -47,6 +48,8 @@ class StorageCuts {
     /// To be called whenever any of it may have changed, and now and then until all are lifted.
     Turn consider(const Surroundings& now);
     void answered(const std::string& device, bool done, const std::string& why, Instant now);
+    enum class Status : std::uint8_t { on, other };
+    void queried(const FenceDevice& device, Status status, Instant now);
     /// The entry of that index has begun an attempt on this very boot. It may be over, and this
     /// boot acquitted, before the state is looked at.
     void attempted(std::uint64_t index);
@@ -68,6 +71,7 @@ class StorageCuts {
         FenceDevice device;
         std::string order;  ///< what it is asked, as text: of another plan nothing is known
         bool asked = false;
+        bool is_queried = false;
         Instant due{};
         std::string why;  ///< it has not done it
     };

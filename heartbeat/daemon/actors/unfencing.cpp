@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/actors/unfencing.hpp"
 
+#include "heartbeat/daemon/actors/fence_probes.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/clocks.hpp"
 
@@ -47,6 +48,17 @@ void Unfencing::consider(const StorageCuts::Surroundings& now) {
                             [this, name = device.name](bool done, const std::string& why) {
                                 take(name, done, why);
                             });
+    }
+    for (const FenceDevice& device : turn.query) {
+        fencing_.probe(device, parts_.self, now.state.member(parts_.self)->name,
+                       [this, device](bool answers, const std::string& said) {
+                           cuts_.queried(device,
+                                         power_of(answers, said) == agreement::Power::on
+                                             ? StorageCuts::Status::on
+                                             : StorageCuts::Status::other,
+                                         read_clocks().now);
+                           parts_.look();
+                       });
     }
     keep_answers();
     // Whether this boot may ask can change without a word of anybody.

@@ -35,6 +35,35 @@ FenceDevice device_at(const char* agent, const char* ip, const char* port = "",
     return {.agent = agent, .options = {{"ip", ip}, {"ipport", port}}, .plugs = std::move(plugs)};
 }
 
+TEST_CASE("fence objections: fence_ceph needs addresses of the node's own, and pools") {
+    struct Row {
+        const char* plug;
+        const char* covers;
+        const char* option;
+        const char* objection;
+    };
+    const Row rows[] = {
+        {"192.0.2.1, 2001:db8::1", "rbd:vms", "mon_host", ""},
+        {"", "rbd:vms", "mon_host", "a plug is missing"},
+        {"n1.example.org", "rbd:vms", "mon_host", "no IP address"},
+        {"192.0.2.0/24", "rbd:vms", "mon_host", "no IP address"},
+        {"192.0.2.1,2001:DB8:0::2", "rbd:vms", "mon_host", "the wrong node"},
+        {"192.0.2.1", "wwn:0x5000", "mon_host", "cannot cover"},
+        {"192.0.2.1", "rbd:vms/web", "mon_host", "cannot cover"},
+        {"192.0.2.1", "rbd:vms", "key", "exposed"},
+    };
+    for (const Row& row : rows) {
+        const std::string found = objection({.agent = "fence_ceph",
+                                             .proves = FenceProof::storage,
+                                             .options = {{row.option, "a"}},
+                                             .plugs = {{n1, row.plug}, {n2, "2001:db8::2"}},
+                                             .covers = {row.covers}});
+        CAPTURE(found);
+        CHECK(found.find(row.objection) != std::string::npos);
+        CHECK(found.empty() == (*row.objection == '\0'));
+    }
+}
+
 TEST_CASE("fence objections: each of the 84 agents of fence-agents has its kind") {
     const std::pair<AgentKind, const char*> rows[] = {
         {AgentKind::controller,

@@ -105,6 +105,33 @@ TEST_CASE("storage cuts: who may have them lifted") {
     }
 }
 
+TEST_CASE("storage cuts: a device that is new beside guests is only asked for its status") {
+    using Status = StorageCuts::Status;
+    Node node;
+    node.guests = RunningVms::some;
+    const auto queries = [&] {
+        return node.cuts.consider({node.told.told.state, true, node.guests, node.now}).query;
+    };
+    const std::vector<FenceDevice> asked = queries();
+    REQUIRE(asked.size() == 1);
+    CHECK(queries().empty());
+    SUBCASE("on: it has cut nothing") {
+        node.cuts.queried(asked[0], Status::on, node.now);
+        CHECK(node.cuts.all_lifted());
+    }
+    SUBCASE("anything else: it is asked again") {
+        node.cuts.queried(asked[0], Status::other, node.now);
+        CHECK_FALSE(node.cuts.all_lifted());
+        node.now += 5s;
+        CHECK(queries().size() == 1);
+    }
+    SUBCASE("an attempt has begun meanwhile") {
+        node.cuts.attempted(99);
+        node.cuts.queried(asked[0], Status::on, node.now);
+        CHECK_FALSE(node.cuts.all_lifted());
+    }
+}
+
 TEST_CASE("storage cuts: a boot that is not agreed on yet waits") {
     Node node(5);
     CHECK(node.look().empty());

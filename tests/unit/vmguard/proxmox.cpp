@@ -54,6 +54,17 @@ TEST_CASE("proxmox: local disks and media tie a VM to its node, and a cloud-init
         domain::network_identity(assessed("scsi0: tank:a").summary.disks.at(0).source).is_known());
 }
 
+TEST_CASE("proxmox: an RBD image is asked for with the key of its storage") {
+    const auto images = assessed("scsi0: ceph:vm-100-disk-0\nscsi1: mapped:b\nscsi2: san:c").images;
+    REQUIRE(images.size() == 2);
+    CHECK(images[0].name == "vms/vm-100-disk-0");
+    CHECK(images[0].login.at("conf") == "/etc/pve/ceph.conf");
+    CHECK(images[0].login.at("keyring") == "/etc/pve/priv/ceph/ceph.keyring");
+    CHECK_FALSE(images[0].is_mapped);
+    CHECK(images[1].name == "rbd/b");
+    CHECK(images[1].is_mapped);
+}
+
 TEST_CASE("proxmox: votes are lowered only if allowed, and if every missing node is off") {
     Survey cluster{.self = "n1",
                    .online = {"n1"},

@@ -72,6 +72,14 @@ TEST_CASE("a domain is started only from XML that loses nothing when its node is
         {"nothing is said: it is settled", domain(disk("<driver name='qemu' type='raw'/>")), ""},
         {"no driver at all", domain(disk("")), ""},
         {"written later", domain(disk("<driver cache='writeback'/>")), "cache='writeback'"},
+        {"librbd's cache ends with QEMU",
+         domain("<disk type='network'><driver cache='writeback'/><source protocol='rbd' "
+                "name='a/b'/></disk>"),
+         ""},
+        {"librbd without flushes",
+         domain("<disk type='network'><driver cache='unsafe'/><source protocol='rbd' "
+                "name='a/b'/></disk>"),
+         "cache='unsafe'"},
         {"in the cache while it is written", domain(disk("<driver cache='writethrough'/>")),
          "disk vda"},
         {"a medium in its drive",

@@ -40,7 +40,7 @@ class GuardWorld {
         duty.vms[0].vetoes = vetoes;
         duty.vms[0].to = part == wire::VmPart::leave ? "192.0.2.3" : "";
         duty.vms[0].since = part == wire::VmPart::unowned ? 0 : epoch;
-        duty.vms[0].domain = wire::definition_digest(xml_of(web), probes);
+        duty.vms[0].domain = wire::definition_digest(xml, probes);
         reconciler.hear(duty, now());
     }
 
@@ -59,13 +59,14 @@ class GuardWorld {
         Tasks tasks = reconciler.step(now());
         if (tasks.notes) reconciler.noted(notes_fail ? "no space left" : "", now());
         for (const wire::PieceWanted& wanted : tasks.wants) {
-            const std::string xml = xml_of(web);
             reconciler.hear(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
                                                   static_cast<std::uint32_t>(xml.size()),
                                                   wanted.offset, xml.substr(wanted.offset)},
                             now());
         }
         for (const Tasks::Probe& probe : tasks.probes) reconciler.probed(probe.uuid, life, now());
+        for (const auto& check : tasks.image_checks)
+            reconciler.checked_images(check.first, shut_out, now());
         for (const Order& order : tasks.orders) {
             last = order;
             done.push_back(order.deed);
@@ -110,8 +111,10 @@ class GuardWorld {
     wire::Duty duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
     wire::WhenIsolated when_isolated = wire::WhenIsolated::stop;
     wire::Vetoes vetoes = wire::Vetoes::heeded;
+    std::string xml = xml_of(web);
     std::vector<std::string> probes;
     std::string life;  ///< what answers at its addresses
+    ShutOut shut_out = ShutOut::no;
     std::optional<ListedVm::Is> is;
     bool marked = true;
     HookState hook;

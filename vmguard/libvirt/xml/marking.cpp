@@ -15,8 +15,12 @@ namespace {
 using Problems = std::vector<std::string>;
 
 /// Only what bypasses the host's cache is on the disk when the guest's process ends: all else may
-/// still be written while the guest runs elsewhere.
-bool bypasses_cache(std::string_view cache) { return cache == "none" || cache == "directsync"; }
+/// still be written while the guest runs elsewhere. librbd's cache is in QEMU's own memory;
+/// `unsafe` ignores flushes there too.
+bool bypasses_cache(const domain::Disk& disk) {
+    if (disk.source.protocol == "rbd") return disk.cache != "unsafe";
+    return disk.cache == "none" || disk.cache == "directsync";
+}
 
 /// Where nothing is said QEMU would cache writes, and tell the guest of a storage that is away for
 /// a moment, which ends its file systems. Nobody has chosen that.
@@ -49,7 +53,7 @@ Problems problems_of_disks(const pugi::xml_node& domain) {
         if (!read.is_written()) continue;
         settle_driver(disk);
         const std::string_view cache = disk.child("driver").attribute("cache").value();
-        if (!bypasses_cache(cache))
+        if (!bypasses_cache(domain::disk_of(disk)))
             problems.push_back(
                 fmt::format("{} has cache='{}', which may be written after its "
                             "node is lost: set cache='none'",
@@ -135,7 +139,7 @@ std::string as_guarded(std::string_view xml) {
         if (said.is_drive()) settle_medium(disk, said.source);
         if (!said.is_written()) continue;
         settle_driver(disk);
-        if (!bypasses_cache(said.cache)) set_attribute(disk.child("driver"), "cache", "none");
+        if (!bypasses_cache(said)) set_attribute(disk.child("driver"), "cache", "none");
     }
     read.root.child("metadata").remove_child(metadata_of(read.root, handover_uri));
     drop_passwords(read.root);
@@ -146,7 +150,7 @@ std::string as_guarded(std::string_view xml) {
 std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) {
     std::vector<std::string> targets;
     for (const domain::Disk& disk : disks) {
-        if (disk.is_written() && !bypasses_cache(disk.cache)) targets.push_back(disk.target);
+        if (disk.is_written() && !bypasses_cache(disk)) targets.push_back(disk.target);
     }
     return targets;
 }

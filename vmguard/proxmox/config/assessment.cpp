@@ -33,6 +33,15 @@ Source source_on(const Keys& storage, const std::string& name, const std::string
             .name = pool + "/" + volume.substr(volume.rfind('/') + 1)};
 }
 
+/// A storage without `monhost` lies on the nodes' own Ceph.
+domain::CephLogin ceph_login(const Keys& storage, const std::string& name) {
+    const std::string own_files = "/etc/pve/priv/ceph/" + name;
+    return {{"conf", storage.contains("monhost") ? own_files + ".conf" : "/etc/pve/ceph.conf"},
+            {"keyring", own_files + ".keyring"},
+            {"mon_host", value_of(storage, "monhost")},
+            {"username", value_of(storage, "username")}};
+}
+
 void add_drive(const Survey& cluster, const std::string& drive, const Keys& options,
                Assessment& vm) {
     const std::string file = value_of(options, options.contains("volume") ? "volume" : "file");
@@ -54,6 +63,10 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
     domain::Disk disk{.target = drive, .cache = value_of(options, "cache")};
     disk.source = is_path ? Source{.kind = Source::Kind::block, .path = file}
                           : source_on(storage, name, file.substr(file.find(':') + 1));
+    if (disk.source.protocol == "rbd")
+        vm.images.push_back({.name = disk.source.name,
+                             .login = ceph_login(storage, name),
+                             .is_mapped = is_on(storage, "krbd") || drive.starts_with("tpmstate")});
     // librbd's cache ends with QEMU.
     if (disk.cache.empty() || (disk.source.protocol == "rbd" && !is_on(storage, "krbd")))
         disk.cache = "none";

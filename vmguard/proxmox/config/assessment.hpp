@@ -1,6 +1,7 @@
 // Judges whether a VM of Proxmox VE can fail over. Pure.
 #pragma once
 
+#include "vmguard/domain/rbd_image.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
@@ -21,6 +22,7 @@ struct Assessment {
     std::set<std::string> bridges{};
     std::set<std::string> storages{};
     std::vector<std::string> devices{};  ///< passed through
+    std::vector<domain::RbdImage> images{};
 };
 
 Assessment assess(const Survey& cluster, const std::string& id);

@@ -1,0 +1,153 @@
+#include "heartbeat/cli/text/ceph_checks.hpp"
+
+#include "heartbeat/cli/text/doctor_text.hpp"
+#include "heartbeat/config/ceph_device.hpp"
+#include "heartbeat/core/settings/digest.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::cli {
+namespace {
+
+ceph::Addresses path_addresses(const AgreedMember& node) {
+    ceph::Addresses all;
+    for (const PathAddress& one : node.addresses) all.insert(one.address);
+    return all;
+}
+
+std::vector<std::string> in_both(const ceph::Addresses& a, const ceph::Addresses& b) {
+    std::vector<std::string> both;
+    std::set_intersection(a.begin(), a.end(), b.begin(), b.end(), std::back_inserter(both));
+    return both;
+}
+
+bool has_guarded_disk(const ClusterState& state, const ceph::Pool& pool) {
+    const std::uint64_t storage = digest_of("rbd:" + pool.name);
+    return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
+        return std::any_of(vm.settings.disks.begin(), vm.settings.disks.end(),
+                           [&](const AgreedDisk& disk) { return disk.storage == storage; });
+    });
+}
+
+void check_health(const ceph::Cluster& ceph, Json& checks) {
+    std::string what = ceph.health;
+    bool stops_writes = false;
+    for (const auto& [name, message] : ceph.checks) {
+        what += "; " + message;
+        stops_writes = stops_writes || name == "PG_AVAILABILITY" || name == "OSD_FULL";
+    }
+    if (ceph.health == "HEALTH_OK") return checks.push_back(doctor_check("Ceph", "ok", what));
+    checks.push_back(doctor_check("Ceph", stops_writes ? "failed" : "warning",
+                                  stops_writes ? "guests and starts may hang: " + what : what,
+                                  "see `ceph health detail`"));
+}
+
+void check_pool(const ceph::Cluster& ceph, const ceph::Pool& pool, Json& checks) {
+    const auto osds =
+        std::count_if(ceph.daemons.begin(), ceph.daemons.end(),
+                      [](const auto& daemon) { return daemon.first.starts_with("osd."); });
+    const std::string name = "pool " + pool.name;
+    if (pool.is_full)
+        checks.push_back(doctor_check(name, "failed", "it is full: guests hang, and starts wait",
+                                      "free space, or raise its quota"));
+    if (osds < pool.min_size)
+        checks.push_back(doctor_check(
+            name, "failed",
+            fmt::format("too few copies: OSDs up {}, min_size {}; guests hang, and starts wait",
+                        osds, pool.min_size),
+            "see `ceph osd tree`"));
+    else if (pool.size <= pool.min_size)
+        checks.push_back(
+            doctor_check(name, "warning",
+                         fmt::format("size {} with min_size {}: one lost copy stops its writes",
+                                     pool.size, pool.min_size),
+                         "use size 3 and min_size 2"));
+}
+
+void check_device(const ceph::Cluster& ceph, const FenceDevice& device, const ClusterState& state,
+                  const AgreedMember& self, Json& checks) {
+    const auto add = [&](const char* level, const std::string& what, const std::string& remedy) {
+        checks.push_back(doctor_check("device " + device.name, level, what, remedy));
+    };
+    const ceph::Addresses plug = config::plug_addresses(device, self.id);
+    for (const std::string& address : ceph.own) {
+        if (!plug.contains(address) && self.role != Role::witness)
+            add("failed", "this node reaches Ceph from " + address + ", which its plug lacks",
+                "add the address, and push the configuration");
+    }
+    for (const std::string& storage : device.covers) {
+        const auto is_it = [&](const ceph::Pool& pool) { return storage == "rbd:" + pool.name; };
+        if (storage.starts_with("rbd:") &&
+            std::none_of(ceph.pools.begin(), ceph.pools.end(), is_it))
+            add("failed", "it covers " + storage + ", and its Ceph has no such pool",
+                "correct `covers` or `mon_host`");
+    }
+    if (!ceph.keeps_notes)
+        add("warning", "its Ceph user cannot note a cut, so a changed address would stay blocked",
+            "give it the caps of fence_ceph(8)");
+    for (const auto& [node, addresses] : ceph.cuts) {
+        if (state.member(node) == nullptr && !in_both(addresses, ceph.blocked).empty())
+            add("warning",
+                fmt::format("it still blocks {} for {}, which is no member",
+                            listing(in_both(addresses, ceph.blocked)), node),
+                "once that machine is off for good, run `ceph osd blocklist rm ADDRESS`");
+    }
+}
+
+}  // namespace
+
+Json ceph_checks(const ceph::Cluster& ceph, const FenceDevice* device, const ClusterState& state,
+                 const AgreedMember& self) {
+    Json checks = Json::array();
+    check_health(ceph, checks);
+    bool is_used = false;
+    for (const ceph::Pool& pool : ceph.pools) {
+        const bool is_covered =
+            device != nullptr &&
+            std::count(device->covers.begin(), device->covers.end(), "rbd:" + pool.name) > 0;
+        if (!is_covered && !has_guarded_disk(state, pool)) continue;
+        is_used = true;
+        check_pool(ceph, pool, checks);
+        if (!is_covered)
+            checks.push_back(doctor_check(
+                "pool " + pool.name, "warning",
+                "no fence device covers it, so a cut from Ceph frees none of its VMs",
+                device == nullptr
+                    ? "run `inquest setup`; failovers then also take half a minute less"
+                    : "add \"rbd:" + pool.name + "\" to the `covers` of " + device->name));
+    }
+    if (device == nullptr && !is_used) return Json::array();
+    if (const auto cut = in_both(ceph.own, ceph.blocked); !cut.empty())
+        checks.push_back(
+            doctor_check("Ceph blocklist", "failed",
+                         "it has this node's " + listing(cut) + ": all Ceph clients here fail",
+                         "a fenced node lifts its cut after a reboot; then restart unguarded VMs, "
+                         "mounts and gateways"));
+    if (in_both(ceph.own, path_addresses(self)).empty())
+        checks.push_back(doctor_check("storage network", "warning",
+                                      "no path uses " +
+                                          listing(std::vector(ceph.own.begin(), ceph.own.end())) +
+                                          ", so a node that loses Ceph looks healthy",
+                                      "see \"The storage network\" in docs/guides/ceph.md"));
+    if (device != nullptr) check_device(ceph, *device, state, self, checks);
+    return checks;
+}
+
+std::string ceph_evidence(const ceph::Cluster& ceph, const FenceDevice* device,
+                          const AgreedMember& node) {
+    ceph::Addresses addresses = path_addresses(node);
+    if (device != nullptr) addresses.merge(config::plug_addresses(*device, node.id));
+    std::vector<std::string> heard;
+    for (const auto& [daemon, at] : ceph.daemons) {
+        if (!in_both(at, addresses).empty()) heard.push_back(daemon);
+    }
+    const std::vector<std::string> cut = in_both(addresses, ceph.blocked);
+    return (heard.empty() ? "Ceph hears no monitor or OSD at the known addresses of " + node.name
+                          : "Ceph still hears " + node.name + ": " + listing(heard)) +
+           (cut.empty() ? "" : "; it blocks the clients at " + listing(cut));
+}
+
+}  // namespace inquest::cli

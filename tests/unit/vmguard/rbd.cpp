@@ -1,0 +1,92 @@
+// Guests on RBD: Ceph's vetoes, and guests that it has shut out.
+#include "tests/unit/vmguard/worlds.hpp"
+#include "vmguard/ceph/image_state.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::rbd_test {
+namespace {
+
+using State = ceph::ImageState;
+
+void put_on_rbd(GuardWorld& world) {
+    world.xml = "<domain type='kvm'><name>web</name><uuid>" + uuid_text(web) +
+                "</uuid><devices><disk type='network'><source protocol='rbd' name='vms/web'/>"
+                "<target dev='vda'/></disk></devices></domain>";
+}
+
+/// Each resume ends at the next write.
+void stay_stuck(GuardWorld& world) {
+    world.clock += storage_tried_again;
+    world.is = ListedVm::Is::stuck;
+    world.settle(1);
+    world.is = ListedVm::Is::stuck;
+    world.settle(1);
+}
+
+}  // namespace
+
+TEST_CASE("rbd: the state of an image vetoes a start, or shows that its guest is shut out") {
+    using Is = State::Is;
+    const domain::RbdImage plain{"vms/web"};
+    const domain::RbdImage shared{.name = "vms/web", .is_shareable = true};
+    const domain::RbdImage mapped{.name = "vms/web", .is_mapped = true};
+    struct Row {
+        const char* why;
+        State state;
+        bool vetoes;
+        bool is_shut_out;
+    };
+    const Row rows[] = {
+        {"no watcher", {plain, Is::ready}, false, true},
+        {"a watcher elsewhere", {plain, Is::ready, "", {}, {"192.0.2.2"}}, true, false},
+        {"a watcher here", {plain, Is::ready, "", {"192.0.2.1"}, {}, true}, true, false},
+        {"mapped here", {mapped, Is::ready, "", {"192.0.2.1"}, {}, true}, false, false},
+        {"shared with another node", {shared, Is::ready, "", {}, {"192.0.2.2"}}, false, true},
+        {"silent", {plain, Is::silent}, true, false},
+        {"full", {plain, Is::full}, true, false},
+        {"this node is blocked", {plain, Is::blocked}, false, false},
+        {"this node cannot ask", {plain, Is::unknown}, false, false},
+    };
+    for (const Row& row : rows) {
+        CAPTURE(row.why);
+        CHECK(ceph::veto_of({row.state}).empty() != row.vetoes);
+        CHECK(ceph::is_shut_out({row.state}) == row.is_shut_out);
+        CHECK(ceph::finding_of(row.state).empty() == (row.state.is == Is::ready));
+    }
+    CHECK_FALSE(ceph::is_shut_out({}));
+    CHECK_FALSE(ceph::is_shut_out({{plain, Is::ready}, {plain, Is::silent}}));
+}
+
+TEST_CASE("rbd: a VM without a probe address waits for Ceph's answer too") {
+    GuardWorld world;
+    put_on_rbd(world);
+    world.life = "192.0.2.2 has vms/web open";
+    world.say(wire::VmPart::run, 4, 1h);
+    world.settle();
+    CHECK(world.seen().state == wire::VmState::vetoed);
+    CHECK_FALSE(world.was(Deed::start));
+    world.life.clear();
+    world.clock += veto_lasts;
+    world.settle();
+    CHECK(world.was(Deed::start));
+}
+
+TEST_CASE("rbd: a stuck guest is ended only after two checks in a row have found it shut out") {
+    GuardWorld world;
+    put_on_rbd(world);
+    world.say(wire::VmPart::run, 4, 1h);
+    world.settle();
+    for (const ShutOut found : {ShutOut::no, ShutOut::yes, ShutOut::no, ShutOut::yes}) {
+        world.shut_out = found;
+        stay_stuck(world);
+    }
+    CHECK_FALSE(world.was(Deed::destroy));
+    stay_stuck(world);
+    CHECK(world.was(Deed::destroy));
+    world.done.clear();
+    world.settle();
+    CHECK(world.was(Deed::start));
+}
+
+}  // namespace inquest::vmguard::rbd_test

@@ -1,0 +1,91 @@
+#include "vmguard/ceph/asking.hpp"
+
+#include "heartbeat/service/program_output.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace inquest::ceph {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Pool, name, is_rbd, is_full, size, min_size)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cluster, health, checks, daemons, pools, monitors, own, blocked,
+                                   keeps_notes, cuts)
+
+namespace {
+
+using nlohmann::json;
+using Is = ImageState::Is;
+
+/// For Python's start on a busy node.
+constexpr Duration margin = std::chrono::seconds(3);
+constexpr const char* unreadable =
+    "inquest-ceph gives no usable answer: install inquest and ceph-common";
+
+/// Throws json::exception.
+json ask(json question, const domain::CephLogin& login, Duration patience) {
+    question["login"] = login;
+    question["seconds"] = std::chrono::duration<double>(patience).count();
+    const service::ProgramOutput answer = service::output_of(
+        {"/usr/sbin/inquest-ceph"}, patience + margin, service::Errors::dropped, question.dump());
+    if (answer.is_late) return {{"state", "silent"}, {"why", "Ceph does not answer"}};
+    return json::parse(answer.text);
+}
+
+Is state_of(const json& answer) {
+    const std::map<std::string, Is> words{{"ready", Is::ready},   {"silent", Is::silent},
+                                          {"full", Is::full},     {"missing", Is::missing},
+                                          {"denied", Is::denied}, {"blocked", Is::blocked}};
+    const auto found = words.find(answer.at("state").get<std::string>());
+    return found == words.end() ? Is::unknown : found->second;
+}
+
+void fill(const std::vector<ImageState*>& states, const domain::CephLogin& login,
+          Duration patience) try {
+    json question{{"ask", "images"}};
+    for (const ImageState* state : states) question["images"].push_back(state->image.name);
+    const json answer = ask(question, login, patience);
+    for (ImageState* state : states) {
+        const json& said =
+            answer.contains("images") ? answer.at("images").at(state->image.name) : answer;
+        state->is = state_of(said);
+        state->why = said.value("why", "");
+        state->here = said.value("here", state->here);
+        state->elsewhere = said.value("elsewhere", state->elsewhere);
+        state->is_open_here = said.value("is_open_here", false);
+        state->may_break_locks = answer.value("may_break_locks", true);
+    }
+} catch (const json::exception&) {
+    for (ImageState* state : states) *state = {.image = state->image, .why = unreadable};
+}
+
+/// The result has the name of the question.
+template <typename Result>
+tl::expected<Result, Failure> result_of(const json& question, const domain::CephLogin& login,
+                                        Duration patience) try {
+    const json answer = ask(question, login, patience);
+    if (state_of(answer) != Is::ready)
+        return tl::unexpected(Failure{answer.value("why", ""), state_of(answer) == Is::silent});
+    return answer.at(question.value("ask", "")).get<Result>();
+} catch (const json::exception&) {
+    return tl::unexpected(Failure{unreadable});
+}
+
+}  // namespace
+
+std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, Duration patience) {
+    std::vector<ImageState> states;
+    for (const domain::RbdImage& image : images) states.push_back({image});
+    std::map<domain::CephLogin, std::vector<ImageState*>> by_login;
+    for (ImageState& state : states) by_login[state.image.login].push_back(&state);
+    for (const auto& [login, group] : by_login) fill(group, login, patience);
+    return states;
+}
+
+tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience) {
+    return result_of<Cluster>({{"ask", "cluster"}}, login, patience);
+}
+
+tl::expected<std::string, Failure> fence_key(const std::string& user, Duration patience) {
+    return result_of<std::string>({{"ask", "key"}, {"user", user}}, {}, patience);
+}
+
+}  // namespace inquest::ceph

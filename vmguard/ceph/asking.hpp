@@ -1,0 +1,29 @@
+// Asks Ceph through the program inquest-ceph. Each call blocks, for little more than `patience`.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+#include "vmguard/ceph/cluster_state.hpp"
+#include "vmguard/ceph/image_state.hpp"
+
+#include <tl/expected.hpp>
+
+#include <string>
+#include <vector>
+
+namespace inquest::ceph {
+
+/// In the order of `images`. The patience counts for each login.
+std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, Duration patience);
+
+struct Failure {
+    std::string why;
+    bool is_silence = false;
+};
+
+/// An empty login is the host's own: client.admin by ceph.conf.
+tl::expected<Cluster, Failure> ask_cluster(const domain::CephLogin& login, Duration patience);
+
+/// Makes the user of fence_ceph unless it exists, and returns its key.
+tl::expected<std::string, Failure> fence_key(const std::string& user, Duration patience);
+
+}  // namespace inquest::ceph

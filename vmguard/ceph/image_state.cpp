@@ -1,0 +1,52 @@
+#include "vmguard/ceph/image_state.hpp"
+
+#include <algorithm>
+
+namespace inquest::ceph {
+
+using Is = ImageState::Is;
+
+std::string veto_of(const std::vector<ImageState>& images) {
+    for (const ImageState& state : images) {
+        const std::string& name = state.image.name;
+        if (state.is == Is::silent) return "Ceph does not answer for " + name;
+        if (state.is == Is::full) return "Ceph has no space left for " + name;
+        if (state.image.is_shareable) continue;
+        if (!state.elsewhere.empty()) return state.elsewhere.front() + " has " + name + " open";
+        if (!state.here.empty() && !state.image.is_mapped)
+            return state.here.front() + " (this node) has " + name + " open";
+    }
+    return "";
+}
+
+bool is_shut_out(const std::vector<ImageState>& images) {
+    const auto answers = [](const ImageState& state) { return state.is == Is::ready; };
+    const auto is_unwatched = [](const ImageState& state) {
+        return !state.is_open_here && (state.elsewhere.empty() || state.image.is_shareable);
+    };
+    return std::all_of(images.begin(), images.end(), answers) &&
+           std::any_of(images.begin(), images.end(), is_unwatched);
+}
+
+std::string finding_of(const ImageState& state) {
+    const std::string& name = state.image.name;
+    const std::string pool = name.substr(0, name.find('/'));
+    switch (state.is) {
+        case Is::unknown: return "this node cannot check its RBD watchers; " + state.why;
+        case Is::silent:
+            return "the pool " + pool + " does not answer here, so starts wait; see `ceph status`";
+        case Is::full:
+            return "the pool " + pool + " is full, so writes hang and starts wait; see `ceph df`";
+        case Is::missing: return "Ceph has no image " + name + "; see `rbd ls " + pool + "`";
+        case Is::denied:
+            return "its Ceph user may not open the pool " + pool +
+                   "; give it the OSD caps 'profile rbd pool=" + pool + "'";
+        case Is::blocked: return "Ceph blocks this node; see `ceph osd blocklist ls`";
+        case Is::ready: break;
+    }
+    if (state.may_break_locks) return "";
+    return "its Ceph user cannot break the lock of a dead node; give it the monitor caps 'profile "
+           "rbd'";
+}
+
+}  // namespace inquest::ceph

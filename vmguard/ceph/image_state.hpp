@@ -1,0 +1,42 @@
+// Judges what Ceph has said about the RBD images of a VM. Pure.
+#pragma once
+
+#include "vmguard/domain/rbd_image.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace inquest::ceph {
+
+struct ImageState {
+    enum class Is : std::uint8_t {
+        unknown,  ///< this node cannot ask
+        ready,
+        silent,  ///< no answer by the deadline
+        full,
+        missing,
+        denied,
+        blocked,  ///< this node is on the blocklist
+    };
+    domain::RbdImage image;
+    Is is = Is::unknown;
+    std::string why{};
+    std::vector<std::string> here{};  ///< addresses of watchers that may write
+    std::vector<std::string> elsewhere{};
+    bool is_open_here = false;
+    bool may_break_locks = true;
+};
+
+/// Why the VM must not start now; empty proves nothing. A start that is bound to fail has no veto,
+/// since its failure sends the VM to another node.
+std::string veto_of(const std::vector<ImageState>& images);
+
+/// Of a VM whose QEMU lives: all images answer, and one has lost its watcher. A client that Ceph
+/// has blocked never watches or writes again.
+bool is_shut_out(const std::vector<ImageState>& images);
+
+/// A finding, `; ` and its remedy; empty: all is well.
+std::string finding_of(const ImageState& state);
+
+}  // namespace inquest::ceph
