@@ -17,7 +17,7 @@ sections_of() {
     [[ $1 == model ]] || echo build programs
     case $1 in
         tidy) echo format tidy javascript ;;
-        netns) echo lab guests bmc netns ;;
+        netns) echo lab guests bmc ceph netns ;;
         compat) echo lab guests ;;
         dashboards) echo lab guests prometheus browser javascript ;;
         rack) echo lab guests bmc rack ;;

@@ -72,6 +72,14 @@ def parser() -> argparse.ArgumentParser:
     up.add_argument("--bare", action="store_true", help="nodes without daemons")
     up.add_argument("--proxmox", action="store_true", help="a stand-in for Proxmox VE, not libvirt")
     up.add_argument(
+        "--ceph",
+        nargs="?",
+        const="apart",
+        default="",
+        metavar="LAYOUT",
+        help="the guests' disks in a real Ceph: apart from the nodes, or in all nodes",
+    )
+    up.add_argument(
         "--vms",
         type=int,
         nargs="?",
@@ -147,6 +155,7 @@ def do_up(lab: Lab, args: argparse.Namespace) -> None:
         disk=args.disk,
         vms=args.vms,
         proxmox=args.proxmox,
+        ceph=args.ceph,
         timing=parse_timing(args.timing),
         binaries=args.bin,
         bare=args.bare,

@@ -19,6 +19,8 @@ from dataclasses import dataclass
 from pathlib import Path as FilePath
 
 import cage
+import ceph_lab
+import ceph_line
 import guarding
 import hypervisor
 import monitoring
@@ -101,6 +103,8 @@ class Lab:
             guarding.open_room(record)
         record.switchboard = power.anchor_namespace(record)
         wires.build_switches(record)
+        if plan.ceph:
+            ceph_lab.found(record)
         each(plan.node_names(), lambda node: self._prepare(record, node))
         record.save()
         wires.plug_all(record, [(n, p) for n in plan.node_names() for p in plan.path_list()])
@@ -171,6 +175,8 @@ class Lab:
             hypervisor.write_config(record, node)
         if record.plan.guarded:
             guarding.install_hook(record, node)
+        if record.plan.ceph:
+            ceph_lab.write_config(record, node)
 
     def _boot(self, record: Record, nodes: list[str]) -> None:
         """Process 1 of each node, then the cables, then the daemons: none starts on a dark port."""
@@ -181,6 +187,7 @@ class Lab:
             more = [hypervisor.boot_script(record, node)] if plan.vms else []
             more += [guarding.boot_script(record)] if plan.guarded else []
             more += [proxmox.boot_script(record, node)] if plan.proxmox else []
+            more += [ceph_lab.boot_script(record)] if plan.ceph else []
             record.nodes[node].init = power.boot(record, node, "\n".join(more))
             record.nodes[node].paused = False
 
@@ -189,6 +196,8 @@ class Lab:
             monitoring.look_inside(record, node)
         record.save()
         wires.set_ports(record, nodes)
+        if plan.ceph:
+            ceph_lab.start(record, nodes)
         if plan.vms:
             each(nodes, lambda node: hypervisor.start(record, node))
         if plan.guarded:
@@ -211,6 +220,7 @@ class Lab:
             self._sweep_all()
 
     def _sweep_all(self) -> None:
+        ceph_line.hang_up(self.name)
         deadline = time.monotonic() + 30
         while leftovers(self.name):
             for process in leftovers(self.name):
@@ -226,6 +236,7 @@ class Lab:
         shutil.rmtree(folder(self.name), ignore_errors=True)
         power.disk(self.name).unlink(missing_ok=True)
         ticker.remove_disks(self.name)
+        ceph_lab.remove(self.name)
         with contextlib.suppress(OSError):
             ROOT.rmdir()
 

@@ -28,6 +28,7 @@ DISK_INSIDE = "/run/lab/disk"
 WATCHDOG_CLIENT = 20
 WATCHDOG_DEVICE = 5
 WATCHDOG_RESET = 60
+CEPH_LAYOUTS = ("apart", "nodes")
 MEMBERS = ("files", "ledger", "nobody")
 # Both labs and tests may need two clusters that must not understand each other; hence a parameter.
 DEFAULT_KEY = "5a" * 32
@@ -61,6 +62,7 @@ class Plan:
     disk: bool = False
     vms: int = 0  # guests; with any, each node has a hypervisor
     proxmox: bool = False  # that hypervisor is the stand-in for Proxmox VE
+    ceph: str = ""  # the layout of a Ceph that holds the guests' disks; see ceph_lab.py
     off_seconds: float = 0.0  # how long the power strip needs to switch a node off
     status_seconds: float = 0.0  # how long it needs to tell whether a node has power
     timing: dict[str, str] = field(default_factory=dict)
@@ -81,6 +83,10 @@ class Plan:
             raise UsageError(f"{self.vms} guests: a lab has up to {GUESTS_MAX}")
         if self.proxmox and (not self.guarded or self.ipv6):
             raise UsageError("--proxmox needs --vms, and neither --bare nor --ipv6")
+        if self.ceph and (self.ceph not in CEPH_LAYOUTS or not self.guarded or self.ipv6):
+            raise UsageError("--ceph is apart or nodes; it needs --vms, and no --bare or --ipv6")
+        if self.ceph == "nodes" and self.nodes < 3:
+            raise UsageError("--ceph nodes keeps three copies, so it needs three nodes")
         if self.profile not in PROFILES:
             raise UsageError(f"profile {self.profile}: there are {' and '.join(PROFILES)}")
         if self.members not in MEMBERS:

@@ -19,6 +19,7 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path as FilePath
 
+import ceph_line
 from shell import LabError, run
 
 SOURCE = FilePath(__file__).with_name("ticker.S")
@@ -129,7 +130,8 @@ def sectors(lab: str, guest: str, place: int) -> list[bytes]:
     """Of its disk and of each of its images. In qcow2 the boot sector shows where the data is."""
     if not disk_file(lab, guest).exists():
         raise LabError(f"no disk of {guest}: this lab has no such guest")
-    found = []
+    on_ceph = ceph_line.image_start(lab, guest, 3 * SECTOR)
+    found = [on_ceph[place * SECTOR : (place + 1) * SECTOR]] if on_ceph else []
     for image in (disk_file(lab, guest), *shared_folder(lab).glob(f"{guest}.*")):
         with image.open("rb", buffering=0) as file:
             for offset in range(0, DISK_BYTES, CLUSTER):
