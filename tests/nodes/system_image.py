@@ -34,6 +34,8 @@ FILES = {
     "etc/systemd/system/serial-getty@ttyS0.service.d/login.conf": (
         "[Service]\nExecStart=\nExecStart=-/sbin/agetty --autologin root 115200 - dumb\n"
     ),
+    # On a busy host udev may need more than 90 s to find the serial port.
+    "etc/systemd/system.conf.d/patient.conf": "[Manager]\nDefaultDeviceTimeoutSec=280\n",
     "etc/systemd/journald.conf.d/small.conf": "[Journal]\nSystemMaxUse=64M\n",
 }
 INIT = """#!/busybox sh
