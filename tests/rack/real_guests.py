@@ -17,7 +17,7 @@ from state import FOLDER
 BEGIN = """
 cd /share/libvirt
 mkdir -p /etc/libvirt/hooks/qemu.d /var/cache /var/lib/libvirt /var/log/libvirt
-cp *.conf *.xml /etc/libvirt/
+cp *.conf /etc/libvirt/
 [ ! -d cache ] || cp -a cache/. /var/cache/
 cp /programs/inquest-hook /etc/libvirt/hooks/qemu.d/inquest
 cp -u /programs/inquest-guardd /opt/inquest/
@@ -33,6 +33,11 @@ PATIENCE = 300
 
 def begin(rack: Rack, node: str, guest: str) -> None:
     """It runs on this node, and is guarded."""
+    start_hypervisor(rack, node)
+    start_guarded(rack, node, guest)
+
+
+def start_hypervisor(rack: Rack, node: str) -> None:
     place = Machine(FOLDER, node).share / "libvirt"
     shutil.rmtree(place, ignore_errors=True)
     place.mkdir()
@@ -41,10 +46,15 @@ def begin(rack: Rack, node: str, guest: str) -> None:
     host_uuid = f"00000000-0000-4000-9000-{number(node):012x}"
     (place / "libvirtd.conf").write_text(hypervisor.LIBVIRTD_CONF.format(uuid=host_uuid))
     (place / "qemu.conf").write_text(hypervisor.QEMU_CONF)
-    without_disk = re.sub("<disk .*?</disk>", "", hypervisor.domain_xml(guest), flags=re.DOTALL)
-    (place / f"{guest}.xml").write_text(without_disk)
     rack.must(node, "sh", "-ec", BEGIN)
     eventually(lambda: virsh(rack, node, "version"), f"{node}: libvirtd answers", PATIENCE)
+
+
+def start_guarded(rack: Rack, node: str, guest: str, disk: str = "") -> None:
+    xml = hypervisor.domain_xml(guest).replace(f"{hypervisor.DISKS_INSIDE}/{guest}", disk)
+    if not disk:
+        xml = re.sub("<disk .*?</disk>", "", xml, flags=re.DOTALL)
+    rack.must(node, "sh", "-ec", f"cat >/etc/libvirt/{guest}.xml", text=xml)
     for words in (("define", f"/etc/libvirt/{guest}.xml"), ("start", guest)):
         expect(virsh(rack, node, *words), f"{node}: virsh {' '.join(words)}")
     rack.must(node, "inquest", "vm", "guard", guest, timeout=PATIENCE)
