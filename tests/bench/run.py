@@ -18,6 +18,7 @@ sys.path.append(str(HERE.parent / "netns"))
 
 import accuracy  # noqa: E402
 import cards  # noqa: E402
+import ceph_failover  # noqa: E402
 import cluster  # noqa: E402
 import cost  # noqa: E402
 import detection  # noqa: E402
@@ -83,6 +84,9 @@ def parser() -> argparse.ArgumentParser:
         description="From a node's power cut until its guest runs elsewhere, with several timings "
         "and fence devices. About 30 minutes, with --quick about 10.",
     )
+    guests.add_argument(
+        "--ceph", action="store_true", help="guests on RBD, fenced by power, by Ceph or by both"
+    )
     over_cards = benches.add_parser(
         "rdma",
         help="datagrams and reads over RDMA, beside perftest on the same cards",
@@ -100,7 +104,7 @@ def parser() -> argparse.ArgumentParser:
         (beats, PARTS),
         (agreeing, CLUSTER_PARTS),
         (fence, FENCE_PARTS),
-        (guests, failover.NAMES),
+        (guests, (*failover.NAMES, *ceph_failover.NAMES)),
         (over_cards, cards.NAMES),
         (looked_at, scrape.NAMES),
     ):
@@ -125,6 +129,8 @@ def parser() -> argparse.ArgumentParser:
 
 
 def parts(arguments: argparse.Namespace, report: Report) -> dict[str, Callable[[], None]]:
+    if getattr(arguments, "ceph", False):
+        return ceph_failover.parts(report, arguments.bin, arguments.quick)
     if arguments.bench in OTHERS:
         return OTHERS[arguments.bench].parts(report, arguments.bin, arguments.quick)
     quick, binaries = arguments.quick, arguments.bin
@@ -143,7 +149,10 @@ def measured(arguments: argparse.Namespace) -> int:
     report = Report(peer=PEERS[arguments.bench])
     report.machine.append(machine_line("before"))
     steal = Steal()
-    for name, measure in parts(arguments, report).items():
+    offered = parts(arguments, report)
+    for name in sorted(set(arguments.only or ()) - set(offered)):
+        report.not_measured.append(f"{name}: with these options choose from {' '.join(offered)}")
+    for name, measure in offered.items():
         if arguments.only and name not in arguments.only:
             continue
         begun = time.monotonic()

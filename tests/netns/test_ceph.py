@@ -15,6 +15,7 @@ import power
 from ceph_fencing import addresses, await_ready, block, blocked, fence_by, unblock, wanted
 from check import await_all, await_verdict, eventually, events, expect, needs, stays
 from chores import must, shown, start_copy
+from console import tokens_on
 from guests import await_boot, create, expect_no_twins, expect_refused, hosts, start_guarded, ticks
 from laboratory import Lab
 from test_condemnations import condemned
@@ -34,8 +35,8 @@ def reboot(lab: Lab, node: str) -> None:
         lab.kill(node)
     lab.start(node)
     await_all(lab, "alive")
+    eventually(lambda: not blocked(lab), "its new boot lifts the cut", seen=lambda: blocked(lab))
     await_ready(lab)
-    expect(not blocked(lab), f"its new boot has lifted the cut: {blocked(lab)}")
 
 
 def set_full_ratios(lab: Lab, ratio: float) -> None:
@@ -108,9 +109,14 @@ def test_the_wizard_recommends_four_levels(lab):
     with bmcs(lab) as bmc:
         login = {"this node's BMC": bmc["n1"], "IPMI user": "inquest", "Password": PASSWORD}
         place = {"nodes to invite": "n2", "n2 on lan-a": addresses(lab, "n2")[0]}
-        at_terminal(lab, "n1", {"Create": "create", **login, **place})
-    levels = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)["node"][0]["fence"]
-    expect(levels["levels"] == ["bmc-n1+ceph", "bmc-n1", "ceph", "self"], str(levels))
+        token = tokens_on(at_terminal(lab, "n1", {"Create": "create", **login, **place}))
+        login = {"this node's BMC": bmc["n2"], "Password": PASSWORD}
+        at_terminal(lab, "n2", {"Create": "join", "Token": token, **login})
+        for node in tomllib.loads(lab.must("n1", "inquest", "config", "show").out)["node"]:
+            own = f"bmc-{node['name']}"
+            expect(node["fence"]["levels"] == [f"{own}+ceph", own, "ceph", "self"], str(node))
+        lab.must("n1", "inquest", "fence", "test", "n2")
+        lab.must("n2", "inquest", "fence", "test", "n1")
     expect(not blocked(lab), "it blocks nothing")
 
 
@@ -157,7 +163,8 @@ def test_a_cut_of_one_of_two_addresses_frees_nothing(lab):
     lab.must("n3", "sh", "-ec", f"""ip address add 192.0.2.33/26 dev eth0
         ip route add {monitor} dev eth0 src 192.0.2.33""")
     start_guarded(lab, "n3", "vm1")
-    await_words(lab, "n3", "inquest doctor", "from 192.0.2.33, which its plug lacks")
+    await_words(lab, "n3", "inquest doctor", "from 192.0.2.33, which its plug lacks",
+                "no path uses 192.0.2.33")
     lab.must("n3", "inquest", "fence", "test", "n2")  # as its next routine probe would
     await_words(lab, "n1", "inquest fence test n3", "n3 reaches Ceph from 192.0.2.33")
     lab.cut("n3", "lan-*")
