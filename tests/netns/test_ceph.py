@@ -93,6 +93,7 @@ def test_the_wizard_and_a_failover_on_proxmox(lab):
     for command in manual.commands(f"{PAGE}#set-up"):
         screen = at_terminal(lab, command.node, {"through Ceph": "yes"})
         expect("END=0" in screen, "the wizard ends well")
+        expect(("Ceph's key on n3" in screen) == (command.node != "n3"), "it names the next node")
     await_ready(lab)
     agreed = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)
     levels = [node["fence"]["levels"] for node in agreed["node"]]

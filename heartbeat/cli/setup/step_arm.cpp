@@ -34,6 +34,8 @@ Gaps design_gaps(const ClusterState& state, const config::HostConfig& host) {
                  std::none_of(levels.begin(), levels.end(), has_device))
             gaps.push_back("a fence device for " + member.name +
                            ": without one, failover needs its hardware watchdog");
+        else if (lacks_ceph_key(state, member.id))
+            gaps.push_back("Ceph's key on " + member.name + ": run `inquest setup` there");
     }
     if (!host.watchdog) gaps.emplace_back("a watchdog on this node");
     if (host.watchdog && host.watchdog->path.ends_with("Software Watchdog"))
@@ -54,8 +56,9 @@ Gaps health_gaps(const Session& session) {
     }
     for (const Json& probe : list_of(status, "fence")) {
         if (!flag_of(probe, "ready") || text_of(probe, "why") == wire::status_off)
-            gaps.push_back("the answer \"on\" of " + text_of(probe, "device") + " to " +
-                           text_of(probe, "from") + ": see `inquest fence status`");
+            gaps.push_back("the answer \"on\" of " + text_of(probe, "device") + " about " +
+                           text_of(probe, "node") + " to " + text_of(probe, "from") +
+                           ": see `inquest fence status`");
     }
     const Json vms = session.report(wire::Verb::vms);
     for (const Json& room : list_of(vms, "rooms")) {

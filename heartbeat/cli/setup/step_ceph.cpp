@@ -72,6 +72,12 @@ bool has_ceph_plug(const ClusterState& state, MemberId member) {
            !config::plug_addresses(*device, member).empty();
 }
 
+bool lacks_ceph_key(const ClusterState& state, MemberId member) {
+    const FenceDevice* device = state.device(ceph_device);
+    return device != nullptr && device->agent == config::ceph_agent && may_ask(*device, member) &&
+           state.member(member)->role != Role::witness && !has_ceph_plug(state, member);
+}
+
 void set_up_ceph(const Session& session) {
     if (!has_ceph_configuration()) return;
     heading("Ceph");

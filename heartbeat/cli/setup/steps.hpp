@@ -27,6 +27,8 @@ std::vector<MemberId> all_but_witnesses(const ClusterState& state);
 inline constexpr const char* ceph_device = "ceph";
 void set_up_ceph(const Session& session);
 bool has_ceph_plug(const ClusterState& state, MemberId member);
+/// It is to run the wizard's device, and its own wizard has not come to Ceph yet.
+bool lacks_ceph_key(const ClusterState& state, MemberId member);
 
 /// A level needs another node to run it, so this follows the invitations.
 void set_fence_levels(const Session& session);
