@@ -59,11 +59,12 @@ def fence_by(lab: Lab, *levels: str) -> None:
         lab.write(node, "fence/ceph", f"key={key}\n")
     lab.write("n1", "wanted.toml", wanted(lab, list(levels)))
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
-    uses, askers = "inquest/client.inquest/uses/", len(nodes) if "ceph" in "".join(levels) else 0
-    eventually(
-        lambda: len(ceph_line.command(lab.name, "config-key dump", key=uses)) == askers,
-        "each node has asked the new device",
-    )
+    if any("ceph" in level for level in levels):
+        uses = "inquest/client.inquest/uses/"
+        eventually(
+            lambda: len(ceph_line.command(lab.name, "config-key dump", key=uses)) == len(nodes),
+            "each node has asked the new device",
+        )
     await_ready(lab)
 
 

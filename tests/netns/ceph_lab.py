@@ -186,6 +186,11 @@ def launch(record: Record, place: str, kind: str, name: object) -> None:
     subprocess.run(cage.joining(record.name, "anchors", argv), env=power.environment(record))
 
 
+def monitor_id(lab: str) -> int:
+    """The process of the only monitor of the layout `apart`."""
+    return int((folder(lab) / f"mon.{SWITCH}.out.pid").read_text())
+
+
 def start(record: Record, booted: list[str]) -> None:
     """Starts the daemons of these nodes; the lab's first boot also makes the pool."""
     lab, is_first = record.name, not record.complete

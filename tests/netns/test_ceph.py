@@ -229,7 +229,7 @@ def test_starts_wait_for_a_full_pool_and_for_silent_monitors(lab):
     await_boot(lab, "vm1", 2)
 
     lab.must("n1", "inquest", "vm", "move", "vm1", "n3")
-    monitor = int((ceph_line.folder(lab.name) / "mon.switch.out.pid").read_text())
+    monitor = ceph_lab.monitor_id(lab.name)
     os.kill(monitor, signal.SIGSTOP)
     lab.cut("n3", "lan-*")
     await_words(lab, "n1", "inquest doctor", "monitors do not answer")

@@ -90,7 +90,7 @@ def test_it_fails_in_one_line_and_by_its_deadline(lab):
         expect(key not in done.err and reader["key"] not in done.err, "it prints no key")
     ends(lab.run("n1", "fence_ceph", "--wrong"), 1, "see --help")
 
-    monitor = int((ceph_line.folder(lab.name) / "mon.switch.out.pid").read_text())
+    monitor = ceph_lab.monitor_id(lab.name)
     os.kill(monitor, signal.SIGSTOP)
     for action in ("off", "on", "status", "monitor"):
         ends(agent(lab, "n1", action, key=key, timeout="1"), 1, "do not answer within 1 s")

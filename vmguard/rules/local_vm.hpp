@@ -144,7 +144,7 @@ struct Judgement {
     bool fetch = false;         ///< what it is started from is missing
     bool probe = false;         ///< are its addresses silent, and its RBD images unwatched?
     bool check_images = false;  ///< has Ceph shut it out?
-    Instant again = never;      ///< when to judge anew though nothing has happened
+    Instant again = never;      ///< the guard checks the VM again then, even without an event
 };
 
 /// From the power button to the power cut. Pre: the guest has a duty.

@@ -64,17 +64,22 @@ void add_plug(FenceDevice& device, const ceph::Cluster& ceph, const ClusterState
                      fmt::join(addresses, ", "), fmt::join(device.covers, ", ")));
 }
 
+/// nullptr: the cluster has no fence_ceph device of the wizard's name.
+const FenceDevice* wizards_device(const ClusterState& state) {
+    const FenceDevice* device = state.device(ceph_device);
+    return device != nullptr && device->agent == config::ceph_agent ? device : nullptr;
+}
+
 }  // namespace
 
 bool has_ceph_plug(const ClusterState& state, MemberId member) {
-    const FenceDevice* device = state.device(ceph_device);
-    return device != nullptr && device->agent == config::ceph_agent &&
-           !config::plug_addresses(*device, member).empty();
+    const FenceDevice* device = wizards_device(state);
+    return device != nullptr && !config::plug_addresses(*device, member).empty();
 }
 
 bool lacks_ceph_key(const ClusterState& state, MemberId member) {
-    const FenceDevice* device = state.device(ceph_device);
-    return device != nullptr && device->agent == config::ceph_agent && may_ask(*device, member) &&
+    const FenceDevice* device = wizards_device(state);
+    return device != nullptr && may_ask(*device, member) &&
            state.member(member)->role != Role::witness && !has_ceph_plug(state, member);
 }
 
