@@ -32,6 +32,7 @@ void DutyLine::connect() {
         });
         return;
     }
+    service::enlarge_send_buffer(fd.get(), wire::guard_message_bytes_max);
     socket_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
     hearers_.log("inquestd=connected");
     level_ = 0;

@@ -61,7 +61,9 @@ bool has_form(const ClusterEntry& entry) {
     return entry.request != RequestId{} && wire::decode_entry(wire::encode(entry)) == entry;
 }
 
-static_assert(wire::entry_bytes_max <= ledger::change_bytes_max, "every entry fits the ledger");
+static_assert(wire::entry_bytes_max <= ledger::command_bytes_max &&
+                  wire::member_entry_bytes_max <= ledger::change_bytes_max,
+              "every entry fits the ledger");
 
 }  // namespace
 
@@ -180,7 +182,7 @@ Holdup Agreement::propose(const ClusterEntry& entry, Instant now, Actions& out) 
     if (change)
         step_ledger(now, ledger::ProposeChange{id, *change, std::move(bytes)}, out);
     else
-        step_ledger(now, ledger::Propose{id, std::move(bytes)}, out);
+        step_ledger(now, ledger::Propose{id, std::move(bytes), entry.asked_by}, out);
     return last_holdup_;
 }
 

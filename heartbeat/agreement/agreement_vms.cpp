@@ -46,10 +46,13 @@ void Agreement::take_room(MemberId from, const VmRoom& room, Instant now) {
 // ---- Who gets one -------------------------------------------------------------------------------
 
 /// Has it answered this coordinator lately? What it has told of its room lasts longer than a node
-/// that has just died.
+/// that has just died. A learner is asked seldom, so its heartbeats must not be missed either.
 bool Agreement::answers(MemberId member) const {
-    return member == settings_.ledger.self || !coordinates() ||
-           now_ - ledger_.heard(member) < settings_.ledger.election_min;
+    if (member == settings_.ledger.self || !coordinates()) return true;
+    const bool is_asked_seldom =
+        !ledger_.membership().votes(member) && !ledger::contains(contacts_.missed, member);
+    const Duration pause = is_asked_seldom ? settings_.ledger.learner_interval : Duration::zero();
+    return now_ - ledger_.heard(member) < settings_.ledger.election_min + pause;
 }
 
 std::vector<VmHost> Agreement::vm_hosts() const {

@@ -33,7 +33,8 @@ using Session = Strong<std::uint32_t, struct SessionTag>;
 /// A beat's number within its session: the number of its slot (see core/detector/schedule.hpp).
 using Sequence = Strong<std::uint64_t, struct SequenceTag>;
 
-inline constexpr std::size_t members_max = 32;
+/// From level 2 on (core/settings/level.hpp).
+inline constexpr std::size_t members_max = 64;
 inline constexpr std::size_t voters_max = 5;
 inline constexpr std::size_t paths_max = 16;
 

@@ -40,7 +40,9 @@ std::vector<std::string> KnetLinks::follow(std::span<const Peer> peers, knet_han
     remove_absent(peers, handle);
     for (const Peer& peer : peers) {
         if (!knows(peer.id)) add_host(peer.id, handle);
-        if (knows(peer.id)) follow_lanes(peer, handle);
+        if (!knows(peer.id)) continue;
+        follow_pace(peer, handle);
+        follow_lanes(peer, handle);
     }
     return std::exchange(complaints_, {});
 }
@@ -64,6 +66,21 @@ void KnetLinks::add_host(MemberId id, knet_handle_t handle) {
     }
     complaints_.push_back(host_complaint(id, errno));
     if (added) ::knet_host_remove(handle, id.value);
+}
+
+bool KnetLinks::set_timers(MemberId id, PathId path, knet_handle_t handle) {
+    const PingTimers timers = pinging_each(ping_intervals_.at(id));
+    return ::knet_link_set_ping_timers(handle, id.value, path.value, milliseconds(timers.interval),
+                                       milliseconds(timers.timeout), latency_samples) == 0;
+}
+
+void KnetLinks::follow_pace(const Peer& peer, knet_handle_t handle) {
+    const Duration interval = std::max(timers_.interval, peer.ping_interval);
+    if (std::exchange(ping_intervals_[peer.id], interval) == interval) return;
+    for (const auto& [path, lane] : hosts_.at(peer.id)) {
+        if (!set_timers(peer.id, path, handle))
+            complaints_.push_back(host_complaint(peer.id, errno));
+    }
 }
 
 void KnetLinks::follow_lanes(const Peer& peer, knet_handle_t handle) {
@@ -96,13 +113,11 @@ int KnetLinks::configure(MemberId id, const Lane& lane, knet_handle_t handle) {
     sockaddr_storage local = *socket_address(lane.local, port_);
     sockaddr_storage remote = *socket_address(lane.remote, port_);
     const std::uint8_t link = lane.path.value;
-    const bool done =
-        ::knet_link_set_config(handle, id.value, link, KNET_TRANSPORT_UDP, &local, &remote, 0) ==
-            0 &&
-        ::knet_link_set_ping_timers(handle, id.value, link, milliseconds(timers_.interval),
-                                    milliseconds(timers_.timeout), latency_samples) == 0 &&
-        ::knet_link_set_pong_count(handle, id.value, link, pongs_until_up) == 0 &&
-        ::knet_link_set_enable(handle, id.value, link, 1) == 0;
+    const bool done = ::knet_link_set_config(handle, id.value, link, KNET_TRANSPORT_UDP, &local,
+                                             &remote, 0) == 0 &&
+                      set_timers(id, lane.path, handle) &&
+                      ::knet_link_set_pong_count(handle, id.value, link, pongs_until_up) == 0 &&
+                      ::knet_link_set_enable(handle, id.value, link, 1) == 0;
     return done ? 0 : errno;
 }
 
@@ -118,6 +133,7 @@ void KnetLinks::remove_host(MemberId id, knet_handle_t handle) {
     for (const auto& [path, lane] : lanes) remove_link(id, path, handle);
     if (::knet_host_remove(handle, id.value) == 0) {
         hosts_.erase(id);
+        ping_intervals_.erase(id);
         return;
     }
     complaints_.push_back(host_complaint(id, errno));

@@ -30,6 +30,8 @@ class KnetLinks {
  private:
     using Lanes = std::map<PathId, Lane>;
 
+    bool set_timers(MemberId id, PathId path, knet_handle_t handle);
+    void follow_pace(const Peer& peer, knet_handle_t handle);
     void add_host(MemberId id, knet_handle_t handle);
     void follow_lanes(const Peer& peer, knet_handle_t handle);
     void add_link(MemberId id, const Lane& lane, knet_handle_t handle);
@@ -41,7 +43,8 @@ class KnetLinks {
     PingTimers timers_;
     std::uint16_t port_;
     std::map<MemberId, Lanes> hosts_;
-    std::vector<std::string> complaints_;  ///< of the call that runs
+    std::map<MemberId, Duration> ping_intervals_;  ///< of each host
+    std::vector<std::string> complaints_;          ///< of the call that runs
 };
 
 }  // namespace inquest::bus

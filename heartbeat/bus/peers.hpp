@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/base/time.hpp"
 
 #include <string>
 #include <vector>
@@ -19,7 +20,8 @@ struct Lane {
 
 struct Peer {
     MemberId id;
-    std::vector<Lane> lanes;  ///< its IP paths
+    std::vector<Lane> lanes;   ///< its IP paths
+    Duration ping_interval{};  ///< at least; see ping_interval_between()
 
     friend bool operator==(const Peer&, const Peer&) = default;
 };

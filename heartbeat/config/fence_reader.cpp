@@ -36,7 +36,8 @@ class FenceReader {
         fence.complain_of_unknown({"limit", "window", "device"});
         StormGuard& storm = cluster_.storm;
         storm.limit = static_cast<std::uint8_t>(
-            fence.number("limit", 1, static_cast<std::int64_t>(members_max)).value_or(storm.limit));
+            fence.number("limit", 1, static_cast<std::int64_t>(storm_limit_max))
+                .value_or(storm.limit));
         storm.window = fence.duration("window").value_or(storm.window);
         const auto devices = fence.tables("device");
         for (std::size_t i = 0; i < devices.size(); ++i) {

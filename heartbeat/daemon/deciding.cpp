@@ -27,7 +27,7 @@ namespace {
 using namespace std::chrono_literals;
 namespace asio = boost::asio;
 
-/// An answer to `inquest status` takes less than this on a cluster of 32 nodes.
+/// The deciding thread spends less than this on an answer in a cluster of 32 nodes.
 constexpr Duration answer_time = 3ms;
 
 /// Actions of one step seldom exceed this; beyond it the vector grows once and stays grown.
@@ -488,7 +488,7 @@ Knowledge Deciding::knowledge() const {
         guarding_->presence() && guarding_->guard_level() >= 1 ? &*guarding_->presence() : nullptr};
 }
 
-std::string Deciding::reply(const wire::Request& request) {
+Reply Deciding::reply(const wire::Request& request) {
     switch (request.verb) {
         case wire::Verb::status: return status_reply(knowledge());
         case wire::Verb::paths: return paths_reply(knowledge());
@@ -507,7 +507,7 @@ std::string Deciding::reply(const wire::Request& request) {
         case wire::Verb::recover: return membership_->reply(request, node_);
         case wire::Verb::events: break;
     }
-    return "{}";
+    return std::string("{}");
 }
 
 /// What the diary's thread has to say, on this one.

@@ -94,7 +94,7 @@ class Deciding {
     void ledger_told(const LedgerTold& told);
     Membership::Hooks hooks();
     Knowledge knowledge() const;
-    std::string reply(const wire::Request& request);
+    Reply reply(const wire::Request& request);
     std::string find_domain(const std::string& name);
     std::string override_veto(const std::string& name, const std::string& person);
     void told(Told told);

@@ -97,13 +97,15 @@ VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& stat
     }
     auto settings = settings_of(change, state, *found);
     if (!settings) return tl::unexpected(settings.error());
-    if (auto problem = shared_disk(state, found->uuid, found->definition))
-        return tl::unexpected(std::move(*problem));
     VmGuarded wanted{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
     if (found->running) wanted.running = VmGuarded::Running{here.self, here.incarnation};
     auto next = next_to_guard(state.vms, wanted);
-    if (auto* part = std::get_if<DefinitionPart>(&next))
-        return AskedSentence{std::move(*part), true};
+    auto* const part = std::get_if<DefinitionPart>(&next);
+    // The comparison parses every definition: it comes before the first part, and after the last.
+    const bool compares = part == nullptr || part->offset == 0;
+    if (auto problem = compares ? shared_disk(state, found->uuid, found->definition) : std::nullopt)
+        return tl::unexpected(std::move(*problem));
+    if (part != nullptr) return AskedSentence{std::move(*part), true};
     return AskedSentence{std::get<VmGuarded>(std::move(next)), false};
 }
 

@@ -7,6 +7,7 @@ namespace {
 
 /// "disk vda of web does not answer", and how many more; empty: nobody complains there.
 std::string complaint(const ClusterState& state, const VmView& view, MemberId member, Instant now) {
+    if (!view.names_silent_disk(member, now)) return "";
     std::string first;
     std::size_t others = 0;
     for (const GuardedVm& vm : state.vms.list) {

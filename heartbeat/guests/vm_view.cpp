@@ -95,6 +95,15 @@ const wire::VmSeen* VmView::guest(MemberId member, const VmUuid& uuid, Instant n
     return there ? &guest->second.seen : nullptr;
 }
 
+bool VmView::names_silent_disk(MemberId member, Instant now) const {
+    const auto known = told_.find(member);
+    return known != told_.end() && std::any_of(known->second.guests.begin(),
+                                               known->second.guests.end(), [&](const auto& guest) {
+                                                   return !guest.second.seen.storage.empty() &&
+                                                          counts(guest.second.when, now);
+                                               });
+}
+
 MemberId VmView::stray(const VmUuid& uuid, Instant now) const {
     for (const auto& [member, told] : told_) {
         const wire::VmSeen* seen = guest(member, uuid, now);

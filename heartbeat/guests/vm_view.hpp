@@ -38,6 +38,8 @@ class VmView {
     const Room* room(MemberId member, Instant now) const;
     /// How that member says the VM fares there; nothing where it has said nothing of it lately.
     const wire::VmSeen* guest(MemberId member, const VmUuid& uuid, Instant now) const;
+    /// Has that member lately named a disk that does not answer?
+    bool names_silent_disk(MemberId member, Instant now) const;
     /// Who says that the VM runs there though nobody gave it to that member; nobody: nobody does.
     MemberId stray(const VmUuid& uuid, Instant now) const;
     /// Does a member other than `self` shut down, and still run a guest?

@@ -75,7 +75,8 @@ void Ledger::step(Instant now, const Event& event, Actions& out) {
 Instant Ledger::next_deadline() const {
     if (applied_ < commit_) return now_;
     if (role_ == Role::leader) {
-        return std::min(append_due_, after(majority_heard_at(), settings_.election_max));
+        return std::min(
+            {append_due_, learners_due_, after(majority_heard_at(), settings_.election_max)});
     }
     return may_campaign() ? election_due_ : never;
 }

@@ -134,6 +134,8 @@ class Ledger {
     // Replication (ledger_replication.cpp).
     Index append(EntryKind kind, const Members& members, const Bytes& bytes);
     void append_to_all();
+    bool may_rest(MemberId follower, const Progress& progress) const;
+    bool may_wait(MemberId follower, const Progress& progress) const;
     void feed_all();
     void feed(MemberId follower, Progress& progress);
     void send_entries(MemberId follower, Progress& progress);
@@ -202,7 +204,9 @@ class Ledger {
     // Of a leader.
     std::map<MemberId, Progress> followers_;
     Instant append_due_;
-    Index durable_;  ///< so far its own log is
+    Instant learners_due_ = never;  ///< until then entries are collected for the learners
+    Instant committed_at_;          ///< when the commit index last rose
+    Index durable_;                 ///< so far its own log is
 
     std::map<Index, OpenProposal> proposals_;
     std::deque<Write> writes_;      ///< under way

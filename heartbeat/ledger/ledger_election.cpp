@@ -79,6 +79,7 @@ void Ledger::lead() {
     // Every Persist up to the vote is durable, and none since has appended anything.
     durable_ = log_.last();
     append_due_ = after(now_, settings_.append_interval);
+    learners_due_ = never;
     meet_members();
     // Nothing of older terms commits but by an entry of this one (3.6.2, 6.4).
     append(EntryKind::noop, {}, {});

@@ -13,7 +13,12 @@ void Ledger::on(const Propose& proposal) {
     if (const auto reason = why_refused(proposal.bytes.size(), command_bytes_max)) {
         return refused(proposal.id, *reason);
     }
-    accepted(proposal.id, append(EntryKind::command, {}, proposal.bytes));
+    const Index index = append(EntryKind::command, {}, proposal.bytes);
+    accepted(proposal.id, index);
+    if (const auto asker = followers_.find(proposal.awaited_by); asker != followers_.end())
+        asker->second.awaited = index;
+    if (!log_.membership().now.learners.empty())
+        learners_due_ = std::min(learners_due_, after(now_, settings_.learner_delay));
 }
 
 std::optional<Refused> Ledger::why_refused(std::size_t bytes, std::size_t bytes_max) const {
@@ -64,12 +69,32 @@ void Ledger::append_to_all() {
     append_due_ = after(now_, settings_.append_interval);
     for (auto& [follower, progress] : followers_) {
         progress.pace = Progress::Pace::free;
-        if (progress.state == Progress::State::flowing) send_append(follower, progress, 0);
+        // The log may have been compacted while a learner's entries were collected.
+        const bool flows =
+            progress.state == Progress::State::flowing && progress.next > log_.base();
+        if (flows && !may_rest(follower, progress)) send_append(follower, progress, 0);
     }
 }
 
+/// Is it a learner that has every entry, has had time to learn of their commit, and has answered
+/// lately?
+bool Ledger::may_rest(MemberId follower, const Progress& progress) const {
+    return counted(follower) == Counted::no && progress.match == log_.last() &&
+           now_ >= after(committed_at_, settings_.learner_interval) &&
+           now_ < after(progress.heard, settings_.learner_interval);
+}
+
+/// Is it a learner whose entries are being collected?
+bool Ledger::may_wait(MemberId follower, const Progress& progress) const {
+    return learners_due_ != never && progress.state == Progress::State::flowing &&
+           progress.told >= progress.awaited && counted(follower) == Counted::no;
+}
+
 void Ledger::feed_all() {
-    for (auto& [follower, progress] : followers_) feed(follower, progress);
+    if (now_ >= learners_due_) learners_due_ = never;
+    for (auto& [follower, progress] : followers_) {
+        if (!may_wait(follower, progress)) feed(follower, progress);
+    }
 }
 
 Instant Ledger::heard(MemberId follower) const {
@@ -225,6 +250,7 @@ void Ledger::learn_commit(Index commit) {
     if (commit <= commit_) return;
     const bool was_settled = is_settled();
     commit_ = commit;
+    committed_at_ = now_;
     if (!was_settled && is_settled()) draft_.commit = commit_;
     if (incoming_ && incoming_->index <= commit_) incoming_.reset();
 }

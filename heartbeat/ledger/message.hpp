@@ -137,7 +137,7 @@ inline std::size_t encoded_bytes(const Entry& entry) {
 inline constexpr std::size_t command_bytes_max = append_room_bytes - entry_header_bytes;
 inline constexpr std::size_t change_bytes_max =
     command_bytes_max - 2 - members_max * sizeof(MemberId);
-static_assert(command_bytes_max >= 1024 && change_bytes_max >= 960);
+static_assert(command_bytes_max >= 1024 && change_bytes_max >= 940);
 
 /// The members, who voted before, and where the last change stands and is settled.
 inline constexpr std::size_t membership_bytes_max =

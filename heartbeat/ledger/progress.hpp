@@ -27,6 +27,7 @@ struct Progress {
     bool answered = false;          ///< to this leader, ever
     Index sent;                     ///< the snapshot that is being sent
     std::uint64_t taken_bytes = 0;  ///< how much of it is there
+    Index awaited;                  ///< its newest own proposal
 
     void answers(Instant now) {
         heard = now;

@@ -19,6 +19,10 @@ struct Settings {
     Duration append_interval{100ms};  ///< a leader says that it leads, > 0
     Duration election_min{400ms};     ///< silence of the leader before an election,
     Duration election_max{800ms};     ///< randomised between these two (3.4)
+    /// No commit and no election waits for a learner. So a leader collects its entries for this
+    /// long, and sends one that has them all a heartbeat only this often.
+    Duration learner_delay{20ms};
+    Duration learner_interval{1s};
 
     std::size_t log_bytes_max = 4 << 20;        ///< from here on no proposal is accepted
     std::size_t log_bytes_compact = 1 << 20;    ///< from here on a snapshot is asked for

@@ -1,6 +1,7 @@
 #include "heartbeat/web/conversation.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/wire/reply_pieces.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>
@@ -16,9 +17,6 @@ namespace inquest::web {
 namespace {
 
 namespace asio = boost::asio;
-
-/// As the command line has it: more is not inquestd's.
-constexpr std::size_t message_bytes_max = 16 * 1024 * 1024;
 
 tl::unexpected<wire::ErrorReply> no_answer(const char* why) {
     return tl::unexpected(
@@ -52,11 +50,14 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
             const ssize_t length =
                 ::recv(socket_.native_handle(), nullptr, 0, MSG_PEEK | MSG_TRUNC | MSG_DONTWAIT);
             if (length < 0 && (errno == EAGAIN || errno == EINTR)) return wait();
-            if (length <= 0 || static_cast<std::size_t>(length) > message_bytes_max)
+            if (length <= 0 ||
+                begun_.size() + static_cast<std::size_t>(length) > wire::reply_bytes_max)
                 return end(no_answer("it has ended"));
-            std::string text(static_cast<std::size_t>(length), '\0');
-            if (::recv(socket_.native_handle(), text.data(), text.size(), MSG_DONTWAIT) != length)
+            std::string piece(static_cast<std::size_t>(length), '\0');
+            if (::recv(socket_.native_handle(), piece.data(), piece.size(), MSG_DONTWAIT) != length)
                 return end(no_answer("it has ended"));
+            if (!wire::add_piece(begun_, std::move(piece))) continue;
+            std::string text = std::exchange(begun_, {});
             if (auto refusal = wire::parse_error_reply(text))
                 return end(tl::unexpected(std::move(*refusal)));
             if (hear_(std::move(text)) == More::no) return close();
@@ -79,6 +80,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
     asio::posix::stream_descriptor socket_;
     asio::steady_timer timer_;
     Duration patience_;
+    std::string begun_;                  ///< the pieces of a reply so far
     std::function<More(Message)> hear_;  ///< empty: it is over
 };
 

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <array>
 #include <set>
 #include <string>
@@ -90,6 +91,15 @@ class Page {
 
 std::string text(const json& object, const char* name) {
     return object.at(name).get<std::string>();
+}
+
+/// Parses a reply, and keeps no field of these names: they are long, and no metric reads them.
+json without(const std::string& reply, std::initializer_list<std::string_view> names) {
+    return json::parse(reply, [names](int, json::parse_event_t event, const json& key) {
+        return event != json::parse_event_t::key ||
+               std::find(names.begin(), names.end(), key.get_ref<const std::string&>()) ==
+                   names.end();
+    });
 }
 
 // ---- The node and the cluster ------------------------------------------------------------------
@@ -384,14 +394,14 @@ void daemon(Page& page, const json& health) {
 }  // namespace
 
 std::vector<MetricFamily> metrics_of(const Picture& picture) {
-    const json status = json::parse(picture.status);
+    const json status = without(picture.status, {"matrix", "vms"});
     const json paths = json::parse(picture.paths);
     const json health = json::parse(picture.health);
     Page page;
     node(page, status, health);
     peers(page, status);
     fences(page, status);
-    guests(page, json::parse(picture.vms));
+    guests(page, without(picture.vms, {"fits"}));
     const std::vector<PeerPath> all = peer_paths(paths);
     path_states(page, all);
     path_quality(page, all, status);

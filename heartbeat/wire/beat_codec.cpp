@@ -23,10 +23,19 @@ constexpr std::size_t version = 3, cluster = 4, key = 8, flags = 9, path_and_pat
 static_assert(end == beat_header_bytes);
 }  // namespace header
 namespace row {
-constexpr std::size_t peer = 0, incarnation = 2, age = 6, flags = 8, echo_sequence = 9,
-                      echo_held = 11, grant_session = 15, grant_sequence = 19, cells = 27;
+constexpr std::size_t peer = 0, incarnation = 2, age = 6, flags = 8, rest = 9, cells = 27;
 static_assert(cells == beat_row_bytes);
 }  // namespace row
+namespace answer {
+constexpr std::size_t echo_sequence = 0, echo_held = 2, grant_session = 6, grant_sequence = 10;
+static_assert(row::rest + beat_answer_bytes == row::cells);
+}  // namespace answer
+
+constexpr std::uint8_t version_for(std::size_t rows) {
+    return rows <= whole_rows_max ? beat_version : wide_beat_version;
+}
+
+bool is_answered(const PeerRow& peer_row) { return peer_row.echo || peer_row.grant; }
 
 constexpr std::uint8_t goodbye_flag = 1, stalled_flag = 2, restarting_flag = 4, beat_flags = 7;
 constexpr std::uint8_t relayed_flag = 1, left_flag = 2, echo_flag = 4, grant_flag = 8,
@@ -53,6 +62,19 @@ struct alignas(4) CellMeaning {
     Cell cell;
     bool sound = false;
 };
+
+constexpr unsigned last_state = path_states - 1;
+static_assert(last_state + blind_reasons <= 16, "a cell fits half a byte");
+
+constexpr unsigned half_byte(Cell cell) {
+    return cell.state == PathState::blind ? last_state + static_cast<unsigned>(cell.reason)
+                                          : static_cast<unsigned>(cell.state);
+}
+
+constexpr Cell cell_of_half(unsigned half) {
+    return half > last_state ? Cell{PathState::blind, static_cast<BlindReason>(half - last_state)}
+                             : Cell{static_cast<PathState>(half), BlindReason::none};
+}
 
 constexpr std::array<CellMeaning, 256> cell_meanings() {
     std::array<CellMeaning, 256> meanings;
@@ -120,7 +142,9 @@ bool sound(const Beat& beat) {
     for (std::size_t i = 0; i < beat.row.size(); ++i) {
         if (!sound(beat.row[i], beat) || seen.again(beat.row.begin(), i)) return false;
     }
-    return true;
+    return beat.row.size() <= whole_rows_max ||
+           std::count_if(beat.row.begin(), beat.row.end(), is_answered) <=
+               std::ptrdiff_t{answers_max};
 }
 
 namespace {
@@ -130,7 +154,7 @@ void write_header(const Beat& beat, const Keyring& keyring, std::byte* to) {
     const unsigned flags = (beat.goodbye ? goodbye_flag : 0U) | (beat.stalled ? stalled_flag : 0U) |
                            (beat.restarting ? restarting_flag : 0U);
     std::copy(beat_magic.begin(), beat_magic.end(), to);
-    store_little_endian(to + header::version, beat_version);
+    store_little_endian(to + header::version, version_for(beat.row.size()));
     store_little_endian(to + header::cluster, keyring.cluster().value);
     store_little_endian(to + header::key, keyring.signing().value);
     store_little_endian(to + header::flags, static_cast<std::uint8_t>(flags));
@@ -149,9 +173,7 @@ void write_header(const Beat& beat, const Keyring& keyring, std::byte* to) {
     }
 }
 
-void write_row(const PeerRow& peer_row, std::byte* to) {
-    const Echo echo = peer_row.echo.value_or(Echo{});
-    const Grant grant = peer_row.grant.value_or(Grant{});
+void write_row_head(const PeerRow& peer_row, std::byte* to) {
     const unsigned flags = (peer_row.relayed ? relayed_flag : 0U) |
                            (peer_row.left ? left_flag : 0U) | (peer_row.echo ? echo_flag : 0U) |
                            (peer_row.grant ? grant_flag : 0U);
@@ -159,12 +181,40 @@ void write_row(const PeerRow& peer_row, std::byte* to) {
     store_little_endian(to + row::incarnation, peer_row.incarnation.value);
     store_little_endian(to + row::age, peer_row.age_ms);
     store_little_endian(to + row::flags, static_cast<std::uint8_t>(flags));
-    store_little_endian(to + row::echo_sequence, echo.sequence_low);
-    store_little_endian(to + row::echo_held, echo.held_ns);
-    store_little_endian(to + row::grant_session, grant.session.value);
-    store_little_endian(to + row::grant_sequence, grant.sequence.value);
-    std::byte* cell_to = to + row::cells;
-    for (const Cell cell : peer_row.cells) *cell_to++ = std::byte{cell_byte(cell)};
+}
+
+void write_answer(const PeerRow& peer_row, std::byte* to) {
+    const Echo echo = peer_row.echo.value_or(Echo{});
+    const Grant grant = peer_row.grant.value_or(Grant{});
+    store_little_endian(to + answer::echo_sequence, echo.sequence_low);
+    store_little_endian(to + answer::echo_held, echo.held_ns);
+    store_little_endian(to + answer::grant_session, grant.session.value);
+    store_little_endian(to + answer::grant_sequence, grant.sequence.value);
+}
+
+void write_whole_rows(const Beat& beat, std::byte* to) {
+    for (const PeerRow& peer_row : beat.row) {
+        write_row_head(peer_row, to);
+        write_answer(peer_row, to + row::rest);
+        to += row::cells;
+        for (const Cell cell : peer_row.cells) *to++ = std::byte{cell_byte(cell)};
+    }
+}
+
+void write_wide_rows(const Beat& beat, std::byte* to) {
+    const std::size_t each = row_bytes(beat.row.size(), beat.paths);
+    std::byte* answer_to = to + beat.row.size() * each;
+    std::fill(to, answer_to + answers_max * beat_answer_bytes, std::byte{0});
+    for (const PeerRow& peer_row : beat.row) {
+        write_row_head(peer_row, to);
+        for (std::size_t i = 0; i < beat.paths; ++i)
+            to[row::rest + i / 2] |=
+                static_cast<std::byte>(half_byte(peer_row.cells[i]) << i % 2 * 4);
+        to += each;
+        if (!is_answered(peer_row)) continue;
+        write_answer(peer_row, answer_to);
+        answer_to += beat_answer_bytes;
+    }
 }
 
 }  // namespace
@@ -174,11 +224,10 @@ std::size_t encode(const Beat& beat, const Keyring& keyring, std::span<std::byte
     INQUEST_ASSERT(sound(beat));
     INQUEST_ASSERT(to.size() >= length);
     write_header(beat, keyring, to.data());
-    std::byte* row_to = to.data() + beat_header_bytes;
-    for (const PeerRow& peer_row : beat.row) {
-        write_row(peer_row, row_to);
-        row_to += beat_row_bytes + beat.paths;
-    }
+    if (beat.row.size() <= whole_rows_max)
+        write_whole_rows(beat, to.data() + beat_header_bytes);
+    else
+        write_wide_rows(beat, to.data() + beat_header_bytes);
     const std::size_t signed_bytes = length - mac_bytes;
     const Mac mac = keyring.mac(0, to.first(signed_bytes));
     std::copy(mac.begin(), mac.end(), to.data() + signed_bytes);
@@ -203,7 +252,9 @@ tl::expected<Envelope, Refusal> authenticated(std::span<const std::byte> datagra
     if (!std::equal(from, from + magic_seen, beat_magic.begin()))
         return tl::unexpected(Refusal::magic);
     if (datagram.size() <= header::version) return tl::unexpected(Refusal::truncated);
-    if (load_u8(from + header::version) != beat_version) return tl::unexpected(Refusal::version);
+    const std::uint8_t version = load_u8(from + header::version);
+    if (version != beat_version && version != wide_beat_version)
+        return tl::unexpected(Refusal::version);
     if (datagram.size() < beat_bytes(0, 1)) return tl::unexpected(Refusal::truncated);
     if (load_u32(from + header::cluster) != keyring.cluster().value) {
         return tl::unexpected(Refusal::other_cluster);
@@ -262,6 +313,7 @@ bool read_header(const std::byte* from, const Envelope& envelope, Beat& beat) {
     beat.restarting = (flags & restarting_flag) != 0;
     beat.paths = static_cast<std::uint8_t>(envelope.paths);
     return (flags & ~beat_flags) == 0 && envelope.rows <= beat.row.capacity() &&
+           load_u8(from + header::version) == version_for(envelope.rows) &&
            read_electorate(from + header::electorate, beat.electorate) && sound_header(beat);
 }
 
@@ -280,12 +332,23 @@ bool read_cells(const std::byte* from, std::size_t paths, PeerRow& peer_row) {
     return every_sound;
 }
 
-/// False where the row says what no row says.
-bool read_row(const std::byte* from, const Beat& beat, PeerRow& peer_row) {
+bool read_half_cells(const std::byte* from, std::size_t paths, PeerRow& peer_row) {
+    peer_row.cells.resize(paths);
+    for (std::size_t i = 0; i < paths; ++i) {
+        peer_row.cells[i] = cell_of_half(load_u8(from + i / 2) >> i % 2 * 4 & 15U);
+        if (!sound(peer_row.cells[i])) return false;
+    }
+    return paths % 2 == 0 || load_u8(from + paths / 2) >> 4 == 0;
+}
+
+/// All but its cells. False where the row says what no row says.
+bool read_row(const std::byte* from, const std::byte* answer_from, const Beat& beat,
+              PeerRow& peer_row) {
     const std::uint8_t flags = load_u8(from + row::flags);
-    const Echo echo{load_u16(from + row::echo_sequence), load_u32(from + row::echo_held)};
-    const Grant grant{Session{load_u32(from + row::grant_session)},
-                      Sequence{load_u64(from + row::grant_sequence)}};
+    const Echo echo{load_u16(answer_from + answer::echo_sequence),
+                    load_u32(answer_from + answer::echo_held)};
+    const Grant grant{Session{load_u32(answer_from + answer::grant_session)},
+                      Sequence{load_u64(answer_from + answer::grant_sequence)}};
     const bool has_echo = (flags & echo_flag) != 0;
     const bool has_grant = (flags & grant_flag) != 0;
     peer_row.peer = MemberId{load_u16(from + row::peer)};
@@ -299,19 +362,44 @@ bool read_row(const std::byte* from, const Beat& beat, PeerRow& peer_row) {
     if (has_grant) peer_row.grant = grant;
     return (flags & ~row_flags) == 0 && (has_echo || echo == Echo{}) &&
            (has_grant || grant == Grant{}) && sound_grant(peer_row, beat) &&
-           peer_row.peer != nobody && peer_row.peer != beat.sender &&
-           read_cells(from + row::cells, beat.paths, peer_row);
+           peer_row.peer != nobody && peer_row.peer != beat.sender;
+}
+
+bool read_whole_rows(const std::byte* from, Beat& beat) {
+    PeersSeen seen;
+    PeerRow* const rows = beat.row.begin();
+    for (std::size_t i = 0; i < beat.row.size(); ++i) {
+        if (!read_row(from, from + row::rest, beat, rows[i]) ||
+            !read_cells(from + row::cells, beat.paths, rows[i]) || seen.again(rows, i))
+            return false;
+        from += beat_row_bytes + beat.paths;
+    }
+    return true;
+}
+
+bool read_wide_rows(const std::byte* from, Beat& beat) {
+    static constexpr std::array<std::byte, beat_answer_bytes> no_answer{};
+    const std::size_t each = row_bytes(beat.row.size(), beat.paths);
+    const std::byte* next_answer = from + beat.row.size() * each;
+    const std::byte* const end = next_answer + answers_max * beat_answer_bytes;
+    PeersSeen seen;
+    PeerRow* const rows = beat.row.begin();
+    for (std::size_t i = 0; i < beat.row.size(); ++i) {
+        const bool answered = (load_u8(from + row::flags) & (echo_flag | grant_flag)) != 0;
+        if (answered && next_answer == end) return false;
+        if (!read_row(from, answered ? next_answer : no_answer.data(), beat, rows[i]) ||
+            !read_half_cells(from + row::rest, beat.paths, rows[i]) || seen.again(rows, i))
+            return false;
+        if (answered) next_answer += beat_answer_bytes;
+        from += each;
+    }
+    return std::all_of(next_answer, end, [](std::byte byte) { return byte == std::byte{0}; });
 }
 
 bool read_rows(const std::byte* from, const Envelope& envelope, Beat& beat) {
     beat.row.resize(envelope.rows);
-    PeersSeen seen;
-    PeerRow* const rows = beat.row.begin();
-    for (std::size_t i = 0; i < envelope.rows; ++i) {
-        if (!read_row(from, beat, rows[i]) || seen.again(rows, i)) return false;
-        from += beat_row_bytes + envelope.paths;
-    }
-    return true;
+    return envelope.rows <= whole_rows_max ? read_whole_rows(from, beat)
+                                           : read_wide_rows(from, beat);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Beat v2: a beat as bytes and back, authenticated.
+// Beat v2 and v3: a beat as bytes and back, authenticated.
 //
 // Everything in front of the MAC is signed, and nothing behind the cluster tag, key id and counts
 // is looked at before the MAC holds. All integers are little-endian. All rows of a beat have the
@@ -40,6 +40,11 @@
 //
 // Four nodes on three paths: 156 bytes of the 160 that a beat may have, 32 nodes on four paths:
 // 1,027 of 1,200; the largest there is, 32 nodes on 16 paths, fits an Ethernet frame.
+//
+// A beat of 32 to 63 rows has version 3, and no other has. Its rows end behind their flags with
+// the cells, two in a byte, the first in bits 0-3: a state's number, or 4 + the reason of a blind
+// one. Behind the rows stand 9 answers, each bytes 9 to 26 of a row of v2. They belong to the rows
+// that have an echo or a grant, in their order; the rest is 0.
 #pragma once
 
 #include "heartbeat/core/detector/beat.hpp"
@@ -55,16 +60,26 @@
 namespace inquest::wire {
 
 inline constexpr std::uint8_t beat_version = 2;
+inline constexpr std::uint8_t wide_beat_version = 3;
 inline constexpr std::size_t beat_header_bytes = 50;
-inline constexpr std::size_t beat_row_bytes = 27;  ///< without its cells
+inline constexpr std::size_t beat_row_bytes = 27;     ///< without its cells
+inline constexpr std::size_t beat_answer_bytes = 18;  ///< echo and grant
+
+/// Length of one of so many rows.
+constexpr std::size_t row_bytes(std::size_t rows, std::size_t paths) {
+    return rows <= whole_rows_max ? beat_row_bytes + paths
+                                  : beat_row_bytes - beat_answer_bytes + (paths + 1) / 2;
+}
 
 /// Length of a beat with so many rows of so many cells.
 constexpr std::size_t beat_bytes(std::size_t rows, std::size_t paths) {
-    return beat_header_bytes + rows * (beat_row_bytes + paths) + mac_bytes;
+    const std::size_t answers = rows <= whole_rows_max ? 0 : answers_max * beat_answer_bytes;
+    return beat_header_bytes + rows * row_bytes(rows, paths) + answers + mac_bytes;
 }
 
 /// Room for every beat there can be.
-inline constexpr std::size_t beat_bytes_max = beat_bytes(members_max - 1, paths_max);
+inline constexpr std::size_t beat_bytes_max = beat_bytes(whole_rows_max, paths_max);
+static_assert(beat_bytes(members_max - 1, paths_max) <= beat_bytes_max);
 
 /// What an Ethernet frame of 1,500 bytes leaves behind the heads of IPv6 and UDP.
 inline constexpr std::size_t datagram_bytes_max = 1500 - 40 - 8;

@@ -56,12 +56,13 @@ void fields(Pack& pack, typename Pack::template Of<FenceDevice>& device) {
         pack.text(option.name, fence_word_bytes_max);
         pack.text(option.value, fence_word_bytes_max);
     });
-    pack.list(device.plugs, members_max, [&](auto& plug) {
+    pack.list(device.plugs, limits_at(pack.level()).members, [&](auto& plug) {
         pack.number(plug.member);
         pack.text(plug.plug, fence_word_bytes_max);
     });
     pack.text(device.secrets, name_bytes_max);
-    pack.list(device.run_by, members_max, [&](auto& member) { pack.number(member); });
+    pack.list(device.run_by, limits_at(pack.level()).members,
+              [&](auto& member) { pack.number(member); });
     pack.length(device.timeout);
     if (pack.level() < 1) return;
     pack.list(device.covers, fence_covers_max,
@@ -170,7 +171,8 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     fields(pack, state.timing);
     pack.number(state.timing_index);
     pack.list(state.paths, paths_max, [&](auto& path) { fields(pack, path); });
-    pack.list(state.members, members_max, [&](auto& member) { fields(pack, member); });
+    pack.list(state.members, limits_at(pack.level()).members,
+              [&](auto& member) { fields(pack, member); });
     pack.list(state.tombstones, tombstones_max, [&](auto& tombstone) {
         pack.number(tombstone.id);
         pack.text(tombstone.name, name_bytes_max);
@@ -191,7 +193,8 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
         pack.text(recovery.person, name_bytes_max);
         pack.number(recovery.wall_seconds);
     });
-    pack.list(state.devices, fence_devices_max, [&](auto& device) { fields(pack, device); });
+    pack.list(state.devices, limits_at(pack.level()).fence_devices,
+              [&](auto& device) { fields(pack, device); });
     fields(pack, state.storm);
     pack.list(state.fences, recent_fences_max, [&](auto& fence) {
         pack.number(fence.condemnation);

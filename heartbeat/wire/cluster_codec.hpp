@@ -20,9 +20,10 @@ namespace inquest::wire {
 inline constexpr std::uint8_t entry_version = 8;
 inline constexpr std::uint8_t state_version = 9;
 
-/// The longest entry there can be: a guarded VM with all that may be said of it. A part of a VM's
-/// definition, and an invitation with an address on every path, are almost as long.
-inline constexpr std::size_t entry_bytes_max = 1000;
+/// The longest entry there can be: a guarded VM with all that may be said of it.
+inline constexpr std::size_t entry_bytes_max = 1064;
+/// The longest one that changes the ledger's members: an invitation with an address on every path.
+inline constexpr std::size_t member_entry_bytes_max = 940;
 
 /// What is out of its bounds (cluster_state.hpp) has no form: its bytes read as nothing, or as
 /// something else. Whoever did not read it from bytes compares before others must read it.

@@ -41,7 +41,7 @@ namespace inquest::wire {
 
 inline constexpr std::uint8_t guard_line_level = 1;
 /// A message longer than this is refused unread.
-inline constexpr std::size_t guard_message_bytes_max = std::size_t{192} * 1024;
+inline constexpr std::size_t guard_message_bytes_max = std::size_t{768} * 1024;
 inline constexpr std::size_t guard_why_bytes_max = 120;
 inline constexpr std::size_t guard_storage_bytes_max = 60;
 inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024;

@@ -24,15 +24,15 @@ struct JoinToken {
     MemberId member;                   ///< whom it lets in
     Secret secret{};                   ///< its digest is in the invitation
     std::int64_t expires_seconds = 0;  ///< since 1970
-    /// As the inviting node knew it: name, uuid, timings, paths, members, keys. The newcomer
-    /// follows the ledger as soon as it hears it.
+    /// As the inviting node knew it: name, uuid, timings, paths, members, keys, and no VMs. The
+    /// newcomer follows the ledger as soon as it hears it.
     ClusterState cluster;
 
     friend bool operator==(const JoinToken&, const JoinToken&) = default;
 };
 
-/// The longest token that is read; one of the largest cluster there can be has 68 kB.
-inline constexpr std::size_t token_text_max = 96 * 1024;
+/// The longest token that is read; one of the largest cluster there can be has 105 kB.
+inline constexpr std::size_t token_text_max = 192 * 1024;
 
 enum class TokenRefusal : std::uint8_t {
     no_token,   ///< it does not begin as one

@@ -31,8 +31,8 @@ struct LedgerBackup {
     friend bool operator==(const LedgerBackup&, const LedgerBackup&) = default;
 };
 
-/// The longest backup that is read; one of the largest cluster there can be has 68 kB.
-inline constexpr std::size_t backup_text_max = 96 * 1024;
+/// The longest backup that is read. Most of a large one are the definitions of its VMs, in base64.
+inline constexpr std::size_t backup_text_max = 2 * limits_at(level_read).definition_bytes;
 
 enum class BackupRefusal : std::uint8_t {
     no_backup,  ///< it does not begin as one

@@ -48,7 +48,8 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
     pack.number(settings.priority);
     pack.text(settings.group, name_bytes_max);
-    pack.list(settings.allowed, members_max, [&](auto& member) { pack.number(member); });
+    pack.list(settings.allowed, limits_at(pack.level()).members,
+              [&](auto& member) { pack.number(member); });
     pack.word(settings.on_isolation, ways_on_isolation);
     pack.number(settings.restarts.most);
     pack.length(settings.restarts.window);
@@ -93,7 +94,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
-    pack.list(vms.list, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+    pack.list(vms.list, limits_at(pack.level()).vms, [&](auto& vm) { fields(pack, vm); });
     pack.list(vms.arriving, definitions_arriving_max, [&](auto& one) {
         named(pack, one.whole);
         pack.long_text(one.text, definition_bytes_max);

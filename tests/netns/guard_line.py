@@ -20,7 +20,7 @@ UNKNOWN, NONE, SOME = range(3)
 # Nothing moves as it runs here: what is to leave is stopped, and what may come in never does.
 PARTS = ("run", "stop", "foreign", "unowned", "stop", "foreign")
 STATES = ("absent", "starting", "running", "paused", "stopping", "gone", "failed", "vetoed")
-LONGEST = 64 * 1024
+LONGEST = 768 * 1024
 
 
 class Reader:
@@ -96,13 +96,15 @@ def uuid_of(name: str) -> bytes:
 
 class Guard(threading.Thread):
     """Until the test ends, or it is told to die. `says` is `some`, `none`, or nothing: then it says
-    what its own guests make of it."""
+    what its own guests make of it. With a `pause` it reads only one Duty in that time."""
 
     TICK = 0.05
 
-    def __init__(self, path: str | Path, says: str = "", free_mib: int = 4096) -> None:
+    def __init__(
+        self, path: str | Path, says: str = "", free_mib: int = 4096, pause: float = 0.0
+    ) -> None:
         super().__init__(daemon=True)
-        self.says, self.free_mib = says, free_mib
+        self.says, self.free_mib, self.pause = says, free_mib, pause
         self.domains: dict[str, Domain] = {}
         self.guests: dict[bytes, tuple[int, str, str]] = {}  # epoch, state, why
         self.refuses: dict[str, str] = {}  # by name: why it does not start
@@ -122,9 +124,9 @@ class Guard(threading.Thread):
         self._line.close()
 
     def run(self) -> None:
-        spoken = 0.0
+        spoken = read = 0.0
         while not self._ends.is_set() and not self.left:
-            if time.monotonic() - spoken > 0.5:
+            if time.monotonic() - spoken > (1.0 if self.pause else 0.5):
                 self._speak()
                 spoken = time.monotonic()
             try:
@@ -135,7 +137,8 @@ class Guard(threading.Thread):
                 data = b""
             if not data:
                 self.left = True
-            elif data[0] == DUTY:
+            elif data[0] == DUTY and time.monotonic() - read >= self.pause:
+                read = time.monotonic()
                 self.duty = read_duty(data)
                 if self._obey(self.duty):
                     self._speak()

@@ -11,6 +11,7 @@ from guard_line import Domain, Guard
 from laboratory import Lab
 from test_cluster import MEMBERS
 from test_condemnations import cut_off
+from test_keeper import agree_on
 from test_watchdog import ALL, enforcing
 from watchdog import guard_of
 
@@ -148,3 +149,20 @@ def test_what_cannot_be_guarded(lab: Lab) -> None:
         capacity = ask(lab, "n1", "capacity")
         n2 = next(room for room in capacity["rooms"] if room["node"] == "n2")
         expect(not n2["ready"] and n2["trouble"], f"n2 takes no VMs: {n2}")
+
+
+@needs(bound=400, **MEMBERS)
+def test_a_cluster_with_much_xml_is_backed_up_configured_and_extended(lab: Lab) -> None:
+    """The backup is longer than one message of the control socket."""
+    with guarded(lab) as guards:
+        names = [f"vm{number}" for number in range(28)]
+        guards["n1"].domains = {name: domain(name, padding=58_000) for name in names}
+        for name in names:
+            lab.must("n1", "inquest", "vm", "guard", name)
+        lab.must("n1", "inquest", "ledger", "backup", "/tmp/backup")
+        size = int(lab.must("n1", "stat", "-c", "%s", "/tmp/backup").out)
+        expect(size > 2 * 1024 * 1024, f"the backup holds every definition: {size} bytes")
+        agree_on(lab, {"condemn_after": "4s"})
+        addresses = lab.record().plan.placed("n4")
+        token = lab.must("n1", "inquest", "invite", "n4", *addresses).out
+        expect(len(token) < 4000, f"a token holds no definitions: {len(token)} bytes")

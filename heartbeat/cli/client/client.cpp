@@ -1,6 +1,7 @@
 #include "heartbeat/cli/client/client.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
+#include "heartbeat/wire/reply_pieces.hpp"
 
 #include <cerrno>
 #include <cstddef>
@@ -14,9 +15,6 @@
 
 namespace inquest::cli {
 namespace {
-
-/// A reply about 32 nodes and 16 paths is below 2 MB; a longer one is not inquestd's.
-constexpr std::size_t reply_bytes_max = 16 * 1024 * 1024;
 
 constexpr const char* look_into_log = "check its log: journalctl -u inquestd";
 
@@ -104,18 +102,20 @@ Client::Or<void> Client::send(const wire::Request& request) {
 
 Client::Or<std::string> Client::receive(Wait wait) {
     set_wait(socket_, SO_RCVTIMEO, wait == Wait::bounded ? wait_max : std::chrono::seconds(0));
-    // The first call only asks for the message's length.
-    const ssize_t length =
-        repeated([&] { return recv(socket_, nullptr, 0, MSG_PEEK | MSG_TRUNC); });
-    if (length < 0) return tl::unexpected(trouble(errno));
-    if (length == 0) return tl::unexpected(trouble(EPIPE));
-    if (static_cast<std::size_t>(length) > reply_bytes_max) {
-        return tl::unexpected(trouble(EMSGSIZE));
+    std::string text;
+    for (bool is_whole = false; !is_whole;) {
+        // The first call only asks for the message's length.
+        const ssize_t length =
+            repeated([&] { return recv(socket_, nullptr, 0, MSG_PEEK | MSG_TRUNC); });
+        if (length < 0) return tl::unexpected(trouble(errno));
+        if (length == 0) return tl::unexpected(trouble(EPIPE));
+        if (text.size() + static_cast<std::size_t>(length) > wire::reply_bytes_max)
+            return tl::unexpected(trouble(EMSGSIZE));
+        std::string piece(static_cast<std::size_t>(length), '\0');
+        if (repeated([&] { return recv(socket_, piece.data(), piece.size(), 0); }) < 0)
+            return tl::unexpected(trouble(errno));
+        is_whole = wire::add_piece(text, std::move(piece));
     }
-    std::string text(static_cast<std::size_t>(length), '\0');
-    const ssize_t taken = repeated([&] { return recv(socket_, text.data(), text.size(), 0); });
-    if (taken < 0) return tl::unexpected(trouble(errno));
-    text.resize(static_cast<std::size_t>(taken));
     if (auto error = wire::parse_error_reply(text)) return tl::unexpected(std::move(*error));
     return text;
 }

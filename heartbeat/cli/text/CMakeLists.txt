@@ -1,3 +1,3 @@
-inquest_module(inquest_cli_text COLD
+inquest_module(inquest_cli_text
                USES inquest_ceph inquest_config inquest_incidents inquest_wire
                LIBS nlohmann_json::nlohmann_json)

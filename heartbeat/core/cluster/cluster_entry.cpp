@@ -1,5 +1,7 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 
+#include <algorithm>
+
 namespace inquest {
 
 ClusterEntry::Body::Body() = default;
@@ -34,9 +36,21 @@ bool says_more(const LevelSet&) { return true; }
 bool says_more(const VmFollowed&) { return true; }
 bool says_more(const VmDrifted&) { return true; }
 
+/// The length of its longest list of members.
+template <typename Said>
+std::size_t members_listed(const Said&) {
+    return 0;
+}
+std::size_t members_listed(const VmGuarded& said) { return said.settings.allowed.size(); }
+std::size_t members_listed(const FenceDeviceSet& said) {
+    return std::max(said.device.plugs.size(), said.device.run_by.size());
+}
+
 }  // namespace
 
 Level level_of(const ClusterEntry& entry) {
+    const auto listed = [](const auto& said) { return members_listed(said); };
+    if (std::visit(listed, entry.body) > limits_at(1).members) return 2;
     const bool is_of_one = std::visit([](const auto& said) { return says_more(said); }, entry.body);
     return is_of_one ? 1 : 0;
 }

@@ -118,7 +118,8 @@ bool has_begun(const AgreedMember& member) {
 
 Refusal make(ClusterState& state, const Invited& invited) {
     const AgreedMember& member = invited.member;
-    if (state.members.size() >= members_max || state.next_id() == nobody) return Refusal::no_room;
+    if (state.members.size() >= limits_at(state.level).members || state.next_id() == nobody)
+        return Refusal::no_room;
     if (member.id != state.next_id()) return Refusal::id_taken;
     if (!name_fits(member.name)) return Refusal::malformed;
     if (state.member(member.name) != nullptr) return Refusal::name_taken;

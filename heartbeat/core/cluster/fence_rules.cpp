@@ -98,7 +98,7 @@ EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
         *place = set.device;
         return Refusal::none;
     }
-    if (state.devices.size() >= fence_devices_max) return Refusal::no_room;
+    if (state.devices.size() >= limits_at(state.level).fence_devices) return Refusal::no_room;
     state.devices.insert(place, set.device);
     return Refusal::none;
 }

@@ -28,7 +28,7 @@ Place place_of(const ClusterState& state, const VmHost& host) {
                 .strays = host.room.strays,
                 .guests = {}};
     for (const GuardedVm& vm : state.vms.list) {
-        if (!is_owned(state, vm) || vm.owner->member != host.member) continue;
+        if (!vm.owner || vm.owner->member != host.member || !is_owned(state, vm)) continue;
         place.guests.push_back(&vm);
         place.vcpus -= vm.settings.vcpus;
         if (vm.owner->index <= host.room.as_of) continue;
@@ -45,10 +45,13 @@ std::vector<Place> places(const ClusterState& state, const std::vector<VmHost>& 
     return all;
 }
 
-/// The first has its turn first.
-std::vector<const GuardedVm*> by_priority(const ClusterState& state) {
+/// The chosen ones among the VMs that are to run. The first has its turn first.
+template <typename IsChosen>
+std::vector<const GuardedVm*> by_priority(const ClusterState& state, IsChosen is_chosen) {
     std::vector<const GuardedVm*> all;
-    for (const GuardedVm& vm : state.vms.list) all.push_back(&vm);
+    for (const GuardedVm& vm : state.vms.list) {
+        if (vm.wanted == Wanted::running && is_chosen(vm)) all.push_back(&vm);
+    }
     std::sort(all.begin(), all.end(), [](const GuardedVm* a, const GuardedVm* b) {
         return std::tie(b->settings.priority, a->name) < std::tie(a->settings.priority, b->name);
     });
@@ -112,15 +115,15 @@ Choice choose(const ClusterState& state, std::vector<Place>& all, const GuardedV
 }
 
 /// A place on another host for each VM that this member is to run; `at` is nobody without one.
-std::vector<VmWanted> rehoused(const ClusterState& state, const std::vector<VmHost>& hosts,
+std::vector<VmWanted> rehoused(const ClusterState& state, std::vector<Place> left,
                                MemberId member) {
-    std::vector<Place> left = places(state, hosts);
     std::erase_if(left, [&](const Place& place) { return place.member == member; });
     for (Place& place : left) place.starting = 0;
     std::vector<VmWanted> all;
-    for (const GuardedVm* vm : by_priority(state)) {
-        if (vm->wanted != Wanted::running || !is_owned(state, *vm) || vm->owner->member != member)
-            continue;
+    const auto is_its_own = [&](const GuardedVm& vm) {
+        return vm.owner && vm.owner->member == member && is_owned(state, vm);
+    };
+    for (const GuardedVm* vm : by_priority(state, is_its_own)) {
         Place* const place = choose(state, left, *vm).place;
         all.push_back({vm->uuid, Wanted::running, place == nullptr ? nobody : place->member});
         if (place == nullptr) continue;
@@ -166,8 +169,8 @@ VmPlan plan_vms(const ClusterState& state, const std::vector<VmHost>& hosts,
                 std::int64_t wall_seconds) {
     VmPlan plan;
     std::vector<Place> all;
-    for (const GuardedVm* vm : by_priority(state)) {
-        if (vm->wanted != Wanted::running || is_looked_after(state, *vm)) continue;
+    const auto waits = [&](const GuardedVm& vm) { return !is_looked_after(state, vm); };
+    for (const GuardedVm* vm : by_priority(state, waits)) {
         if (const auto holdup = holdup_of_itself(state, *vm, wall_seconds)) {
             plan.waiting.push_back({vm->uuid, *holdup});
             continue;
@@ -239,11 +242,12 @@ std::string describe(const ClusterState& state, const WaitingVm& waiting) {
 }
 
 std::vector<Shortage> capacity(const ClusterState& state, const std::vector<VmHost>& hosts) {
+    const std::vector<Place> now = places(state, hosts);
     std::vector<Shortage> all;
     for (const VmHost& lost : hosts) {
         if (!owns_any(state, lost.member)) continue;
         Shortage shortage{lost.member, {}};
-        for (const VmWanted& wanted : rehoused(state, hosts, lost.member)) {
+        for (const VmWanted& wanted : rehoused(state, now, lost.member)) {
             if (wanted.at == nobody) shortage.homeless.push_back(wanted.uuid);
         }
         all.push_back(std::move(shortage));
@@ -255,7 +259,7 @@ std::vector<Shortage> capacity(const ClusterState& state, const std::vector<VmHo
 
 std::vector<VmWanted> plan_departures(const ClusterState& state, const std::vector<VmHost>& hosts,
                                       MemberId leaving) {
-    std::vector<VmWanted> all = rehoused(state, hosts, leaving);
+    std::vector<VmWanted> all = rehoused(state, places(state, hosts), leaving);
     std::erase_if(all, [&](const VmWanted& wanted) {
         return wanted.at == nobody || !shall_run_at(*state.vms.vm(wanted.uuid), leaving);
     });

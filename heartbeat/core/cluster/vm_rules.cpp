@@ -58,10 +58,10 @@ bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
 
 // ---- Its definition -----------------------------------------------------------------------------
 
-std::size_t definition_bytes(const GuardedVms& vms) {
+bool are_definitions_too_long(const ClusterState& state) {
     std::size_t bytes = 0;
-    for (const GuardedVm& vm : vms.list) bytes += vm.settings.definition.bytes();
-    return bytes;
+    for (const GuardedVm& vm : state.vms.list) bytes += vm.settings.definition.bytes();
+    return bytes > limits_at(state.level).definition_bytes;
 }
 
 auto arriving(std::vector<ArrivingDefinition>& all, const VmDefinition& whole) {
@@ -155,7 +155,7 @@ bool is_owned(const ClusterState& state, const GuardedVm& vm) {
 
 bool owns_any(const ClusterState& state, MemberId member) {
     return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
-        return is_owned(state, vm) && vm.owner->member == member;
+        return vm.owner && vm.owner->member == member && is_owned(state, vm);
     });
 }
 
@@ -241,7 +241,7 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
     GuardedVm* vm = vms.vm(said.uuid);
     if (vm == nullptr) {
-        if (vms.list.size() >= guarded_vms_max) return Refusal::no_room;
+        if (vms.list.size() >= limits_at(state.level).vms) return Refusal::no_room;
         const auto place =
             std::find_if(vms.list.begin(), vms.list.end(),
                          [&](const GuardedVm& other) { return other.uuid > said.uuid; });
@@ -258,7 +258,7 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     if (vm->settings.disks != settings.disks && vm->settings.definition != settings.definition)
         vm->drift = {};
     vm->settings = std::move(settings);
-    if (definition_bytes(vms) > definition_bytes_total_max) return Refusal::no_room;
+    if (are_definitions_too_long(state)) return Refusal::no_room;
     if (const auto come = arriving(vms.arriving, said.settings.definition);
         come != vms.arriving.end())
         vms.arriving.erase(come);
@@ -356,7 +356,7 @@ EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
     if (vm->settings == settings && vm->drift == VmDrift{}) return Refusal::already;
     vm->settings = std::move(settings);
     vm->drift = {};
-    if (definition_bytes(state.vms) > definition_bytes_total_max) return Refusal::no_room;
+    if (are_definitions_too_long(state)) return Refusal::no_room;
     if (const auto come = arriving(state.vms.arriving, said.definition);
         come != state.vms.arriving.end())
         state.vms.arriving.erase(come);

@@ -9,6 +9,7 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/vm_definition.hpp"
+#include "heartbeat/core/settings/level.hpp"
 
 #include <array>
 #include <chrono>
@@ -21,9 +22,8 @@
 
 namespace inquest {
 
-inline constexpr std::size_t guarded_vms_max = 256;
+inline constexpr std::size_t guarded_vms_max = limits_at(level_read).vms;
 /// Of all of them together: a state is a snapshot too.
-inline constexpr std::size_t definition_bytes_total_max = std::size_t{4} * 1024 * 1024;
 inline constexpr Duration shutdown_timeout_max = std::chrono::hours(24);
 inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;

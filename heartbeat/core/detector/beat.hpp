@@ -42,6 +42,12 @@ struct PeerRow {
     friend constexpr bool operator==(const PeerRow&, const PeerRow&) = default;
 };
 
+/// A beat with more rows has no room for an echo and a grant in each of them. Its rows then take
+/// turns: each has both in one of `answer_turns` intervals.
+inline constexpr std::size_t whole_rows_max = 31;
+inline constexpr std::size_t answer_turns = 7;
+inline constexpr std::size_t answers_max = (members_max - 1 + answer_turns - 1) / answer_turns;
+
 struct Beat {
     MemberId sender;
     MemberId via = nobody;  ///< the member that relays it; nobody: it came straight

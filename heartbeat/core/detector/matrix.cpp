@@ -37,11 +37,18 @@ bool counts(const Cell& cell, Unheard unheard) {
     return true;
 }
 
+/// Does the row only bring a newer age to what was claimed before?
+bool repeats(const PeerRow& row, std::size_t paths, const Claim& before) {
+    return before.made && before.incarnation == row.incarnation && before.relayed == row.relayed &&
+           before.left == row.left && row.age_ms != age_unknown_ms && row.cells.size() == paths &&
+           before.cells == row.cells;
+}
+
 /// The place of the peer's row, looked for from `expected` on and around the end.
 std::optional<std::size_t> find_row(const Beat& beat, MemberId peer, std::size_t expected) {
     const std::size_t rows = beat.row.size();
     for (std::size_t i = 0; i < rows; ++i) {
-        const std::size_t place = (expected + i) % rows;
+        const std::size_t place = expected + i < rows ? expected + i : expected + i - rows;
         if (beat.row[place].peer == peer) return place;
     }
     return std::nullopt;
@@ -97,13 +104,17 @@ void Matrix::heard(std::size_t observer, const Beat& beat, Instant arrived) {
     std::size_t expected = 0;
     for (std::size_t peer = 0; peer < ids_.size(); ++peer) {
         const std::optional<std::size_t> found = find_row(beat, ids_[peer], expected);
-        const Claim before = view.of[peer];
-        view.of[peer] = found ? claim(beat.row[*found], paths, arrived, Unheard::excused) : Claim{};
-        // An age too long to be said grows no shorter: its instant is known from before.
+        if (found) expected = *found + 1;
         Claim& made = view.of[peer];
+        if (found && repeats(beat.row[*found], paths, made)) {
+            made.heard_at = arrived - std::chrono::milliseconds(beat.row[*found].age_ms);
+            continue;
+        }
+        const Claim before = made;
+        made = found ? claim(beat.row[*found], paths, arrived, Unheard::excused) : Claim{};
+        // An age too long to be said grows no shorter: its instant is known from before.
         if (same_session && !made.heard_at && made.incarnation == before.incarnation)
             made.heard_at = before.heard_at;
-        if (found) expected = *found + 1;
     }
 }
 

@@ -70,7 +70,10 @@ void Node::accept(std::size_t place, const BeatHeard& heard, Instant now) {
     else
         peers_[place].evidence.speaks_to_others(now);
     take_grant(heard);
-    relays_.heard(place, heard.retired_key ? without_grants(heard.beat) : heard.beat, arrived);
+    if (heard.retired_key)
+        relays_.heard(place, without_grants(heard.beat), arrived);
+    else
+        relays_.heard(place, heard.beat, arrived);
     const bool is_direct = heard.beat.via == nobody;
     const Electorate& voters = heard.beat.electorate;
     peers_[place].discards_grants =

@@ -14,6 +14,17 @@ Sequence number_of(std::uint32_t boot_tag, Sequence slot) {
     return Sequence((std::uint64_t{boot_tag} << slot_bits) + slot.value);
 }
 
+/// The turn changes with each interval, so that every path carries every row's echo.
+void answer_in_turn(Beat& beat, Sequence slot) {
+    if (beat.row.size() <= whole_rows_max) return;
+    const std::size_t turn = slot.value / beat.paths % answer_turns;
+    for (std::size_t place = 0; place < beat.row.size(); ++place) {
+        if (place % answer_turns == turn) continue;
+        beat.row[place].echo.reset();
+        beat.row[place].grant.reset();
+    }
+}
+
 }  // namespace
 
 bool Node::on_path(std::size_t path) const {
@@ -43,6 +54,7 @@ void Node::send(Schedule::Slot slot, Instant now, Actions& out) {
     for (std::size_t place = 0; place < roster_.size(); ++place) {
         if (place != roster_.self()) beat.row.push_back(row(place, slot.path.value, now));
     }
+    answer_in_turn(beat, slot.sequence);
     if (ledger_.grants) beat.electorate = ledger_.voters;
     lease_.sent(beat.sequence, reading(now));
     sent_.sent(beat.sequence, now);

@@ -1,5 +1,6 @@
 #include "heartbeat/core/node/relays.hpp"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -17,6 +18,19 @@ bool hears_on(const Matrix& matrix, std::size_t listener, std::size_t speaker, s
     return path < cells.size() && cells[path].state == PathState::fresh;
 }
 
+/// Every beat is kept, and most of its room is empty in a small cluster.
+void copy_used(const Beat& from, Beat& to) {
+    const auto head = [](auto& beat) {
+        auto& [sender, via, path, incarnation, session, sequence, boot_tag, config_hash, goodbye,
+               stalled, restarting, paths, electorate, row] = beat;
+        return std::tie(sender, via, path, incarnation, session, sequence, boot_tag, config_hash,
+                        goodbye, stalled, restarting, paths, electorate);
+    };
+    head(to) = head(from);
+    to.row.resize(from.row.size());
+    std::copy(from.row.begin(), from.row.end(), to.row.begin());
+}
+
 }  // namespace
 
 Relays::Relays(const Roster& roster, Duration interval)
@@ -30,7 +44,7 @@ void Relays::heard(std::size_t sender, const Beat& beat, Instant arrived) {
     if (newest.present && place(beat) <= place(newest.beat)) return;
     newest.present = true;
     newest.arrived = arrived;
-    newest.beat = beat;
+    copy_used(beat, newest.beat);
 }
 
 void Relays::send(std::size_t path, const Matrix& matrix, const Roster& roster, Instant now,

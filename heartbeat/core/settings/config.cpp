@@ -318,6 +318,19 @@ void check_member_count(const ClusterConfig& cluster, Findings& findings) {
     }
 }
 
+/// The grants of a large cluster take turns (core/detector/beat.hpp), and several may be lost.
+void check_lease_of_many(const ClusterConfig& cluster, Findings& findings) {
+    constexpr int intervals_min = 50;
+    const Timing& timing = cluster.timing;
+    const std::size_t few = limits_at(1).members;
+    if (cluster.members.size() <= few || timing.lease / intervals_min >= timing.beat_interval)
+        return;
+    findings.error("timing.lease",
+                   text(timing.lease) + " is below " + std::to_string(intervals_min) +
+                       " beat intervals, which more than " + std::to_string(few) + " nodes need",
+                   "make the lease longer, or beat_interval shorter");
+}
+
 void check_votes(const ClusterConfig& cluster, Findings& findings) {
     for (std::size_t i = 0; i < cluster.members.size(); ++i) {
         const MemberConfig& member = cluster.members[i];
@@ -451,6 +464,7 @@ std::vector<Problem> problems(const ClusterConfig& cluster) {
     check_path_kinds(cluster, findings);
     check_fates(cluster, findings);
     check_member_count(cluster, findings);
+    check_lease_of_many(cluster, findings);
     check_member_names(cluster, findings);
     check_member_ids(cluster, findings);
     check_votes(cluster, findings);

@@ -73,9 +73,9 @@ class Checker {
 
     void check_storm() {
         const StormGuard& storm = cluster_.storm;
-        if (storm.limit < 1 || storm.limit > members_max)
+        if (storm.limit < 1 || storm.limit > storm_limit_max)
             error("fence.limit", fmt::format("{} is out of bounds", storm.limit),
-                  fmt::format("set it to a number from 1 to {}", members_max));
+                  fmt::format("set it to a number from 1 to {}", storm_limit_max));
         if (storm.window <= Duration::zero() || storm.window > window_max)
             error("fence.window", fmt::format("{} is out of bounds", text(storm.window)),
                   fmt::format("set it to more than 0s and at most {}", text(window_max)));

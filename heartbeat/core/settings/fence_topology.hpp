@@ -9,6 +9,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/base/words.hpp"
+#include "heartbeat/core/settings/level.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -20,7 +21,9 @@
 
 namespace inquest {
 
-inline constexpr std::size_t fence_devices_max = 32;
+inline constexpr std::size_t fence_devices_max = limits_at(level_read).fence_devices;
+/// The highest `fence.limit`.
+inline constexpr std::size_t storm_limit_max = 32;
 inline constexpr std::size_t fence_levels_max = 4;
 /// Parts of one level.
 inline constexpr std::size_t fence_parts_max = 4;
@@ -125,7 +128,7 @@ struct FencePlan {
 
 /// The guard against fence storms.
 struct StormGuard {
-    std::uint8_t limit = 1;                    ///< so many are switched off, 1..members_max
+    std::uint8_t limit = 1;                    ///< so many are switched off, 1..storm_limit_max
     Duration window{std::chrono::minutes(5)};  ///< within so long
 
     friend bool operator==(const StormGuard&, const StormGuard&) = default;

@@ -11,8 +11,12 @@
 //                  frees those alone whose disks it covers; a VM's definition follows its owner;
 //                  a condemnation has a cause; fence.window counts by the coordinator's stopwatch;
 //                  addresses change; a VM has a shutdown timeout
+//       2  0.3     higher limits: see limits_at()
 #pragma once
 
+#include "heartbeat/base/ids.hpp"
+
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -21,13 +25,28 @@ namespace inquest {
 using Level = std::uint8_t;
 
 /// The newest level that this program reads.
-inline constexpr Level level_read = 1;
+inline constexpr Level level_read = 2;
+
+/// The most that a cluster may have.
+struct ClusterLimits {
+    std::size_t members;
+    std::size_t fence_devices;
+    std::size_t vms;
+    std::size_t definition_bytes;  ///< of all guarded VMs together
+};
+
+constexpr ClusterLimits limits_at(Level level) {
+    constexpr std::size_t mib = std::size_t{1024} * 1024;
+    return level < 2 ? ClusterLimits{32, 32, 256, 4 * mib}
+                     : ClusterLimits{members_max, members_max, 1024, 16 * mib};
+}
 
 /// The first release that reads a level; for people whose node is too old for its cluster.
 constexpr std::string_view release_of(Level level) {
     switch (level) {
         case 0: return "0.1";
         case 1: return "0.2";
+        case 2: return "0.3";
         default: return "a later release";
     }
 }

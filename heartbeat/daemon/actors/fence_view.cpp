@@ -88,9 +88,11 @@ FenceReadiness FenceView::readiness(MemberId member) const {
 }
 
 std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
-                                                const std::vector<Fenceability>& own, Instant now) {
+                                                const std::vector<Fenceability>& own, Instant now,
+                                                MemberId only) {
     std::vector<Change> changes;
     for (const AgreedMember& member : state.members) {
+        if (only != nobody && member.id != only) continue;
         std::vector<DeviceSight> sights;
         Failures failures;
         const auto note = [&](const std::string& device, bool ready, Instant seen,

@@ -43,8 +43,9 @@ class FenceView {
     FenceReadiness readiness(MemberId member) const;
 
     /// What has changed since the last time. That something is not known yet is no news.
+    /// `only`: the one member to be judged.
     std::vector<Change> judge(const ClusterState& state, const std::vector<Fenceability>& own,
-                              Instant now);
+                              Instant now, MemberId only = nobody);
 
  private:
     std::vector<Told> told_;

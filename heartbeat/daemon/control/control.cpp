@@ -1,6 +1,9 @@
 #include "heartbeat/daemon/control/control.hpp"
 
+#include "heartbeat/wire/reply_pieces.hpp"
+
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/post.hpp>
 
 #include <algorithm>
 #include <cerrno>
@@ -12,8 +15,8 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// A matrix of 32 nodes on 16 paths is about half of this.
-constexpr int send_buffer_bytes = 2 * 1024 * 1024;
+/// The kernel doubles it.
+constexpr int send_buffer_bytes = wire::whole_reply_bytes_max;
 
 }  // namespace
 
@@ -27,6 +30,7 @@ struct Control::Client {
     std::optional<Bookmark> rest;  ///< and goes on here when the outbox is empty
     std::deque<std::string> held;  ///< what happens meanwhile, for one that follows
     bool waiting = false;          ///< has asked, and there was no time yet
+    bool answering = false;        ///< its answer is being written; it is not listened to meanwhile
     bool following = false;
     bool writing = false;  ///< waits until the socket takes more
     bool gone = false;
@@ -78,7 +82,7 @@ void Control::serve(const Handle& client) {
         if (received != service::Received::message) return part(client);
         answer(client, text);
     }
-    if (!client->gone) listen_to(client);
+    if (!client->gone && !client->answering) listen_to(client);
 }
 
 void Control::answer(const Handle& client, const std::string& text) {
@@ -92,8 +96,23 @@ void Control::answer(const Handle& client, const std::string& text) {
                                                     "use inquestd.sock as root"},
                                                    wire::Exit::not_permitted}));
     }
-    if (request->verb != wire::Verb::events) return post(client, answers_.reply(*request));
-    begin_reading(client, *request);
+    if (request->verb == wire::Verb::events) return begin_reading(client, *request);
+    Reply reply = answers_.reply(*request);
+    if (auto* ready = std::get_if<std::string>(&reply)) return post(client, std::move(*ready));
+    write_apart(client, std::get<LongReply>(std::move(reply)));
+}
+
+/// The client is only carried there and back: the deciding thread alone looks into it.
+void Control::write_apart(const Handle& client, LongReply reply) {
+    client->answering = true;
+    asio::post(writer_, [this, client = client, write = std::move(reply)]() mutable {
+        asio::post(io_,
+                   [this, back = std::move(client), pieces = wire::pieces_of(write())]() mutable {
+                       back->answering = false;
+                       for (std::string& piece : pieces) post(back, std::move(piece));
+                       if (!back->gone) listen_to(back);
+                   });
+    });
 }
 
 // ---- Events ------------------------------------------------------------------------------------

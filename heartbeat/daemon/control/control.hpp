@@ -3,15 +3,17 @@
 //
 // It runs on the deciding thread, so it is bounded in everything: clients, length of a request,
 // answers between two beats, messages that wait for a slow reader. A client that does not read
-// loses its connection, never our time.
+// loses its connection, never our time. Long answers are written on a thread of their own.
 #pragma once
 
 #include "heartbeat/daemon/events/diary_thread.hpp"
+#include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/service/acceptor.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/local.hpp"
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/thread_pool.hpp>
 
 #include <deque>
 #include <filesystem>
@@ -30,7 +32,7 @@ class Control {
 
     struct Answers {
         /// The one reply to a request that is not `events`.
-        std::function<std::string(const wire::Request&)> reply;
+        std::function<Reply(const wire::Request&)> reply;
         /// Asks for events; they come through page(). False: not now.
         std::function<bool(const Question&)> ask_diary;
         /// Where the clock on the wall stood that long ago.
@@ -64,6 +66,7 @@ class Control {
     void listen_to(const Handle& client);
     void serve(const Handle& client);
     void answer(const Handle& client, const std::string& text);
+    void write_apart(const Handle& client, LongReply reply);
     void begin_reading(const Handle& client, const wire::Request& request);
     void ask_diary(const Handle& client, const Question& question);
     void end_reading(const Handle& client);
@@ -76,6 +79,7 @@ class Control {
     std::vector<std::unique_ptr<service::Acceptor>> acceptors_;
     std::vector<Handle> clients_;
     Reader last_reader_ = 0;
+    boost::asio::thread_pool writer_{1};
 };
 
 }  // namespace inquest::daemon

@@ -211,38 +211,50 @@ Explanation with_storage(Explanation heard, const std::string& name, const std::
     return told;
 }
 
-ordered_json view(const ViewReport& report) {
-    ordered_json rows = ordered_json::array();
-    for (const RowReport& row : report.rows) {
-        ordered_json cells = ordered_json::array();
-        ordered_json reasons = ordered_json::array();
-        for (const Cell& cell : row.cells) {
-            cells.push_back(word(cell.state));
-            reasons.push_back(cell.reason == BlindReason::none ? "" : word(cell.reason));
-        }
-        rows.push_back({{"peer", row.peer},
-                        {"age_ms", ms(row.age)},
-                        {"relayed", row.relayed},
-                        {"cells", std::move(cells)},
-                        {"reasons", std::move(reasons)}});
+std::string row(const RowReport& report) {
+    JsonText cells = JsonText::array();
+    JsonText reasons = JsonText::array();
+    for (const Cell& cell : report.cells) {
+        cells.push(fmt::format("\"{}\"", word(cell.state)));
+        reasons.push(
+            fmt::format("\"{}\"", cell.reason == BlindReason::none ? "" : word(cell.reason)));
     }
-    return {{"observer", report.observer}, {"current", report.current},
-            {"stalled", report.stalled},   {"relayed", !report.via.empty()},
-            {"via", report.via},           {"age_ms", ms(report.age)},
-            {"rows", std::move(rows)}};
+    return JsonText::object()
+        .add("peer", report.peer)
+        .add("age_ms", ms(report.age))
+        .add("relayed", report.relayed)
+        .add_text("cells", cells.text())
+        .add_text("reasons", reasons.text())
+        .text();
 }
 
-ordered_json matrix(const NodeReport& report, const Knowledge& k) {
+std::string view(const ViewReport& report) {
+    JsonText rows = JsonText::array();
+    for (const RowReport& one : report.rows) rows.push(row(one));
+    return JsonText::object()
+        .add("observer", report.observer)
+        .add("current", report.current)
+        .add("stalled", report.stalled)
+        .add("relayed", !report.via.empty())
+        .add("via", report.via)
+        .add("age_ms", ms(report.age))
+        .add_text("rows", rows.text())
+        .text();
+}
+
+std::string matrix(const NodeReport& report, const ClusterConfig& cluster) {
     ordered_json members = ordered_json::array();
     ordered_json paths = ordered_json::array();
-    ordered_json views = ordered_json::array();
-    for (const MemberConfig& member : k.config.cluster.members) members.push_back(member.name);
-    for (const PathConfig& path : k.config.cluster.paths) paths.push_back(path.name);
-    for (const ViewReport& entry : report.views) views.push_back(view(entry));
-    return {{"members", std::move(members)},
-            {"paths", std::move(paths)},
-            {"views", std::move(views)},
-            {"faults", report.faults}};
+    JsonText views = JsonText::array();
+    for (const MemberConfig& member : cluster.members) members.push_back(member.name);
+    for (const PathConfig& path : cluster.paths) paths.push_back(path.name);
+    for (const ViewReport& entry : report.views) views.push(view(entry));
+    return JsonText::object()
+        .add("members", members)
+        .add("paths", paths)
+        .add("faults", report.faults)
+        .add_text("views", views.text())
+        .text();
 }
 
 ordered_json cannot_testify(const NodeReport& report) {
@@ -361,10 +373,7 @@ ordered_json watchdog(const WatchdogReport& report, const Knowledge& k) {
             {"trouble", k.enforcing.trouble()}};
 }
 
-}  // namespace
-
-/// Each device for each node that it could switch off: first as seen from here, then as others have
-/// told.
+/// Each device for each node that it could switch off, as seen from here.
 ordered_json fence(const Knowledge& k) {
     ordered_json all = ordered_json::array();
     const AgreementRunner* runner = k.membership.runner();
@@ -378,20 +387,24 @@ ordered_json fence(const Knowledge& k) {
         entry["since"] = one.ready ? ordered_json(wall_time(one.since, k.clocks)) : ordered_json();
         all.push_back(std::move(entry));
     }
-    const ClusterState& state = runner->agreement().state();
-    for (const FenceView::Told& one : runner->fence_view().told()) {
-        const AgreedMember* target = state.member(one.target);
-        const AgreedMember* by = state.member(one.by);
+    return all;
+}
+
+/// The same as the other members have told it.
+void add_fence_of_others(ordered_json& all, const std::vector<FenceView::Told>& told,
+                         const VmKnowledge& known) {
+    for (const FenceView::Told& one : told) {
+        const AgreedMember* target = known.state.member(one.target);
+        const AgreedMember* by = known.state.member(one.by);
         if (target == nullptr || by == nullptr) continue;
         all.push_back({{"node", target->name},
                        {"device", one.device},
                        {"from", by->name},
                        {"ready", one.ready},
                        {"why", one.why},
-                       {"age_ms", ms(k.clocks.now - one.seen)},
-                       {"since", wall_time(one.since, k.clocks)}});
+                       {"age_ms", ms(known.clocks.now - one.seen)},
+                       {"since", wall_time(one.since, known.clocks)}});
     }
-    return all;
 }
 
 /// Of each node: would its levels switch it off, by what all members have lately seen?
@@ -405,45 +418,61 @@ ordered_json fenceable(const Knowledge& k) {
     return all;
 }
 
-std::string status_reply(const Knowledge& k) {
-    const NodeReport report = k.node.report(k.clocks.now);
+/// Without the lists that grow with the square of the members, or with the VMs.
+ordered_json brief_status(const NodeReport& report, const Knowledge& k) {
     ordered_json peers = ordered_json::array();
     for (const PeerReport& entry : report.peers) peers.push_back(peer(entry, k));
-    return dump(
-        {{"time", wall_time(k.clocks.now, k.clocks)},
-         {"version", INQUEST_VERSION},
-         {"level",
-          k.membership.follows_ledger() ? k.membership.runner()->agreement().state().level : 0},
-         {"cluster", k.config.cluster.name},
-         {"node", report.name},
-         {"incarnation", report.incarnation.value},
-         {"session", report.session.value},
-         {"quorate", report.quorate},
-         {"votes_together", report.votes_together},
-         {"votes_needed", votes_needed(report.voters)},
-         {"voters", report.voters},
-         {"coordinator", coordinator(k)},
-         {"armed", armed(k)},
-         {"maintenance", in_maintenance(k.node.roster().id(k.node.roster().self()), k)},
-         {"condemned", condemned(k.node.roster().id(k.node.roster().self()), k)},
-         {"ledger", k.membership.follows_ledger()},
-         {"removed", k.membership.removed()},
-         {"recovered", recovered(k)},
-         {"trouble", trouble(k)},
-         {"isolated", report.isolated},
-         {"cannot_testify", cannot_testify(report)},
-         {"lease_remaining_ms", ms(report.lease.remaining)},
-         {"lease", lease(report.lease)},
-         {"guests", word(report.watchdog.guests)},
-         {"watchdog", watchdog(report.watchdog, k)},
-         {"terms", self_fencing_of(k.node.roster().id(k.node.roster().self()), k)},
-         {"peers", std::move(peers)},
-         {"flapping", flapping(k)},
-         {"matrix", matrix(report, k)},
-         {"vms", vms_of_status(k)},
-         {"shared_paths", shared_paths(k)},
-         {"fence", fence(k)},
-         {"fenceable", fenceable(k)}});
+    return {{"time", wall_time(k.clocks.now, k.clocks)},
+            {"version", INQUEST_VERSION},
+            {"level",
+             k.membership.follows_ledger() ? k.membership.runner()->agreement().state().level : 0},
+            {"cluster", k.config.cluster.name},
+            {"node", report.name},
+            {"incarnation", report.incarnation.value},
+            {"session", report.session.value},
+            {"quorate", report.quorate},
+            {"votes_together", report.votes_together},
+            {"votes_needed", votes_needed(report.voters)},
+            {"voters", report.voters},
+            {"coordinator", coordinator(k)},
+            {"armed", armed(k)},
+            {"maintenance", in_maintenance(k.node.roster().id(k.node.roster().self()), k)},
+            {"condemned", condemned(k.node.roster().id(k.node.roster().self()), k)},
+            {"ledger", k.membership.follows_ledger()},
+            {"removed", k.membership.removed()},
+            {"recovered", recovered(k)},
+            {"trouble", trouble(k)},
+            {"isolated", report.isolated},
+            {"cannot_testify", cannot_testify(report)},
+            {"lease_remaining_ms", ms(report.lease.remaining)},
+            {"lease", lease(report.lease)},
+            {"guests", word(report.watchdog.guests)},
+            {"watchdog", watchdog(report.watchdog, k)},
+            {"terms", self_fencing_of(k.node.roster().id(k.node.roster().self()), k)},
+            {"peers", std::move(peers)},
+            {"flapping", flapping(k)},
+            {"shared_paths", shared_paths(k)},
+            {"fence", fence(k)},
+            {"fenceable", fenceable(k)}};
+}
+
+}  // namespace
+
+LongReply status_reply(const Knowledge& k) {
+    NodeReport report = k.node.report(k.clocks.now);
+    ordered_json brief = brief_status(report, k);
+    const AgreementRunner* runner = k.membership.runner();
+    return [status = std::move(brief), seen = std::move(report), cluster = k.config.cluster,
+            known = vm_knowledge(k),
+            told = runner == nullptr ? std::vector<FenceView::Told>()
+                                     : runner->fence_view().told()]() mutable {
+        add_fence_of_others(status["fence"], told, known);
+        JsonText all = JsonText::object();
+        for (const auto& field : status.items()) all.add(field.key(), field.value());
+        return all.add_text("matrix", matrix(seen, cluster))
+            .add_text("vms", vms_of_status(known))
+            .text();
+    };
 }
 
 std::string paths_reply(const Knowledge& k) {

@@ -6,6 +6,7 @@
 #include "heartbeat/daemon/events/diary.hpp"
 #include "heartbeat/daemon/events/happening.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
+#include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
@@ -45,7 +46,7 @@ struct Knowledge {
     const wire::Presence* guard = nullptr;   ///< null: none, or one of 0.1, which tests no hook
 };
 
-std::string status_reply(const Knowledge& knowledge);
+LongReply status_reply(const Knowledge& knowledge);
 std::string paths_reply(const Knowledge& knowledge);
 /// An error reply where there is no such node.
 std::string explain_reply(const Knowledge& knowledge, const std::string& node);

@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 namespace inquest::daemon {
 namespace {
 
@@ -18,11 +20,9 @@ const ClusterState* agreed(const Knowledge& k) {
     return follows ? &k.membership.runner()->agreement().state() : nullptr;
 }
 
-/// Pre: there is a ledger.
-guests::VmPicture picture(const ClusterState& state, const Knowledge& k) {
-    const AgreementRunner& runner = *k.membership.runner();
-    return guests::picture_of(state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks.now,
-                              k.clocks.realtime / std::chrono::seconds(1));
+guests::VmPicture picture(const VmKnowledge& known) {
+    return guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
+                              known.clocks.realtime / std::chrono::seconds(1));
 }
 
 ordered_json name_of(const ClusterState& state, MemberId member) {
@@ -66,114 +66,146 @@ ordered_json findings(const guests::VmPicture& picture, const GuardedVm& vm) {
 }
 
 /// The ledger has digests; this node's guard knows the names.
-ordered_json storages(const wire::Fitness* fitness, const GuardedVm& vm) {
+using StorageNames = std::vector<std::pair<std::uint64_t, std::string>>;
+
+ordered_json storages(const StorageNames& known, const GuardedVm& vm) {
     ordered_json names = ordered_json::array();
-    if (fitness == nullptr) return names;
-    for (const std::string& name : fitness->storages) {
-        const auto lies_there = [digest = digest_of(name)](const AgreedDisk& disk) {
-            return disk.storage == digest;
+    for (const auto& storage : known) {
+        const auto lies_there = [&](const AgreedDisk& disk) {
+            return disk.storage == storage.first;
         };
         if (std::any_of(vm.settings.disks.begin(), vm.settings.disks.end(), lies_there))
-            names.push_back(name);
+            names.push_back(storage.second);
     }
     return names;
 }
 
-ordered_json vm(const guests::VmPicture& picture, const wire::Fitness* fitness,
-                const GuardedVm& vm) {
+/// `fits` comes last: a reader that keeps the order of the fields copies the earlier ones.
+std::string vm(const guests::VmPicture& picture, const StorageNames& known, const GuardedVm& vm,
+               const std::string& fits) {
     const ClusterState& state = picture.state;
     const guests::VmStanding standing = guests::standing_of(picture, vm);
     const VmSettings& settings = vm.settings;
-    return {{"name", vm.name},
-            {"uuid", wire::uuid_text(vm.uuid)},
-            {"owner", owner(state, vm)},
-            {"epoch", vm.epoch},
-            {"state", standing.state},
-            {"why", standing.why},
-            {"storage", standing.storage},
-            {"wanted", word(vm.wanted)},
-            {"home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home)},
-            {"priority", settings.priority},
-            {"group", settings.group},
-            {"nodes", names_of(state, settings.allowed)},
-            {"fits", names_of(state, guests::fitting_members(picture, vm))},
-            {"on_isolation", word(settings.on_isolation)},
-            {"restarts", settings.restarts.most},
-            {"window_ms", ms(settings.restarts.window)},
-            {"probes", settings.probes},
-            {"shutdown_timeout_ms", ms(settings.shutdown_timeout)},
-            {"last_stop", vm.last_stop},
-            {"memory_mib", settings.memory_mib},
-            {"vcpus", settings.vcpus},
-            {"domain", fmt::format("{:016x}", settings.definition.digest())},
-            {"storages", storages(fitness, vm)},
-            {"findings", findings(picture, vm)},
-            {"failures", failures(state, vm)}};
+    return JsonText::object()
+        .add("name", vm.name)
+        .add("uuid", wire::uuid_text(vm.uuid))
+        .add("owner", owner(state, vm))
+        .add("epoch", vm.epoch)
+        .add("state", standing.state)
+        .add("why", standing.why)
+        .add("storage", standing.storage)
+        .add("wanted", word(vm.wanted))
+        .add("home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home))
+        .add("priority", settings.priority)
+        .add("group", settings.group)
+        .add("nodes", names_of(state, settings.allowed))
+        .add("on_isolation", word(settings.on_isolation))
+        .add("restarts", settings.restarts.most)
+        .add("window_ms", ms(settings.restarts.window))
+        .add("probes", settings.probes)
+        .add("shutdown_timeout_ms", ms(settings.shutdown_timeout))
+        .add("last_stop", vm.last_stop)
+        .add("memory_mib", settings.memory_mib)
+        .add("vcpus", settings.vcpus)
+        .add("domain", fmt::format("{:016x}", settings.definition.digest()))
+        .add("storages", storages(known, vm))
+        .add("findings", findings(picture, vm))
+        .add("failures", failures(state, vm))
+        .add_text("fits", fits)
+        .text();
+}
+
+std::string vms(const guests::VmPicture& picture, const StorageNames& known) {
+    JsonText all = JsonText::array();
+    // Most VMs fit the same nodes.
+    std::map<std::vector<MemberId>, std::string> lists;
+    for (const GuardedVm& one : picture.state.vms.list) {
+        const auto [fits, is_new] = lists.try_emplace(guests::fitting_members(picture, one));
+        if (is_new) fits->second = dump(names_of(picture.state, fits->first));
+        all.push(vm(picture, known, one, fits->second));
+    }
+    return all.text();
 }
 
 /// Which VMs would fit nowhere without it.
-ordered_json stranded(const guests::VmPicture& picture, MemberId lost) {
+ordered_json stranded(const ClusterState& state, const std::vector<Shortage>& shortages,
+                      MemberId lost) {
     ordered_json names = ordered_json::array();
-    for (const Shortage& shortage : capacity(picture.state, picture.hosts)) {
+    for (const Shortage& shortage : shortages) {
         if (shortage.lost != lost) continue;
-        for (const VmUuid& uuid : shortage.homeless)
-            names.push_back(picture.state.vms.vm(uuid)->name);
+        for (const VmUuid& uuid : shortage.homeless) names.push_back(state.vms.vm(uuid)->name);
     }
     return names;
 }
 
-ordered_json room(const guests::VmPicture& picture, const AgreedMember& member) {
-    const guests::VmView::Room* told = picture.view.room(member.id, picture.now);
-    ordered_json json{{"node", member.name}, {"role", word(member.role)}};
-    json["ready"] = told != nullptr && told->ready;
-    json["trouble"] = told == nullptr ? "it does not report its VMs" : told->trouble;
-    json["enforces"] = member.self_fencing.has_value();
-    json["memory_mib"] = told == nullptr ? 0 : told->memory_mib;
-    json["memory_free_mib"] = told == nullptr ? 0 : told->memory_free_mib;
-    json["vcpus"] = told == nullptr ? 0 : told->vcpus;
-    json["stranded"] = stranded(picture, member.id);
-    return json;
-}
-
-}  // namespace
-
-ordered_json vms_of_status(const Knowledge& k) {
+ordered_json rooms(const guests::VmPicture& picture) {
+    const std::vector<Shortage> shortages = capacity(picture.state, picture.hosts);
     ordered_json all = ordered_json::array();
-    const ClusterState* state = agreed(k);
-    if (state == nullptr) return all;
-    const guests::VmPicture seen = picture(*state, k);
-    for (const GuardedVm& one : state->vms.list) {
-        const guests::VmStanding standing = guests::standing_of(seen, one);
-        all.push_back({{"name", one.name},
-                       {"owner", owner(*state, one)},
-                       {"epoch", one.epoch},
-                       {"state", standing.state},
-                       {"why", standing.why}});
+    for (const AgreedMember& member : picture.state.members) {
+        const guests::VmView::Room* told = picture.view.room(member.id, picture.now);
+        ordered_json json{{"node", member.name}, {"role", word(member.role)}};
+        json["ready"] = told != nullptr && told->ready;
+        json["trouble"] = told == nullptr ? "it does not report its VMs" : told->trouble;
+        json["enforces"] = member.self_fencing.has_value();
+        json["memory_mib"] = told == nullptr ? 0 : told->memory_mib;
+        json["memory_free_mib"] = told == nullptr ? 0 : told->memory_free_mib;
+        json["vcpus"] = told == nullptr ? 0 : told->vcpus;
+        json["stranded"] = stranded(picture.state, shortages, member.id);
+        all.push_back(std::move(json));
     }
     return all;
 }
 
-std::string vms_reply(const Knowledge& k) {
+}  // namespace
+
+VmKnowledge vm_knowledge(const Knowledge& k) {
     const ClusterState* state = agreed(k);
-    ordered_json vms = ordered_json::array();
-    ordered_json rooms = ordered_json::array();
-    if (state != nullptr) {
-        const guests::VmPicture seen = picture(*state, k);
-        for (const GuardedVm& one : state->vms.list) vms.push_back(vm(seen, k.fitness, one));
-        for (const AgreedMember& member : state->members) rooms.push_back(room(seen, member));
+    if (state == nullptr) return {{}, {}, {}, k.clocks};
+    const AgreementRunner& runner = *k.membership.runner();
+    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks};
+}
+
+std::string vms_of_status(const VmKnowledge& known) {
+    JsonText all = JsonText::array();
+    const guests::VmPicture seen = picture(known);
+    for (const GuardedVm& one : known.state.vms.list) {
+        const guests::VmStanding standing = guests::standing_of(seen, one);
+        all.push(JsonText::object()
+                     .add("name", one.name)
+                     .add("owner", owner(known.state, one))
+                     .add("epoch", one.epoch)
+                     .add("state", standing.state)
+                     .add("why", standing.why)
+                     .text());
     }
-    return dump({{"node", k.node.roster().name(k.node.roster().self())},
-                 {"ledger", state != nullptr},
-                 {"armed", state != nullptr && state->armed == Armed::yes},
-                 {"vms", std::move(vms)},
-                 {"rooms", std::move(rooms)}});
+    return all.text();
+}
+
+LongReply vms_reply(const Knowledge& k) {
+    StorageNames names;
+    if (k.fitness != nullptr) {
+        for (const std::string& name : k.fitness->storages)
+            names.emplace_back(digest_of(name), name);
+    }
+    return
+        [known = vm_knowledge(k), storage_names = std::move(names),
+         node = k.node.roster().name(k.node.roster().self()), has_ledger = agreed(k) != nullptr] {
+            const guests::VmPicture seen = picture(known);
+            return JsonText::object()
+                .add("node", node)
+                .add("ledger", has_ledger)
+                .add("armed", has_ledger && known.state.armed == Armed::yes)
+                .add("rooms", rooms(seen))
+                .add_text("vms", vms(seen, storage_names))
+                .text();
+        };
 }
 
 std::optional<ExplainedVm> explained_vm(const Knowledge& k, const std::string& name) {
-    const ClusterState* state = agreed(k);
-    const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(std::string_view(name));
+    const VmKnowledge known = vm_knowledge(k);
+    const GuardedVm* vm = known.state.vms.vm(std::string_view(name));
     if (vm == nullptr) return std::nullopt;
-    const guests::VmPicture seen = picture(*state, k);
+    const guests::VmPicture seen = picture(known);
     return ExplainedVm{guests::standing_of(seen, *vm).state, guests::explain_vm(seen, *vm)};
 }
 

@@ -2,20 +2,30 @@
 #pragma once
 
 #include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/guests/vm_view.hpp"
 #include "heartbeat/wire/guard_line.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace inquest::daemon {
 
+/// A copy of what is agreed and known of the guarded VMs, for a LongReply.
+struct VmKnowledge {
+    ClusterState state;
+    guests::VmView view;
+    std::vector<VmHost> hosts;
+    Clocks clocks;
+};
+/// Without a ledger its state is empty.
+VmKnowledge vm_knowledge(const Knowledge& knowledge);
+
 /// `vms` of `inquest status --json`: name, owner, epoch, state.
-nlohmann::ordered_json vms_of_status(const Knowledge& knowledge);
+std::string vms_of_status(const VmKnowledge& known);
 /// All of them with all that is agreed and known, and the room that each node has.
-std::string vms_reply(const Knowledge& knowledge);
+LongReply vms_reply(const Knowledge& knowledge);
 struct ExplainedVm {
     std::string_view state;
     Explanation explanation;

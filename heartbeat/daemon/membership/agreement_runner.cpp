@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
 
 #include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/bus/ping_timers.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/service/clocks.hpp"
@@ -96,10 +97,15 @@ agreement::Agreement open_agreement(const Identity& identity, const Timing& timi
 }
 
 std::vector<bus::Peer> peers_of(const config::HostConfig& config) {
+    const std::vector<MemberConfig>& members = config.cluster.members;
+    const auto self = std::find_if(members.begin(), members.end(),
+                                   [&](const MemberConfig& one) { return one.id == config.self; });
     std::vector<bus::Peer> peers;
-    for (const MemberConfig& member : config.cluster.members) {
+    for (const MemberConfig& member : members) {
         if (member.id == config.self) continue;
         bus::Peer peer{.id = member.id, .lanes = {}};
+        if (self != members.end())
+            peer.ping_interval = bus::ping_interval_between(*self, member, members.size());
         for (const PathId path : member.paths) {
             const config::Endpoint* own = config.endpoint(config.self, path);
             const config::Endpoint* other = config.endpoint(member.id, path);

@@ -182,7 +182,7 @@ class AgreementRunner final : private bus::Sink {
     void pass_on(const Fenceability& seen);
     void tell_version();
     void take_sight(const bus::Message& message);
-    void judge_fencing();
+    void judge_fencing(MemberId only = nobody);
     void see_to_storage();
     void heed_attempts(const agreement::Applied& applied);
     void tell_vms(const wire::DiskNews& news);
@@ -220,6 +220,7 @@ class AgreementRunner final : private bus::Sink {
     guests::VmView vm_view_;
     std::map<MemberId, std::pair<std::string, Instant>> versions_;
     Instant version_due_;
+    std::size_t version_turn_ = 0;
     MemberId coordinator_;                       ///< as told last
     LedgerTold ledger_told_;                     ///< as told last
     store::Space space_ = store::Space::enough;  ///< as told last

@@ -57,11 +57,11 @@ void AgreementRunner::take_sight(const bus::Message& message) {
     const auto sight = wire::decode_fence_sight(message.body);
     if (!sight) return;
     view_.take(message.sender, *sight, agreement_.state(), read_clocks().now);
-    judge_fencing();
+    judge_fencing(sight->target);
 }
 
-void AgreementRunner::judge_fencing() {
-    const auto changes = view_.judge(agreement_.state(), probes_.all(), read_clocks().now);
+void AgreementRunner::judge_fencing(MemberId only) {
+    const auto changes = view_.judge(agreement_.state(), probes_.all(), read_clocks().now, only);
     for (const FenceView::Change& change : changes) {
         Transition told = transition(Transition::Kind::fencing);
         told.peer = change.node;
@@ -125,20 +125,31 @@ void AgreementRunner::take_vms(const bus::Message& message) {
 
 constexpr Duration version_interval = std::chrono::seconds(2);
 
+/// A member hears of this node's version in one of so many intervals. Older releases forget it
+/// after five.
+static std::size_t version_turns(const ClusterState& state) {
+    constexpr std::size_t at_once = 8;
+    return state.level < 2 ? 1 : (state.members.size() + at_once - 1) / at_once;
+}
+
 void AgreementRunner::tell_version() {
     const Instant now = read_clocks().now;
     if (now < version_due_) return;
     version_due_ = after(now, version_interval);
     const wire::Bytes body = wire::encode_release(INQUEST_VERSION);
-    for (const AgreedMember& member : agreement_.state().members) {
-        if (member.id != identity_.self) bus_->send(member.id, bus::Kind::sight, body);
+    const ClusterState& state = agreement_.state();
+    const std::size_t turns = version_turns(state);
+    for (std::size_t i = ++version_turn_ % turns; i < state.members.size(); i += turns) {
+        const MemberId member = state.members[i].id;
+        if (member != identity_.self) bus_->send(member, bus::Kind::sight, body);
     }
 }
 
 std::string AgreementRunner::version_of(MemberId member, Instant now) const {
     const auto known = versions_.find(member);
+    const auto turns = static_cast<Duration::rep>(version_turns(agreement_.state()));
     const bool is_fresh =
-        known != versions_.end() && now - known->second.second < 5 * version_interval;
+        known != versions_.end() && now - known->second.second < 5 * turns * version_interval;
     return is_fresh ? known->second.first : "";
 }
 

@@ -37,7 +37,9 @@ void FollowedFiles::list_guarded(const ClusterState& state) {
         for (const AgreedDisk& disk : vm.settings.disks) digest.add(disk.disk);
     }
     if (std::exchange(guarded_, digest.value()) == digest.value()) return;
-    boost::asio::post(thread_, [this, vms = state.vms] {
+    boost::asio::post(thread_, [this, vms = state.vms, number = ++lists_asked_] {
+        // A newer list waits behind this one.
+        if (number != lists_asked_) return;
         std::string list;
         for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
         auto problem = files::write_own_file(state_ / "guarded", list, files::Readers::owner);

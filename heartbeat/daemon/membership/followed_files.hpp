@@ -50,6 +50,7 @@ class FollowedFiles {
     std::function<void(std::string)> complain_;
     std::optional<std::uint64_t> guarded_;  ///< digest of what was asked to be written last
     std::optional<inquest::Level> level_;
+    std::atomic<std::uint64_t> lists_asked_{0};
     std::atomic<bool> behind_{false};
     boost::asio::thread_pool thread_{1};
 };

@@ -322,6 +322,7 @@ std::string token_reply(const Knowledge& k, const std::string& node, const wire:
                           .expires_seconds = expires_seconds,
                           .cluster = state};
     token.cluster.requests.clear();
+    token.cluster.vms = {};
     return dump({{"token", wire::encode(token)}});
 }
 
@@ -329,18 +330,20 @@ std::string state_text_reply(const Knowledge& k) {
     return dump({{"cluster_toml", config::render(k.runner->agreement().state())}});
 }
 
-std::string backup_reply(const Knowledge& k, const std::string& made) {
+Reply backup_reply(const Knowledge& k, const std::string& made) {
     const agreement::Agreement& agreement = k.runner->agreement();
-    const wire::LedgerBackup backup{.node = k.name,
-                                    .term = agreement.ledger().term().value,
-                                    .made = made,
-                                    .state = wire::without_secrets(agreement.state())};
+    wire::LedgerBackup backup{.node = k.name,
+                              .term = agreement.ledger().term().value,
+                              .made = made,
+                              .state = wire::without_secrets(agreement.state())};
     if (!backup.state.founded())
         return error_reply("there is no backup", "this node has not joined yet",
                            "create it on a node that has joined");
-    return dump({{"backup", wire::encode(backup)},
-                 {"summary", wire::summary(backup)},
-                 {"coordinated", agreement.coordinator() != nobody}});
+    return LongReply([copy = std::move(backup), coordinated = agreement.coordinator() != nobody] {
+        return dump({{"backup", wire::encode(copy)},
+                     {"summary", wire::summary(copy)},
+                     {"coordinated", coordinated}});
+    });
 }
 
 std::string no_ledger_reply(const Knowledge& k) {

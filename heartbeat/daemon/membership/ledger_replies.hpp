@@ -3,6 +3,7 @@
 
 #include "heartbeat/bus/carrier.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/wire/change.hpp"
@@ -35,7 +36,7 @@ std::string token_reply(const LedgerKnowledge& knowledge, const std::string& nod
                         const wire::Secret& secret, std::int64_t expires_seconds);
 std::string state_text_reply(const LedgerKnowledge& knowledge);
 /// `made`: now, as people write it.
-std::string backup_reply(const LedgerKnowledge& knowledge, const std::string& made);
+Reply backup_reply(const LedgerKnowledge& knowledge, const std::string& made);
 /// Where there is no ledger to ask.
 std::string no_ledger_reply(const LedgerKnowledge& knowledge);
 

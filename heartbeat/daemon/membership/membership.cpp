@@ -294,7 +294,7 @@ LedgerKnowledge Membership::knowledge(const Node& node) const {
             .file_differs = file_differs_};
 }
 
-std::string Membership::reply(const wire::Request& request, const Node& node) {
+Reply Membership::reply(const wire::Request& request, const Node& node) {
     const LedgerKnowledge known = knowledge(node);
     if (request.verb == wire::Verb::ledger) return ledger_reply(known);
     if (known.runner == nullptr) return no_ledger_reply(known);

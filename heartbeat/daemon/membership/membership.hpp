@@ -10,6 +10,7 @@
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/daemon/membership/followed_files.hpp"
@@ -113,7 +114,7 @@ class Membership {
     /// Why this node takes no part, for a person; empty where it does.
     const std::string& word() const { return word_; }
     /// The answer to one of the ledger's verbs.
-    std::string reply(const wire::Request& request, const Node& node);
+    Reply reply(const wire::Request& request, const Node& node);
 
  private:
     void followed(const ClusterState& state);

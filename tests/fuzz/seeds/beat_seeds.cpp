@@ -68,6 +68,7 @@ bool write_all(const std::filesystem::path& folder) {
     return write_seed(folder / "alone", plain_beat(1, 1)) &&
            write_seed(folder / "two_members", plain_beat(2, 2)) &&
            write_seed(folder / "four_members_three_paths", plain_beat(4, 3)) &&
+           write_seed(folder / "version_3", plain_beat(33, 3)) &&
            write_seed(folder / "varied", varied_beat());
 }
 

@@ -289,7 +289,7 @@ TEST_SUITE("config relations") {
     }
 
     TEST_CASE("counts hold their bounds") {
-        CHECK(found(cluster_of(members_max + 1, 2)) == List{"error node.33.name"});
+        CHECK(found(cluster_of(members_max + 1, 2)) == List{"error node.65.name"});
         CHECK(found(cluster_of(3, paths_max + 1)) == List{"error path.17.name"});
         CHECK(found(cluster_of(1, 2)) == List{"warning node"});
         CHECK(found(cluster_of(2, 2)) == List{"warning node"});

@@ -92,10 +92,10 @@ TEST_SUITE("sim.timeline") {
              "lan-b:udp:sw-b`"},
             {"topology 3",
              "1: topology: is not complete: write it as `topology N PATH:KIND:FATE...`"},
-            {"topology 33 lan-a:udp:sw-a",
-             "1: topology: \"33\" is not what may stand here: write a whole number from 1 to 32"},
+            {"topology 65 lan-a:udp:sw-a",
+             "1: topology: \"65\" is not what may stand here: write a whole number from 1 to 64"},
             {"topology 0 lan-a:udp:sw-a",
-             "1: topology: \"0\" is not what may stand here: write a whole number from 1 to 32"},
+             "1: topology: \"0\" is not what may stand here: write a whole number from 1 to 64"},
             {"topology 3 lan-a:udp",
              "1: topology: \"lan-a:udp\" is no path: write it as PATH:KIND:FATE, as in "
              "lan-a:udp:sw-a"},

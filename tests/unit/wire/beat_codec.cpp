@@ -32,6 +32,8 @@ TEST_CASE("a beat is small") {
         {"the small cluster", 4, 3, 156, 160},
         {"the large one", 32, 4, 1027, 1200},
         {"the largest there can be, in an Ethernet frame", 32, 16, 1399, 1452},
+        {"the smallest of version 3", 33, 1, 548, 1200},
+        {"the largest of version 3", 64, 16, 1299, 1452},
     };
     // clang-format on
     const Keyring keyring = test_keyring();
@@ -41,6 +43,53 @@ TEST_CASE("a beat is small") {
         CHECK(bytes.size() == row.expect);
         CHECK(bytes.size() <= row.limit);
     }
+}
+
+TEST_CASE("a beat of more than 32 members has version 3, and one form") {
+    const Keyring keyring = test_keyring();
+    Beat beat = calm_beat(40, 3);
+    beat.row[0].cells[1] = {PathState::blind, BlindReason::overrun};
+    beat.row[0].cells[2] = {PathState::frozen, BlindReason::none};
+    beat.row[8].echo.reset();
+    beat.row[8].grant.reset();
+    const Bytes bytes = encoded(beat, keyring);
+    constexpr std::size_t version = 3;
+    constexpr std::size_t row = 11;
+    constexpr std::size_t cells = first_row + 9;
+    constexpr std::size_t answers = first_row + 39 * row;
+    CHECK(bytes.at(version) == std::byte{3});
+    CHECK(encoded(calm_beat(32, 3), keyring).at(version) == std::byte{2});
+    CHECK((bytes.at(cells) == std::byte{0x90} && bytes.at(cells + 1) == std::byte{0x04}));
+    Beat read;
+    REQUIRE(decode(bytes, keyring, read));
+    CHECK(read == beat);
+
+    struct Row {
+        const char* why;
+        ChangeBytes change;
+    };
+    // clang-format off
+    const Row rows[] = {
+        {"the version of fewer rows", [](Bytes& b) { put(b, version, 2); }},
+        {"a blind cell without a reason", [](Bytes& b) { put(b, cells, 0x03); }},
+        {"a reason that there is not", [](Bytes& b) { put(b, cells, 0x0a); }},
+        {"a cell behind the last path", [](Bytes& b) { put(b, cells + 1, 0x14); }},
+        {"an answer of no row", [](Bytes& b) { put(b, answers + 8 * beat_answer_bytes, 1); }},
+        {"more rows with an echo than answers", [](Bytes& b) {
+             for (std::size_t i = 8; i < 10; ++i) put(b, first_row + i * row + 8, 4);
+         }},
+    };
+    // clang-format on
+    for (const Row& one : rows) {
+        CAPTURE(one.why);
+        Bytes changed = bytes;
+        one.change(changed);
+        sign_again(changed, keyring);
+        const auto refused = decode(changed, keyring, read);
+        CHECK((!refused && refused.error() == Refusal::malformed));
+    }
+    for (PeerRow& each : beat.row) each.echo = Echo{};
+    CHECK_FALSE(sound(beat));
 }
 
 TEST_CASE("the layout is the one that the header documents") {
@@ -200,8 +249,8 @@ TEST_CASE("each refusal has its word, the first reason first") {
         {"an empty datagram", [](Bytes& bytes) { bytes.clear(); }, "truncated"},
         {"nothing but the magic", [](Bytes& bytes) { bytes.resize(3); }, "truncated"},
         {"an older version", [](Bytes& bytes) { put(bytes, 3, 1); }, "version"},
-        {"a newer version", [](Bytes& bytes) { put(bytes, 3, 3); }, "version"},
-        {"a newer version may be shorter", [](Bytes& bytes) { put(bytes, 3, 3), bytes.resize(8); },
+        {"a newer version", [](Bytes& bytes) { put(bytes, 3, 4); }, "version"},
+        {"a newer version may be shorter", [](Bytes& bytes) { put(bytes, 3, 4), bytes.resize(8); },
          "version"},
         {"another cluster", [](Bytes& bytes) { bytes[4] ^= std::byte{1}; }, "other-cluster"},
         {"another cluster with a key of its own",

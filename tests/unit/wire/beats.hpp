@@ -58,6 +58,17 @@ inline void sign_again(Bytes& bytes, const Keyring& keyring) {
     std::copy(mac.begin(), mac.end(), bytes.end() - mac_bytes);
 }
 
+/// A beat of many rows has room for the first few echoes and grants.
+inline void drop_surplus_answers(Beat& beat) {
+    if (beat.row.size() <= whole_rows_max) return;
+    std::size_t answers = 0;
+    for (PeerRow& row : beat.row) {
+        if ((!row.echo && !row.grant) || ++answers <= answers_max) continue;
+        row.echo.reset();
+        row.grant.reset();
+    }
+}
+
 /// Member 1 speaks, a voter of at most three, all others are heard freshly on all paths.
 /// Pre: 1..members_max, 1..paths_max.
 inline Beat calm_beat(std::size_t members, std::uint8_t paths) {
@@ -82,6 +93,7 @@ inline Beat calm_beat(std::size_t members, std::uint8_t paths) {
         row.cells.resize(paths);
         for (Cell& cell : row.cells) cell = {PathState::fresh, BlindReason::none};
     }
+    drop_surplus_answers(beat);
     return beat;
 }
 
@@ -107,6 +119,7 @@ class BeatMaker {
         beat.restarting = !beat.goodbye && beat.electorate.empty() && coin();
         const std::size_t rows = number(members_max);
         while (beat.row.size() < rows) add_row(beat);
+        drop_surplus_answers(beat);
         return beat;
     }
 

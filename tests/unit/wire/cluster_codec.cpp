@@ -54,7 +54,7 @@ FenceDevice largest_device(const std::string& name) {
                        .timeout = Duration(18)};
     device.options = {{"name", std::string(fence_word_bytes_max, 'v')},
                       {std::string(fence_word_bytes_max, 'n'), "value"}};
-    for (int i = 1; i <= static_cast<int>(members_max); ++i) {
+    for (int i = 1; i <= static_cast<int>(limits_at(0).members); ++i) {
         device.plugs.push_back({id(i), std::string(8, 'p')});
         device.run_by.push_back(id(i));
     }
@@ -85,7 +85,8 @@ VmSettings largest_settings() {
     VmSettings settings;
     settings.priority = 65535;
     settings.group = std::string(name_bytes_max, 'g');
-    for (int i = 1; i <= static_cast<int>(members_max); ++i) settings.allowed.push_back(id(i));
+    for (int i = 1; i <= static_cast<int>(limits_at(0).members); ++i)
+        settings.allowed.push_back(id(i));
     settings.on_isolation = OnIsolation::keep_running;
     settings.restarts = {.most = 15, .window = Duration(20)};
     settings.probes.assign(probe_addresses_max, std::string(address_bytes_max, 'a'));
@@ -216,7 +217,7 @@ ClusterState full_state() {
     for (int i = 0; i < static_cast<int>(paths_max); ++i) {
         state.paths.push_back(path("lan-" + std::string(1, static_cast<char>('a' + i)), "sw"));
     }
-    for (int i = 1; i <= static_cast<int>(members_max); ++i) {
+    for (int i = 1; i <= static_cast<int>(limits_at(0).members); ++i) {
         state.members.push_back(largest_member(i * 2000));
         const auto number = static_cast<std::size_t>(i);
         state.members.back().self_fencing =
@@ -246,7 +247,7 @@ ClusterState full_state() {
     state.newest_id = MemberId(65535);
     for (std::uint32_t i = 1; i <= recoveries_max; ++i)
         state.recoveries.push_back({i + 1, i, id(1), std::string(name_bytes_max, 'r'), -1});
-    for (std::size_t i = 0; i < fence_devices_max; ++i)
+    for (std::size_t i = 0; i < limits_at(0).fence_devices; ++i)
         state.devices.push_back(largest_device(std::string(1, static_cast<char>('A' + i))));
     state.storm = {.limit = 16, .window = Duration(6)};
     for (std::uint64_t i = 1; i <= recent_fences_max; ++i)
@@ -307,11 +308,35 @@ TEST_CASE("cluster codec: every sentence there and back") {
         CAPTURE(said.body.index());
         const Bytes bytes = wire::encode(said);
         CHECK(bytes.size() <= wire::entry_bytes_max);
+        if (std::holds_alternative<Invited>(said.body))
+            CHECK(bytes.size() <= wire::member_entry_bytes_max);
         CHECK(wire::decode_entry(bytes) == said);
         try_truncations(bytes, wire::decode_entry);
         kinds.insert(said.body.index());
     }
     CHECK(kinds.size() == std::variant_size_v<Sentence>);
+}
+
+TEST_CASE("cluster codec: more than 32 members have a form from level 2 on") {
+    ClusterState state = newest_state();
+    VmGuarded said{.uuid = {std::byte{1}},
+                   .name = std::string(name_bytes_max, 'v'),
+                   .settings = state.vms.list[1].settings};
+    said.running = VmGuarded::Running{id(1), Incarnation(1)};
+    for (int i = 33; i <= static_cast<int>(members_max); ++i) {
+        state.members.push_back(largest_member(64000 + i));
+        said.settings.allowed.push_back(id(i));
+    }
+    CHECK((wire::decode_state(wire::encode(state)) == state));
+    state.level = 1;
+    CHECK_FALSE(wire::decode_state(wire::encode(state)).has_value());
+
+    Bytes bytes = wire::encode(entry(said));
+    CHECK(bytes.size() <= wire::entry_bytes_max);
+    CHECK(wire::level_of_entry(bytes) == 2);
+    CHECK(wire::decode_entry(bytes).has_value());
+    bytes[0] = std::byte{wire::entry_version + 1};
+    CHECK_FALSE(wire::decode_entry(bytes).has_value());
 }
 
 TEST_CASE("cluster codec: the largest entry fits the ledger") {
@@ -321,7 +346,7 @@ TEST_CASE("cluster codec: the largest entry fits the ledger") {
     }
     CHECK(largest == 985);
     CHECK(largest <= wire::entry_bytes_max);
-    CHECK(wire::entry_bytes_max <= ledger::change_bytes_max);
+    CHECK(wire::entry_bytes_max <= ledger::command_bytes_max);
 }
 
 TEST_CASE("cluster codec: times of a state that nobody could wait by are none") {

@@ -14,9 +14,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-VmUuid uuid(std::uint8_t first) {
+VmUuid uuid(std::size_t number) {
     VmUuid made{};
-    made[0] = static_cast<std::byte>(first);
+    made[14] = static_cast<std::byte>(number >> 8);
+    made[15] = static_cast<std::byte>(number);
     return made;
 }
 
@@ -26,7 +27,7 @@ Duty duty_of(std::size_t vms) {
     duty.failures_heard = 3;
     duty.heard.questions.resize(disk_questions_max, {std::string(disk_source_bytes_max, 'q'), 7});
     for (std::size_t i = 0; i < vms; ++i) {
-        VmDuty vm{.uuid = uuid(static_cast<std::uint8_t>(i)),
+        VmDuty vm{.uuid = uuid(i),
                   .name = std::string(name_bytes_max, 'v'),
                   .owner = std::string(name_bytes_max, 'n'),
                   .epoch = 4,
@@ -49,8 +50,7 @@ Presence presence_of(std::size_t vms, std::size_t failures) {
     presence.memory_free_mib = 32'000;
     presence.vcpus = 16;
     for (std::size_t i = 0; i < vms; ++i)
-        presence.vms.push_back({uuid(static_cast<std::uint8_t>(i)), 4, VmState::vetoed,
-                                std::string(guard_why_bytes_max, 'w'),
+        presence.vms.push_back({uuid(i), 4, VmState::vetoed, std::string(guard_why_bytes_max, 'w'),
                                 std::string(guard_storage_bytes_max, 's')});
     for (std::size_t i = 0; i < failures; ++i)
         presence.failures.push_back({static_cast<std::uint32_t>(i + 1), uuid(1), 4,

@@ -80,6 +80,17 @@ TEST_SUITE("wire: ledger backup") {
         ClusterState state = agreed_cluster();
         for (std::size_t i = state.tombstones.size(); i < tombstones_max; ++i)
             state.tombstones.push_back({MemberId(3), std::string(name_bytes_max, 't'), 1000});
+        state.level = level_read;
+        const ClusterLimits most = limits_at(level_read);
+        state.vms.list.resize(most.vms);
+        for (std::size_t i = 0; i < most.vms; ++i) {
+            GuardedVm& vm = state.vms.list[i];
+            vm.uuid = {std::byte{1}, static_cast<std::byte>(i >> 8), static_cast<std::byte>(i)};
+            vm.name = "vm" + std::to_string(i);
+            vm.settings.memory_mib = vm.settings.vcpus = 1;
+            vm.settings.definition =
+                VmDefinition(std::string(most.definition_bytes / most.vms, 'x'));
+        }
         const std::string text = encode(backup_of(state));
         CHECK(text.size() < backup_text_max);
         CHECK(word_of(text) == "read");

@@ -385,7 +385,7 @@ TEST_CASE("what is no message of a ledger is refused with its word, the first re
         {"a content that goes on past the end", [](Bytes& b) { put(b, command_entry + 10, 255); },
          "truncated"},
         {"more voters than there can be", [](Bytes& b) { put(b, change_members, 6); }, "malformed"},
-        {"more learners than there can be", [](Bytes& b) { put(b, change_members + 1, 33); },
+        {"more learners than there can be", [](Bytes& b) { put(b, change_members + 1, members_max + 1); },
          "malformed"},
         {"no voter", [](Bytes& b) {
              put(b, change_members, 0);
@@ -470,7 +470,7 @@ TEST_CASE("a chunk's refusals") {
          "malformed"},
         {"the offset and its bytes overflow",
          [](Bytes& b) { std::fill_n(b.begin() + 26, 16, std::byte{0xff}); }, "malformed"},
-        {"a member too many", [](Bytes& b) { put(b, members + 1, 33); }, "malformed"},
+        {"a member too many", [](Bytes& b) { put(b, members + 1, members_max + 1); }, "malformed"},
         {"before: more than there can be", [](Bytes& b) { put(b, before, 6); }, "malformed"},
         {"before: nobody", [](Bytes& b) { put(b, before + 1, 0); }, "malformed"},
         {"before: out of order", [](Bytes& b) { put(b, before + 1, 2); }, "malformed"},

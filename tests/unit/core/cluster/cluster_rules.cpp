@@ -230,7 +230,7 @@ TEST_CASE("cluster rules: an invitation that nobody has used is made anew, and t
 }
 
 TEST_CASE("cluster rules: so many members and no more, and no id comes back") {
-    Told told = cluster_of(static_cast<int>(members_max));
+    Told told = cluster_of(static_cast<int>(limits_at(0).members));
     CHECK(told.tell(Invited{newcomer(33)}) == Refusal::no_room);
     told.accept(Removed{id(32), key(200)});
     CHECK(told.tell(Invited{newcomer(32)}) == Refusal::id_taken);

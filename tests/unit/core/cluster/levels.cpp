@@ -56,6 +56,29 @@ TEST_CASE("levels: what came with a level is refused below it") {
     CHECK(guests.tell(FenceDeviceSet{san_that_covers({"rbd:vms"})}) == "accepted");
 }
 
+TEST_CASE("levels: a cluster has 32 members at level 1, and 64 at level 2") {
+    Told told = cluster_of(32);
+    told.accept(LevelSet{1, "0.2"});
+    CHECK(told.tell(Invited{newcomer(33)}) == EntryRefusal::no_room);
+    told.accept(LevelSet{2, "0.3"});
+    for (int number = 33; number <= 64; ++number) told.accept(Invited{newcomer(number)});
+    CHECK(told.tell(Invited{newcomer(65)}) == EntryRefusal::no_room);
+
+    Timing hasty = told.state.timing;
+    hasty.lease = 49 * hasty.beat_interval;
+    CHECK_MESSAGE(told.tell(TimingSet{hasty}) == EntryRefusal::unsound, "grants take turns");
+    hasty.lease += hasty.beat_interval;
+    told.accept(TimingSet{hasty});
+}
+
+TEST_CASE("levels: an entry that lists more than 32 members is of level 2") {
+    VmSettings settings = vm_settings();
+    for (int number = 1; number <= 32; ++number) settings.allowed.push_back(id(number));
+    CHECK(level_of(entry(guarded(1, settings))) == 0);
+    settings.allowed.push_back(id(33));
+    CHECK(level_of(entry(guarded(1, settings))) == 2);
+}
+
 TEST_CASE("levels: a member's address changes from level 1 on, and never to another member's") {
     VmsTold guests;
     const AddressSet moved{id(2), {path_id(0), "192.0.2.22"}};

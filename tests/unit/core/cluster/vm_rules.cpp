@@ -93,12 +93,19 @@ TEST_CASE("guest rules: what is guarded") {
 
 TEST_CASE("guest rules: so many are guarded and no more, in the order of their uuids") {
     VmsTold guests;
-    for (int number = static_cast<int>(guarded_vms_max); number > 0; --number) {
-        VmGuarded said = guarded(number);
-        said.uuid = {std::byte{1}, static_cast<std::byte>(number - 1)};
-        guests.accept(said);
+    const auto numbered = [](std::size_t number) {
+        VmGuarded said = guarded(static_cast<int>(number));
+        said.uuid = {std::byte{1}, static_cast<std::byte>(number),
+                     static_cast<std::byte>(number >> 8)};
+        return said;
+    };
+    for (const Level level : {Level{1}, Level{2}}) {
+        guests.accept(LevelSet{level, "0.3"});
+        const std::size_t most = level == 1 ? 256 : 1024;
+        while (guests.vms().list.size() < most)
+            guests.accept(numbered(guests.vms().list.size() + 1));
+        CHECK(guests.tell(numbered(most + 1)) == "no-room");
     }
-    CHECK(guests.tell(guarded(258)) == "no-room");
     for (std::size_t i = 1; i < guests.vms().list.size(); ++i)
         REQUIRE(guests.vms().list[i - 1].uuid < guests.vms().list[i].uuid);
 }

@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include <set>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -243,6 +245,34 @@ TEST_SUITE("core: grants") {
             }
         }
     }
+}
+
+TEST_CASE("in a cluster of 64 every member has its grant on every path within seven intervals") {
+    Instant now{};
+    Node node(cluster_config(64, 2), {.self = n1, .incarnation = boot, .session = run}, now);
+    Actions out;
+    node.step(now, LedgerTold{.voters = three(), .grants = true}, out);
+    for (std::uint16_t peer = 2; peer <= 64; ++peer) {
+        const Beat beat{.sender = MemberId(peer), .incarnation = boot, .session = run, .paths = 2};
+        node.step(now, BeatHeard{beat, beat.path, now}, out);
+    }
+    std::set<std::pair<PathId, MemberId>> granted;
+    for (std::size_t beats = 0; beats < 2 * answer_turns;) {
+        out.clear();
+        now = node.next_deadline();
+        node.step(now, Wake{}, out);
+        for (const Action& action : out) {
+            const auto* sent = std::get_if<SendBeat>(&action);
+            if (sent == nullptr) continue;
+            const std::size_t before = granted.size();
+            for (const PeerRow& row : sent->beat.row) {
+                if (row.grant) granted.emplace(sent->beat.path, row.peer);
+            }
+            CHECK(granted.size() - before == answers_max);
+            ++beats;
+        }
+    }
+    CHECK(granted.size() == 2 * 63);
 }
 
 }  // namespace
