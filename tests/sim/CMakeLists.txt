@@ -3,11 +3,12 @@ add_subdirectory(world)
 add_subdirectory(story)
 add_subdirectory(judges)
 add_subdirectory(swarm)
+add_subdirectory(cells)
 add_subdirectory(whatif)
 add_subdirectory(picture)
 
 inquest_module(inquest_sim COLD
-               USES inquest_sim_picture inquest_sim_swarm inquest_sim_whatif
+               USES inquest_sim_cells inquest_sim_picture inquest_sim_whatif
                LIBS nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest-sim)
 # Who reports a broken invariant names the commit, looked up anew whenever HEAD has moved.

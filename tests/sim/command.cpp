@@ -58,6 +58,20 @@ void describe_swarm(CLI::App& app, Command& command) {
     draw->callback([&command] { command.verb = Command::Verb::draw; });
 }
 
+void describe_cells(CLI::App& app, Command& command) {
+    CLI::App* cells = app.add_subcommand(
+        "cells", "run a large cluster in which only the voters watch every node (a study)");
+    CLI::Option* nodes = cells->add_option("--nodes", command.cells.nodes, "number of nodes")
+                             ->check(CLI::Range(8U, 4000U))
+                             ->capture_default_str();
+    cells
+        ->add_option("--compare", command.cells.compare,
+                     "compare with a full mesh instead, on this many drawn worlds of 7 to 16 nodes")
+        ->check(CLI::Range(1U, seeds_max))
+        ->excludes(nodes);
+    cells->callback([&command] { command.verb = Command::Verb::cells; });
+}
+
 void describe_whatif(CLI::App& app, Command& command) {
     CLI::App* whatif = app.add_subcommand(
         "whatif", "predict the effect of a fault on the cluster in a cluster.toml");
@@ -95,6 +109,7 @@ void describe(CLI::App& app, Command& command) {
         ->transform(CLI::CheckedTransformer(ways));
     describe_run(app, command);
     describe_swarm(app, command);
+    describe_cells(app, command);
     describe_whatif(app, command);
     CLI::App* list = app.add_subcommand("invariants", "list the invariants checked in every run");
     list->callback([&command] { command.verb = Command::Verb::invariants; });

@@ -5,6 +5,7 @@
 
 #include <tl/expected.hpp>
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -32,6 +33,11 @@ struct SeedsOrder {
     std::string keep = ".";  ///< folder for the timelines of seeds that failed
 };
 
+struct CellsOrder {
+    std::size_t nodes = 1000;
+    std::uint64_t compare = 0;  ///< so many drawn worlds; 0: one run of `nodes`
+};
+
 struct WhatifOrder {
     std::string config;
     std::vector<std::string> cut;  ///< NODE:PATH
@@ -49,11 +55,12 @@ struct ReplayOrder {
 };
 
 struct Command {
-    enum class Verb : std::uint8_t { run, swarm, draw, whatif, replay, invariants };
+    enum class Verb : std::uint8_t { run, swarm, draw, cells, whatif, replay, invariants };
     Verb verb = Verb::run;
     Authentication authentication = Authentication::every;
     RunOrder run;
     SeedsOrder seeds;
+    CellsOrder cells;
     WhatifOrder whatif;
     ReplayOrder replay;
 };

@@ -16,7 +16,7 @@
 namespace inquest::sim {
 namespace {
 
-constexpr int nodes_limit = 32;
+constexpr int nodes_limit = members_max;
 constexpr double minutes_min = 0.05;
 constexpr double minutes_max = 600;
 

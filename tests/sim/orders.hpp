@@ -13,6 +13,7 @@ inline constexpr int exit_costs = 3;
 int run_scenarios(const RunOrder& order, Authentication authentication);
 int run_swarm(const SeedsOrder& order, Authentication authentication);
 int draw_one(const SeedsOrder& order);
+int run_in_cells(const CellsOrder& order);
 int ask_whatif(const WhatifOrder& order);
 int replay_incident(const ReplayOrder& order);
 
