@@ -54,7 +54,8 @@ tier_tidy() {
     local name
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
         scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
-        files_compile_alone names_keep_their_meaning results_are_stored docs_name_real_files; do
+        files_compile_alone names_keep_their_meaning results_are_stored benches_judge_rightly \
+        docs_name_real_files; do
         count "$name" ctest_one "$name"
     done
     count "clang-tidy" /usr/bin/python3 tests/tidy/clang_tidy.py --root "$root" --build "$build"
@@ -158,6 +159,9 @@ tier_sim() {
     trace sampled "$build/bin/inquest-sim" sampled
     count "swarm of $seeds seeds" swarm "$build/bin/inquest-sim" --seeds "$seeds" --jobs "$(nproc)"
     tail -n 3 "$logs/swarm-of-$seeds-seeds.log"
+    count "40 nodes" "$build/bin/inquest-sim" --authenticate sampled run tests/sim/forty.timeline
+    count "200 nodes in cells" "$build/bin/inquest-sim" cells --nodes 200
+    count "cells decide as a full mesh" "$build/bin/inquest-sim" cells --compare 80
     wait "$slowest"
     count "two runs of a seed are the same" same_trace second
     count "the same with authentication sampled" same_trace sampled

@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
@@ -24,11 +23,8 @@ namespace inquest::bus {
 
 namespace {
 
-/// A path whose MTU falls loses long messages until the next look. A look encrypts several long
-/// probes for each link, so a large cluster looks less often.
-constexpr unsigned mtu_look_seconds(std::size_t peers) {
-    return std::max(15U, 2 * static_cast<unsigned>(peers));
-}
+/// A path whose MTU falls loses long messages until the next look.
+constexpr unsigned mtu_look_seconds = 15;
 
 using Problem = std::optional<std::string>;
 
@@ -54,7 +50,6 @@ struct KnetBus::Parts {
     Problem open_handle(const wire::Keyring& keyring);
     Problem open_door();
     Problem begin(std::span<const Peer> peers);
-    std::vector<std::string> follow(std::span<const Peer> peers);
     void watch(int fd) const;
 
     void receive_notices(Sink& sink);
@@ -67,7 +62,6 @@ struct KnetBus::Parts {
     KnetKeys keys;
     KnetLinks links;
     knet_handle_t handle = nullptr;
-    unsigned mtu_look = 0;  ///< seconds, as knet was told last
     int epoll_fd = -1;
     int data_fd = -1;  ///< knet's and closed by it
     std::int8_t channel = 0;
@@ -111,7 +105,8 @@ Problem KnetBus::Parts::open_handle(const wire::Keyring& keyring) {
     if (Problem problem = keys.follow(keyring, handle)) return problem;
     const bool done =
         ::knet_handle_crypto_rx_clear_traffic(handle, KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC) == 0 &&
-        ::knet_handle_enable_access_lists(handle, 1) == 0;
+        ::knet_handle_enable_access_lists(handle, 1) == 0 &&
+        ::knet_handle_pmtud_setfreq(handle, mtu_look_seconds) == 0;
     if (!done) return internal("knet's settings", errno);
     return std::nullopt;
 }
@@ -129,17 +124,8 @@ Problem KnetBus::Parts::open_door() {
     return std::nullopt;
 }
 
-std::vector<std::string> KnetBus::Parts::follow(std::span<const Peer> peers) {
-    std::vector<std::string> complaints = links.follow(peers, handle);
-    const unsigned seconds = mtu_look_seconds(peers.size());
-    if (std::exchange(mtu_look, seconds) != seconds &&
-        ::knet_handle_pmtud_setfreq(handle, seconds) != 0)
-        complaints.push_back(internal("knet's settings", errno));
-    return complaints;
-}
-
 Problem KnetBus::Parts::begin(std::span<const Peer> peers) {
-    const std::vector<std::string> complaints = follow(peers);
+    const std::vector<std::string> complaints = links.follow(peers, handle);
     if (!complaints.empty()) return complaints.front();
     if (::knet_handle_setfwd(handle, 1) != 0) return internal("knet's forwarding", errno);
     return std::nullopt;
@@ -168,7 +154,7 @@ tl::expected<std::unique_ptr<KnetBus>, std::string> KnetBus::start(const KnetOpt
 }
 
 std::vector<std::string> KnetBus::set_peers(std::span<const Peer> peers) {
-    return parts_->follow(peers);
+    return parts_->links.follow(peers, parts_->handle);
 }
 
 std::optional<std::string> KnetBus::set_keys(const wire::Keyring& keyring) {

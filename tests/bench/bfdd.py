@@ -57,6 +57,7 @@ class Bfdd:
         self.node = node
         self.sessions = list(sessions)
         self.downs: list[Down] = []
+        self.changes: list[tuple[float, Session, bool]] = []  # when, and whether it came up
         self.up: dict[Session, float] = {}  # since when
         self.started: list[subprocess.Popen] = []
         self.pid = 0
@@ -127,6 +128,7 @@ class Bfdd:
         if session is None:
             return
         at = datetime.datetime.strptime(stamp, "%Y/%m/%d %H:%M:%S.%f").timestamp()
+        self.changes.append((at, session, new == "up"))
         if new == "up":
             self.up[session] = at
         elif old == "up":

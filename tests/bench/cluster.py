@@ -156,28 +156,35 @@ class Asking:
     def coordinator(self) -> str:
         return self.ask("ledger")["coordinator"]
 
-    def commit(self, change: dict) -> float:
-        """Milliseconds from the request to its being handled."""
+    def agree(self, change: dict) -> dict:
+        """Waits until the change is accepted. Result: the answer to its request."""
         begun = time.perf_counter()
-        request = self.ask("ask", change=change)["request"]
+        answer = self.ask("ask", change=change)
+        if "request" not in answer:
+            raise BenchError(f"{self.node}: a change was refused: {answer}")
         while True:
-            handling = self.ask("handling", request=request)
-            took = time.perf_counter() - begun
+            handling = self.ask("handling", request=answer["request"])
             if handling["stage"] == "handled" and handling["outcome"] == "accepted":
-                return 1000 * took
-            if handling["stage"] != "waiting" or took > HANDLED_BOUND:
+                return answer
+            if handling["stage"] != "waiting" or time.perf_counter() - begun > HANDLED_BOUND:
                 raise BenchError(f"{self.node}: a commit ended as {handling}")
             time.sleep(0.0005)
 
+    def commit(self, change: dict) -> float:
+        """Milliseconds from the request to its being handled."""
+        begun = time.perf_counter()
+        self.agree(change)
+        return 1000 * (time.perf_counter() - begun)
 
-def commits(lab: Lab, node: str, count: int) -> Spread:
+
+def commits(lab: Lab, node: str, count: int, pause: tuple[float, float] = (0.01, 0.05)) -> Spread:
     """Maintenance of the node itself on, off, on: the smallest entry that there is."""
     asking = Asking(lab, node)
     taken = []
     for i in range(count):
         change = {"kind": "maintenance", "node": node, "on": i % 2 == 0}
         taken.append(asking.commit(change))
-        time.sleep(random.uniform(0.01, 0.05))
+        time.sleep(random.uniform(*pause))
     spread = Spread.of(taken)
     assert spread
     return spread

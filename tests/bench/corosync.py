@@ -36,17 +36,20 @@ totem {{
   transport: knet
   crypto_cipher: aes256
   crypto_hash: sha256
-{token}}}
+{totem}}}
 nodelist {{
 {nodes}}}
 quorum {{
   provider: corosync_votequorum
 }}
+system {{
+  move_to_root_cgroup: no
+}}
 logging {{
   to_stderr: no
   to_syslog: no
   to_logfile: yes
-  logfile: /var/log/corosync.log
+  logfile: /var/log/{log}.log
   timestamp: hires
 }}
 """
@@ -67,6 +70,29 @@ def is_installed() -> bool:
     return shutil.which("corosync") is not None
 
 
+def configuration(plan: Plan, totem: str, log: str = "corosync") -> str:
+    """`totem`: more lines of that section."""
+    nodes = ""
+    for node in plan.node_names():
+        rings = "".join(
+            f"    ring{path.index}_addr: {plan.address(node, path)}\n" for path in plan.path_list()
+        )
+        nodes += f"  node {{\n    name: {node}\n    nodeid: {number(node)}\n{rings}  }}\n"
+    return CONFIGURATION.format(totem=totem, nodes=nodes, log=log)
+
+
+def logged(log: FilePath, words: str) -> list[tuple[float, str]]:
+    """When corosync wrote each line with these words, and the rest of that line."""
+    year = time.localtime().tm_year
+    found = []
+    for line in log.read_text(errors="replace").splitlines() if log.exists() else []:
+        stamp = re.match(r"\w{3} \d\d \d\d:\d\d:\d\d\.\d+", line) if words in line else None
+        if stamp:
+            when = datetime.datetime.strptime(f"{year} {stamp[0]}", "%Y %b %d %H:%M:%S.%f")
+            found.append((when.timestamp(), line.partition(words)[2]))
+    return found
+
+
 def measure(binaries: str, round_trips: int, kills: int, idle_seconds: float) -> Found:
     with Ring(binaries, None) as ring:
         processor = ring.idle_processor(idle_seconds)
@@ -83,7 +109,7 @@ class Ring:
 
     def __init__(self, binaries: str, token_ms: int | None) -> None:
         self._plan = Plan(nodes=NODES, paths=PATHS, bare=True, binaries=binaries)
-        self._token = f"  token: {token_ms}\n" if token_ms else ""
+        self._totem = f"  token: {token_ms}\n" if token_ms else ""
         self._lab = Lab(LAB)
         self._running: list[subprocess.Popen] = []
         self.nodes = self._plan.node_names()
@@ -106,22 +132,12 @@ class Ring:
         for process in self._running:
             process.wait(timeout=30)
 
-    def _configuration(self) -> str:
-        nodes = ""
-        for node in self.nodes:
-            rings = "".join(
-                f"    ring{path.index}_addr: {self._plan.address(node, path)}\n"
-                for path in self._plan.path_list()
-            )
-            nodes += f"  node {{\n    name: {node}\n    nodeid: {number(node)}\n{rings}  }}\n"
-        return CONFIGURATION.format(token=self._token, nodes=nodes)
-
     def _start(self, node: str) -> None:
         script = (
             "mkdir -p /etc/corosync /var/lib/corosync; cat > /etc/corosync/corosync.conf; "
             "umask 077; head -c 256 /dev/zero > /etc/corosync/authkey"
         )
-        self._lab.must(node, "sh", "-ec", script, text=self._configuration())
+        self._lab.must(node, "sh", "-ec", script, text=configuration(self._plan, self._totem))
         line, environment = self._lab.command(node, ["corosync", "-f"])
         self._running.append(
             subprocess.Popen(
@@ -189,13 +205,4 @@ class Ring:
     def _memberships(self, node: str, since: float) -> list[float]:
         """When the node said that it is one of NODES - 1 members, after that instant."""
         log = power.home(self._lab.record(), node) / "log/corosync.log"
-        year = time.localtime().tm_year
-        found = []
-        for line in log.read_text(errors="replace").splitlines():
-            if f"Members[{NODES - 1}]" not in line:
-                continue
-            stamp = re.match(r"(\w{3} \d\d \d\d:\d\d:\d\d\.\d+)", line)
-            if stamp:
-                when = datetime.datetime.strptime(f"{year} {stamp[1]}", "%Y %b %d %H:%M:%S.%f")
-                found.append(when.timestamp())
-        return [at for at in found if at >= since]
+        return [at for at, _ in logged(log, f"Members[{NODES - 1}]") if at >= since]

@@ -21,7 +21,7 @@ from guests import hosts, start_guarded
 from laboratory import Lab
 from pair import LAB
 from plan import Plan
-from ticker import last_tick, twins
+from ticker import Tick, last_tick, twins
 from watching import wait_until
 
 GUEST = "vm1"
@@ -135,16 +135,22 @@ def one_kill(lab: Lab) -> float:
     (node,) = hosts(lab, GUEST)
     time.sleep(random.uniform(0, 0.3))
     since = lab.kill(node)
+    took = await_next_boot(lab, before) - since
+    lab.start(node)
+    await_all(lab, "alive")
+    time.sleep(1)
+    return took
+
+
+def await_next_boot(lab: Lab, before: Tick | None) -> float:
+    """The instant of the guest's first tick in a later boot."""
 
     def ticks_again() -> bool:
         tick = last_tick(lab.name, GUEST)
         return bool(tick and before and tick.boot > before.boot)
 
-    wait_until(ticks_again, TICKS_AGAIN_BOUND, f"{GUEST} of {node} ticks elsewhere", pause=0.002)
-    took = time.time() - since
+    wait_until(ticks_again, TICKS_AGAIN_BOUND, f"{GUEST} ticks elsewhere", pause=0.002)
+    instant = time.time()
     if twins(lab.name, GUEST):
         raise BenchError(f"{GUEST} has run twice at once: {twins(lab.name, GUEST)}")
-    lab.start(node)
-    await_all(lab, "alive")
-    time.sleep(1)
-    return took
+    return instant

@@ -30,12 +30,14 @@ class Spread:
     p99: float
     max: float
     count: int
+    values: tuple[float, ...] = ()
 
     @staticmethod
     def of(values: Sequence[float]) -> Spread | None:
         if not values:
             return None
-        return Spread(quantile(values, 0.5), quantile(values, 0.99), max(values), len(values))
+        p50, p99 = quantile(values, 0.5), quantile(values, 0.99)
+        return Spread(p50, p99, max(values), len(values), tuple(values))
 
     def text(self) -> str:
         return f"{short(self.p50)} / {short(self.p99)} / {short(self.max)}"
@@ -178,6 +180,11 @@ class Report:
             "not_measured": self.not_measured,
         }
         FilePath(file).write_text(json.dumps(content, indent=1) + "\n")
+
+
+def columns(rows: list[list[str]]) -> list[str]:
+    widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
 
 
 def machine_line(when: str) -> str:

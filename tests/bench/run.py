@@ -1,6 +1,5 @@
 #!/usr/bin/python3
-"""./dev bench: measures Inquest on this machine, beside FRR's bfdd, corosync or perftest wherever
-these have the same."""
+"""./dev bench: measures Inquest on this machine, beside its peers wherever they do the same job."""
 
 from __future__ import annotations
 
@@ -26,6 +25,7 @@ import failover  # noqa: E402
 import loss  # noqa: E402
 import scrape  # noqa: E402
 import simulator  # noqa: E402
+import summaries  # noqa: E402
 import switching  # noqa: E402
 from figures import BenchError, Report, Steal, machine_line  # noqa: E402
 from laboratory import Lab  # noqa: E402
@@ -59,6 +59,7 @@ FENCE_PARTS = ("exec", "fast", "default")
 def parser() -> argparse.ArgumentParser:
     top = argparse.ArgumentParser(prog="./dev bench", description=__doc__)
     benches = top.add_subparsers(dest="bench", required=True, metavar="BENCH")
+    summarised = summaries.describe(benches)
     beats = benches.add_parser(
         "beats",
         help="detection, false alarms, cost, memory, node loss",
@@ -121,7 +122,8 @@ def parser() -> argparse.ArgumentParser:
         )
     decode = benches.add_parser("decode", help="reading a beat, beside a copy with its MAC check")
     simulated = benches.add_parser("sim", help="the simulator's speed, events and memory")
-    for bench in (beats, agreeing, fence, guests, over_cards, looked_at, decode, simulated):
+    subjects = (beats, agreeing, fence, guests, over_cards, looked_at, decode, simulated)
+    for bench in (*summarised, *subjects):
         bench.add_argument(
             "--bin", default=str(BINARIES), metavar="DIR", help="programs (default build/bin)"
         )
@@ -174,25 +176,28 @@ def measured(arguments: argparse.Namespace) -> int:
     return 1 if report.not_measured else 0
 
 
-def main() -> int:
-    arguments = parser().parse_args()
+def carry_out(arguments: argparse.Namespace) -> int:
+    if arguments.bench == "compare":
+        return summaries.compare_files(arguments.old, arguments.new)
     arguments.bin = str(FilePath(arguments.bin).resolve())
     if arguments.bench == "decode":
         program = f"{arguments.bin}/inquest-bench-decode"
         os.execv(program, [program])
     if arguments.bench == "sim":
-        try:
-            return simulator.bench(arguments.bin)
-        except BenchError as failure:
-            print(f"inquest: bench: {failure}", file=sys.stderr)
-            return 1
+        return simulator.bench(arguments.bin)
     if os.geteuid() != 0:
-        print("inquest: bench: needs root, for network namespaces: use sudo", file=sys.stderr)
-        return 1
+        raise BenchError("needs root, for network namespaces: use sudo")
     # A polite end takes the lab down.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    return (summaries.measured if arguments.bench in summaries.BENCHES else measured)(arguments)
+
+
+def main() -> int:
     try:
-        return measured(arguments)
+        return carry_out(parser().parse_args())
+    except BenchError as failure:
+        print(f"inquest: bench: {failure}", file=sys.stderr)
+        return 1
     except KeyboardInterrupt:
         return 130
 

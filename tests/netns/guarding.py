@@ -91,7 +91,7 @@ trusted_because = "a process beside the lab's nodes, which ends them surely"
     )
 
 
-def agreed_toml(shown: str) -> str:
+def agreed_toml(shown: str, level: str = "strip") -> str:
     """What `inquest config show` prints, with the power strip for every node; time enough for
     watchdogs on a machine that is busy with a whole cluster; and no guard against fence storms,
     since who tries things out kills one node after the other."""
@@ -104,6 +104,6 @@ def agreed_toml(shown: str) -> str:
     names = [node.split('"')[1] for node in nodes]
     plugs = ", ".join(f'{name} = "{name}"' for name in names)
     device = f'\n[[fence.device]]\nname = "strip"\nagent = "{AGENT}"\nplugs = {{{plugs}}}\n'
-    levels = '  [node.fence]\n  levels = ["strip"]\n'
+    levels = f'  [node.fence]\n  levels = ["{level}"]\n'
     fenced = [f"[[node]]\n{node.rstrip()}\n{levels}" for node in nodes]
-    return "\n".join([*lines, device, *fenced])
+    return "\n".join([*lines, device if level == "strip" else "", *fenced])

@@ -47,7 +47,7 @@ def parser() -> argparse.ArgumentParser:
         return sub
 
     up = verb("up", "build a lab and start its nodes")
-    up.add_argument("--nodes", type=int, default=3, metavar="N", help="1 to 32 (default 3)")
+    up.add_argument("--nodes", type=int, default=3, metavar="N", help="1 to 64 (default 3)")
     up.add_argument("--paths", type=int, default=2, metavar="P", help="1 to 8 (default 2)")
     up.add_argument("--profile", default="default", help=f"timings: {' or '.join(PROFILES)}")
     up.add_argument("--ipv6", action="store_true", help="IPv6 addresses instead of IPv4")

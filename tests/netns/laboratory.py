@@ -47,6 +47,8 @@ from shell import LabError, UsageError, need
 
 # Booting is mostly waiting for the kernel; more at once than this only queues there.
 PARALLEL = 8
+# The first members of a cluster join in the order of their names, the others at the same time.
+JOINED_ALONE = 7
 DAEMON_START_LIMIT = 60.0
 
 
@@ -64,6 +66,7 @@ class Lab:
 
     def __init__(self, name: str = DEFAULT_NAME) -> None:
         self.name = check_name(name)
+        self._inviting = threading.Lock()  # each invitation takes the next member id
 
     # -- life of the lab
 
@@ -99,7 +102,7 @@ class Lab:
         ticker.make_disks(self.name, plan.guest_names())
         if plan.proxmox:
             proxmox.found(record)
-        if plan.guarded:
+        if plan.has_strip:
             guarding.open_room(record)
         record.switchboard = power.anchor_namespace(record)
         wires.build_switches(record)
@@ -136,11 +139,12 @@ class Lab:
             *plan.fated(first),
             *plan.device(),
         )
-        for node in others:
+        for node in others[:JOINED_ALONE]:
             self.join(first, node)
+        each(others[JOINED_ALONE:], lambda node: self.join(first, node))
 
-    def guard_cluster(self, members: list[str]) -> None:
-        """Arms it, with the power strip as everybody's fence device, and watchdogs."""
+    def guard_cluster(self, members: list[str], level: str = "strip") -> None:
+        """Arms it, with watchdogs, and with this one fencing level for every member."""
         record = self.record()
 
         def enforce(node: str) -> None:
@@ -149,7 +153,7 @@ class Lab:
             start_daemon_surely(record, node)
 
         shown = self.must(members[0], "inquest", "config", "show").out
-        self.write(members[0], "wanted.toml", guarding.agreed_toml(shown))
+        self.write(members[0], "wanted.toml", guarding.agreed_toml(shown, level))
         self.must(members[0], "inquest", "config", "push", "/etc/inquest/wanted.toml")
         each(members, enforce)
         self.must(members[0], "inquest", "arm", "--anyway")
@@ -157,7 +161,8 @@ class Lab:
     def join(self, host: str, node: str) -> Output:
         """`node` becomes a member by an invitation that `host` asks for."""
         plan = self.record().plan
-        token = self.must(host, "inquest", "invite", node, *plan.placed(node)).out
+        with self._inviting:
+            token = self.must(host, "inquest", "invite", node, *plan.placed(node)).out
         return self.must(node, "inquest", "join", "-", *plan.device(), text=token)
 
     def must(self, node: str, *argv: str, text: str = "") -> Output:
@@ -185,7 +190,7 @@ class Lab:
 
         def boot(node: str) -> None:
             more = [hypervisor.boot_script(record, node)] if plan.vms else []
-            more += [guarding.boot_script(record)] if plan.guarded else []
+            more += [guarding.boot_script(record)] if plan.has_strip else []
             more += [proxmox.boot_script(record, node)] if plan.proxmox else []
             more += [ceph_lab.boot_script(record)] if plan.ceph else []
             record.nodes[node].init = power.boot(record, node, "\n".join(more))
@@ -445,7 +450,7 @@ def patience() -> Iterator[None]:
             signal.signal(number, action)
 
 
-def each(nodes: list[str], work: Callable[[str], None]) -> None:
+def each(nodes: list[str], work: Callable[[str], object]) -> None:
     """Does `work` for all nodes at once and passes the first failure on, when all have ended."""
     with ThreadPoolExecutor(PARALLEL) as pool:
         for future in [pool.submit(work, node) for node in nodes]:

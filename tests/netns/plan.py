@@ -14,9 +14,10 @@ from dataclasses import asdict, dataclass, field
 
 from shell import UsageError
 
-NODES_MAX = 32
+NODES_MAX = 64
+NODES_OF_SLICE = 60  # more nodes get a /25 for each path, and half as many paths
 GUESTS_MAX = 64
-PATHS_MAX = 12  # as many as the documentation ranges hold, 32 nodes each
+PATHS_MAX = 12  # as many as the documentation ranges hold
 BEAT_PORT = 7740
 IPV4_RANGES = ("192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24")
 PROFILES = ("default", "fast")
@@ -63,6 +64,7 @@ class Plan:
     vms: int = 0  # guests; with any, each node has a hypervisor
     proxmox: bool = False  # that hypervisor is the stand-in for Proxmox VE
     ceph: str = ""  # the layout of a Ceph that holds the guests' disks; see ceph_lab.py
+    strip: bool = False  # a power strip even where the nodes guard no VMs
     off_seconds: float = 0.0  # how long the power strip needs to switch a node off
     status_seconds: float = 0.0  # how long it needs to tell whether a node has power
     timing: dict[str, str] = field(default_factory=dict)
@@ -77,8 +79,9 @@ class Plan:
     def __post_init__(self) -> None:
         if not 1 <= self.nodes <= NODES_MAX:
             raise UsageError(f"{self.nodes} nodes: a lab has 1 to {NODES_MAX}")
-        if not 1 <= self.paths <= PATHS_MAX:
-            raise UsageError(f"{self.paths} paths: a lab has 1 to {PATHS_MAX}")
+        paths_max = PATHS_MAX // 2 if self.nodes > NODES_OF_SLICE else PATHS_MAX
+        if not 1 <= self.paths <= paths_max:
+            raise UsageError(f"{self.paths} paths: a lab has 1 to {paths_max}")
         if not 0 <= self.vms <= GUESTS_MAX:
             raise UsageError(f"{self.vms} guests: a lab has up to {GUESTS_MAX}")
         if self.proxmox and (not self.guarded or self.ipv6):
@@ -101,6 +104,10 @@ class Plan:
     def guarded(self) -> bool:
         """Do the nodes run all that guards VMs?"""
         return self.vms > 0 and not self.bare
+
+    @property
+    def has_strip(self) -> bool:
+        return self.strip or self.guarded
 
     # -- names
 
@@ -142,7 +149,8 @@ class Plan:
         if self.ipv6:
             return ipaddress.IPv6Network(f"2001:db8:{path.index + 1:x}::/64")
         ranges = ipaddress.IPv4Network(IPV4_RANGES[path.index % 3])
-        return list(ranges.subnets(new_prefix=26))[path.index // 3]
+        prefix = 25 if self.nodes > NODES_OF_SLICE else 26
+        return list(ranges.subnets(new_prefix=prefix))[path.index // 3]
 
     def address(self, node: str, path: Path) -> str:
         return str(self.network(path)[number(node)])

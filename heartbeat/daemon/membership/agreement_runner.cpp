@@ -28,6 +28,9 @@ constexpr const char* no_room =
 
 /// How long this node asks for something of its own before it asks anew.
 constexpr Duration own_request_time = 30s;
+/// A link of knet carries after its second ping. For this long after the start, all pings are
+/// quick.
+constexpr Duration quick_pings_time = 5s;
 /// A boot that was not accepted yet.
 constexpr Duration boot_told_again = 5s;
 
@@ -52,10 +55,15 @@ agreement::Settings settings_of(const Identity& identity, const Timing& timing) 
     return settings;
 }
 
+std::vector<bus::Peer> pinged_quickly(std::vector<bus::Peer> peers) {
+    for (bus::Peer& peer : peers) peer.ping_interval = {};
+    return peers;
+}
+
 std::unique_ptr<bus::KnetBus> started(const AgreementRunner::Parts& parts) {
     auto bus =
         bus::KnetBus::start({.self = parts.identity.self, .timing = parts.here.cluster.timing},
-                            parts.keyring, peers_of(parts.here));
+                            parts.keyring, pinged_quickly(peers_of(parts.here)));
     if (!bus) throw service::Failure(bus.error());
     return std::move(*bus);
 }
@@ -162,6 +170,7 @@ AgreementRunner::~AgreementRunner() = default;
 
 void AgreementRunner::begin(const std::string& name) {
     name_ = name;
+    quick_pings_until_ = read_clocks().now + quick_pings_time;
     // The replay of the log at the start may have met a later release's entry.
     if (const auto& release = agreement_.outdated()) carry(agreement::Outdated{*release});
     timer_.on_ring([this] { wake(); });
@@ -197,7 +206,8 @@ void AgreementRunner::know(const config::HostConfig& config) {
 
 void AgreementRunner::reach_bus_peers() {
     std::erase_if(peers_, [&](const bus::Peer& peer) { return !bus_peers_.has(peer.id); });
-    for (const std::string& problem : bus_->set_peers(peers_))
+    for (const std::string& problem :
+         bus_->set_peers(quick_pings_until_ ? pinged_quickly(peers_) : peers_))
         journal_.say(Level::warning, problem);
 }
 
@@ -242,7 +252,10 @@ void AgreementRunner::wait_for_bus() {
 void AgreementRunner::wake() {
     bus_->receive(*this);
     step(agreement::Wake{wall_seconds()});
-    if (bus_peers_.let_go(agreement_.ledger(), read_clocks().now)) reach_bus_peers();
+    const Instant now = read_clocks().now;
+    const bool slows_pings = quick_pings_until_ && now >= *quick_pings_until_;
+    if (slows_pings) quick_pings_until_.reset();
+    if (bus_peers_.let_go(agreement_.ledger(), now) || slows_pings) reach_bus_peers();
     show_oneself();
     tell_fence();
     tell_version();

@@ -219,6 +219,7 @@ class AgreementRunner final : private bus::Sink {
     guests::VmReports reports_;
     guests::VmView vm_view_;
     std::map<MemberId, std::pair<std::string, Instant>> versions_;
+    std::optional<Instant> quick_pings_until_;
     Instant version_due_;
     std::size_t version_turn_ = 0;
     MemberId coordinator_;                       ///< as told last

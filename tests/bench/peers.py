@@ -1,0 +1,126 @@
+"""The parts of `./dev bench peers` and `./dev bench quick`."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from cluster import Asking, commits
+from contenders import BfdMesh, Corosync, Inquest, Keepalived
+from guest_race import InquestManager, Manager, PacemakerManager, Race
+from laboratory import Lab
+from pair import LAB
+from plan import Plan
+from results import OURS, Results
+from side_by_side import Arena
+
+LABS = (LAB, f"{LAB}fast", f"{LAB}pcmk", f"{LAB}tuned")
+NAMES = ("guest", "3", "8", "16", "32")
+#: A full mesh of bfdd needs a quarter of a processor for each of 32 nodes.
+BFDD_NODES_MAX = 8
+#: While a ring of 32 nodes forms, corosync needs two processors for itself.
+TOGETHER_NODES_MAX = 16
+#: Power cuts with corosync, by the number of nodes.
+COROSYNC_CUTS = {3: 4, 8: 2, 16: 2, 32: 2}
+#: A daemon that has just started pings more often.
+SETTLE_SECONDS = 5.0
+LOSSES = (0, 1, 5, 20)
+#: Learners get their entries after a commit; the next one must not wait for their disks.
+COMMIT_PAUSE = (0.05, 0.1)
+
+
+@dataclass(frozen=True)
+class Effort:
+    with_peers: bool
+    failovers: int
+    faults: int  #: trials of each fault that kills no node
+    sizes: tuple[int, ...]
+    cuts: int  #: power cuts of each size without corosync
+    idle_seconds: float
+    alarm_seconds: float
+    commits: int
+
+
+FULL = Effort(True, 5, 3, (3, 8, 16, 32), 5, 8.0, 25.0, 40)
+ALONE = Effort(False, 5, 0, (3, 16), 5, 8.0, 0.0, 40)
+
+
+def parts(results: Results, binaries: str, effort: Effort) -> dict[str, Callable[[], None]]:
+    sizes = {str(n): partial(watch_nodes, results, binaries, effort, n) for n in effort.sizes}
+    return {**sizes, "guest": partial(guard_guest, results, binaries, effort)}
+
+
+def guard_guest(results: Results, binaries: str, effort: Effort) -> None:
+    managers: list[Manager] = [
+        InquestManager(LABS[0], False, binaries),
+        InquestManager(LABS[1], True, binaries),
+    ]
+    if effort.with_peers:
+        managers.insert(1, PacemakerManager(LABS[2], False, binaries))
+        managers.append(PacemakerManager(LABS[3], True, binaries))
+    race = Race(managers, results)
+    race.set_up()
+    for _ in range(effort.failovers):
+        race.cut_power()
+    for _ in range(effort.faults):
+        race.take_networks_away()
+        race.freeze_daemon()
+
+
+def watch_nodes(results: Results, binaries: str, effort: Effort, size: int) -> None:
+    lab = Lab(LAB)
+    lab.up(Plan(nodes=size, paths=2, members="ledger", binaries=binaries))
+    arena = Arena(lab, results)
+    arena.admit(Inquest(lab))
+    time.sleep(SETTLE_SECONDS)
+    arena.measure_processor("alone", "processor time without the peers", effort.idle_seconds)
+    measure_commits(lab, results, effort.commits)
+    together = size <= TOGETHER_NODES_MAX
+    if effort.with_peers:
+        rings = [Corosync(lab, tuned) for tuned in (False, True) if together]
+        arena.admit(*rings, Keepalived(lab), *([BfdMesh(lab)] if size <= BFDD_NODES_MAX else []))
+        arena.measure_cost(effort.idle_seconds)
+        if rings:
+            try_with_corosync(arena, effort)
+        # A power cut takes corosync up to a minute, and the others a second.
+        arena.dismiss(*rings)
+    for _ in range(effort.cuts):
+        arena.cut_power(boots_again=True)
+    if effort.with_peers and not together:
+        for tuned in (False, True):
+            try_corosync_alone(results, effort, size, tuned)
+
+
+def try_corosync_alone(results: Results, effort: Effort, size: int, tuned: bool) -> None:
+    lab = Lab(LAB)
+    lab.down()
+    lab.up(Plan(nodes=size, paths=2, bare=True))
+    arena = Arena(lab, results)
+    arena.admit(Corosync(lab, tuned))
+    arena.measure_cost(effort.idle_seconds)
+    try_with_corosync(arena, effort)
+
+
+def try_with_corosync(arena: Arena, effort: Effort) -> None:
+    for _ in range(COROSYNC_CUTS[arena.size]):
+        arena.cut_power(boots_again=arena.size == 3)
+    if arena.size != 3:
+        return
+    for _ in range(effort.faults):
+        arena.deafen()
+        arena.freeze()
+    for percent in LOSSES:
+        arena.count_false_alarms(percent, effort.alarm_seconds)
+
+
+def measure_commits(lab: Lab, results: Results, count: int) -> None:
+    nodes = lab.record().plan.node_names()
+    leading = Asking(lab, nodes[0]).coordinator()
+    last = next(node for node in reversed(nodes) if node != leading)
+    askers = ("commit", "the coordinator", leading), ("ask", "the last node", last)
+    for key, where, node in askers:
+        row = results.row(f"{key}/{len(nodes)}", f"commit at {where}, {len(nodes)} nodes", "ms")
+        for value in commits(lab, node, count, COMMIT_PAUSE).values:
+            row.add(OURS, value)
