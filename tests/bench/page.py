@@ -17,8 +17,27 @@ DATA = TREE / "docs/reference/benchmarks"
 README = TREE / "README.md"
 README_TABLE = re.compile(r"^\| \[measured side by side\].*?\n\n", re.M | re.S)
 
+AT_WORST = (
+    "The p99 of 20 cuts is the worst one. At 10 ms the miss is a few milliseconds, which a shared "
+    "machine can take from any process."
+)
+SURVEY = (
+    "A beat needs none. Every 10 s another thread looks up the route to each peer, and that "
+    "allocates."
+)
 #: Why a target is missed, by the beginning of its name.
 REASONS = {
+    "one path cut → silent, 10 ms": AT_WORST,
+    "three paths cut → no path fresh, 10 ms": AT_WORST,
+    "allocations": SURVEY,
+    "page faults": SURVEY,
+    "simulator": "It also runs the ledger, the guards and their judges. No function takes more "
+    "than a twentieth of its time.",
+    "processor time a beat pair, 300": "Most of Inquest's time is the kernel's work for each "
+    "datagram, bridges included.",
+    "`/metrics`": "`inquest-webd` parses a megabyte of JSON, and waits for processors that 32 "
+    "daemons share.",
+    "power cut → guest, an instant": "QEMU's own start takes more than half of the time.",
     "processor time at 32 nodes": "Each node still sends and checks one datagram for every peer "
     "and path, and the lab charges the switch's work to the sender. Fewer datagrams would be "
     "less evidence; see [the limits](#limits).",

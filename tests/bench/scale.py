@@ -29,6 +29,9 @@ ANSWERS = 10
 ANSWER_MS = 100.0
 #: inquest-webd shows the same picture for this long.
 PICTURE_SECONDS = 1.0
+#: At the default timings 64 nodes need more than two processors.
+SLOW_BEATS = {"beat_interval": "500ms", "path_limit": "2s"}
+JOINS_AT_ONCE = 4
 WORLDS = 500
 DEFINITION = (
     "<domain><name>{0}</name><devices><disk type='file' device='disk'>"
@@ -146,7 +149,17 @@ def measure_answers(lab: Lab, results: Results) -> None:
 
 def many_nodes(results: Results, binaries: str) -> None:
     lab = Lab(LAB)
-    lab.up(Plan(nodes=64, members="ledger", binaries=binaries))
+    lab.up(Plan(nodes=64, members="nobody", binaries=binaries))
+    nodes = lab.record().plan.node_names()
+    lab.make_cluster(nodes[:3])
+    wanted = lab.must("n1", "inquest", "config", "show").out
+    for key, value in SLOW_BEATS.items():
+        wanted = re.sub(f"^{key} = .*", f'{key} = "{value}"', wanted, flags=re.M)
+    lab.write("n1", "wanted.toml", wanted)
+    lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
+    each(nodes[3:32], lambda node: lab.join("n1", node))
+    for first in range(32, len(nodes), JOINS_AT_ONCE):
+        each(nodes[first : first + JOINS_AT_ONCE], lambda node: lab.join("n1", node))
     arena = Arena(lab, results)
     arena.admit(Inquest(lab))
     time.sleep(SETTLE_SECONDS)

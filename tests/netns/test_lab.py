@@ -178,7 +178,7 @@ def test_every_mistake_gets_one_line(lab: Lab) -> None:
         (["kill", "n3"], 2),
         (["exec", "n1"], 2),
         (["exec", "n9", "--", "true"], 2),
-        (["up", "--nodes", "33"], 2),
+        (["up", "--nodes", "65"], 2),
         (["up", "--paths", "0"], 2),
         (["up", "--vms", "65"], 2),
         (["up", "--timing", "beat_interval"], 2),

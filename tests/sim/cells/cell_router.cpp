@@ -32,10 +32,10 @@ void CellRouter::note_confirmation(const Beat& beat, Instant now) {
 
 bool CellRouter::take(const CellBeat& sent, std::size_t from, Instant now) {
     note_confirmation(sent.beat, now);
-    // Within a cell the deciding code relays by itself.
-    if (layout_->has(sent.cell, self_) && layout_->has(sent.cell, from)) return false;
-    if (sent.is_urgent) detours_[sent.cell][from] = now;
-    if (layout_->has(sent.cell, self_)) return false;
+    const bool is_member = layout_->has(sent.cell, self_);
+    if (sent.is_urgent && !(is_member && layout_->has(sent.cell, from)))
+        detours_[sent.cell][from] = now;
+    if (is_member && !detours_.contains(sent.cell)) return false;
     const auto [known, is_first] = newest_.try_emplace({sent.cell, sent.beat.sender});
     if (!is_first && sent.beat.sequence <= known->second) return false;
     known->second = sent.beat.sequence;
@@ -45,14 +45,16 @@ bool CellRouter::take(const CellBeat& sent, std::size_t from, Instant now) {
 std::vector<std::size_t> CellRouter::receivers(const CellBeat& sent, Instant now) const {
     const bool is_own = sent.beat.sender == CellLayout::id_of(self_);
     std::vector<std::size_t> hosts;
+    // Within a cell the deciding code relays by itself.
+    const bool is_foreign = !layout_->has(sent.cell, self_);
     // A voter reaches every host in that host's own cell.
-    if (!CellLayout::votes(self_) && is_unconfirmed(now)) {
+    if ((is_own || is_foreign) && !CellLayout::votes(self_) && is_unconfirmed(now)) {
         hosts.resize(layout_->hosts());
         std::iota(hosts.begin(), hosts.end(), 0);
         return hosts;
     }
-    if (is_own || sent.is_urgent) hosts = layout_->members(sent.cell);
-    if (!is_own && sent.is_urgent) hosts.resize(voters_max);
+    if (is_own || (is_foreign && sent.is_urgent)) hosts = layout_->members(sent.cell);
+    if (is_foreign && sent.is_urgent) hosts.resize(voters_max);
     const auto detours = detours_.find(sent.cell);
     if (detours == detours_.end()) return hosts;
     for (const auto& [host, when] : detours->second) {

@@ -120,7 +120,9 @@ class CellRun {
         std::deque<std::size_t> carriers;
         const auto send_on = [&](const CellBeat& one, std::size_t from, PathId path) {
             for (const std::size_t to : routers_[from].receivers(one, now_)) {
-                if (to != from && to != sender && send(one, from, to, path)) carriers.push_back(to);
+                if (to != from && to != sender && send(one, from, to, path) &&
+                    routers_[to].take(one, from, now_))
+                    carriers.push_back(to);
             }
         };
         send_on(sent, sender, sent.beat.path);
@@ -132,13 +134,13 @@ class CellRun {
         }
     }
 
-    /// True: the receiver carries it on.
+    /// True: it has arrived.
     bool send(const CellBeat& sent, std::size_t from, std::size_t to, PathId path) {
         count(from);
         if (!network_.passes(from, to, path.value)) return false;
         if (layout_.has(sent.cell, to))
             seat_of(to, sent.cell).node.step(now_, BeatHeard{sent.beat, path, now_}, unread_);
-        return routers_[to].take(sent, from, now_);
+        return true;
     }
 
     void count(std::size_t sender) {
