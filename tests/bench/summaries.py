@@ -26,7 +26,7 @@ KEPT = page.TREE / "build/bench"
 BENCHES = {
     "quick": ("failover, detection, cost and commits; 3 minutes", ("3", "16", "guest")),
     "peers": ("beside Pacemaker, corosync, keepalived and bfdd; 20 minutes", peers.NAMES),
-    "targets": ("64 nodes, 1,000 VMs and the other targets; 15 minutes", targets.NAMES),
+    "targets": ("64 nodes, 1,000 VMs and the other targets; 25 minutes", targets.NAMES),
 }
 
 
