@@ -18,7 +18,7 @@ README = TREE / "README.md"
 README_TABLE = re.compile(r"^\| \[measured side by side\].*?\n\n", re.M | re.S)
 
 AT_WORST = (
-    "The p99 of 20 cuts is the worst one. At 10 ms the miss is a few milliseconds, which a shared "
+    "The p99 of 40 cuts is the worst one. At 10 ms the miss is a few milliseconds, which a shared "
     "machine can take from any process."
 )
 SURVEY = (
