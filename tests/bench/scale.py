@@ -159,7 +159,7 @@ def many_nodes(results: Results, binaries: str) -> None:
     lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
     each(nodes[3:32], lambda node: lab.join("n1", node))
     for first in range(32, len(nodes), JOINS_AT_ONCE):
-        each(nodes[first : first + JOINS_AT_ONCE], lambda node: lab.join("n1", node))
+        each(nodes[first:][:JOINS_AT_ONCE], lambda node: lab.join("n1", node))
     arena = Arena(lab, results)
     arena.admit(Inquest(lab))
     time.sleep(SETTLE_SECONDS)

@@ -385,7 +385,8 @@ TEST_CASE("what is no message of a ledger is refused with its word, the first re
         {"a content that goes on past the end", [](Bytes& b) { put(b, command_entry + 10, 255); },
          "truncated"},
         {"more voters than there can be", [](Bytes& b) { put(b, change_members, 6); }, "malformed"},
-        {"more learners than there can be", [](Bytes& b) { put(b, change_members + 1, members_max + 1); },
+        {"more learners than there can be",
+         [](Bytes& b) { put(b, change_members + 1, members_max + 1); },
          "malformed"},
         {"no voter", [](Bytes& b) {
              put(b, change_members, 0);
