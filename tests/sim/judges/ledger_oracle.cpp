@@ -34,7 +34,7 @@ constexpr ledger::Index founded{1};
 constexpr int wakes_at_once_max = 50;
 /// Messages of one ledger in so short a time; one that wakes late sends some hundreds at once.
 constexpr Duration storm_watch = 1s;
-constexpr int storm_messages_max = 1000;  ///< for each 16 members
+constexpr int storm_messages_max = 1000;  ///< above 32 members: for each 16 of them
 
 std::string_view rule_name(LedgerRule rule) {
     switch (rule) {
@@ -193,8 +193,9 @@ void LedgerOracle::judge_storm(const World& world, std::size_t host, const Ledge
     if (world.now() - of.since >= storm_watch) of = {world.now(), 0};
     for (const ledger::Action& action : step.actions)
         of.messages += std::holds_alternative<ledger::Send>(action) ? 1 : 0;
-    const auto sixteens = static_cast<int>((world.cluster().members.size() + 15) / 16);
-    if (of.messages > storm_messages_max * sixteens)
+    const std::size_t members = world.cluster().members.size();
+    const int shares = members > limits_at(1).members ? static_cast<int>((members + 15) / 16) : 1;
+    if (of.messages > storm_messages_max * shares)
         broken(world, "no-storm",
                fmt::format("the ledger of {} has sent {} messages within {} ms",
                            world.cluster().members[host].name, of.messages, storm_watch / 1ms));
