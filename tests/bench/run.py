@@ -7,8 +7,6 @@ import argparse
 import os
 import signal
 import sys
-import time
-import traceback
 from collections.abc import Callable
 from pathlib import Path as FilePath
 
@@ -27,11 +25,11 @@ import scrape  # noqa: E402
 import simulator  # noqa: E402
 import summaries  # noqa: E402
 import switching  # noqa: E402
+from bench_parts import offer_parts, run_part  # noqa: E402
 from figures import BenchError, Report, Steal, machine_line  # noqa: E402
 from laboratory import Lab  # noqa: E402
 from pair import LAB  # noqa: E402
 from power import BINARIES  # noqa: E402
-from shell import LabError  # noqa: E402
 
 TRIALS = 200
 TRIALS_QUICK = 12
@@ -113,13 +111,7 @@ def parser() -> argparse.ArgumentParser:
             "--quick", action="store_true", help="few and short trials: does it work?"
         )
         bench.add_argument("--json", metavar="FILE", help="write all figures there too")
-        bench.add_argument(
-            "--only",
-            action="append",
-            choices=names,
-            metavar="NAME",
-            help=f"one part: {' '.join(names)}; may be given again",
-        )
+        offer_parts(bench, names)
     decode = benches.add_parser("decode", help="reading a beat, beside a copy with its MAC check")
     simulated = benches.add_parser("sim", help="the simulator's speed, events and memory")
     subjects = (beats, agreeing, fence, guests, over_cards, looked_at, decode, simulated)
@@ -155,20 +147,8 @@ def measured(arguments: argparse.Namespace) -> int:
     for name in sorted(set(arguments.only or ()) - set(offered)):
         report.not_measured.append(f"{name}: with these options choose from {' '.join(offered)}")
     for name, measure in offered.items():
-        if arguments.only and name not in arguments.only:
-            continue
-        begun = time.monotonic()
-        print(f"{name} ...", end=" ", flush=True)
-        try:
-            measure()
-        except (BenchError, LabError) as failure:
-            report.not_measured.append(f"{name}: {failure}")
-        except Exception as failure:
-            traceback.print_exc()
-            report.not_measured.append(f"{name}: {type(failure).__name__}: {failure}")
-        finally:
-            Lab(LAB).down()
-        print(f"{time.monotonic() - begun:.0f} s", flush=True)
+        if not arguments.only or name in arguments.only:
+            report.not_measured += run_part(name, measure, Lab(LAB).down)
     report.machine.append(f"{machine_line('after')}, {steal.text()}")
     report.print()
     if arguments.json:

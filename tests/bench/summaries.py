@@ -7,20 +7,18 @@ import os
 import platform
 import re
 import time
-import traceback
-from collections.abc import Callable
+from functools import partial
 from pathlib import Path as FilePath
 
 import page
 import peers
 import results as stored
 import targets
-from check import Failed
+from bench_parts import offer_parts, run_part
 from compare import compared
 from figures import BenchError, Steal, columns
 from laboratory import Lab
 from results import Results
-from shell import LabError
 
 KEPT = page.TREE / "build/bench"
 BENCHES = {
@@ -37,13 +35,7 @@ def describe(benches: argparse._SubParsersAction) -> list[argparse.ArgumentParse
         writes = "" if name == "quick" else " A whole run rewrites docs/reference/benchmarks.md."
         bench = benches.add_parser(name, help=what, description=f"Measures {what}.{writes}")
         bench.add_argument("--json", metavar="FILE", help="write the samples only to this file")
-        bench.add_argument(
-            "--only",
-            action="append",
-            choices=parts,
-            metavar="NAME",
-            help=f"one part: {' '.join(parts)}; may be given again",
-        )
+        offer_parts(bench, parts)
         described.append(bench)
     compare = benches.add_parser("compare", help="two result files, with confidence intervals")
     compare.add_argument("old", metavar="OLD", type=FilePath, help="a JSON file of any bench")
@@ -64,24 +56,16 @@ def machine() -> str:
     return f"{processors}, {memory:.0f} GiB, Linux {kernel}"
 
 
-def run_part(results: Results, name: str, measure: Callable[[], None]) -> None:
-    """A part that fails stops no other."""
-    begun = time.monotonic()
-    print(f"{name} ...", end=" ", flush=True)
-    try:
-        measure()
-    except (BenchError, LabError, Failed) as failure:
-        results.not_measured.append(f"part {name}: {failure}")
-    except Exception as failure:
-        traceback.print_exc()
-        results.not_measured.append(f"part {name}: {type(failure).__name__}: {failure}")
-    finally:
-        load = f"{name}{' nodes' * name.isdigit()} {os.getloadavg()[0]:.1f}"
-        for lab in peers.LABS:
-            Lab(lab).down()
+def take_labs_down() -> None:
+    for lab in peers.LABS:
+        Lab(lab).down()
+
+
+def end_part(results: Results, name: str) -> None:
+    load = f"{name}{' nodes' * name.isdigit()} {os.getloadavg()[0]:.1f}"
     for row in results.rows:
         row.load = row.load or load
-    print(f"{time.monotonic() - begun:.0f} s", flush=True)
+    take_labs_down()
 
 
 def summary(results: Results) -> str:
@@ -112,11 +96,10 @@ def measured(arguments: argparse.Namespace) -> int:
     else:
         parts = peers.parts(results, arguments.bin, peers.FULL if bench == "peers" else peers.ALONE)
     steal = Steal()
-    for lab in peers.LABS:
-        Lab(lab).down()
+    take_labs_down()
     for name, measure in parts.items():
         if not arguments.only or name in arguments.only:
-            run_part(results, name, measure)
+            results.not_measured += run_part(name, measure, partial(end_part, results, name))
     results.machine = f"{machine()}, {steal.text()}"
     if bench != "targets":
         results.targets = targets.of_peers(results)
