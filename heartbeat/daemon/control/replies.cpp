@@ -4,8 +4,10 @@
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/daemon/control/fence_replies.hpp"
 #include "heartbeat/daemon/control/history_replies.hpp"
 #include "heartbeat/daemon/control/link_replies.hpp"
+#include "heartbeat/daemon/control/matrix_replies.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
@@ -211,52 +213,6 @@ Explanation with_storage(Explanation heard, const std::string& name, const std::
     return told;
 }
 
-std::string row(const RowReport& report) {
-    JsonText cells = JsonText::array();
-    JsonText reasons = JsonText::array();
-    for (const Cell& cell : report.cells) {
-        cells.push(fmt::format("\"{}\"", word(cell.state)));
-        reasons.push(
-            fmt::format("\"{}\"", cell.reason == BlindReason::none ? "" : word(cell.reason)));
-    }
-    return JsonText::object()
-        .add("peer", report.peer)
-        .add("age_ms", ms(report.age))
-        .add("relayed", report.relayed)
-        .add_text("cells", cells.text())
-        .add_text("reasons", reasons.text())
-        .text();
-}
-
-std::string view(const ViewReport& report) {
-    JsonText rows = JsonText::array();
-    for (const RowReport& one : report.rows) rows.push(row(one));
-    return JsonText::object()
-        .add("observer", report.observer)
-        .add("current", report.current)
-        .add("stalled", report.stalled)
-        .add("relayed", !report.via.empty())
-        .add("via", report.via)
-        .add("age_ms", ms(report.age))
-        .add_text("rows", rows.text())
-        .text();
-}
-
-std::string matrix(const NodeReport& report, const ClusterConfig& cluster) {
-    ordered_json members = ordered_json::array();
-    ordered_json paths = ordered_json::array();
-    JsonText views = JsonText::array();
-    for (const MemberConfig& member : cluster.members) members.push_back(member.name);
-    for (const PathConfig& path : cluster.paths) paths.push_back(path.name);
-    for (const ViewReport& entry : report.views) views.push(view(entry));
-    return JsonText::object()
-        .add("members", members)
-        .add("paths", paths)
-        .add("faults", report.faults)
-        .add_text("views", views.text())
-        .text();
-}
-
 ordered_json cannot_testify(const NodeReport& report) {
     if (!report.stalls.cannot_testify) return nullptr;
     return fmt::format("woke late {} times, at worst by {}", report.stalls.count,
@@ -373,51 +329,6 @@ ordered_json watchdog(const WatchdogReport& report, const Knowledge& k) {
             {"trouble", k.enforcing.trouble()}};
 }
 
-/// Each device for each node that it could switch off, as seen from here.
-ordered_json fence(const Knowledge& k) {
-    ordered_json all = ordered_json::array();
-    const AgreementRunner* runner = k.membership.runner();
-    if (runner == nullptr) return all;
-    const std::string& here = k.node.roster().name(k.node.roster().self());
-    for (const Fenceability& one : runner->fenceability()) {
-        ordered_json entry{{"node", one.node}, {"device", one.device.name}, {"from", here}};
-        entry["ready"] = one.ready ? ordered_json(*one.ready) : ordered_json();
-        entry["why"] = one.why;
-        entry["age_ms"] = one.ready ? ms(k.clocks.now - one.seen) : ordered_json();
-        entry["since"] = one.ready ? ordered_json(wall_time(one.since, k.clocks)) : ordered_json();
-        all.push_back(std::move(entry));
-    }
-    return all;
-}
-
-/// The same as the other members have told it.
-void add_fence_of_others(ordered_json& all, const std::vector<FenceView::Told>& told,
-                         const VmKnowledge& known) {
-    for (const FenceView::Told& one : told) {
-        const AgreedMember* target = known.state.member(one.target);
-        const AgreedMember* by = known.state.member(one.by);
-        if (target == nullptr || by == nullptr) continue;
-        all.push_back({{"node", target->name},
-                       {"device", one.device},
-                       {"from", by->name},
-                       {"ready", one.ready},
-                       {"why", one.why},
-                       {"age_ms", ms(known.clocks.now - one.seen)},
-                       {"since", wall_time(one.since, known.clocks)}});
-    }
-}
-
-/// Of each node: would its levels switch it off, by what all members have lately seen?
-ordered_json fenceable(const Knowledge& k) {
-    ordered_json all = ordered_json::array();
-    const AgreementRunner* runner = k.membership.runner();
-    if (runner == nullptr) return all;
-    for (const AgreedMember& member : runner->agreement().state().members)
-        all.push_back(
-            {{"node", member.name}, {"state", word(runner->fence_view().readiness(member.id))}});
-    return all;
-}
-
 /// Without the lists that grow with the square of the members, or with the VMs.
 ordered_json brief_status(const NodeReport& report, const Knowledge& k) {
     ordered_json peers = ordered_json::array();
@@ -452,7 +363,7 @@ ordered_json brief_status(const NodeReport& report, const Knowledge& k) {
             {"peers", std::move(peers)},
             {"flapping", flapping(k)},
             {"shared_paths", shared_paths(k)},
-            {"fence", fence(k)},
+            {"fence", fence_seen_here(k)},
             {"fenceable", fenceable(k)}};
 }
 
@@ -466,10 +377,10 @@ LongReply status_reply(const Knowledge& k) {
             known = vm_knowledge(k),
             told = runner == nullptr ? std::vector<FenceView::Told>()
                                      : runner->fence_view().told()]() mutable {
-        add_fence_of_others(status["fence"], told, known);
+        add_fence_of_others(status["fence"], told, known.state, known.clocks);
         JsonText all = JsonText::object();
         for (const auto& field : status.items()) all.add(field.key(), field.value());
-        return all.add_text("matrix", matrix(seen, cluster))
+        return all.add_text("matrix", matrix_of_status(seen, cluster))
             .add_text("vms", vms_of_status(known))
             .text();
     };

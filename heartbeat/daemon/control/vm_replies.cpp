@@ -65,7 +65,7 @@ ordered_json findings(const guests::VmPicture& picture, const GuardedVm& vm) {
     return all;
 }
 
-/// The ledger has digests; this node's guard knows the names.
+/// Digest and name of each storage. The ledger has the digests; this node's guard knows the names.
 using StorageNames = std::vector<std::pair<std::uint64_t, std::string>>;
 
 ordered_json storages(const StorageNames& known, const GuardedVm& vm) {

@@ -1,0 +1,54 @@
+#include "heartbeat/daemon/control/fence_replies.hpp"
+
+#include "heartbeat/daemon/host/json_text.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace inquest::daemon {
+
+using nlohmann::ordered_json;
+
+ordered_json fence_seen_here(const Knowledge& k) {
+    ordered_json all = ordered_json::array();
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return all;
+    const std::string& here = k.node.roster().name(k.node.roster().self());
+    for (const Fenceability& one : runner->fenceability()) {
+        ordered_json entry{{"node", one.node}, {"device", one.device.name}, {"from", here}};
+        entry["ready"] = one.ready ? ordered_json(*one.ready) : ordered_json();
+        entry["why"] = one.why;
+        entry["age_ms"] = one.ready ? ms(k.clocks.now - one.seen) : ordered_json();
+        entry["since"] = one.ready ? ordered_json(wall_time(one.since, k.clocks)) : ordered_json();
+        all.push_back(std::move(entry));
+    }
+    return all;
+}
+
+void add_fence_of_others(ordered_json& all, const std::vector<FenceView::Told>& told,
+                         const ClusterState& state, const Clocks& clocks) {
+    for (const FenceView::Told& one : told) {
+        const AgreedMember* target = state.member(one.target);
+        const AgreedMember* by = state.member(one.by);
+        if (target == nullptr || by == nullptr) continue;
+        all.push_back({{"node", target->name},
+                       {"device", one.device},
+                       {"from", by->name},
+                       {"ready", one.ready},
+                       {"why", one.why},
+                       {"age_ms", ms(clocks.now - one.seen)},
+                       {"since", wall_time(one.since, clocks)}});
+    }
+}
+
+ordered_json fenceable(const Knowledge& k) {
+    ordered_json all = ordered_json::array();
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return all;
+    for (const AgreedMember& member : runner->agreement().state().members)
+        all.push_back(
+            {{"node", member.name}, {"state", word(runner->fence_view().readiness(member.id))}});
+    return all;
+}
+
+}  // namespace inquest::daemon

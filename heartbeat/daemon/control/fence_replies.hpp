@@ -1,0 +1,22 @@
+// `fence` and `fenceable` of `inquest status --json`: whether the fence devices are ready.
+#pragma once
+
+#include "heartbeat/daemon/control/replies.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <vector>
+
+namespace inquest::daemon {
+
+/// Each device for each node that it could switch off.
+nlohmann::ordered_json fence_seen_here(const Knowledge& k);
+
+/// The same as the other members have told it.
+void add_fence_of_others(nlohmann::ordered_json& all, const std::vector<FenceView::Told>& told,
+                         const ClusterState& state, const Clocks& clocks);
+
+/// Of each node: would its levels switch it off, by what all members have lately seen?
+nlohmann::ordered_json fenceable(const Knowledge& k);
+
+}  // namespace inquest::daemon
