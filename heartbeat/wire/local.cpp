@@ -325,6 +325,7 @@ std::string to_text(const ErrorReply& reply) {
 }
 
 std::optional<ErrorReply> parse_error_reply(std::string_view text) {
+    // A refusal is short, and a long reply is not to be parsed twice.
     if (text.size() > request_bytes_max) return std::nullopt;
     const Json reply = parsed(text);
     if (!reply.is_object() || !reply.contains("error") || !reply.contains("exit")) {

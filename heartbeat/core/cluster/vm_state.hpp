@@ -23,7 +23,6 @@
 namespace inquest {
 
 inline constexpr std::size_t guarded_vms_max = limits_at(level_read).vms;
-/// Of all of them together: a state is a snapshot too.
 inline constexpr Duration shutdown_timeout_max = std::chrono::hours(24);
 inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;

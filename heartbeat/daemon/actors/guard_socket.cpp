@@ -14,7 +14,7 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// A few of the longest messages.
+/// The kernel doubles it: four of the longest messages.
 constexpr int send_buffer_bytes = 2 * wire::guard_message_bytes_max;
 
 }  // namespace
