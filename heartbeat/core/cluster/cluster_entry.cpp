@@ -46,9 +46,16 @@ std::size_t members_listed(const FenceDeviceSet& said) {
     return std::max(said.device.plugs.size(), said.device.run_by.size());
 }
 
+/// True if the entry uses a sentence or a field of level 3.
+template <typename Said>
+bool needs_level_3(const Said&) {
+    return false;
+}
+
 }  // namespace
 
 Level level_of(const ClusterEntry& entry) {
+    if (std::visit([](const auto& said) { return needs_level_3(said); }, entry.body)) return 3;
     const auto listed = [](const auto& said) { return members_listed(said); };
     if (std::visit(listed, entry.body) > limits_at(1).members) return 2;
     const bool is_of_one = std::visit([](const auto& said) { return says_more(said); }, entry.body);

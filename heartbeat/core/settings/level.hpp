@@ -12,6 +12,7 @@
 //                  a condemnation has a cause; fence.window counts by the coordinator's stopwatch;
 //                  addresses change; a VM has a shutdown timeout
 //       2  0.3     higher limits: see limits_at()
+//       3  0.4     docs/guides/upgrade.md lists the changes
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -25,7 +26,7 @@ namespace inquest {
 using Level = std::uint8_t;
 
 /// The newest level that this program reads.
-inline constexpr Level level_read = 2;
+inline constexpr Level level_read = 3;
 
 /// The most that a cluster may have.
 struct ClusterLimits {
@@ -47,6 +48,7 @@ constexpr std::string_view release_of(Level level) {
         case 0: return "0.1";
         case 1: return "0.2";
         case 2: return "0.3";
+        case 3: return "0.4";
         default: return "a later release";
     }
 }
