@@ -80,9 +80,11 @@ Json written(const FenceDeviceDropChange& change) {
     return {{"kind", "fence-device-drop"}, {"name", change.name}};
 }
 Json written(const FencePlanChange& change) {
-    return {{"kind", "fence-plan"},        {"node", change.node},
-            {"levels", change.levels},     {"delay_ns", ns(change.delay)},
-            {"priority", change.priority}, {"fate", change.fate}};
+    Json fields = {{"kind", "fence-plan"},        {"node", change.node},
+                   {"levels", change.levels},     {"delay_ns", ns(change.delay)},
+                   {"priority", change.priority}, {"fate", change.fate}};
+    if (change.any_outlet_suffices) fields["any_outlet_suffices"] = true;
+    return fields;
 }
 Json written(const StormGuardChange& change) {
     return {{"kind", "storm-guard"},
@@ -110,19 +112,25 @@ Json written(const AddressChange& change) {
             {"path", change.path},
             {"address", change.address}};
 }
-Json written(const VmUnguardChange& change) { return {{"kind", "vm-unguard"}, {"vm", change.vm}}; }
+Json written(const BarrierChange&) { return {{"kind", "barrier"}}; }
+Json written(const VmUnguardChange& change) {
+    Json fields = {{"kind", "vm-unguard"}, {"vm", change.vm}};
+    if (!change.keeper.empty()) fields["keeper"] = change.keeper;
+    return fields;
+}
 Json written(const VmWantChange& change) {
     Json fields = {{"kind", "vm-want"},
                    {"vm", change.vm},
                    {"running", change.wanted == Wanted::running},
                    {"node", change.node}};
     if (change.from_agreed) fields["from_agreed"] = true;
+    if (!change.from.empty()) fields["from"] = change.from;
     return fields;
 }
 
 // ---- Reading ------------------------------------------------------------------------------------
 
-constexpr std::array<std::string_view, 19> kinds{"invite",
+constexpr std::array<std::string_view, 20> kinds{"invite",
                                                  "remove",
                                                  "arm",
                                                  "maintenance",
@@ -140,7 +148,8 @@ constexpr std::array<std::string_view, 19> kinds{"invite",
                                                  "vm-guard",
                                                  "vm-unguard",
                                                  "vm-want",
-                                                 "address"};
+                                                 "address",
+                                                 "barrier"};
 /// "bmc-n3+pdu-a+pdu-b+self".
 constexpr std::size_t level_bytes_max = fence_parts_max * (fence_name_bytes_max + 1);
 
@@ -219,6 +228,7 @@ void read(Fields& fields, FencePlanChange& change) {
     change.delay = fields.length("delay_ns");
     change.priority = static_cast<std::uint8_t>(fields.number("priority", 0, 255));
     change.fate = fields.line("fate", name_bytes_max);
+    change.any_outlet_suffices = fields.flag_if_any("any_outlet_suffices");
 }
 void read(Fields& fields, StormGuardChange& change) {
     change.storm.limit = static_cast<std::uint8_t>(fields.number("limit", 1, 255));
@@ -241,14 +251,17 @@ void read(Fields& fields, AddressChange& change) {
     change.path = fields.text("path", name_bytes_max);
     change.address = fields.text("address", address_bytes_max);
 }
+void read(Fields&, BarrierChange&) {}
 void read(Fields& fields, VmUnguardChange& change) {
     change.vm = fields.text("vm", name_bytes_max);
+    change.keeper = fields.text_if_any("keeper", name_bytes_max);
 }
 void read(Fields& fields, VmWantChange& change) {
     change.vm = fields.text("vm", name_bytes_max);
     change.wanted = fields.flag("running") ? Wanted::running : Wanted::stopped;
     change.node = fields.line("node", name_bytes_max);
     change.from_agreed = fields.flag_if_any("from_agreed");
+    change.from = fields.text_if_any("from", name_bytes_max);
 }
 
 /// The change of this kind, at its defaults.

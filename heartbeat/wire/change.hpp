@@ -143,6 +143,7 @@ struct FencePlanChange {
     Duration delay{};
     std::uint8_t priority = 0;
     std::string fate;
+    bool any_outlet_suffices = false;
 
     friend bool operator==(const FencePlanChange&, const FencePlanChange&) = default;
 };
@@ -178,6 +179,7 @@ struct AddressChange {
 
 struct VmUnguardChange {
     std::string vm;
+    std::string keeper{};  ///< the node that keeps its definition; empty: the daemon chooses
 
     friend bool operator==(const VmUnguardChange&, const VmUnguardChange&) = default;
 };
@@ -187,14 +189,20 @@ struct VmWantChange {
     Wanted wanted = Wanted::running;
     std::string node;          ///< where it is wanted next; empty: wherever it is or fits
     bool from_agreed = false;  ///< though it has drifted from what is agreed
+    std::string from{};        ///< only while it is wanted running on this node; empty: in any case
 
     friend bool operator==(const VmWantChange&, const VmWantChange&) = default;
 };
 
-using Change =
-    std::variant<InviteChange, RemoveChange, ArmChange, MaintenanceChange, RekeyChange,
-                 TimingChange, PathChange, ConfirmOffChange, ReleaseChange, FenceDeviceChange,
-                 FenceDeviceDropChange, FencePlanChange, StormGuardChange, WithdrawWordChange,
-                 SwitchOffChange, VmGuardChange, VmUnguardChange, VmWantChange, AddressChange>;
+/// Changes nothing. Once it is handled, the daemon has applied all that was committed before it.
+struct BarrierChange {
+    friend bool operator==(const BarrierChange&, const BarrierChange&) = default;
+};
+
+using Change = std::variant<InviteChange, RemoveChange, ArmChange, MaintenanceChange, RekeyChange,
+                            TimingChange, PathChange, ConfirmOffChange, ReleaseChange,
+                            FenceDeviceChange, FenceDeviceDropChange, FencePlanChange,
+                            StormGuardChange, WithdrawWordChange, SwitchOffChange, VmGuardChange,
+                            VmUnguardChange, VmWantChange, AddressChange, BarrierChange>;
 
 }  // namespace inquest::wire

@@ -37,6 +37,10 @@ class Fields {
         return "";
     }
 
+    std::string text_if_any(const char* name, std::size_t most) {
+        return object_.contains(name) ? text(name, most) : "";
+    }
+
     bool flag_if_any(const char* name) { return object_.contains(name) && flag(name); }
 
     bool flag(const char* name) {

@@ -1,5 +1,6 @@
 #include "heartbeat/wire/cluster_codec.hpp"
 
+#include "heartbeat/core/cluster/vm_annex.hpp"
 #include "heartbeat/wire/vm_fields.hpp"
 
 #include <algorithm>
@@ -83,6 +84,7 @@ void fields(Pack& pack, typename Pack::template Of<FencePlan>& plan) {
     pack.length(plan.delay);
     pack.number(plan.priority);
     pack.text(plan.fate, name_bytes_max);
+    if (pack.level() >= 3) pack.word(plan.any_outlet_suffices, two);
 }
 
 template <typename Pack>
@@ -101,8 +103,16 @@ void fields(Pack& pack, typename Pack::template Of<FenceAttempt>& attempt) {
         pack.number(task.by);
         pack.word(task.result, fence_statuses);
         pack.text(task.why, fence_why_bytes_max);
+        if (pack.level() >= 3) pack.word(task.races_unfencing, two);
     });
     pack.number(attempt.wall_seconds);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<OpenOrder>& order) {
+    pack.number(order.index);
+    pack.length(order.timeout);
+    pack.must(order.timeout >= Duration::zero() && order.timeout <= fence_timeout_max);
 }
 
 template <typename Pack>
@@ -123,6 +133,8 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     if (pack.level() < 1) return;
     pack.list(condemnation.cut, storages_cut_max, [&](auto& storage) { pack.number(storage); });
     pack.word(condemnation.cause, word_count<Cause>());
+    if (pack.level() < 3) return;
+    pack.optional(condemnation.abandoned, [&](auto& order) { fields(pack, order); });
 }
 
 template <typename Pack>
@@ -152,6 +164,12 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.optional(member.condemnation, [&](auto& condemnation) { fields(pack, condemnation); });
     fields(pack, member.fence);
     if (pack.level() >= 1) pack.number(member.machine);
+    if (pack.level() < 3) return;
+    pack.list(member.unfencings, open_unfencings_max, [&](auto& open) {
+        pack.text(open.device, fence_name_bytes_max);
+        fields(pack, open.order);
+    });
+    pack.number(member.loss_index);
 }
 
 template <typename Pack>
@@ -250,7 +268,7 @@ bool devices_in_order(const ClusterState& state) {
 
 bool vms_in_order(const GuardedVms& vms) {
     const bool sound = std::all_of(vms.list.begin(), vms.list.end(), [](const GuardedVm& vm) {
-        return vm.settings.definition.has_text() &&
+        return vm.settings.definition.has_text() && are_well_formed(vm.settings.options) &&
                vm.settings.restarts.window > Duration::zero() &&
                std::all_of(vm.failures.begin(), vm.failures.end(), [](const VmFailure& failure) {
                    return failure.wall_seconds >= 0 && failure.wall_seconds <= wall_seconds_max;
@@ -371,6 +389,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Acquitted>& acquitted) {
     pack.number(acquitted.member);
     pack.number(acquitted.condemnation);
+    if (pack.level() >= 3) pack.length(acquitted.waited);
 }
 
 template <typename Pack>
@@ -475,6 +494,26 @@ void fields(Pack& pack, typename Pack::template Of<AddressSet>& set) {
     pack.text(set.address.address, address_bytes_max);
 }
 
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<NoChange>& said) {
+    pack.word(said.outcome, entry_refusals);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<UnfencingBegun>& begun) {
+    pack.number(begun.member);
+    pack.number(begun.incarnation);
+    pack.text(begun.device, fence_name_bytes_max);
+    pack.number(begun.applied);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<UnfencingEnded>& ended) {
+    pack.number(ended.member);
+    pack.number(ended.begun);
+    pack.length(ended.waited);
+}
+
 constexpr std::size_t sentences = std::variant_size_v<Sentence>;
 
 /// The sentence of this number, at its defaults.
@@ -490,6 +529,7 @@ void envelope(Pack& pack, typename Pack::template Of<ClusterEntry>& entry) {
     pack.number(entry.request);
     pack.number(entry.asked_by);
     pack.number(entry.wall_seconds);
+    if (pack.level() >= 3) pack.number(entry.asked_after);
 }
 
 std::optional<Level> level_since(std::span<const std::byte> bytes, std::uint8_t first) {

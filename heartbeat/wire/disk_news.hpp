@@ -79,9 +79,9 @@ void news(Pack& pack, typename Pack::template Of<DiskNews>& all) {
 }
 
 template <typename Pack>
-void disks(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all) {
+void disks(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all, std::size_t most) {
     constexpr std::size_t yes_or_no = 2;
-    pack.list(all, written_disks_max, [&](auto& disk) {
+    pack.list(all, most, [&](auto& disk) {
         pack.number(disk.disk);
         pack.number(disk.storage);
         pack.word(disk.shareable, yes_or_no);

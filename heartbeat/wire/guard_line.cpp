@@ -46,6 +46,10 @@ constexpr std::size_t failure_bytes_max(std::uint8_t level) {
     return level < 1 ? guard_why_bytes_max : vm_failure_why_bytes_max;
 }
 
+constexpr std::size_t disks_max(std::uint8_t level) {
+    return level < 2 ? inline_disks_max : written_disks_max;
+}
+
 template <typename LocalVm>
 bool ascend(const std::vector<LocalVm>& vms) {
     return std::adjacent_find(vms.begin(), vms.end(), [](const LocalVm& a, const LocalVm& b) {
@@ -83,7 +87,7 @@ void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
     pack.number(vm.since);
     if (pack.level() < 1) return;
     pack.word(vm.drift, vm_drifts);
-    disks(pack, vm.disks);
+    disks(pack, vm.disks, disks_max(pack.level()));
     pack.text(vm.to_node, name_bytes_max);
     pack.length(vm.shutdown_timeout);
     pack.must(vm.shutdown_timeout >= Duration::zero() &&
@@ -105,6 +109,15 @@ void fields(Pack& pack, typename Pack::template Of<Duty>& duty) {
     news(pack, duty.heard);
     pack.word(duty.vote_needed, truth_values);
     pack.list(duty.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
+    if (pack.level() < 2) return;
+    pack.number(duty.disks_max);
+    pack.list(duty.hand_backs, hand_backs_max, [&](auto& vm) {
+        pack.fixed(vm.uuid);
+        pack.number(vm.index);
+        pack.text(vm.name, name_bytes_max);
+        pack.text(vm.keeper, name_bytes_max);
+        pack.long_text(vm.definition, definition_bytes_max);
+    });
 }
 
 template <typename Pack>
@@ -151,6 +164,8 @@ void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
     if (pack.level() < 1) return;
     news(pack, presence.news);
     pack.word(presence.shuts_down, truth_values);
+    if (pack.level() < 2) return;
+    pack.list(presence.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
 }
 
 template <typename Pack>
@@ -177,7 +192,7 @@ void fields(Pack& pack, typename Pack::template Of<CandidateFound>& found) {
               found.offset <= found.definition_bytes &&
               found.definition.size() <= found.definition_bytes - found.offset);
     if (pack.level() < 1) return;
-    disks(pack, found.disks);
+    disks(pack, found.disks, disks_max(pack.level()));
     pack.list(found.notes, domain_problems_max,
               [&](auto& note) { pack.text(note, domain_problem_bytes_max); });
 }
@@ -207,7 +222,7 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal
     pack.long_text(proposal.definition, definition_bytes_max);
     pack.number(proposal.memory_mib);
     pack.number(proposal.vcpus);
-    disks(pack, proposal.disks);
+    disks(pack, proposal.disks, disks_max(pack.level()));
 }
 
 // ---- What people read is made to fit ------------------------------------------------------------
@@ -229,6 +244,16 @@ Body fitting(const Body& body, std::uint8_t) {
     return body;
 }
 
+/// A program of 0.3 reads no longer list, and knows no disks of such a VM until it is restarted.
+void fit(std::vector<AgreedDisk>& all, std::uint8_t level) {
+    if (level < 2 && all.size() > inline_disks_max) all.clear();
+}
+
+Duty fitting(Duty duty, std::uint8_t level) {
+    for (VmDuty& vm : duty.vms) fit(vm.disks, level);
+    return duty;
+}
+
 Presence fitting(Presence presence, std::uint8_t level) {
     fit(presence.trouble, guard_why_bytes_max);
     for (VmSeen& vm : presence.vms) {
@@ -247,7 +272,8 @@ Presence fitting(Presence presence, std::uint8_t level) {
     return presence;
 }
 
-CandidateFound fitting(CandidateFound found, std::uint8_t) {
+CandidateFound fitting(CandidateFound found, std::uint8_t level) {
+    fit(found.disks, level);
     fit(found.problems, domain_problems_max, domain_problem_bytes_max);
     fit(found.notes, domain_problems_max, domain_problem_bytes_max);
     return found;
@@ -263,7 +289,8 @@ Fitness fitting(Fitness fitness, std::uint8_t level) {
     return fitness;
 }
 
-DefinitionProposal fitting(DefinitionProposal proposal, std::uint8_t) {
+DefinitionProposal fitting(DefinitionProposal proposal, std::uint8_t level) {
+    fit(proposal.disks, level);
     fit(proposal.about, drift_bytes_max);
     return proposal;
 }
@@ -324,7 +351,8 @@ Bytes encode(const GuardOrder& order, std::uint8_t level) { return encoded(order
 Bytes encode(const GuardReport& report, std::uint8_t level) { return encoded(report, level); }
 
 std::uint8_t guard_level_of(std::span<const std::byte> bytes) {
-    return !bytes.empty() && std::to_integer<int>(bytes[0]) >= first_byte(Tag::duty, 1) ? 1 : 0;
+    const int above = bytes.empty() ? 0 : std::to_integer<int>(bytes[0]) - first_byte(Tag::duty, 0);
+    return static_cast<std::uint8_t>(std::max(above, 0) / tags_of_a_level);
 }
 
 std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes) {

@@ -39,7 +39,7 @@
 
 namespace inquest::wire {
 
-inline constexpr std::uint8_t guard_line_level = 1;
+inline constexpr std::uint8_t guard_line_level = 2;
 /// A message longer than this is refused unread.
 inline constexpr std::size_t guard_message_bytes_max = std::size_t{768} * 1024;
 inline constexpr std::size_t guard_why_bytes_max = 120;
@@ -48,6 +48,8 @@ inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024
 inline constexpr std::size_t domain_problems_max = 16;
 inline constexpr std::size_t domain_problem_bytes_max = 250;
 inline constexpr std::size_t vm_failures_told_max = 32;
+/// A Duty names so many unguarded VMs at a time, and carries the definition of one of them.
+inline constexpr std::size_t hand_backs_max = 64;
 /// A file beside the socket. While it exists no guarded VM runs on this node, and none starts: the
 /// guard makes it when it is without guests and without inquestd, and removes it before it heeds
 /// the next Duty.
@@ -119,6 +121,17 @@ struct LeaseTold {
 /// How long it lasts still; zero: there is none.
 Duration remaining(const LeaseTold& lease, const Reading& now);
 
+/// A VM that is no longer guarded, and of which this node has not reported its part done.
+struct HandBack {
+    VmUuid uuid{};
+    std::uint64_t index = 0;  ///< of the entry that unguarded it
+    std::string name;
+    std::string keeper;        ///< the name of the node that keeps it; the others undefine it
+    std::string definition{};  ///< for the keeper to define; empty: its own is the newest
+
+    friend bool operator==(const HandBack&, const HandBack&) = default;
+};
+
 struct Duty {
     MemberId member;
     std::string node;  ///< its name
@@ -133,6 +146,8 @@ struct Duty {
     /// Another node shuts its guests down, and needs this node's vote for its lease meanwhile.
     bool vote_needed = false;
     std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
+    std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level
+    std::vector<HandBack> hand_backs{};
 
     friend bool operator==(const Duty&, const Duty&) = default;
 };
@@ -224,6 +239,7 @@ struct Presence {
     std::vector<VmFailureSeen> failures;  ///< ascending by number
     DiskNews news{};
     bool shuts_down = false;  ///< systemd stops the machine: the guard hands its VMs over
+    std::vector<std::uint64_t> handed_back{};  ///< HandBack::index of those that are done here
 
     friend bool operator==(const Presence&, const Presence&) = default;
 };

@@ -43,7 +43,25 @@ inline void whole(Reader& reader, VmDefinition& definition) {
     definition = VmDefinition(std::move(text));
 }
 
-/// All but its definition.
+/// A text that may be absent.
+inline void whole_if_any(Writer& writer, const VmDefinition& definition) {
+    whole(writer, definition);
+}
+
+inline void whole_if_any(Reader& reader, VmDefinition& definition) {
+    whole(reader, definition);
+    if (definition.bytes() == 0) definition = {};
+}
+
+/// In a sentence: the disks, or the name of the annex that has them.
+template <typename Pack>
+void disks_or_annex(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all,
+                    typename Pack::template Of<std::optional<VmDefinition>>& annex) {
+    if (pack.level() >= 3) pack.optional(annex, [&](auto& text) { named(pack, text); });
+    if (!annex) disks(pack, all, inline_disks_max);
+}
+
+/// The fields of level 0, without the definition.
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
     pack.number(settings.priority);
@@ -57,9 +75,6 @@ void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
               [&](auto& address) { pack.text(address, address_bytes_max); });
     pack.number(settings.memory_mib);
     pack.number(settings.vcpus);
-    if (pack.level() < 1) return;
-    disks(pack, settings.disks);
-    pack.length(settings.shutdown_timeout);
 }
 
 template <typename Pack>
@@ -67,6 +82,10 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.fixed(vm.uuid);
     pack.text(vm.name, name_bytes_max);
     fields(pack, vm.settings);
+    if (pack.level() >= 1) {
+        disks(pack, vm.settings.disks, limits_at(pack.level()).disks_of_vm);
+        pack.length(vm.settings.shutdown_timeout);
+    }
     whole(pack, vm.settings.definition);
     pack.word(vm.wanted, word_count<Wanted>());
     pack.number(vm.at);
@@ -90,14 +109,28 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.number(vm.drift.member);
     pack.text(vm.drift.about, drift_bytes_max);
     pack.text(vm.last_stop, last_stop_bytes_max);
+    if (pack.level() < 3) return;
+    pack.list(vm.settings.options, vm_options_max, [&](auto& option) {
+        pack.text(option.name, vm_option_name_bytes_max);
+        pack.text(option.value, vm_option_value_bytes_max);
+    });
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
     pack.list(vms.list, limits_at(pack.level()).vms, [&](auto& vm) { fields(pack, vm); });
-    pack.list(vms.arriving, definitions_arriving_max, [&](auto& one) {
+    pack.list(vms.arriving, limits_at(pack.level()).texts_arriving, [&](auto& one) {
         named(pack, one.whole);
         pack.long_text(one.text, definition_bytes_max);
+    });
+    if (pack.level() < 3) return;
+    pack.list(vms.unguarded, guarded_vms_max, [&](auto& vm) {
+        pack.fixed(vm.uuid);
+        pack.text(vm.name, name_bytes_max);
+        pack.number(vm.index);
+        pack.number(vm.keeper);
+        whole_if_any(pack, vm.definition);
+        pack.list(vm.pending, members_max, [&](auto& member) { pack.number(member); });
     });
 }
 
@@ -115,6 +148,10 @@ void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
     pack.fixed(guarded.uuid);
     pack.text(guarded.name, name_bytes_max);
     fields(pack, guarded.settings);
+    if (pack.level() >= 1) {
+        disks_or_annex(pack, guarded.settings.disks, guarded.annex);
+        pack.length(guarded.settings.shutdown_timeout);
+    }
     named(pack, guarded.settings.definition);
     pack.optional(guarded.running, [&](auto& running) {
         pack.number(running.member);
@@ -126,6 +163,14 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmUnguarded>& unguarded) {
     pack.fixed(unguarded.uuid);
     pack.number(unguarded.owner);
+    if (pack.level() >= 3) pack.number(unguarded.keeper);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmHandedBack>& said) {
+    pack.fixed(said.uuid);
+    pack.number(said.unguarded);
+    pack.number(said.member);
 }
 
 template <typename Pack>
@@ -134,6 +179,7 @@ void fields(Pack& pack, typename Pack::template Of<VmWanted>& wanted) {
     pack.word(wanted.wanted, word_count<Wanted>());
     pack.number(wanted.at);
     if (pack.level() >= 1) pack.word(wanted.from_agreed, two);
+    if (pack.level() >= 3) pack.number(wanted.from);
 }
 
 template <typename Pack>
@@ -173,7 +219,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFollowed>& followed) {
     pack.number(followed.memory_mib);
     pack.number(followed.vcpus);
     named(pack, followed.definition);
-    disks(pack, followed.disks);
+    disks_or_annex(pack, followed.disks, followed.annex);
 }
 
 template <typename Pack>

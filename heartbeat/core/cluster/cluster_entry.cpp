@@ -51,10 +51,32 @@ template <typename Said>
 bool needs_level_3(const Said&) {
     return false;
 }
+bool needs_level_3(const NoChange&) { return true; }
+bool needs_level_3(const UnfencingBegun&) { return true; }
+bool needs_level_3(const UnfencingEnded&) { return true; }
+bool needs_level_3(const VmHandedBack&) { return true; }
+bool needs_level_3(const Acquitted& said) { return said.waited != Duration::zero(); }
+bool needs_level_3(const FencePlanSet& said) { return said.plan.any_outlet_suffices; }
+bool needs_level_3(const VmGuarded& said) { return said.annex.has_value(); }
+bool needs_level_3(const VmFollowed& said) { return said.annex.has_value(); }
+bool needs_level_3(const VmUnguarded& said) { return said.keeper != nobody; }
+bool needs_level_3(const VmWanted& said) { return said.from != nobody; }
+
+template <typename... Said>
+bool is_one_of(const ClusterEntry& entry) {
+    return (std::holds_alternative<Said>(entry.body) || ...);
+}
 
 }  // namespace
 
+bool is_node_report(const ClusterEntry& entry) {
+    return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
+                     UnfencingBegun, UnfencingEnded, VmReleased, VmFailed, VmFollowed, VmDrifted,
+                     VmHandedBack>(entry);
+}
+
 Level level_of(const ClusterEntry& entry) {
+    if (entry.asked_after != 0) return 3;
     if (std::visit([](const auto& said) { return needs_level_3(said); }, entry.body)) return 3;
     const auto listed = [](const auto& said) { return members_listed(said); };
     if (std::visit(listed, entry.body) > limits_at(1).members) return 2;

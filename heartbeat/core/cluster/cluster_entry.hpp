@@ -152,6 +152,8 @@ struct Condemned {
 struct Acquitted {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
+    /// How long the coordinator has known of the condemnation's abandoned order, if it has one.
+    Duration waited{};
 
     friend bool operator==(const Acquitted&, const Acquitted&) = default;
 };
@@ -290,6 +292,35 @@ struct AddressSet {
     friend bool operator==(const AddressSet&, const AddressSet&) = default;
 };
 
+/// Settles a request without changing anything, so that no late copy of it can take effect: the
+/// coordinator's refusal, or the asker's withdrawal. Asked for by itself it is a barrier: whoever
+/// has applied it has applied everything that was committed before it was asked.
+struct NoChange {
+    EntryRefusal outcome = EntryRefusal::already;
+
+    friend bool operator==(const NoChange&, const NoChange&) = default;
+};
+
+/// That boot is about to order a storage device to restore its access.
+struct UnfencingBegun {
+    MemberId member;
+    Incarnation incarnation;
+    std::string device;
+    /// It has applied the log up to here, and runs no VM that it has lost by then.
+    std::uint64_t applied = 0;
+
+    friend bool operator==(const UnfencingBegun&, const UnfencingBegun&) = default;
+};
+
+/// That order is over: the node itself has seen it succeed, or the coordinator has `waited`.
+struct UnfencingEnded {
+    MemberId member;
+    std::uint64_t begun = 0;  ///< the index of that entry
+    Duration waited{};
+
+    friend bool operator==(const UnfencingEnded&, const UnfencingEnded&) = default;
+};
+
 using Sentence =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
@@ -297,7 +328,7 @@ using Sentence =
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
                  FenceBegun, FenceResultRecorded, WordWithdrawn, DefinitionPart, VmGuarded,
                  VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
-                 VmDrifted, AddressSet>;
+                 VmDrifted, AddressSet, NoChange, UnfencingBegun, UnfencingEnded, VmHandedBack>;
 
 struct ClusterEntry {
     /// One sentence. How one of so many kinds is copied, compared and destroyed is compiled once,
@@ -322,12 +353,18 @@ struct ClusterEntry {
     MemberId asked_by;              ///< for people
     std::int64_t wall_seconds = 0;  ///< since 1970, by the clock of whoever asked; for people
     Body body;
+    /// From level 3 on: the asker knows that the request has had no turn up to this index.
+    std::uint64_t asked_after = 0;
 
     friend bool operator==(const ClusterEntry&, const ClusterEntry&) = default;
 };
 
 /// The lowest level whose members read the entry: it uses a sentence or a field of that level.
 Level level_of(const ClusterEntry& entry);
+
+/// True for what a daemon reports of its own node, and repeats for as long as the state lacks it.
+/// The refusal of such a report answers no person, and is not written to the log.
+bool is_node_report(const ClusterEntry& entry);
 
 /// "removed n4": what an entry says, for the log and `inquest events`.
 std::string sentence(const ClusterEntry& entry, const ClusterState& before);

@@ -7,6 +7,8 @@
 #include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
+#include "heartbeat/core/cluster/unfencing_rules.hpp"
+#include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
@@ -125,7 +127,7 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (state.member(member.name) != nullptr) return Refusal::name_taken;
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
     if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
-        member.machine != MachineId{})
+        member.machine != MachineId{} || !member.unfencings.empty() || member.loss_index != 0)
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
         refusal != Refusal::none)
@@ -210,6 +212,7 @@ Refusal make(ClusterState& state, const Removed& removed) {
     keep_newest(state.tombstones, tombstones_max);
     state.members.erase(state.members.begin() + (member - state.members.data()));
     forget_in_devices(state, removed.member);
+    forget_in_unguarded(state.vms, removed.member);
     return add_key(state, removed.key);
 }
 
@@ -301,6 +304,11 @@ Refusal make(ClusterState& state, const FenceBegun& said) { return begin_fence(s
 Refusal make(ClusterState& state, const FenceResultRecorded& said) {
     return answer_fence(state, said);
 }
+// unfencing_rules.hpp has those about a node that lifts its own storage cut.
+Refusal make(ClusterState& state, const UnfencingBegun& said) {
+    return begin_unfencing(state, said);
+}
+Refusal make(ClusterState& state, const UnfencingEnded& said) { return end_unfencing(state, said); }
 // self_fencing_rules.hpp has those about self-fencing times.
 Refusal make(ClusterState& state, const SelfFencingSet& said) {
     return set_self_fencing(state, said);
@@ -311,6 +319,7 @@ Refusal make(ClusterState& state, const DefinitionPart& said) {
 }
 Refusal make(ClusterState& state, const VmGuarded& said) { return guard(state, said); }
 Refusal make(ClusterState& state, const VmUnguarded& said) { return unguard(state, said); }
+Refusal make(ClusterState& state, const VmHandedBack& said) { return hand_back(state, said); }
 Refusal make(ClusterState& state, const VmWanted& said) { return want(state, said); }
 Refusal make(ClusterState& state, const VmGiven& said) { return give(state, said); }
 Refusal make(ClusterState& state, const VmReleased& said) { return release(state, said); }
@@ -324,6 +333,11 @@ Refusal make(ClusterState& state, const LevelSet& set) {
     if (set.level <= state.level || set.level > level_read) return Refusal::old_level;
     state.level = set.level;
     return Refusal::none;
+}
+
+Refusal make(ClusterState&, const NoChange& said) {
+    return settles_request(said.outcome) && said.outcome != Refusal::none ? said.outcome
+                                                                          : Refusal::malformed;
 }
 
 // ---- A majority that is lost for good -----------------------------------------------------------
@@ -347,6 +361,7 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
         if (member.id == survivor.id) continue;
         state.tombstones.push_back({member.id, member.name, state.index});
         forget_in_devices(state, member.id);
+        forget_in_unguarded(state.vms, member.id);
     }
     // The same person has seen the others off, and nobody else could ever prove it.
     for (GuardedVm& vm : state.vms.list)
@@ -387,6 +402,12 @@ bool speaks_for_another(const ClusterEntry& entry) {
         return said->member != entry.asked_by;
     if (const auto* said = std::get_if<VmDrifted>(&entry.body))
         return said->member != entry.asked_by;
+    if (const auto* said = std::get_if<VmHandedBack>(&entry.body))
+        return said->member != entry.asked_by;
+    if (const auto* said = std::get_if<UnfencingBegun>(&entry.body))
+        return said->member != entry.asked_by;
+    if (const auto* said = std::get_if<UnfencingEnded>(&entry.body))
+        return said->waited == Duration::zero() && said->member != entry.asked_by;
     return false;
 }
 
@@ -399,9 +420,16 @@ constexpr bool shapes_configuration =
     std::is_same_v<Body, FencePlanSet> || std::is_same_v<Body, StormGuardSet> ||
     std::is_same_v<Body, AddressSet>;
 
+/// A node asks to join before it has any of the log, and joins only once anyway.
+bool is_too_old(const ClusterState& state, const ClusterEntry& entry) {
+    return state.level >= 3 && entry.request != RequestId{} &&
+           !std::holds_alternative<Joined>(entry.body) && has_forgotten(state, entry.asked_after);
+}
+
 Refusal make(ClusterState& state, const ClusterEntry& entry) {
     if (entry.request != RequestId{} && state.request(entry.request) != nullptr)
         return Refusal::repeated;
+    if (is_too_old(state, entry)) return Refusal::too_old;
     if (speaks_for_another(entry)) return Refusal::malformed;
     const bool raises_level = std::holds_alternative<LevelSet>(entry.body);
     if (level_of(entry) > state.level && !raises_level) return Refusal::old_level;
@@ -418,6 +446,10 @@ Refusal make(ClusterState& state, const ClusterEntry& entry) {
 
 }  // namespace
 
+bool has_forgotten(const ClusterState& state, std::uint64_t after_index) {
+    return state.requests.size() >= requests_max && after_index < state.requests.front().index - 1;
+}
+
 EntryRefusal check(const ClusterState& state, const ClusterEntry& entry) {
     ClusterState trial = state;
     return make(trial, entry);
@@ -429,7 +461,7 @@ EntryRefusal apply(ClusterState& state, std::uint64_t index, const ClusterEntry&
     ClusterState next = state;
     const Refusal outcome = make(next, entry);
     if (outcome == Refusal::none) state = std::move(next);
-    if (entry.request != RequestId{} && outcome != Refusal::repeated) {
+    if (entry.request != RequestId{} && settles_request(outcome)) {
         state.requests.push_back({entry.request, outcome, index});
         keep_newest(state.requests, requests_max);
     }

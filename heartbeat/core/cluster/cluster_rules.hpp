@@ -23,4 +23,12 @@ EntryRefusal apply(ClusterState& state, std::uint64_t index, const ClusterEntry&
 /// An entry that is not the cluster's own stands at `index`: only place and hash go on.
 void pass(ClusterState& state, std::uint64_t index, std::span<const std::byte> bytes);
 
+/// True if the state may have forgotten a request that had its turn after that index.
+bool has_forgotten(const ClusterState& state, std::uint64_t after_index);
+
+/// False for the outcomes of a copy that says nothing of what became of its request.
+constexpr bool settles_request(EntryRefusal outcome) {
+    return outcome != EntryRefusal::repeated && outcome != EntryRefusal::too_old;
+}
+
 }  // namespace inquest

@@ -49,6 +49,7 @@ void add(Digest& digest, const FencePlan& plan) {
     digest.add(static_cast<std::uint64_t>(plan.delay.count()));
     digest.add(plan.priority);
     digest.add(plan.fate);
+    if (plan.any_outlet_suffices) digest.add(std::string_view("any_outlet_suffices"));
 }
 
 /// What members compare in their beats: all that the state says of the configuration.

@@ -110,6 +110,8 @@ struct Condemnation {
     /// Storages that devices keep it from, ascending: its VMs on these alone are free.
     std::vector<std::uint64_t> cut{};
     Cause cause = Cause::silence;
+    /// An earlier attempt was replaced before all its devices had answered.
+    std::optional<OpenOrder> abandoned{};
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
 };
@@ -133,6 +135,9 @@ struct AgreedMember {
     std::optional<Condemnation> condemnation;  ///< of `incarnation`
     FencePlan fence;                           ///< no levels: nothing switches it off
     MachineId machine{};                       ///< of `incarnation`
+    std::vector<OpenUnfencing> unfencings{};
+    /// The newest entry that acquitted it after a storage cut, which may have cost it VMs.
+    std::uint64_t loss_index = 0;
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };

@@ -110,8 +110,11 @@ EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
     const Condemnation* stands = standing(member, acquitted.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
     if (is_being_fenced(state, *stands)) return Refusal::being_fenced;
+    if (stands->abandoned && acquitted.waited < order_lifetime(*stands->abandoned))
+        return Refusal::too_soon;
     // It is kept from their disks still, so they go on elsewhere.
     if (!stands->cut.empty()) keep_proof(state, acquitted.member);
+    if (!stands->cut.empty() && state.level >= 3) member->loss_index = state.index;
     member->condemnation.reset();
     return Refusal::none;
 }

@@ -64,6 +64,10 @@ enum class EntryRefusal : std::uint8_t {
     other_machine,     ///< the machine that bore this name before may run guarded VMs still
     disk_taken,        ///< another guarded VM writes to one of its disks
     drifted,           ///< other nodes cannot start it as it is
+    too_old,           ///< the request may have been handled and forgotten since it was sent
+    withdrawn,         ///< its asker took it back before it took effect
+    loss_not_applied,  ///< the node has lost a VM to a storage cut, and may still run it
+    too_many_disks,    ///< of one VM, or of all together
 };
 
 constexpr std::string_view word(EntryRefusal refusal) {
@@ -122,6 +126,10 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::other_machine: return "other-machine";
         case EntryRefusal::disk_taken: return "disk-taken";
         case EntryRefusal::drifted: return "drifted";
+        case EntryRefusal::too_old: return "too-old";
+        case EntryRefusal::withdrawn: return "withdrawn";
+        case EntryRefusal::loss_not_applied: return "loss-not-applied";
+        case EntryRefusal::too_many_disks: return "too-many-disks";
     }
     return "?";
 }

@@ -183,7 +183,30 @@ class Teller {
                       : fmt::format("guards {} on other terms", guarded.name);
     }
     std::string operator()(const VmUnguarded& unguarded) const {
-        return fmt::format("guards {} no more", name(unguarded.uuid));
+        return fmt::format("guards {} no more{}", name(unguarded.uuid),
+                           unguarded.keeper == nobody
+                               ? ""
+                               : fmt::format("; {} keeps its definition", name(unguarded.keeper)));
+    }
+    std::string operator()(const VmHandedBack& said) const {
+        for (const UnguardedVm& vm : before_.vms.unguarded) {
+            if (vm.index != said.unguarded) continue;
+            return vm.keeper == said.member
+                       ? fmt::format("{} has handed {} back to its hypervisor", name(said.member),
+                                     vm.name)
+                       : fmt::format("{} has no definition of {} left", name(said.member), vm.name);
+        }
+        return fmt::format("{} reports on a VM that is not guarded", name(said.member));
+    }
+    std::string operator()(const NoChange&) const { return "a request changes nothing"; }
+    std::string operator()(const UnfencingBegun& begun) const {
+        return fmt::format("{} orders {} to restore its storage access", name(begun.member),
+                           begun.device);
+    }
+    std::string operator()(const UnfencingEnded& ended) const {
+        return fmt::format("the order to restore the storage access of {} has {}",
+                           name(ended.member),
+                           ended.waited == Duration::zero() ? "succeeded" : "expired");
     }
     std::string operator()(const VmWanted& wanted) const {
         if (wanted.wanted == Wanted::stopped)

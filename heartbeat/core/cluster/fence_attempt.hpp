@@ -41,6 +41,9 @@ struct FenceTask {
     MemberId by;                            ///< who asks the device; nobody where it is none
     FenceStatus result = FenceStatus::awaited;
     std::string why;  ///< it failed
+    /// The node may have been unfencing itself with this device when the attempt began. The order
+    /// "on" may land after the order "off", so this cut frees no VM.
+    bool races_unfencing = false;
 
     friend bool operator==(const FenceTask&, const FenceTask&) = default;
 };
@@ -53,6 +56,24 @@ struct FenceAttempt {
 
     friend bool operator==(const FenceAttempt&, const FenceAttempt&) = default;
 };
+
+/// An order that a device may still carry out. It is over once order_lifetime() has passed since
+/// the entry `index` was committed (fence_planning.hpp).
+struct OpenOrder {
+    std::uint64_t index = 0;
+    Duration timeout{};  ///< of the device
+
+    friend bool operator==(const OpenOrder&, const OpenOrder&) = default;
+};
+
+/// A node has committed that it orders this device to restore its storage access.
+struct OpenUnfencing {
+    std::string device;
+    OpenOrder order;
+
+    friend bool operator==(const OpenUnfencing&, const OpenUnfencing&) = default;
+};
+inline constexpr std::size_t open_unfencings_max = 2 * fence_levels_max * fence_parts_max;
 
 /// Somebody was switched off, for the guard against fence storms.
 struct RecentFence {

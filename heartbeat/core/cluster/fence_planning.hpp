@@ -37,6 +37,14 @@ inline constexpr Duration own_report_time{std::chrono::seconds(5)};
 inline constexpr Duration fence_pause_first{std::chrono::seconds(10)};
 inline constexpr Duration fence_pause_longest{std::chrono::minutes(5)};
 
+/// A member changes a device only this long after it has confirmed that its state is current.
+inline constexpr Duration confirmation_lasts{std::chrono::seconds(3)};
+
+/// From the commit that ends the reason for an order until that order must be over.
+constexpr Duration order_lifetime(const OpenOrder& order) {
+    return confirmation_lasts + order.timeout + fence_answer_time;
+}
+
 /// Has something in it failed, so that it comes to nothing?
 bool has_failed(const FenceAttempt& attempt);
 /// Is all of it done? Where that has proven too little, the next level follows.

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
+#include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 
@@ -35,6 +36,7 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state, const 
             if (device == nullptr || asked >= begun.by.size()) return std::nullopt;
             task.by = begun.by[asked++];
             task.proves = device->proves;
+            task.races_unfencing = is_unfencing(*state.member(begun.member), part.device);
             if (!is_fit_to_ask(state, *device, task.by, begun.member)) return std::nullopt;
         }
         tasks.push_back(std::move(task));
@@ -59,6 +61,7 @@ void add_cut(const ClusterState& state, MemberId member, const FenceAttempt& att
     for (const FenceTask& task : attempt.tasks) {
         const FenceDevice* device = state.device(task.part.device);
         if (device == nullptr || task.proves != FenceProof::storage) continue;
+        if (task.races_unfencing) continue;
         if (!gap_in_cut(state, *device, member).empty()) continue;
         for (const std::string& storage : device->covers) cut.push_back(digest_of(storage));
     }
@@ -76,6 +79,17 @@ void conclude(const ClusterState& state, MemberId member, Condemnation& condemna
     }
     add_cut(state, member, attempt, condemnation.cut);
     if (!owns_any(state, member)) condemnation.receipt = receipt;
+}
+
+/// The next attempt replaces one whose devices may still be at work.
+void abandon_orders(const ClusterState& state, Condemnation& condemnation) {
+    for (const FenceTask& task : condemnation.attempt->tasks) {
+        if (task.part.kind != Kind::device || task.result != FenceStatus::awaited) continue;
+        const FenceDevice* device = state.device(task.part.device);
+        const Duration timeout = device == nullptr ? fence_timeout_max : device->timeout;
+        const Duration earlier = condemnation.abandoned.value_or(OpenOrder{}).timeout;
+        condemnation.abandoned = OpenOrder{state.index, std::max(timeout, earlier)};
+    }
 }
 
 Condemnation* standing(ClusterState& state, MemberId member, std::uint64_t index) {
@@ -191,6 +205,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
         state.fences.push_back({stands->index, begun.member, begun.wall_seconds});
         keep_newest(state.fences, recent_fences_max);
     }
+    if (state.level >= 3 && stands->attempt) abandon_orders(state, *stands);
     ++stands->attempts;
     stands->attempt = FenceAttempt{.index = state.index,
                                    .level = begun.level,

@@ -37,6 +37,8 @@ struct VmGuarded {
     VmSettings settings;
     /// That boot owns it from now on. Nothing: it is stopped, and stays so until somebody wants it.
     std::optional<Running> running{};
+    /// Names the text that has `settings.disks` and `settings.options`, which are then empty here.
+    std::optional<VmDefinition> annex{};
 
     friend bool operator==(const VmGuarded&, const VmGuarded&) = default;
 };
@@ -45,8 +47,19 @@ struct VmGuarded {
 struct VmUnguarded {
     VmUuid uuid{};
     MemberId owner = nobody;  ///< the one that says so; nobody: it has none
+    /// The one node that keeps a definition of it; nobody: every node keeps what it has.
+    MemberId keeper = nobody;
 
     friend bool operator==(const VmUnguarded&, const VmUnguarded&) = default;
+};
+
+/// That node has done its part for an unguarded VM (UnguardedVm).
+struct VmHandedBack {
+    VmUuid uuid{};
+    std::uint64_t unguarded = 0;  ///< the index of that entry
+    MemberId member;
+
+    friend bool operator==(const VmHandedBack&, const VmHandedBack&) = default;
 };
 
 struct VmWanted {
@@ -55,6 +68,9 @@ struct VmWanted {
     MemberId at = nobody;  ///< next, if it can be; nobody: wherever it is or fits
     /// A person's word: start it as it is agreed, though it has gone on from there elsewhere.
     bool from_agreed = false;
+    /// A drain or a shutdown moves the VM only while it is still wanted running on this owner, so
+    /// that it never undoes a stop. Nobody: without that condition.
+    MemberId from = nobody;
 
     friend bool operator==(const VmWanted&, const VmWanted&) = default;
 };
@@ -105,6 +121,7 @@ struct VmFollowed {
     std::uint16_t vcpus = 0;
     VmDefinition definition;
     std::vector<AgreedDisk> disks;
+    std::optional<VmDefinition> annex{};  ///< names the text that has `disks`
 
     friend bool operator==(const VmFollowed&, const VmFollowed&) = default;
 };
@@ -122,7 +139,8 @@ struct VmDrifted {
 };
 
 /// What must be said next so that `wanted`, whose definition has its text, is guarded: its parts
-/// one after the other, and then itself. Asked for until the state shows it.
+/// one after the other, those of an annex if it needs one, and then itself. Asked for until the
+/// state shows it.
 std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
                                                       const VmGuarded& wanted);
 /// The same for a definition that is to be followed.

@@ -263,6 +263,7 @@ std::vector<VmWanted> plan_departures(const ClusterState& state, const std::vect
     std::erase_if(all, [&](const VmWanted& wanted) {
         return wanted.at == nobody || !shall_run_at(*state.vms.vm(wanted.uuid), leaving);
     });
+    for (VmWanted& wanted : all) wanted.from = state.level >= 3 ? leaving : nobody;
     return all;
 }
 

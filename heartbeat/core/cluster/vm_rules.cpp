@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_annex.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -16,8 +17,7 @@ bool ascend(const std::vector<MemberId>& members) {
 }
 
 bool are_in_order(const std::vector<AgreedDisk>& disks) {
-    return disks.size() <= written_disks_max &&
-           std::adjacent_find(disks.begin(), disks.end(), [](const auto& a, const auto& b) {
+    return std::adjacent_find(disks.begin(), disks.end(), [](const auto& a, const auto& b) {
                return a.disk >= b.disk;
            }) == disks.end();
 }
@@ -34,7 +34,7 @@ bool well_formed(const VmSettings& settings) {
     return settings.group.size() <= name_bytes_max && probes_fit && nodes_fit && limit_fits &&
            settings.definition.bytes() > 0 && settings.memory_mib > 0 && settings.vcpus > 0 &&
            are_in_order(settings.disks) && settings.shutdown_timeout >= Duration::zero() &&
-           settings.shutdown_timeout <= shutdown_timeout_max;
+           settings.shutdown_timeout <= shutdown_timeout_max && are_well_formed(settings.options);
 }
 
 // ---- Its disks ----------------------------------------------------------------------------------
@@ -43,24 +43,34 @@ bool well_formed(const VmSettings& settings) {
 /// others do so?
 bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
                            const std::vector<AgreedDisk>& disks) {
-    const auto collides = [&](const AgreedDisk& own) {
-        return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
-            return vm.uuid != uuid &&
-                   std::any_of(vm.settings.disks.begin(), vm.settings.disks.end(),
-                               [&](const AgreedDisk& other) {
-                                   return other.disk == own.disk &&
-                                          !(other.shareable && own.shareable);
-                               });
-        });
+    const auto collides = [&](const AgreedDisk& other) {
+        const auto own = std::lower_bound(disks.begin(), disks.end(), AgreedDisk{other.disk});
+        return own != disks.end() && own->disk == other.disk &&
+               !(other.shareable && own->shareable);
     };
-    return std::any_of(disks.begin(), disks.end(), collides);
+    return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
+        return vm.uuid != uuid &&
+               std::any_of(vm.settings.disks.begin(), vm.settings.disks.end(), collides);
+    });
+}
+
+bool are_too_many_disks(const ClusterState& state, const GuardedVm& changed) {
+    std::size_t all = 0;
+    for (const GuardedVm& vm : state.vms.list) all += vm.settings.disks.size();
+    return changed.settings.disks.size() > limits_at(state.level).disks_of_vm ||
+           all > all_disks_max;
 }
 
 // ---- Its definition -----------------------------------------------------------------------------
 
 bool are_definitions_too_long(const ClusterState& state) {
     std::size_t bytes = 0;
-    for (const GuardedVm& vm : state.vms.list) bytes += vm.settings.definition.bytes();
+    for (const GuardedVm& vm : state.vms.list) {
+        bytes += vm.settings.definition.bytes();
+        for (const VmOption& option : vm.settings.options)
+            bytes += option.name.size() + option.value.size();
+    }
+    for (const UnguardedVm& vm : state.vms.unguarded) bytes += vm.definition.bytes();
     return bytes > limits_at(state.level).definition_bytes;
 }
 
@@ -81,6 +91,22 @@ VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named) {
         if (vm.settings.definition == named) return vm.settings.definition;
     }
     return {};
+}
+
+void consume(GuardedVms& vms, const VmDefinition& text) {
+    std::erase_if(vms.arriving, [&](const ArrivingDefinition& one) { return one.whole == text; });
+}
+
+/// Moves what an annex says into the settings.
+Refusal unpack(GuardedVms& vms, const VmDefinition& named, VmSettings& settings) {
+    const VmDefinition text = known_text(vms, named);
+    if (!text.has_text()) return Refusal::no_definition;
+    auto annex = parse_annex(text.text());
+    if (!annex) return Refusal::malformed;
+    settings.disks = std::move(annex->disks);
+    settings.options = std::move(annex->options);
+    consume(vms, named);
+    return Refusal::none;
 }
 
 // ---- Owners -------------------------------------------------------------------------------------
@@ -219,7 +245,7 @@ EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said) {
     auto begun = arriving(all, said.whole);
     if (said.offset == 0) {
         if (begun != all.end()) all.erase(begun);
-        if (all.size() >= definitions_arriving_max) all.erase(all.begin());
+        if (all.size() >= limits_at(state.level).texts_arriving) all.erase(all.begin());
         all.push_back({VmDefinition::named(said.whole.digest(), said.whole.bytes()), said.text});
         return Refusal::none;
     }
@@ -231,11 +257,14 @@ EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said) {
 
 EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     GuardedVms& vms = state.vms;
-    if (said.uuid == VmUuid{} || !name_fits(said.name) || !well_formed(said.settings))
+    VmSettings settings = said.settings;
+    if (const Refusal refusal = said.annex ? unpack(vms, *said.annex, settings) : Refusal::none;
+        refusal != Refusal::none)
+        return refusal;
+    if (said.uuid == VmUuid{} || !name_fits(said.name) || !well_formed(settings))
         return Refusal::malformed;
     const GuardedVm* namesake = vms.vm(said.name);
     if (namesake != nullptr && namesake->uuid != said.uuid) return Refusal::vm_name_taken;
-    VmSettings settings = said.settings;
     settings.definition = known_text(vms, said.settings.definition);
     if (!settings.definition.has_text()) return Refusal::no_definition;
     if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
@@ -249,6 +278,7 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
         added.uuid = said.uuid;
         added.name = said.name;
         vm = &*vms.list.insert(place, std::move(added));
+        std::erase_if(vms.unguarded, [&](const UnguardedVm& old) { return old.uuid == said.uuid; });
     }
     if (vm->name != said.name) return Refusal::uuid_taken;
     const bool adopts = said.running && !is_owned(state, *vm);
@@ -259,29 +289,18 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
         vm->drift = {};
     vm->settings = std::move(settings);
     if (are_definitions_too_long(state)) return Refusal::no_room;
-    if (const auto come = arriving(vms.arriving, said.settings.definition);
-        come != vms.arriving.end())
-        vms.arriving.erase(come);
+    if (are_too_many_disks(state, *vm)) return Refusal::too_many_disks;
+    consume(vms, said.settings.definition);
     return adopts ? adopt(state, *vm, *said.running) : Refusal::none;
-}
-
-EntryRefusal unguard(ClusterState& state, const VmUnguarded& said) {
-    GuardedVms& vms = state.vms;
-    const GuardedVm* vm = vms.vm(said.uuid);
-    if (vm == nullptr) return Refusal::no_vm;
-    if (is_owned(state, *vm)) {
-        const AgreedMember* owner = state.member(vm->owner->member);
-        const bool says_so = owner != nullptr && owner->id == said.owner &&
-                             owner->incarnation == vm->owner->incarnation && !owner->condemnation;
-        if (!says_so) return Refusal::owned;
-    }
-    vms.list.erase(vms.list.begin() + (vm - vms.list.data()));
-    return Refusal::none;
 }
 
 EntryRefusal want(ClusterState& state, const VmWanted& said) {
     GuardedVm* vm = state.vms.vm(said.uuid);
     if (vm == nullptr) return Refusal::no_vm;
+    if (said.from != nobody) {
+        if (vm->wanted != Wanted::running) return Refusal::not_wanted;
+        if (!is_owned(state, *vm) || vm->owner->member != said.from) return Refusal::not_owner;
+    }
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
     // Without its mark a storage cut could free a VM that still runs on other disks.
     if (said.from_agreed && had_drifted && waits_for_proof(state, *vm)) return Refusal::owned;
@@ -349,17 +368,21 @@ EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
     settings.vcpus = said.vcpus;
     settings.disks = said.disks;
     settings.definition = said.definition;
+    if (said.annex) {
+        const Refusal refusal = unpack(state.vms, *said.annex, settings);
+        if (refusal != Refusal::none) return refusal;
+        settings.options = vm->settings.options;
+    }
     if (!well_formed(settings)) return Refusal::malformed;
     settings.definition = known_text(state.vms, said.definition);
     if (!settings.definition.has_text()) return Refusal::no_definition;
-    if (is_written_by_another(state, said.uuid, said.disks)) return Refusal::disk_taken;
+    if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
     if (vm->settings == settings && vm->drift == VmDrift{}) return Refusal::already;
     vm->settings = std::move(settings);
     vm->drift = {};
     if (are_definitions_too_long(state)) return Refusal::no_room;
-    if (const auto come = arriving(state.vms.arriving, said.definition);
-        come != state.vms.arriving.end())
-        state.vms.arriving.erase(come);
+    if (are_too_many_disks(state, *vm)) return Refusal::too_many_disks;
+    consume(state.vms, said.definition);
     return Refusal::none;
 }
 
@@ -400,13 +423,26 @@ std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinitio
 std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
                                                       const VmGuarded& wanted) {
     if (auto part = next_part(vms, wanted.settings.definition)) return std::move(*part);
-    return wanted;
+    const VmAnnex annex{wanted.settings.disks, wanted.settings.options};
+    if (!annex.is_needed()) return wanted;
+    VmGuarded entry = wanted;
+    entry.settings.disks.clear();
+    entry.settings.options.clear();
+    entry.annex = VmDefinition(annex_text(annex));
+    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
+    return entry;
 }
 
 std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
                                                         const VmFollowed& wanted) {
     if (auto part = next_part(vms, wanted.definition)) return std::move(*part);
-    return wanted;
+    const VmAnnex annex{wanted.disks, {}};
+    if (!annex.is_needed()) return wanted;
+    VmFollowed entry = wanted;
+    entry.disks.clear();
+    entry.annex = VmDefinition(annex_text(annex));
+    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
+    return entry;
 }
 
 }  // namespace inquest

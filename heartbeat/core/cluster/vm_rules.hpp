@@ -48,7 +48,6 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
 EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said);
 /// What becomes of an isolated guest stays as it is while it has an owner, who goes by it.
 EntryRefusal guard(ClusterState& state, const VmGuarded& said);
-EntryRefusal unguard(ClusterState& state, const VmUnguarded& said);
 EntryRefusal want(ClusterState& state, const VmWanted& said);
 EntryRefusal give(ClusterState& state, const VmGiven& said);
 /// Also of a condemned boot, and one that was followed by another: what it says of itself is true.

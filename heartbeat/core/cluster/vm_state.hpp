@@ -28,10 +28,14 @@ inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;
 /// Failures are remembered, the newest of them; each limit of restarts is lower.
 inline constexpr std::size_t vm_failures_max = 16;
-/// Disks that one VM writes.
-inline constexpr std::size_t written_disks_max = 20;
-/// Texts that are on their way into the state at one time.
-inline constexpr std::size_t definitions_arriving_max = 2;
+/// Disks that one VM writes, and that all guarded VMs write together.
+inline constexpr std::size_t written_disks_max = limits_at(level_read).disks_of_vm;
+inline constexpr std::size_t all_disks_max = 20'480;
+/// An entry has room for this many; more travel in an annex (vm_annex.hpp).
+inline constexpr std::size_t inline_disks_max = limits_at(2).disks_of_vm;
+inline constexpr std::size_t vm_options_max = 64;
+inline constexpr std::size_t vm_option_name_bytes_max = 63;
+inline constexpr std::size_t vm_option_value_bytes_max = 255;
 
 /// The end of the year 9999: what is later is no clock.
 inline constexpr std::int64_t wall_seconds_max = 253'402'300'799;
@@ -85,6 +89,15 @@ struct AgreedDisk {
     friend constexpr auto operator<=>(const AgreedDisk&, const AgreedDisk&) = default;
 };
 
+/// A setting by name. The ledger stores any name and interprets none, so a new option needs no new
+/// codec. An option at its default is absent.
+struct VmOption {
+    std::string name;   ///< lower-case letters, digits, `_` and `.`
+    std::string value;  ///< one line
+
+    friend bool operator==(const VmOption&, const VmOption&) = default;
+};
+
 /// What its operator says of a guarded VM.
 struct VmSettings {
     std::uint16_t priority = 0;     ///< higher ones are recovered first
@@ -100,6 +113,7 @@ struct VmSettings {
     std::vector<AgreedDisk> disks{};
     /// From the power button to the power cut; zero: the default of its node's guard.
     Duration shutdown_timeout{};
+    std::vector<VmOption> options{};  ///< ascending by name, each once
 
     friend bool operator==(const VmSettings&, const VmSettings&) = default;
 };
@@ -194,9 +208,24 @@ struct ArrivingDefinition {
     friend bool operator==(const ArrivingDefinition&, const ArrivingDefinition&) = default;
 };
 
+/// A VM that is no longer guarded, while some nodes still have to tidy their definitions of it: the
+/// keeper hands its own back to the hypervisor, and the others remove theirs.
+struct UnguardedVm {
+    VmUuid uuid{};
+    std::string name;
+    std::uint64_t index = 0;  ///< of the entry that unguarded it
+    MemberId keeper;
+    /// For the keeper to define. Without a text where the keeper's own is the newest.
+    VmDefinition definition;
+    std::vector<MemberId> pending;  ///< ascending; nodes that have not reported their part done
+
+    friend bool operator==(const UnguardedVm&, const UnguardedVm&) = default;
+};
+
 struct GuardedVms {
     std::vector<GuardedVm> list;               ///< ascending by uuid
-    std::vector<ArrivingDefinition> arriving;  ///< at most xml_arriving_max, the newest last
+    std::vector<ArrivingDefinition> arriving;  ///< the newest last
+    std::vector<UnguardedVm> unguarded{};      ///< oldest first
 
     const GuardedVm* vm(const VmUuid& uuid) const;
     GuardedVm* vm(const VmUuid& uuid);

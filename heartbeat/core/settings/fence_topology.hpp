@@ -122,6 +122,8 @@ struct FencePlan {
     Duration delay{};           ///< that a device waits after the condemnation
     std::uint8_t priority = 0;  ///< who is switched off first; the higher
     std::string fate;           ///< what the machine shares with others: rack, power, chassis
+    /// The administrator confirms that each of the node's outlets alone cuts all its power.
+    bool any_outlet_suffices = false;
 
     friend bool operator==(const FencePlan&, const FencePlan&) = default;
 };

@@ -12,7 +12,9 @@
 //                  a condemnation has a cause; fence.window counts by the coordinator's stopwatch;
 //                  addresses change; a VM has a shutdown timeout
 //       2  0.3     higher limits: see limits_at()
-//       3  0.4     docs/guides/upgrade.md lists the changes
+//       3  0.4     a request takes effect at most once, and its refusal is an entry; unfencing is
+//                  committed first; an abandoned order delays an acquittal; a VM has options and
+//                  up to 256 disks; a move can be conditional; one node keeps an unguarded VM
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -33,13 +35,16 @@ struct ClusterLimits {
     std::size_t members;
     std::size_t fence_devices;
     std::size_t vms;
-    std::size_t definition_bytes;  ///< of all guarded VMs together
+    std::size_t definition_bytes;  ///< of all guarded VMs together, with their options
+    std::size_t disks_of_vm;       ///< that one VM writes
+    std::size_t texts_arriving;    ///< texts that are on their way into the state at one time
 };
 
 constexpr ClusterLimits limits_at(Level level) {
     constexpr std::size_t mib = std::size_t{1024} * 1024;
-    return level < 2 ? ClusterLimits{32, 32, 256, 4 * mib}
-                     : ClusterLimits{members_max, members_max, 1024, 16 * mib};
+    if (level < 2) return {32, 32, 256, 4 * mib, 20, 2};
+    if (level < 3) return {members_max, members_max, 1024, 16 * mib, 20, 2};
+    return {members_max, members_max, 1024, 16 * mib, 256, 4};
 }
 
 /// The first release that reads a level; for people whose node is too old for its cluster.

@@ -1,0 +1,47 @@
+#include "heartbeat/core/cluster/unfencing_rules.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/lists.hpp"
+
+#include <algorithm>
+
+namespace inquest {
+
+EntryRefusal begin_unfencing(ClusterState& state, const UnfencingBegun& begun) {
+    AgreedMember* member = state.member(begun.member);
+    if (member == nullptr) return EntryRefusal::no_member;
+    if (member->incarnation != begun.incarnation) return EntryRefusal::old_incarnation;
+    if (member->condemnation) return EntryRefusal::condemned;
+    if (begun.applied < member->loss_index) return EntryRefusal::loss_not_applied;
+    const FenceDevice* device = state.device(begun.device);
+    if (device == nullptr || device->proves != FenceProof::storage) return EntryRefusal::no_device;
+    OpenUnfencing* open = find_in(
+        member->unfencings, [&](const OpenUnfencing& each) { return each.device == begun.device; });
+    if (open == nullptr) {
+        if (member->unfencings.size() >= open_unfencings_max) return EntryRefusal::no_room;
+        open = &member->unfencings.emplace_back();
+    }
+    *open = {begun.device, {state.index, std::max(open->order.timeout, device->timeout)}};
+    return EntryRefusal::none;
+}
+
+EntryRefusal end_unfencing(ClusterState& state, const UnfencingEnded& ended) {
+    AgreedMember* member = state.member(ended.member);
+    if (member == nullptr) return EntryRefusal::no_member;
+    auto& all = member->unfencings;
+    const auto open = std::find_if(all.begin(), all.end(), [&](const OpenUnfencing& each) {
+        return each.order.index == ended.begun;
+    });
+    if (open == all.end()) return EntryRefusal::already;
+    if (ended.waited != Duration::zero() && ended.waited < order_lifetime(open->order))
+        return EntryRefusal::too_soon;
+    all.erase(open);
+    return EntryRefusal::none;
+}
+
+bool is_unfencing(const AgreedMember& member, std::string_view device) {
+    return std::any_of(member.unfencings.begin(), member.unfencings.end(),
+                       [&](const OpenUnfencing& open) { return open.device == device; });
+}
+
+}  // namespace inquest

@@ -1,0 +1,83 @@
+#include "heartbeat/core/cluster/unguard_rules.hpp"
+
+#include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <algorithm>
+
+namespace inquest {
+namespace {
+
+bool has_hypervisor(const AgreedMember& member) {
+    return member.standing == AgreedMember::Standing::joined && member.role != Role::witness;
+}
+
+EntryRefusal check_keeper(const ClusterState& state, const GuardedVm& vm, MemberId id) {
+    const AgreedMember* keeper = state.member(id);
+    if (keeper == nullptr) return EntryRefusal::no_member;
+    if (!has_hypervisor(*keeper)) return EntryRefusal::not_allowed;
+    if (is_owned(state, vm) && vm.owner->member != id) return EntryRefusal::owned;
+    const bool has_drifted = vm.drift.what != VmDrift::What::none;
+    if (has_drifted && vm.drift.member != id && state.member(vm.drift.member) != nullptr)
+        return EntryRefusal::drifted;
+    // To forget an older VM would leave its definitions behind.
+    return state.vms.unguarded.size() < guarded_vms_max ? EntryRefusal::none
+                                                        : EntryRefusal::no_room;
+}
+
+UnguardedVm unguarded(const ClusterState& state, const GuardedVm& vm, MemberId keeper) {
+    UnguardedVm record{.uuid = vm.uuid, .name = vm.name, .index = state.index, .keeper = keeper};
+    if (!is_owned(state, vm) && vm.drift.member != keeper)
+        record.definition = vm.settings.definition;
+    for (const AgreedMember& member : state.members) {
+        if (has_hypervisor(member)) record.pending.push_back(member.id);
+    }
+    return record;
+}
+
+void strike(GuardedVms& vms, UnguardedVm& vm, MemberId member) {
+    std::erase(vm.pending, member);
+    if (member == vm.keeper) vm.definition = {};
+    if (vm.pending.empty())
+        vms.unguarded.erase(vms.unguarded.begin() + (&vm - vms.unguarded.data()));
+}
+
+}  // namespace
+
+EntryRefusal unguard(ClusterState& state, const VmUnguarded& said) {
+    GuardedVms& vms = state.vms;
+    const GuardedVm* vm = vms.vm(said.uuid);
+    if (vm == nullptr) return EntryRefusal::no_vm;
+    if (is_owned(state, *vm)) {
+        const AgreedMember* owner = state.member(vm->owner->member);
+        const bool says_so = owner != nullptr && owner->id == said.owner &&
+                             owner->incarnation == vm->owner->incarnation && !owner->condemnation;
+        if (!says_so) return EntryRefusal::owned;
+    }
+    if (said.keeper != nobody) {
+        const EntryRefusal refusal = check_keeper(state, *vm, said.keeper);
+        if (refusal != EntryRefusal::none) return refusal;
+        vms.unguarded.push_back(unguarded(state, *vm, said.keeper));
+    }
+    vms.list.erase(vms.list.begin() + (vm - vms.list.data()));
+    return EntryRefusal::none;
+}
+
+EntryRefusal hand_back(ClusterState& state, const VmHandedBack& said) {
+    UnguardedVm* vm = find_in(state.vms.unguarded, [&](const UnguardedVm& each) {
+        return each.uuid == said.uuid && each.index == said.unguarded;
+    });
+    if (vm == nullptr || !is_pending(*vm, said.member)) return EntryRefusal::already;
+    strike(state.vms, *vm, said.member);
+    return EntryRefusal::none;
+}
+
+void forget_in_unguarded(GuardedVms& vms, MemberId gone) {
+    for (std::size_t i = vms.unguarded.size(); i > 0; --i) strike(vms, vms.unguarded[i - 1], gone);
+}
+
+bool is_pending(const UnguardedVm& vm, MemberId member) {
+    return std::find(vm.pending.begin(), vm.pending.end(), member) != vm.pending.end();
+}
+
+}  // namespace inquest

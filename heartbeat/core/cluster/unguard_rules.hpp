@@ -1,0 +1,20 @@
+// The rules for a VM that leaves Inquest. Every node that has run it has a definition of it, and
+// each of those could start a second copy. So one node keeps it, and the state remembers the others
+// until they have removed theirs.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+
+namespace inquest {
+
+/// While a boot owns the VM, only that boot may ask, and only its node may keep the VM.
+EntryRefusal unguard(ClusterState& state, const VmUnguarded& said);
+EntryRefusal hand_back(ClusterState& state, const VmHandedBack& said);
+
+/// Nobody waits for a member that has left the cluster.
+void forget_in_unguarded(GuardedVms& vms, MemberId gone);
+
+bool is_pending(const UnguardedVm& vm, MemberId member);
+
+}  // namespace inquest

@@ -1,0 +1,76 @@
+#include "heartbeat/core/cluster/vm_annex.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+namespace inquest {
+namespace {
+
+constexpr std::string_view disk_line = "disk ";
+constexpr std::string_view option_line = "option ";
+
+/// Takes the text before the next `separator` off `rest`.
+std::string_view take_until(std::string_view& rest, char separator) {
+    const std::string_view field = rest.substr(0, rest.find(separator));
+    rest.remove_prefix(std::min(field.size() + 1, rest.size()));
+    return field;
+}
+
+std::uint64_t take_hex(std::string_view& rest) {
+    constexpr int base = 16;
+    const std::string_view field = take_until(rest, ' ');
+    std::uint64_t number = 0;
+    std::from_chars(field.data(), field.data() + field.size(), number, base);
+    return number;
+}
+
+bool is_well_formed(const VmOption& option) {
+    return !option.name.empty() && option.name.size() <= vm_option_name_bytes_max &&
+           option.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") ==
+               std::string::npos &&
+           option.value.size() <= vm_option_value_bytes_max &&
+           std::none_of(option.value.begin(), option.value.end(),
+                        [](unsigned char letter) { return letter < ' '; });
+}
+
+}  // namespace
+
+std::string annex_text(const VmAnnex& annex) {
+    std::string text;
+    for (const AgreedDisk& disk : annex.disks)
+        text += fmt::format("{}{:016x} {:016x} {}\n", disk_line, disk.disk, disk.storage,
+                            disk.shareable ? 1 : 0);
+    for (const VmOption& option : annex.options)
+        text += fmt::format("{}{}={}\n", option_line, option.name, option.value);
+    return text;
+}
+
+std::optional<VmAnnex> parse_annex(std::string_view text) {
+    VmAnnex annex;
+    for (std::string_view rest = text; !rest.empty();) {
+        std::string_view line = take_until(rest, '\n');
+        if (line.starts_with(disk_line)) {
+            line.remove_prefix(disk_line.size());
+            annex.disks.push_back({take_hex(line), take_hex(line), take_hex(line) != 0});
+        } else if (line.starts_with(option_line)) {
+            line.remove_prefix(option_line.size());
+            const std::string_view name = take_until(line, '=');
+            annex.options.push_back({std::string(name), std::string(line)});
+        }
+    }
+    if (annex_text(annex) != text) return std::nullopt;
+    return annex;
+}
+
+bool are_well_formed(const std::vector<VmOption>& options) {
+    const auto is_out_of_order = [](const VmOption& a, const VmOption& b) {
+        return a.name >= b.name;
+    };
+    return options.size() <= vm_options_max &&
+           std::all_of(options.begin(), options.end(), is_well_formed) &&
+           std::adjacent_find(options.begin(), options.end(), is_out_of_order) == options.end();
+}
+
+}  // namespace inquest
