@@ -28,6 +28,13 @@ bool shows_nothing_newer(const ledger::Message& message, const ledger::Ledger& l
            append->commit == ledger.committed();
 }
 
+/// A storage cut takes a VM from its owner at once, before another node is given it.
+bool may_take_vms_away(const ClusterEntry& entry) {
+    return std::holds_alternative<VmGiven>(entry.body) ||
+           std::holds_alternative<FenceResultRecorded>(entry.body) ||
+           std::holds_alternative<SelfFenceElapsed>(entry.body);
+}
+
 bool awaits_any_device(const ClusterState& state) {
     return std::any_of(state.members.begin(), state.members.end(), [](const AgreedMember& member) {
         const auto& condemnation = member.condemnation;
@@ -155,8 +162,9 @@ void Agreement::on(const Heard& heard, Instant now, Actions& out) {
             if (!message) break;
             if (ignores(*message) || is_above(*message)) return;
             step_ledger(now, ledger::Received{*message}, out);
-            if (shows_nothing_newer(*message, ledger_))
-                has_new_orders_ = has_new_orders_ || awaits_any_device(state_);
+            if (!shows_nothing_newer(*message, ledger_)) return;
+            has_new_orders_ = has_new_orders_ || awaits_any_device(state_);
+            if (state_.level < 3 && has_applied_own_term()) confirmed_at_ = now;
             return;
         }
         case Channel::request: {
@@ -266,6 +274,9 @@ void Agreement::applied(const ledger::Entry& entry, Actions& out) {
     told.outcome = apply(state_, entry.index.value, *read, entry.bytes);
     remember_hash();
     std::erase_if(proposals_, [&](const auto& open) { return open.second == read->request; });
+    note_handled(read->request);
+    if (entry.index == own_attempt_.index && entry.term == own_attempt_.term)
+        confirm(own_attempt_.proposed_at);
     if (state_.key_waiting != waited) {
         keys_changed_at_ = state_.index;
         report_due_ = {};
@@ -276,7 +287,7 @@ void Agreement::applied(const ledger::Entry& entry, Actions& out) {
     if (std::holds_alternative<FenceBegun>(read->body)) time_fences();
     // A VM may be free by now, and nobody waits for the next round.
     if (!state_.vms.list.empty()) coordinate_due_ = now_;
-    if (std::holds_alternative<VmGiven>(read->body)) vms_changed_at_ = state_.index;
+    if (may_take_vms_away(*read)) vms_changed_at_ = state_.index;
     // Where this node is condemned, it is acquitted when the others know that it has followed.
     const AgreedMember* self = std::as_const(state_).member(settings_.ledger.self);
     if (!state_.vms.list.empty() && self != nullptr && self->condemnation) report_due_ = {};
@@ -307,7 +318,9 @@ void Agreement::forget_strangers() {
 void Agreement::replaced(const ledger::Snapshot& snapshot, Actions& out) {
     auto read = wire::decode_state(snapshot.bytes);
     if (!read || read->index != snapshot.index.value) return unreadable(snapshot.index.value, out);
+    const std::uint64_t applied_before = state_.index;
     state_ = std::move(*read);
+    give_up_forgotten(applied_before);
     keys_changed_at_ = state_.index;
     vms_changed_at_ = state_.index;
     begun_.clear();

@@ -218,6 +218,11 @@ class Agreement {
     /// What a device has answered to this node, as long as the state does not show it: to be asked
     /// for like anything else.
     std::optional<FenceResultRecorded> owed_answer() const;
+    /// True if the state was confirmed as current within confirmation_lasts. Only then may this
+    /// node change a fence device. A request of its own that is handled in time confirms it.
+    bool is_current(Instant now) const;
+    /// A fence order waits for that confirmation: ask for a NoChange.
+    bool needs_barrier() const;
     /// The members that may have room for VMs, this one included, and what they have told of it.
     std::vector<VmHost> vm_hosts() const;
     /// The keys to run with, the first of which signs: those of the state. After a start the state
@@ -284,7 +289,11 @@ class Agreement {
     void try_open_requests(Instant now, Actions& out);
     void settle_requests(Instant now, Actions& out);
     void hand_over(OpenRequest& request, Instant now, Actions& out);
+    void expire(OpenRequest& request, Instant now);
+    void note_handled(RequestId id);
+    void give_up_forgotten(std::uint64_t applied_before);
     Reply considered(const ClusterEntry& entry, Instant now, Actions& out);
+    Reply refuse(const ClusterEntry& entry, EntryRefusal refusal, Instant now, Actions& out);
     Holdup propose(const ClusterEntry& entry, Instant now, Actions& out);
     void answer_request(MemberId from, const ClusterEntry& entry, Instant now, Actions& out);
     void take_reply(MemberId from, const Reply& reply, Actions& out);
@@ -312,6 +321,8 @@ class Agreement {
     bool has_had_its_time(MemberId member, Instant now) const;
     bool is_on_another_machine() const;
     bool knows_its_losses(MemberId member, Instant now) const;
+    ClusterEntry acquittal(const AcquitProposal& proposal, Instant now);
+    bool waits_for_acquittal(MemberId member, const Proposals& proposals, Instant now);
     Hold hold_for(const AgreedMember& member, const Proposals& proposals, Instant now) const;
 
     // Fencing.
@@ -325,6 +336,11 @@ class Agreement {
     void fence(const Proposals& proposals, Instant now, Actions& out);
     void time_fences();
     void order_devices(Actions& out);
+    std::map<FenceRequestId, FenceRequest> wanted_orders() const;
+    bool has_applied_own_term() const;
+    bool needs_order() const;
+    void confirm(Instant asked_at);
+    std::optional<UnfencingEnded> expired_unfencing(Instant now);
 
     // Guests.
     std::optional<VmGiven> owed_vm(Instant now) const;
@@ -399,6 +415,17 @@ class Agreement {
     /// Since when the coordinator has known of condemnations and attempts, by their indices.
     std::map<std::pair<std::uint64_t, FenceMoment>, Instant> known_since_;
     bool has_new_orders_ = false;  ///< perhaps for this node; they are given at the next wake
+    /// The state has everything that was committed before this instant.
+    std::optional<Instant> confirmed_at_;
+    /// The FenceBegun that this coordinator has proposed last. Its commit is a confirmation.
+    struct OwnAttempt {
+        ledger::Index index;
+        ledger::Term term;
+        Instant proposed_at{};
+    };
+    OwnAttempt own_attempt_;
+    /// Since when the coordinator has known of each open unfencing, by its index.
+    std::map<std::uint64_t, Instant> unfencing_since_;
     /// What was asked of this node's devices, and what they have answered.
     std::map<FenceRequestId, std::optional<FenceResult>> orders_;
     /// What this node's guard has said, and when; what each member has told of its room.

@@ -144,9 +144,7 @@ void Agreement::on(const Proposals& proposals, Instant now, Actions& out) {
         for (const AcquitProposal& proposal : proposals.acquit) {
             if (!knows_its_losses(proposal.member, now)) continue;
             if (has_a_wish_to_fulfil(proposal.member, proposals, now)) continue;
-            ClusterEntry entry{.asked_by = settings_.ledger.self,
-                               .wall_seconds = wall_seconds(now)};
-            entry.body = Acquitted{proposal.member, proposal.condemnation};
+            const ClusterEntry entry = acquittal(proposal, now);
             if (check(state_, entry) == EntryRefusal::none) propose(entry, now, out);
         }
     }
@@ -160,13 +158,35 @@ void Agreement::on(const Proposals& proposals, Instant now, Actions& out) {
     fence(proposals, now, out);
 }
 
-/// Who was taken for off may have lost VMs to others. Acquitted, it gets leases again, and its own
-/// ledger would still call it their owner until it has followed: so it follows first.
+ClusterEntry Agreement::acquittal(const AcquitProposal& proposal, Instant now) {
+    Acquitted acquitted{proposal.member, proposal.condemnation};
+    const AgreedMember* member = std::as_const(state_).member(proposal.member);
+    if (member != nullptr && member->condemnation && member->condemnation->abandoned)
+        acquitted.waited =
+            known_for(member->condemnation->abandoned->index, FenceMoment::begun, now);
+    ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
+    entry.body = acquitted;
+    return entry;
+}
+
+/// The node is heard, and only an abandoned order delays its acquittal. Another attempt would
+/// switch off a healthy node.
+bool Agreement::waits_for_acquittal(MemberId member, const Proposals& proposals, Instant now) {
+    return std::any_of(proposals.acquit.begin(), proposals.acquit.end(),
+                       [&](const AcquitProposal& proposal) {
+                           return proposal.member == member && knows_its_losses(member, now) &&
+                                  check(state_, acquittal(proposal, now)) == EntryRefusal::too_soon;
+                       });
+}
+
+/// A node may have lost VMs by a receipt or a partial storage cut. Acquitted, it gets leases again
+/// while its own state still calls it their owner, so it must apply that loss first.
 bool Agreement::knows_its_losses(MemberId member, Instant now) const {
     const AgreedMember* known = state_.member(member);
     // A person's wish may have replaced a condemnation that had its receipt.
     const bool is_proven =
-        known != nullptr && known->condemnation && is_accounted_for(*known->condemnation);
+        known != nullptr && known->condemnation &&
+        (is_accounted_for(*known->condemnation) || !known->condemnation->cut.empty());
     return !is_proven || state_.vms.list.empty() || member == settings_.ledger.self ||
            follows(member, vms_changed_at_, now);
 }

@@ -19,7 +19,9 @@ void Agreement::coordinate(Instant now, Actions& out) {
     coordinate_due_ = now + settings_.ledger.append_interval;
     const bool all_committed = ledger_.committed() == ledger_.log().last();
     if (!all_committed || ledger_.log().term_at(ledger_.committed()) != ledger_.term()) return;
-    for (ClusterEntry::Body& body : owed(now)) {
+    std::vector<ClusterEntry::Body> all = owed(now);
+    if (const auto expired = expired_unfencing(now)) all.emplace_back(*expired);
+    for (ClusterEntry::Body& body : all) {
         ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds_};
         entry.body = std::move(body);
         if (check(state_, entry) != EntryRefusal::none) continue;

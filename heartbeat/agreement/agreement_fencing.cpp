@@ -111,23 +111,64 @@ void Agreement::fence(const Proposals& proposals, Instant now, Actions& out) {
         const Condemnation& condemnation = *target->condemnation;
         current.insert(condemnation.index);
         if (condemnation.attempt) current.insert(condemnation.attempt->index);
+        if (condemnation.abandoned) current.insert(condemnation.abandoned->index);
         const FenceWaits waits = waits_for(condemnation, now);
         if (ledger_.committed() != ledger_.log().last()) continue;
-        if (const auto entry = next_of_fence(*target, proposals, waits, now))
-            propose(*entry, now, out);
+        const auto entry = next_of_fence(*target, proposals, waits, now);
+        if (!entry) continue;
+        if (condemnation.wished_by.empty() && waits_for_acquittal(target->id, proposals, now))
+            continue;
+        if (propose(*entry, now, out) == Holdup::none)
+            own_attempt_ = {ledger_.log().last(), ledger_.term(), now};
     }
     std::erase_if(known_since_,
                   [&](const auto& known) { return !current.contains(known.first.first); });
 }
 
+/// Starts a stopwatch for each open unfencing, and returns one whose order must be over.
+std::optional<UnfencingEnded> Agreement::expired_unfencing(Instant now) {
+    std::map<std::uint64_t, Instant> timed;
+    std::optional<UnfencingEnded> expired;
+    for (const AgreedMember& member : state_.members) {
+        for (const OpenUnfencing& open : member.unfencings) {
+            const Instant since = unfencing_since_.try_emplace(open.order.index, now).first->second;
+            timed[open.order.index] = since;
+            if (now - since >= order_lifetime(open.order))
+                expired = UnfencingEnded{member.id, open.order.index, now - since};
+        }
+    }
+    unfencing_since_ = std::move(timed);
+    return expired;
+}
+
 // ---- What this node asks of its devices ---------------------------------------------------------
 
-/// A node that was away may have an order in its state whose target is long well again. So a
-/// follower orders only right after the leader has shown it to be current, and any member only with
-/// a commit of the leader's own term, which includes all earlier ones.
-void Agreement::order_devices(Actions& out) {
-    const bool is_current = (std::exchange(has_new_orders_, false) || coordinates()) &&
-                            ledger_.log().term_at(ledger::Index(state_.index)) == ledger_.term();
+/// A commit of the leader's own term includes all earlier ones.
+bool Agreement::has_applied_own_term() const {
+    return ledger_.log().term_at(ledger::Index(state_.index)) == ledger_.term();
+}
+
+/// An entry that was made at that instant has been committed and applied.
+void Agreement::confirm(Instant asked_at) {
+    confirmed_at_ = std::max(confirmed_at_.value_or(asked_at), asked_at);
+    has_new_orders_ = has_new_orders_ || needs_order();
+}
+
+bool Agreement::is_current(Instant now) const {
+    return part_ == Part::taken && confirmed_at_ && now - *confirmed_at_ <= confirmation_lasts;
+}
+
+bool Agreement::needs_order() const {
+    const auto wanted = wanted_orders();
+    return std::any_of(wanted.begin(), wanted.end(),
+                       [&](const auto& order) { return !orders_.contains(order.first); });
+}
+
+bool Agreement::needs_barrier() const {
+    return state_.level >= 3 && part_ == Part::taken && !is_current(now_) && needs_order();
+}
+
+std::map<FenceRequestId, FenceRequest> Agreement::wanted_orders() const {
     std::map<FenceRequestId, FenceRequest> wanted;
     for (const AgreedMember& target : state_.members) {
         if (!target.condemnation || !target.condemnation->attempt) continue;
@@ -142,13 +183,23 @@ void Agreement::order_devices(Actions& out) {
             wanted.emplace(order.id, std::move(order));
         }
     }
+    return wanted;
+}
+
+/// A node that was away may have an order in its state whose target is long well again. Below level
+/// 3 there is no barrier, and the leader's last message must do as the confirmation.
+void Agreement::order_devices(Actions& out) {
+    const bool follows_leader =
+        (std::exchange(has_new_orders_, false) || coordinates()) && has_applied_own_term();
+    if (state_.level < 3 && coordinates() && follows_leader) confirmed_at_ = now_;
+    std::map<FenceRequestId, FenceRequest> wanted = wanted_orders();
     std::erase_if(orders_, [&](const auto& given) {
         const bool gone = !wanted.contains(given.first);
         if (gone) out.emplace_back(DropFence{given.first});
         return gone;
     });
     if (part_ != Part::taken || coordinator() == nobody) return;
-    if (!is_current) return;
+    if (state_.level < 3 ? !follows_leader : !is_current(now_)) return;
     for (auto& [id, order] : wanted) {
         if (!orders_.try_emplace(id).second) continue;
         // Another run of this daemon may have asked already.

@@ -55,6 +55,20 @@ bool is_waiting(const OpenRequest& request) {
     return request.handling.stage == Handling::Stage::waiting;
 }
 
+/// The coordinator has answered that it does not write the request yet.
+bool is_held_up(Holdup holdup) {
+    return holdup != Holdup::none && holdup != Holdup::no_answer &&
+           holdup != Holdup::no_coordinator;
+}
+
+Handling handling_of(const HandledRequest& handled, std::optional<Holdup> withdrawn_for) {
+    if (handled.outcome != EntryRefusal::withdrawn)
+        return {Handling::Stage::handled, Holdup::none, handled.outcome, handled.index};
+    return {.stage = Handling::Stage::expired,
+            .holdup = withdrawn_for.value_or(Holdup::none),
+            .index = handled.index};
+}
+
 /// Does everybody read what is meant? What has no form on the wire would be read by nobody, and
 /// whoever cannot read a committed entry must end.
 bool has_form(const ClusterEntry& entry) {
@@ -81,8 +95,10 @@ void Agreement::on(const Ask& ask, Instant now, Actions& out) {
         out.emplace_back(Answered{id, {Handling::Stage::expired, Holdup::busy, {}, 0}});
         return;
     }
-    open_.try_emplace(id,
-                      OpenRequest{.entry = ask.entry, .deadline = ask.deadline, .next_try = now});
+    open_.try_emplace(
+        id, OpenRequest{
+                .entry = ask.entry, .asked_at = now, .deadline = ask.deadline, .next_try = now});
+    if (const HandledRequest* handled = state_.request(id)) open_.at(id).handled = *handled;
     try_open_requests(now, out);
 }
 
@@ -99,37 +115,70 @@ bool Agreement::make_room() {
 std::optional<Handling> Agreement::handling(RequestId request) const {
     if (const auto open = open_.find(request); open != open_.end()) return open->second.handling;
     if (const HandledRequest* handled = state_.request(request))
-        return Handling{Handling::Stage::handled, Holdup::none, handled->outcome, handled->index};
+        return handling_of(*handled, std::nullopt);
     return std::nullopt;
+}
+
+/// At once: one step may apply more entries than the state remembers requests.
+void Agreement::note_handled(RequestId id) {
+    const auto open = open_.find(id);
+    const HandledRequest* handled = state_.request(id);
+    if (open == open_.end() || handled == nullptr || open->second.handled) return;
+    open->second.handled = *handled;
+    confirm(open->second.asked_at);
+}
+
+/// A snapshot has skipped entries. A request may have been among them and be forgotten by now: its
+/// outcome is unknown, and it must not be sent again.
+void Agreement::give_up_forgotten(std::uint64_t applied_before) {
+    for (auto& [id, request] : open_) {
+        note_handled(id);
+        if (request.handled || !request.handling.handed || !has_forgotten(state_, applied_before))
+            continue;
+        request.handling.holdup = Holdup::no_answer;
+        request.deadline = now_;
+    }
 }
 
 void Agreement::settle_requests(Instant now, Actions& out) {
     for (auto& [id, request] : open_) {
-        Handling& handling = request.handling;
         if (!is_waiting(request)) continue;
-        if (const HandledRequest* handled = state_.request(id))
-            handling = {.stage = Handling::Stage::handled,
-                        .holdup = Holdup::none,
-                        .outcome = handled->outcome,
-                        .index = handled->index};
+        if (request.handled)
+            request.handling = handling_of(*request.handled, request.withdrawn_for);
         else if (now >= request.deadline)
-            handling.stage = Handling::Stage::expired;
-        else
-            continue;
-        out.emplace_back(Answered{id, handling});
+            expire(request, now);
+        if (!is_waiting(request)) out.emplace_back(Answered{id, request.handling});
     }
+}
+
+/// A copy that was sent may arrive at any time, whatever the coordinator has answered. So only an
+/// entry can withdraw a request; whichever of the two is first in the log counts.
+void Agreement::expire(OpenRequest& request, Instant now) {
+    Handling& handling = request.handling;
+    const bool withdraws = state_.level >= 3 && handling.handed && !request.withdrawn_for &&
+                           is_held_up(handling.holdup) && !is_node_report(request.entry);
+    if (!withdraws) {
+        handling.stage = Handling::Stage::expired;
+        handling.holdup = request.withdrawn_for.value_or(handling.holdup);
+        return;
+    }
+    request.withdrawn_for = handling.holdup;
+    request.entry.body = NoChange{EntryRefusal::withdrawn};
+    request.deadline = now + withdrawal_time;
+    request.next_try = now;
 }
 
 void Agreement::try_open_requests(Instant now, Actions& out) {
     for (auto& [id, request] : open_) {
         if (is_waiting(request) && now >= request.next_try && now < request.deadline &&
-            state_.request(id) == nullptr)
+            !request.handled)
             hand_over(request, now, out);
     }
 }
 
 void Agreement::hand_over(OpenRequest& request, Instant now, Actions& out) {
     request.next_try = now + settings_.ledger.append_interval;
+    request.entry.asked_after = state_.level >= 3 ? state_.index : 0;
     if (frozen()) {
         request.handling.holdup = outdated_ ? Holdup::outdated : Holdup::no_space;
     } else if (coordinator() == nobody) {
@@ -141,32 +190,54 @@ void Agreement::hand_over(OpenRequest& request, Instant now, Actions& out) {
     } else {
         request.next_try = now + settings_.ask_again;
         // What the last answer said holds until the next one, or until one is missing.
-        if (request.unanswered > 0 || request.handling.holdup == Holdup::no_coordinator)
+        if (request.is_unanswered || request.handling.holdup == Holdup::no_coordinator)
             request.handling.holdup = Holdup::no_answer;
         request.handling.handed = true;
-        ++request.unanswered;
+        request.is_unanswered = true;
         out.emplace_back(
             SendMessage{coordinator(), Channel::request, encode(Request(request.entry))});
     }
 }
 
-/// The coordinator's word on a request: it goes into the log, waits, or would be refused. A
-/// coordinator that has committed nothing yet may not know all that was agreed before it.
+/// The coordinator's word on a request: it goes into the log, waits, or is refused. A coordinator
+/// that has committed nothing yet may not know all that was agreed before it.
 Reply Agreement::considered(const ClusterEntry& entry, Instant now, Actions& out) {
     Reply reply{.request = entry.request, .term = ledger_.term().value};
-    if (state_.request(entry.request) != nullptr || is_under_way(entry.request)) return reply;
+    const HandledRequest* handled = state_.request(entry.request);
+    // A node whose token was used before is sent no log, in which it could read the refusal.
+    if (handled != nullptr && std::holds_alternative<Joined>(entry.body))
+        reply.refusal = handled->outcome;
+    if (handled != nullptr || is_under_way(entry.request)) return reply;
     if (is_agreed_by_nobody(entry))
         reply.refusal = EntryRefusal::malformed;
     else if (ledger_.log().term_at(ledger_.committed()) != ledger_.term())
         reply.holdup = Holdup::coordinator_new;
-    else if (reply.refusal = check(state_, entry); reply.refusal != EntryRefusal::none)
-        return reply;
+    else if (const EntryRefusal refusal = check(state_, entry); refusal != EntryRefusal::none)
+        return refuse(entry, refusal, now, out);
     else if (hastens_keys(entry, now))
         reply.holdup = Holdup::members_behind;
     else if (!can_agree_after(entry, now))
         reply.holdup = Holdup::majority_away;
     else
         reply.holdup = propose(entry, now, out);
+    return reply;
+}
+
+/// This coordinator may have been deposed, and its state be old. So the refusal is an entry: its
+/// commit proves that the state was current, and no late copy of the request takes effect.
+Reply Agreement::refuse(const ClusterEntry& entry, EntryRefusal refusal, Instant now,
+                        Actions& out) {
+    Reply reply{.request = entry.request, .term = ledger_.term().value};
+    if (refusal == EntryRefusal::too_old) {
+        reply.holdup = Holdup::node_behind;
+    } else if (state_.level < 3 || is_node_report(entry)) {
+        reply.refusal = refusal;
+    } else {
+        ClusterEntry record = entry;
+        record.body = NoChange{refusal};
+        record.asked_after = state_.index;
+        reply.holdup = propose(record, now, out);
+    }
     return reply;
 }
 
@@ -216,10 +287,7 @@ void Agreement::take_reply(MemberId from, const Reply& reply, Actions& out) {
     const bool current = from == coordinator() && reply.term == ledger_.term().value;
     if (open == open_.end() || !is_waiting(open->second) || !current) return;
     OpenRequest& request = open->second;
-    // Each question has one answer. When all have said that nothing was written, nothing was.
-    const bool written = reply.holdup == Holdup::none && reply.refusal == EntryRefusal::none;
-    if (!written && request.unanswered > 0 && --request.unanswered == 0)
-        request.handling.handed = false;
+    request.is_unanswered = false;
     heed(request, reply, out);
 }
 

@@ -36,7 +36,8 @@ struct DropFence {
 struct FenceResult {
     FenceRequestId id;
     FenceStatus result = FenceStatus::failed;
-    std::string why;  ///< it failed
+    std::string why;       ///< it failed
+    bool was_off = false;  ///< the device reported off before it was ordered to switch
 };
 
 /// Ask this device for the node's power state, and nothing more; answer with a PowerResult.

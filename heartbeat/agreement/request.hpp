@@ -7,6 +7,7 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 namespace inquest::agreement {
@@ -24,6 +25,7 @@ enum class Holdup : std::uint8_t {
     members_behind,   ///< a member that has joined has not followed to the last change of keys
     majority_away,    ///< of the voters that the change would leave, too few are there
     outdated,         ///< this node's program is older than the cluster's level
+    node_behind,      ///< this node must catch up before its request can be told from a repetition
 };
 
 constexpr std::string_view word(Holdup holdup) {
@@ -39,6 +41,7 @@ constexpr std::string_view word(Holdup holdup) {
         case Holdup::members_behind: return "members-behind";
         case Holdup::majority_away: return "majority-away";
         case Holdup::outdated: return "outdated";
+        case Holdup::node_behind: return "node-behind";
     }
     return "?";
 }
@@ -49,9 +52,8 @@ struct Handling {
     enum class Stage : std::uint8_t {
         waiting,  ///< `holdup` says for what
         handled,  ///< `outcome` says how, for ever
-        refused,  ///< it would have been, so nothing was written; not remembered by the state
-        expired,  ///< its deadline has passed; only if it was `handed` on may it still be handled,
-                  ///< once
+        refused,  ///< nothing was written: a node's own report, or any request below level 3
+        expired,  ///< its outcome is unknown if it was `handed` on; otherwise it never takes effect
     };
     Stage stage = Stage::waiting;
     Holdup holdup = Holdup::no_coordinator;
@@ -64,11 +66,17 @@ struct Handling {
 
 struct OpenRequest {
     ClusterEntry entry;
+    Instant asked_at{};
     Instant deadline{};
     Instant next_try{};
-    int unanswered = 0;  ///< so often other coordinators were asked without an answer yet
+    bool is_unanswered = false;             ///< the coordinator has not answered the last copy yet
+    std::optional<Holdup> withdrawn_for{};  ///< what it waited for when its withdrawal began
+    std::optional<HandledRequest> handled{};  ///< noted as its entry was applied
     Handling handling;
 };
+
+/// After its deadline, a request that the coordinator holds up has this long to be withdrawn.
+inline constexpr Duration withdrawal_time{std::chrono::seconds(1)};
 
 /// Requests of one node that are remembered, answered ones among them.
 inline constexpr std::size_t open_requests_max = 64;
