@@ -44,9 +44,9 @@ Level level_of(const Transition& transition) {
         transition.kind == Transition::Kind::calls_for_condemnation)
         return Level::warning;
     if (transition.kind == Transition::Kind::fencing)
-        return transition.to == "unfenceable"   ? Level::error
-               : transition.to == "later-level" ? Level::warning
-                                                : Level::notice;
+        return transition.to == "unfenceable" || transition.to == "cut-off" ? Level::error
+               : transition.to == "later-level"                             ? Level::warning
+                                                                            : Level::notice;
     if (transition.kind == Transition::Kind::space && transition.to == "low") return Level::error;
     if (transition.kind == Transition::Kind::leg)
         return transition.to == "good" || transition.to == "in-use" ? Level::notice

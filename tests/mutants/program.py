@@ -14,8 +14,8 @@ import entries
 
 FOLDERS = (
     "heartbeat/base", "heartbeat/core", "heartbeat/ledger", "heartbeat/wire",
-    "heartbeat/agreement", "heartbeat/config", "heartbeat/guests", "vmguard/domain",
-    "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
+    "heartbeat/agreement", "heartbeat/config", "heartbeat/fencing", "heartbeat/guests",
+    "vmguard/domain", "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
 )
 # Header and source of each: the pure part of a module, and the worlds of the unit tests.
 PAIRS = (

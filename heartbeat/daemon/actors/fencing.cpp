@@ -80,8 +80,8 @@ void Fencing::ask(const agreement::FenceRequest& order) {
         });
 }
 
-void Fencing::probe(const FenceDevice& device, MemberId target, const std::string& node,
-                    Probed probed) {
+std::uint64_t Fencing::probe(const FenceDevice& device, MemberId target, const std::string& node,
+                             Probed probed) {
     const Duration timeout = std::min(device.timeout, probe_time);
     order({.id = {},
            .good = wire::AgentOutcome::ready,
@@ -95,6 +95,7 @@ void Fencing::probe(const FenceDevice& device, MemberId target, const std::strin
               made.call.timeout = timeout;
               return made;
           });
+    return last_number_;
 }
 
 std::uint64_t Fencing::let_in(const FenceDevice& device, MemberId self, const std::string& node,
@@ -239,7 +240,8 @@ void Fencing::settle(std::uint64_t number, bool good, const std::string& why) {
     journal_.say(good ? Level::notice : Level::error,
                  fmt::format("fence: {} {} {}: {}", settled.device,
                              good ? "has fenced" : "has not fenced", settled.node, shown));
-    answered_({settled.id, good ? FenceStatus::done : FenceStatus::failed, good ? "" : shown});
+    answered_({settled.id, good ? FenceStatus::done : FenceStatus::failed, good ? "" : shown,
+               good && why == wire::was_off_before});
 }
 
 /// inquest-fenced keeps time itself; this is for one that does not. It may have slept: what it

@@ -36,7 +36,8 @@ class Fencing {
     void ask(const agreement::FenceRequest& order);
     void drop(const agreement::FenceRequestId& id);
     /// Could this device switch that member off? Changes nothing. `probed` is called once, later.
-    void probe(const FenceDevice& device, MemberId target, const std::string& node, Probed probed);
+    std::uint64_t probe(const FenceDevice& device, MemberId target, const std::string& node,
+                        Probed probed);
     /// This device is to let this node back to its storage. `answered` is called once, later,
     /// unless the order is given up: by the number that is returned.
     std::uint64_t let_in(const FenceDevice& device, MemberId self, const std::string& node,

@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/control/fence_replies.hpp"
 
+#include "heartbeat/config/split_outlets.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 
@@ -48,6 +49,13 @@ ordered_json fenceable(const Knowledge& k) {
     for (const AgreedMember& member : runner->agreement().state().members)
         all.push_back(
             {{"node", member.name}, {"state", word(runner->fence_view().readiness(member.id))}});
+    return all;
+}
+
+ordered_json fence_warnings(const ClusterConfig& cluster) {
+    ordered_json all = ordered_json::array();
+    for (const Problem& problem : config::split_outlets(cluster))
+        all.push_back({{"what", problem.what}, {"remedy", problem.remedy}});
     return all;
 }
 

@@ -19,4 +19,7 @@ void add_fence_of_others(nlohmann::ordered_json& all, const std::vector<FenceVie
 /// Of each node: would its levels switch it off, by what all members have lately seen?
 nlohmann::ordered_json fenceable(const Knowledge& k);
 
+/// Levels that could report a node off while it runs.
+nlohmann::ordered_json fence_warnings(const ClusterConfig& cluster);
+
 }  // namespace inquest::daemon

@@ -364,7 +364,8 @@ ordered_json brief_status(const NodeReport& report, const Knowledge& k) {
             {"flapping", flapping(k)},
             {"shared_paths", shared_paths(k)},
             {"fence", fence_seen_here(k)},
-            {"fenceable", fenceable(k)}};
+            {"fenceable", fenceable(k)},
+            {"fence_warnings", fence_warnings(k.config.cluster)}};
 }
 
 }  // namespace

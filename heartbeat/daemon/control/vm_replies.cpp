@@ -156,6 +156,23 @@ ordered_json rooms(const guests::VmPicture& picture) {
     return all;
 }
 
+/// VMs that are no longer guarded, with the nodes that still have to tidy their definitions.
+ordered_json unguarded(const guests::VmPicture& picture) {
+    ordered_json all = ordered_json::array();
+    for (const UnguardedVm& vm : picture.state.vms.unguarded) {
+        ordered_json pending = ordered_json::array();
+        for (const MemberId member : vm.pending) {
+            const guests::VmView::Room* told = picture.view.room(member, picture.now);
+            pending.push_back({{"node", guests::name_of(picture.state, member)},
+                               {"reached", told != nullptr && told->ready}});
+        }
+        all.push_back({{"name", vm.name},
+                       {"keeper", guests::name_of(picture.state, vm.keeper)},
+                       {"pending", std::move(pending)}});
+    }
+    return all;
+}
+
 }  // namespace
 
 VmKnowledge vm_knowledge(const Knowledge& k) {
@@ -196,6 +213,7 @@ LongReply vms_reply(const Knowledge& k) {
                 .add("ledger", has_ledger)
                 .add("armed", has_ledger && known.state.armed == Armed::yes)
                 .add("rooms", rooms(seen))
+                .add("unguarded", unguarded(seen))
                 .add_text("vms", vms(seen, storage_names))
                 .text();
         };

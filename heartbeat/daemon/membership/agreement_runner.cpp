@@ -2,6 +2,7 @@
 
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/bus/ping_timers.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/service/clocks.hpp"
@@ -139,24 +140,30 @@ AgreementRunner::AgreementRunner(Parts parts)
       timer_(parts.io),
       fencing_(parts.io, parts.fenced, parts.journal, agreement_.state(),
                [this](const agreement::FenceResult& reply) {
+                   storage_.take(reply);
                    step(reply);
                    tell_fence();
+                   storage_.step();
                }),
       probes_(parts.io, fencing_, parts.journal, parts.identity.self, drawn(),
               [this](const Fenceability& seen) { pass_on(seen); }),
-      cuts_(parts.io, fencing_, parts.identity.self,
-            [this](const StandingCut& cut, const std::string& why) { tell_lifted(cut, why); }),
       reports_(
           {parts.identity.self, parts.identity.incarnation, parts.identity.boot_tag},
           {.ask =
                [this](ClusterEntry::Body body) { return ask(std::move(body), own_request_time); },
            .handling = [this](RequestId request) { return agreement_.handling(request); }}),
       leased_(std::move(parts.leased)),
-      unfencing_(parts.io, fencing_, parts.journal,
-                 {.self = parts.identity.self,
-                  .incarnation = parts.identity.incarnation,
-                  .file = parts.fenced.parent_path() / "storage",
-                  .look = [this] { see_to_storage(); }}) {
+      storage_(parts.io, fencing_, parts.journal,
+               {.self = parts.identity.self,
+                .incarnation = parts.identity.incarnation,
+                .seed = drawn(),
+                .file = parts.fenced.parent_path() / "storage",
+                .context = [this] { return storage_context(); },
+                .ask =
+                    [this](const fencing::LedgerRequest& request) {
+                        ask(request.id, request.body, request.within);
+                    },
+                .alert = [this](const fencing::CutAlert& alert) { tell_cut(alert); }}) {
     know(parts.here);
     // Answers come on the store's thread; the loop takes them from there.
     writer_ = std::make_unique<store::LedgerWriter>(
@@ -176,8 +183,7 @@ void AgreementRunner::begin(const std::string& name) {
     timer_.on_ring([this] { wake(); });
     wait_for_bus();
     probes_.follow(agreement_.state(), read_clocks().now);
-    cuts_.follow(agreement_.state(), read_clocks().now);
-    see_to_storage();
+    storage_.step();
     wake();
 }
 
@@ -231,11 +237,16 @@ void AgreementRunner::meet(MemberId stranger, const bus::Lane& lane) {
 }
 
 RequestId AgreementRunner::ask(ClusterEntry::Body body, Duration time) {
+    const RequestId request(drawn());
+    ask(request, std::move(body), time);
+    return request;
+}
+
+void AgreementRunner::ask(RequestId request, ClusterEntry::Body body, Duration time) {
     ClusterEntry entry{
-        .request = RequestId(drawn()), .asked_by = identity_.self, .wall_seconds = wall_seconds()};
+        .request = request, .asked_by = identity_.self, .wall_seconds = wall_seconds()};
     entry.body = std::move(body);
     step(agreement::Ask{entry, read_clocks().now + time});
-    return entry.request;
 }
 
 // ---- The loop -----------------------------------------------------------------------------------
@@ -345,6 +356,8 @@ void AgreementRunner::carry(const agreement::SendMessage& message) {
 }
 
 void AgreementRunner::carry(const agreement::Applied& applied) {
+    if (std::holds_alternative<NoChange>(applied.entry.body)) return storage_.step();
+    if (!settles_request(applied.outcome)) return;
     Transition told = transition(Transition::Kind::agreed);
     told.peer = name_of(applied.entry.asked_by);
     told.to = word(applied.outcome);
@@ -355,19 +368,8 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     told.reason = applied.sentence;
     followers_.tell(told);
     if (applied.outcome != EntryRefusal::none) return;
-    heed_attempts(applied);
+    storage_.take(applied);
     followed();
-}
-
-/// What is to cut this boot off from its storage.
-void AgreementRunner::heed_attempts(const agreement::Applied& applied) {
-    const auto* condemned = std::get_if<Condemned>(&applied.entry.body);
-    if (condemned != nullptr && condemned->member == identity_.self &&
-        condemned->incarnation == identity_.incarnation)
-        condemned_at_ = applied.index;
-    const auto* begun = std::get_if<FenceBegun>(&applied.entry.body);
-    if (begun != nullptr && condemned_at_ != 0 && begun->condemnation == condemned_at_)
-        unfencing_.attempted(applied.index);
 }
 
 void AgreementRunner::carry(const agreement::StateReplaced&) { followed(); }
@@ -375,10 +377,9 @@ void AgreementRunner::carry(const agreement::KeysChanged&) { followed(); }
 
 void AgreementRunner::followed() {
     probes_.follow(agreement_.state(), read_clocks().now);
-    cuts_.follow(agreement_.state(), read_clocks().now);
     view_.follow(agreement_.state());
     vm_view_.follow(agreement_.state());
-    see_to_storage();
+    storage_.step();
     reports_.press(agreement_.state());
     followers_.followed(agreement_.state());
 }
@@ -449,11 +450,8 @@ void AgreementRunner::carry(const agreement::CoordinatorChanged& changed) {
 }
 
 void AgreementRunner::carry(const agreement::FenceRequest& order) {
-    const auto answered = [this](const agreement::FenceResult& reply) {
-        step(reply);
-        tell_fence();
-    };
-    if (!cuts_.repeat(order, answered)) fencing_.ask(order);
+    storage_.take(order);
+    fencing_.ask(order);
 }
 
 void AgreementRunner::carry(const agreement::Dismissed&) {
@@ -510,11 +508,14 @@ void AgreementRunner::show_oneself() {
         open = ask(std::move(*owed), own_request_time);
 }
 
-/// What a device has answered, as long as the state does not show it.
+/// What a device has answered, as long as the state does not show it; or the barrier that an order
+/// waits for.
 void AgreementRunner::tell_fence() {
     if (telling_fence_ || agreement_.coordinator() == nobody) return;
     if (auto owed = agreement_.owed_answer())
         telling_fence_ = ask(std::move(*owed), own_request_time);
+    else if (agreement_.needs_barrier())
+        telling_fence_ = ask(NoChange{}, confirmation_lasts);
 }
 
 std::string AgreementRunner::name_of(MemberId member) const {

@@ -18,8 +18,7 @@
 #include "heartbeat/daemon/actors/fence_probes.hpp"
 #include "heartbeat/daemon/actors/fence_view.hpp"
 #include "heartbeat/daemon/actors/fencing.hpp"
-#include "heartbeat/daemon/actors/standing_cuts.hpp"
-#include "heartbeat/daemon/actors/unfencing.hpp"
+#include "heartbeat/daemon/actors/storage_devices.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/log_limit.hpp"
@@ -107,10 +106,10 @@ class AgreementRunner final : private bus::Sink {
     void show(const std::optional<Watchdog>& watchdog, RunningVms guests) {
         watchdog_ = watchdog;
         guests_ = guests;
-        see_to_storage();
+        storage_.step();
     }
     /// No guarded VM may start here: fence devices may keep this node from the disks.
-    bool awaits_storage() const { return unfencing_.holds_starts(); }
+    bool awaits_storage() const { return storage_.own_access().holds_starts(); }
 
     /// What this node's guard says; nothing: there is none. `leased`: guests may run here.
     void take(std::optional<wire::Presence> presence, bool leased);
@@ -164,7 +163,7 @@ class AgreementRunner final : private bus::Sink {
     void carry(const agreement::KeysChanged&);
     void carry(const agreement::Answered& answered);
     void wait_for_former_machine(bool waits);
-    void tell_lifted(const StandingCut& cut, const std::string& why);
+    void tell_cut(const fencing::CutAlert& alert);
     void carry(const agreement::CoordinatorChanged& changed);
     void carry(const agreement::Dismissed&);
     void carry(const agreement::Diverged& diverged);
@@ -183,8 +182,8 @@ class AgreementRunner final : private bus::Sink {
     void tell_version();
     void take_sight(const bus::Message& message);
     void judge_fencing(MemberId only = nobody);
-    void see_to_storage();
-    void heed_attempts(const agreement::Applied& applied);
+    fencing::Context storage_context() const;
+    void ask(RequestId request, ClusterEntry::Body body, Duration time);
     void tell_vms(const wire::DiskNews& news);
     void take_vms(const bus::Message& message);
     void take_answer(const store::Answer& answer);
@@ -214,7 +213,6 @@ class AgreementRunner final : private bus::Sink {
     LogLimit bus_log_;
     Fencing fencing_;
     FenceProbes probes_;
-    StandingCuts cuts_;
     FenceView view_;
     guests::VmReports reports_;
     guests::VmView vm_view_;
@@ -234,8 +232,7 @@ class AgreementRunner final : private bus::Sink {
     TimeHistogram write_times_;
     EntryRefusal refused_invitation_ = EntryRefusal::none;
     std::function<bool()> leased_;
-    Unfencing unfencing_;
-    std::uint64_t condemned_at_ = 0;  ///< the entry that condemned this boot last; 0: none
+    StorageDevices storage_;
 };
 
 /// Agreement over this ledger, with the timings that go with the beats', and the keys that stand in

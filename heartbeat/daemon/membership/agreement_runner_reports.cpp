@@ -35,19 +35,12 @@ void AgreementRunner::carry(const agreement::PowerQuery& query) {
                    });
 }
 
-/// VMs that the node had may run elsewhere by now, on the disks that it could write again.
-void AgreementRunner::tell_lifted(const StandingCut& cut, const std::string& why) {
+void AgreementRunner::tell_cut(const fencing::CutAlert& alert) {
     Transition told = transition(Transition::Kind::fencing);
-    told.peer = cut.node;
-    told.from = "cut";
-    told.to = why.empty() ? "cut-again" : "lifted";
-    told.reason =
-        why.empty()
-            ? fmt::format("{} had restored its storage access, and has fenced it again",
-                          cut.device.name)
-            : fmt::format(
-                  "{} may have restored its storage access, and failed to fence it again: {}",
-                  cut.device.name, why);
+    told.peer = alert.node;
+    told.from = alert.from;
+    told.to = alert.to;
+    told.reason = alert.reason;
     followers_.tell(told);
 }
 
@@ -72,20 +65,22 @@ void AgreementRunner::judge_fencing(MemberId only) {
     }
 }
 
-/// A condemned node hears of it from the coordinator, and has no lease soon after.
-void AgreementRunner::see_to_storage() {
-    unfencing_.consider(
-        {.state = agreement_.state(),
-         .in_touch = agreement_.coordinator() != nobody && agreement_.is_caught_up() && leased_(),
-         .guests = guests_,
-         .now = read_clocks().now});
+fencing::Context AgreementRunner::storage_context() const {
+    const Instant now = read_clocks().now;
+    return {.state = agreement_.state(),
+            .now = now,
+            .is_current = agreement_.is_current(now),
+            .has_coordinator = agreement_.coordinator() != nobody && agreement_.is_caught_up(),
+            .has_lease = leased_(),
+            .guests = guests_,
+            .has_only_own_vms = reports_.has_only_own_vms(agreement_.state())};
 }
 
 // ---- How the guests fare ------------------------------------------------------------------------
 
 /// A node that does not reach its disks is no place for a VM, however well its hypervisor is.
 void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) {
-    if (presence && presence->trouble.empty()) presence->trouble = unfencing_.trouble();
+    if (presence && presence->trouble.empty()) presence->trouble = storage_.own_access().trouble();
     step(guests::hypervisor_seen(presence, leased));
     reports_.take(presence);
     reports_.press(agreement_.state());

@@ -108,6 +108,8 @@ class Translator {
                            {}};
     }
 
+    Answer operator()(const wire::BarrierChange&) const { return AskedChange{NoChange{}, {}}; }
+
     Answer operator()(const wire::RekeyChange&) const {
         return AskedChange{KeyAdded{wire::draw_key(state_.keys)}, {}};
     }
@@ -154,8 +156,11 @@ class Translator {
     Answer operator()(const wire::FencePlanChange& change) const {
         const auto member = member_of(change.node);
         if (!member) return tl::unexpected(member.error());
-        FencePlan plan{
-            .levels = {}, .delay = change.delay, .priority = change.priority, .fate = change.fate};
+        FencePlan plan{.levels = {},
+                       .delay = change.delay,
+                       .priority = change.priority,
+                       .fate = change.fate,
+                       .any_outlet_suffices = change.any_outlet_suffices};
         for (const std::string& written : change.levels) {
             auto level = parse_level(written);
             if (!level)

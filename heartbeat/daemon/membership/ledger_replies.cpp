@@ -230,6 +230,7 @@ std::string ledger_reply(const Knowledge& k) {
     reply["cluster"] = state.name;
     reply["uuid"] = wire::hex(state.uuid);
     reply["generation"] = state.generation;
+    reply["level"] = state.level;
     reply["coordinator"] =
         coordinator == nullptr ? ordered_json(nullptr) : ordered_json(coordinator->name);
     reply["term"] = agreement.ledger().term().value;
@@ -269,6 +270,7 @@ std::string blocker(const Knowledge& k, agreement::Holdup holdup) {
         case agreement::Holdup::no_coordinator:
             return fmt::format("a coordinator: {} of {} voters reached, {} needed{}", count.reached,
                                count.all, votes_needed(std::max(count.all, 1)), silent);
+        case agreement::Holdup::node_behind: return "this node to catch up with the ledger";
         case agreement::Holdup::no_answer: {
             const AgreedMember* leader =
                 k.runner->agreement().state().member(k.runner->agreement().coordinator());

@@ -14,6 +14,7 @@
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/digest.hpp"
+#include "vmguard/domain/back_end.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -339,6 +340,15 @@ std::string Membership::recover(const wire::RecoveryOrder& order, const LedgerKn
     return nlohmann::ordered_json{{"generation", confirmed.generation}}.dump();
 }
 
+static void describe_keeper(const VmUnguarded& unguarded, const ClusterState& state,
+                            nlohmann::ordered_json& reply) {
+    const std::string_view definition = state.vms.vm(unguarded.uuid)->settings.definition.text();
+    if (const AgreedMember* keeper = state.member(unguarded.keeper))
+        reply["keeper"] = keeper->name;
+    else
+        reply["leaves_copies"] = domain::back_end_of(definition).defines_on_each_node;
+}
+
 /// Only of one who is a member by its own ledger: whoever has none yet knows nothing to change.
 std::string Membership::ask(const wire::Request& request) {
     const ClusterState& state = runner_->agreement().state();
@@ -370,6 +380,8 @@ std::string Membership::ask(const wire::Request& request) {
         reply["id"] = anew->member.value;
         reply["anew"] = true;
     }
+    if (const auto* unguarded = std::get_if<VmUnguarded>(&sentence->body))
+        describe_keeper(*unguarded, state, reply);
     if (sentence->secret) reply["secret"] = wire::hex(*sentence->secret);
     if (sentence->more) reply["more"] = true;
     const Duration time = request.within.value_or(request_time);

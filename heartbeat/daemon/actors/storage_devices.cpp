@@ -1,0 +1,95 @@
+#include "heartbeat/daemon/actors/storage_devices.hpp"
+
+#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/service/clocks.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace inquest::daemon {
+namespace {
+
+/// Each device of a plan is one line.
+constexpr std::size_t saved_bytes_max = std::size_t{64} * 1024;
+
+/// Where the file cannot be read, the devices are asked again.
+std::string saved_in(const std::filesystem::path& file, Journal& journal) {
+    auto text = files::read_own_file(file, saved_bytes_max);
+    if (text) return text->value_or("");
+    journal.say(Level::warning, "storage: retrying unfencing: " + text.error());
+    return "";
+}
+
+fencing::OrderResult::Outcome outcome_of(fencing::DeviceOrder::Action action, bool is_good,
+                                         const std::string& why) {
+    using Outcome = fencing::OrderResult::Outcome;
+    if (!is_good) return Outcome::failed;
+    if (action != fencing::DeviceOrder::Action::status)
+        return why == wire::was_off_before ? Outcome::is_off : Outcome::switched;
+    if (why == wire::status_on) return Outcome::is_on;
+    return why == wire::status_off ? Outcome::is_off : Outcome::failed;
+}
+
+}  // namespace
+
+StorageDevices::StorageDevices(boost::asio::io_context& io, Fencing& fencing, Journal& journal,
+                               Parts parts)
+    : fencing_(fencing),
+      journal_(journal),
+      parts_(std::move(parts)),
+      decisions_(parts_.self, parts_.incarnation, saved_in(parts_.file, journal), parts_.seed),
+      timer_(io) {
+    timer_.on_ring([this] { step(); });
+}
+
+/// Requests come last: one may change the state at once, and lead to another step.
+void StorageDevices::step() {
+    const fencing::Context context = parts_.context();
+    const fencing::Steps steps = decisions_.step(context);
+    for (const fencing::OrderId order : steps.cancel) {
+        if (const auto cancelled = running_.extract(order)) fencing_.give_up(cancelled.mapped());
+    }
+    for (const fencing::DeviceOrder& order : steps.run) run(order);
+    save();
+    timer_.set(decisions_.next_deadline(context.now));
+    for (const fencing::CutAlert& alert : steps.alerts) parts_.alert(alert);
+    for (const fencing::LedgerRequest& request : steps.requests) parts_.ask(request);
+}
+
+void StorageDevices::run(const fencing::DeviceOrder& order) {
+    using Action = fencing::DeviceOrder::Action;
+    const auto done = [this, order](bool is_good, const std::string& why) {
+        finish(order, is_good, why);
+    };
+    const auto ask = order.action == Action::status ? &Fencing::probe
+                     : order.action == Action::off  ? &Fencing::cut_again
+                                                    : &Fencing::let_in;
+    running_[order.id] = (fencing_.*ask)(order.device, order.target, order.node, done);
+}
+
+void StorageDevices::finish(const fencing::DeviceOrder& order, bool is_good,
+                            const std::string& why) {
+    running_.erase(order.id);
+    decisions_.take({order.id, outcome_of(order.action, is_good, why), why}, read_clocks().now);
+    if (order.action == fencing::DeviceOrder::Action::on) {
+        const std::string trouble = own_access().trouble();
+        if (is_good)
+            journal_.say(Level::notice,
+                         fmt::format("storage: {} unfenced this node: {}", order.device.name, why));
+        else if (trouble != logged_trouble_)
+            journal_.say(Level::error, "storage: no VM is placed on this node: " + trouble);
+        logged_trouble_ = trouble;
+    }
+    step();
+}
+
+void StorageDevices::save() {
+    std::string text = own_access().saved();
+    if (text == saved_) return;
+    saved_ = std::move(text);
+    if (const auto problem = files::write_own_file(parts_.file, saved_, files::Readers::owner))
+        journal_.say(Level::warning, *problem);
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,58 @@
+// Carries out what heartbeat/fencing decides about storage devices: its orders go to
+// inquest-fenced, its requests to the ledger, and what it knows into a file of this boot.
+#pragma once
+
+#include "heartbeat/daemon/actors/fencing.hpp"
+#include "heartbeat/daemon/host/boot_timer.hpp"
+#include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/fencing/storage_fencing.hpp"
+
+#include <boost/asio/io_context.hpp>
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <string>
+
+namespace inquest::daemon {
+
+class StorageDevices {
+ public:
+    struct Parts {
+        MemberId self;
+        Incarnation incarnation;
+        std::uint64_t seed = 0;
+        std::filesystem::path file;  ///< lasts until the machine goes down
+        std::function<fencing::Context()> context;
+        std::function<void(const fencing::LedgerRequest&)> ask;
+        std::function<void(const fencing::CutAlert&)> alert;
+    };
+
+    StorageDevices(boost::asio::io_context& io, Fencing& fencing, Journal& journal, Parts parts);
+
+    /// To be called whenever the context may have changed.
+    void step();
+    /// An entry that this node has applied, or an attempt's order or result.
+    template <typename Event>
+    void take(const Event& event) {
+        decisions_.take(event);
+    }
+    const fencing::Unfencing& own_access() const { return decisions_.own_access(); }
+
+ private:
+    void run(const fencing::DeviceOrder& order);
+    void finish(const fencing::DeviceOrder& order, bool is_good, const std::string& why);
+    void save();
+
+    Fencing& fencing_;
+    Journal& journal_;
+    Parts parts_;
+    fencing::StorageFencing decisions_;
+    BootTimer timer_;
+    std::map<fencing::OrderId, std::uint64_t> running_;  ///< with the numbers of `fencing_`
+    std::string saved_;
+    std::string logged_trouble_;
+};
+
+}  // namespace inquest::daemon

@@ -1,0 +1,4 @@
+# Pure, so that the simulator runs it too.
+inquest_module(inquest_fencing
+               USES inquest_agreement
+               LIBS fmt::fmt)

@@ -1,0 +1,114 @@
+#include "heartbeat/fencing/standing_cuts.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/settings/digest.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace inquest::fencing {
+namespace {
+
+/// True if a storage that the device covers is among those that were cut.
+bool has_cut(const Condemnation& condemnation, const FenceDevice& device) {
+    return device.proves == FenceProof::storage &&
+           std::any_of(device.covers.begin(), device.covers.end(), [&](const auto& storage) {
+               return std::binary_search(condemnation.cut.begin(), condemnation.cut.end(),
+                                         digest_of(storage));
+           });
+}
+
+}  // namespace
+
+std::vector<StandingCuts::Cut> StandingCuts::cuts_in(const ClusterState& state) const {
+    std::vector<Cut> all;
+    for (const AgreedMember& member : state.members) {
+        if (member.id == self_ || !member.condemnation) continue;
+        for (const FenceLevel& level : member.fence.levels) {
+            for (const FencePart& part : level) {
+                const FenceDevice* device = state.device(part.device);
+                if (device == nullptr || !may_ask(*device, self_)) continue;
+                if (!has_cut(*member.condemnation, *device)) continue;
+                Cut cut{*device, member.id, member.name, member.condemnation->index};
+                if (find_in(all, [&](const Cut& each) { return each.is_same(cut); }) == nullptr)
+                    all.push_back(std::move(cut));
+            }
+        }
+    }
+    return all;
+}
+
+void StandingCuts::follow(const Context& context, StepWriter& out) {
+    std::vector<Cut> standing = cuts_in(context.state);
+    for (Cut& cut : standing) cut.due = context.now + check_interval;
+    for (Cut& known : cuts_) {
+        // A late order would cut off the node's next boot.
+        if (Cut* same = find_in(standing, [&](const Cut& cut) { return cut.is_same(known); }))
+            *same = std::move(known);
+        else
+            out.cancel(known.order);
+    }
+    cuts_ = std::move(standing);
+}
+
+void StandingCuts::step(const Context& context, StepWriter& out) {
+    for (Cut& cut : cuts_) {
+        if (cut.order || context.now < cut.due) continue;
+        const AgreedMember& target = *context.state.member(cut.target);
+        if (!cut.is_doubted)
+            cut.order = out.run(DeviceOrder::Action::status, cut.device, target);
+        else if (out.confirm(context))
+            cut.order = out.run(DeviceOrder::Action::off, cut.device, target);
+    }
+}
+
+void StandingCuts::take(const OrderResult& result, Instant now, StepWriter& out) {
+    using Outcome = OrderResult::Outcome;
+    Cut* cut = find_in(cuts_, [&](const Cut& each) { return each.order == result.id; });
+    if (cut == nullptr) return;
+    cut->order.reset();
+    const bool stands = result.outcome == Outcome::is_off;
+    if (cut->is_doubted && !stands)
+        report(*cut, result.outcome == Outcome::switched, result.why, out);
+    cut->is_doubted = !cut->is_doubted && !stands;
+    cut->due = cut->is_doubted ? now : now + check_interval;
+}
+
+void StandingCuts::attempt_begun(const agreement::FenceRequest& order) {
+    for (Cut& cut : cuts_) {
+        if (cut.target == order.target && cut.device == order.device) cut.attempt = order.id;
+    }
+}
+
+void StandingCuts::attempt_ended(const agreement::FenceResult& result, StepWriter& out) {
+    Cut* cut = find_in(cuts_, [&](const Cut& each) { return each.attempt == result.id; });
+    if (cut == nullptr) return;
+    cut->attempt.reset();
+    if (!result.was_off) report(*cut, result.result == FenceStatus::done, result.why, out);
+}
+
+void StandingCuts::report(const Cut& cut, bool is_cut_again, const std::string& why,
+                          StepWriter& out) {
+    const std::string& device = cut.device.name;
+    if (is_cut_again)
+        return out.alert(
+            {cut.node, "cut", "cut-again",
+             fmt::format("{} had restored its storage access, and has fenced it again", device)});
+    out.alert({cut.node, "cut", "lifted",
+               fmt::format("{} may have restored its storage access, and failed to fence it "
+                           "again: {}",
+                           device, why)});
+}
+
+Instant StandingCuts::next_deadline() const {
+    Instant next = never;
+    for (const Cut& cut : cuts_) {
+        if (!cut.order) next = std::min(next, cut.due);
+    }
+    return next;
+}
+
+}  // namespace inquest::fencing

@@ -1,0 +1,37 @@
+#include "heartbeat/fencing/steps.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+
+#include <utility>
+
+namespace inquest::fencing {
+
+OrderId StepWriter::run(DeviceOrder::Action action, const FenceDevice& device,
+                        const AgreedMember& target) {
+    steps_.run.push_back({++last_order_, action, device, target.id, target.name});
+    return last_order_;
+}
+
+void StepWriter::cancel(std::optional<OrderId>& order) {
+    if (order) steps_.cancel.push_back(*order);
+    order.reset();
+}
+
+RequestId StepWriter::ask(ClusterEntry::Body body, Duration within) {
+    const RequestId id(random_.next() >> 1 | 1);
+    steps_.requests.push_back({id, std::move(body), within});
+    return id;
+}
+
+bool StepWriter::confirm(const Context& context) {
+    if (context.is_current) return true;
+    if (context.state.level < 3 || !context.has_coordinator || context.now < barrier_due_)
+        return false;
+    barrier_due_ = context.now + confirmation_lasts;
+    ask(NoChange{}, confirmation_lasts);
+    return false;
+}
+
+Steps StepWriter::take() { return std::exchange(steps_, {}); }
+
+}  // namespace inquest::fencing

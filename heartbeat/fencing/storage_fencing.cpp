@@ -1,0 +1,53 @@
+#include "heartbeat/fencing/storage_fencing.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace inquest::fencing {
+namespace {
+
+/// What is due and blocked is looked at again this often: a lease may begin without an event.
+constexpr Duration poll_interval = std::chrono::seconds(1);
+
+}  // namespace
+
+StorageFencing::StorageFencing(MemberId self, Incarnation incarnation, std::string_view saved,
+                               std::uint64_t seed)
+    : self_(self),
+      incarnation_(incarnation),
+      out_(seed),
+      cuts_(self),
+      unfencing_(self, incarnation, saved) {}
+
+Steps StorageFencing::step(const Context& context) {
+    if (std::exchange(followed_, context.state.index) != context.state.index) {
+        cuts_.follow(context, out_);
+        unfencing_.follow(context, out_);
+    }
+    cuts_.step(context, out_);
+    unfencing_.step(context, out_);
+    return out_.take();
+}
+
+void StorageFencing::take(const OrderResult& result, Instant now) {
+    cuts_.take(result, now, out_);
+    unfencing_.take(result, now, out_);
+}
+
+void StorageFencing::take(const agreement::Applied& applied) {
+    if (applied.outcome != EntryRefusal::none) return;
+    const auto* condemned = std::get_if<Condemned>(&applied.entry.body);
+    if (condemned != nullptr && condemned->member == self_ &&
+        condemned->incarnation == incarnation_)
+        condemned_at_ = applied.index;
+    const auto* begun = std::get_if<FenceBegun>(&applied.entry.body);
+    if (begun != nullptr && condemned_at_ != 0 && begun->condemnation == condemned_at_)
+        unfencing_.attempted(applied.index);
+}
+
+Instant StorageFencing::next_deadline(Instant now) const {
+    const Instant due = std::min(cuts_.next_deadline(), unfencing_.next_deadline());
+    return due > now ? due : now + poll_interval;
+}
+
+}  // namespace inquest::fencing

@@ -1,0 +1,278 @@
+#include "heartbeat/fencing/unfencing.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/wire/fence_line.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace inquest::fencing {
+namespace {
+
+constexpr std::string_view restored_line = "in ";
+constexpr std::string_view doubtful_line = "doubtful ";
+constexpr std::string_view heeded_line = "heeded ";
+
+/// Each try is an entry, so a device that keeps failing is tried more slowly after so many.
+constexpr std::uint32_t quick_tries = 12;
+constexpr Duration end_reported_within = std::chrono::seconds(30);
+
+std::string first_line(Incarnation incarnation) {
+    return fmt::format("incarnation {}", incarnation.value);
+}
+
+/// Another timeout does not make it another device.
+std::string key_of(const FenceDevice& device, const AgreedMember& member) {
+    wire::AgentCall call = wire::call_of(device, member.id, member.name);
+    call.timeout = fence_timeout_default;
+    return wire::to_text(wire::FenceOn{wire::AgentJobId(1), std::move(call)});
+}
+
+bool owns_any_in(const ClusterState& state, MemberId member, Incarnation incarnation) {
+    return std::any_of(state.vms.list.begin(), state.vms.list.end(), [&](const GuardedVm& vm) {
+        return vm.owner && vm.owner->member == member && vm.owner->incarnation == incarnation;
+    });
+}
+
+}  // namespace
+
+// ---- What is known ------------------------------------------------------------------------------
+
+Unfencing::Unfencing(MemberId self, Incarnation incarnation, std::string_view saved)
+    : self_(self), incarnation_(incarnation) {
+    bool is_first = true;
+    while (!saved.empty()) {
+        const std::string_view line = saved.substr(0, saved.find('\n'));
+        saved.remove_prefix(std::min(line.size() + 1, saved.size()));
+        // What was lifted for an earlier boot says nothing of this one.
+        if (std::exchange(is_first, false) && line != first_line(incarnation)) return;
+        if (line.starts_with(restored_line))
+            access_[std::string(line.substr(restored_line.size()))] = Access::restored;
+        else if (line.starts_with(doubtful_line))
+            access_[std::string(line.substr(doubtful_line.size()))] = Access::doubtful;
+        else if (line.starts_with(heeded_line))
+            std::from_chars(line.data() + heeded_line.size(), line.data() + line.size(), heeded_);
+    }
+}
+
+std::string Unfencing::saved() const {
+    std::string lines;
+    for (const Device& device : devices_) {
+        if (access(device) == Access::unknown) continue;
+        lines += fmt::format("{}{}\n",
+                             access(device) == Access::restored ? restored_line : doubtful_line,
+                             device.key);
+    }
+    if (lines.empty()) return "";
+    return fmt::format("{}\n{}{}\n{}", first_line(incarnation_), heeded_line, heeded_, lines);
+}
+
+Unfencing::Access Unfencing::access(const Device& device) const {
+    const auto known = access_.find(device.key);
+    return known == access_.end() ? Access::unknown : known->second;
+}
+
+bool Unfencing::has_access() const {
+    return std::all_of(devices_.begin(), devices_.end(),
+                       [&](const Device& device) { return access(device) == Access::restored; });
+}
+
+void Unfencing::doubt(Device& device) {
+    access_[device.key] = Access::doubtful;
+    device.is_checked = false;
+    device.due = {};
+}
+
+void Unfencing::attempted(std::uint64_t index) {
+    if (index <= heeded_) return;
+    heeded_ = index;
+    for (Device& device : devices_) doubt(device);
+}
+
+void Unfencing::follow(const Context& context, StepWriter& out) {
+    const AgreedMember* self = context.state.member(self_);
+    if (self == nullptr) return;
+    name_ = self->name;
+    level_ = context.state.level;
+    std::vector<Device> planned;
+    for (const FenceLevel& level : self->fence.levels) {
+        for (const FencePart& part : level) {
+            const FenceDevice* settings = context.state.device(part.device);
+            if (settings == nullptr || settings->proves != FenceProof::storage) continue;
+            const std::string key = key_of(*settings, *self);
+            const auto is_same = [&](const Device& other) { return other.key == key; };
+            if (find_in(planned, is_same) != nullptr) continue;
+            Device* known = find_in(devices_, is_same);
+            planned.push_back(known == nullptr ? Device{.key = key} : std::exchange(*known, {}));
+            planned.back().settings = *settings;
+        }
+    }
+    for (Device& gone : devices_) {
+        out.cancel(gone.query);
+        out.cancel(gone.order);
+    }
+    devices_ = std::move(planned);
+    // One device of a level may cut while another fails, and the node be acquitted after that.
+    if (self->incarnation != incarnation_ || !self->condemnation || !self->condemnation->attempt)
+        return;
+    for (const FenceTask& task : self->condemnation->attempt->tasks) {
+        for (Device& device : devices_) {
+            if (device.settings.name == task.part.device) doubt(device);
+        }
+    }
+}
+
+// ---- What is done -------------------------------------------------------------------------------
+
+void Unfencing::step(const Context& context, StepWriter& out) {
+    const AgreedMember* self = context.state.member(self_);
+    if (self == nullptr) return;
+    hold_starts(context);
+    const bool is_accepted = self->incarnation == incarnation_ && !self->condemnation;
+    const bool is_in_touch = context.has_coordinator && context.has_lease;
+    for (Device& device : devices_) {
+        if (!is_accepted) {
+            out.cancel(device.query);
+            device.owes_alert = false;
+        }
+        const bool is_committed = device.begun != 0;
+        if (!is_accepted || (!is_committed && !(is_in_touch && holds_starts_)))
+            out.cancel(device.order);
+        if (!is_accepted || !is_in_touch) continue;
+        check(device, context, out);
+        lift(device, context, out);
+    }
+}
+
+/// Begins only while nothing runs here and this boot owns nothing: then no guard can have been told
+/// to start anything. A VM that is given to this node afterwards waits.
+void Unfencing::hold_starts(const Context& context) {
+    if (has_access())
+        holds_starts_ = false;
+    else if (holds_starts_)
+        holds_starts_ = context.guests != RunningVms::some;
+    else
+        holds_starts_ =
+            context.guests == RunningVms::none && !owns_any_in(context.state, self_, incarnation_);
+}
+
+void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
+    // A node whose state is old may be cut for a good reason.
+    if (device.owes_alert && out.confirm(context)) {
+        device.owes_alert = false;
+        device.has_alerted = true;
+        out.alert({name_, "connected", "cut-off",
+                   fmt::format("{} has cut {} off from its storage, and no condemnation stands",
+                               device.settings.name, name_)});
+    }
+    if (device.query || device.order || context.now < device.due) return;
+    const Access known = access(device);
+    const bool is_lifted_anyway = holds_starts_ || context.guests == RunningVms::unknown;
+    const bool is_due = known == Access::restored ||
+                        (!is_lifted_anyway && (known == Access::unknown || !device.is_checked));
+    if (is_due)
+        device.query =
+            out.run(DeviceOrder::Action::status, device.settings, *context.state.member(self_));
+}
+
+/// A device that is new beside VMs is not ordered on: the first SCSI reservation would lock out the
+/// VMs of the other nodes.
+void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
+    const ClusterState& state = context.state;
+    const AgreedMember& self = *state.member(self_);
+    const bool may_lift_beside_vms = state.level >= 3 && access(device) == Access::doubtful &&
+                                     device.is_checked && context.has_only_own_vms;
+    if (device.order || access(device) == Access::restored) return;
+    if (!holds_starts_ && !may_lift_beside_vms) return;
+    if (state.level < 3) {
+        if (context.now < device.due || !out.confirm(context)) return;
+        device.begun = 0;
+    } else {
+        const auto& announced = device.announcement;
+        const bool is_fresh = announced && context.now - announced->asked_at <= confirmation_lasts;
+        if (!is_fresh && context.now >= device.due)
+            device.announcement = Announcement{
+                out.ask(UnfencingBegun{self_, incarnation_, device.settings.name, state.index},
+                        confirmation_lasts),
+                context.now};
+        const HandledRequest* handled = is_fresh ? state.request(announced->request) : nullptr;
+        if (handled == nullptr || handled->outcome != EntryRefusal::none) return;
+        device.begun = handled->index;
+        device.announcement.reset();
+    }
+    out.cancel(device.query);
+    device.order = out.run(DeviceOrder::Action::on, device.settings, self);
+}
+
+void Unfencing::take(const OrderResult& result, Instant now, StepWriter& out) {
+    for (Device& device : devices_) {
+        if (device.query == result.id) take_status(device, result, now);
+        if (device.order == result.id) take_lift(device, result, now, out);
+    }
+}
+
+void Unfencing::take_status(Device& device, const OrderResult& result, Instant now) {
+    using Outcome = OrderResult::Outcome;
+    device.query.reset();
+    if (access(device) == Access::unknown) {
+        if (result.outcome == Outcome::is_on) access_[device.key] = Access::restored;
+        device.due = now + (result.outcome == Outcome::is_on ? check_interval : retry_pause);
+        return;
+    }
+    if (result.outcome == Outcome::is_off) {
+        doubt(device);
+        device.owes_alert = !device.has_alerted;
+    }
+    device.is_checked = true;
+    if (access(device) == Access::restored) device.due = now + check_interval;
+}
+
+/// After a failure the order stays open in the ledger until it must be over.
+void Unfencing::take_lift(Device& device, const OrderResult& result, Instant now, StepWriter& out) {
+    device.order.reset();
+    if (result.outcome != OrderResult::Outcome::switched) {
+        device.error = result.why;
+        device.due = now + (++device.failures < quick_tries ? retry_pause : check_interval);
+        return;
+    }
+    access_[device.key] = Access::restored;
+    device.error.clear();
+    device.failures = 0;
+    device.due = now + check_interval;
+    if (device.begun != 0) out.ask(UnfencingEnded{self_, device.begun}, end_reported_within);
+    if (std::exchange(device.has_alerted, false))
+        out.alert(
+            {name_, "cut-off", "connected",
+             fmt::format("{} has restored the storage access of {}", device.settings.name, name_)});
+}
+
+std::string Unfencing::trouble() const {
+    for (const Device& device : devices_) {
+        if (access(device) == Access::restored) continue;
+        const std::string& name = device.settings.name;
+        const bool is_lifted_soon =
+            holds_starts_ || (level_ >= 3 && access(device) == Access::doubtful);
+        if (!is_lifted_soon)
+            return fmt::format(
+                "its storage may be cut off: {} unfences it when no guarded VM runs here", name);
+        if (device.error.empty())
+            return fmt::format("its storage may still be cut off: {} has not unfenced it yet",
+                               name);
+        return fmt::format("its storage is still cut off: {}: {}", name, device.error);
+    }
+    return "";
+}
+
+Instant Unfencing::next_deadline() const {
+    Instant next = never;
+    for (const Device& device : devices_) {
+        if (!device.query && !device.order) next = std::min(next, device.due);
+    }
+    return next;
+}
+
+}  // namespace inquest::fencing

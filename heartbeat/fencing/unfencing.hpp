@@ -1,0 +1,88 @@
+// Checks and restores this node's own storage access.
+//
+// Only the node itself unfences: some devices (fence_scsi) act on the machine that runs them. Each
+// boot orders "on" once for each storage device, and starts no guarded VM before; SCSI reservations
+// need that registration after every boot. It does so again after an attempt on this boot, and when
+// the minutely check finds it cut.
+//
+// A late "on" would lift the next cut. So from level 3 on the node commits the order first, and the
+// cluster does not count a cut that races it. Below that level it unfences only without VMs.
+#pragma once
+
+#include "heartbeat/fencing/steps.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest::fencing {
+
+class Unfencing {
+ public:
+    /// `saved`: what saved() returned last, in this boot or an earlier one. Any text will do.
+    Unfencing(MemberId self, Incarnation incarnation, std::string_view saved);
+
+    /// The state has changed.
+    void follow(const Context& context, StepWriter& out);
+    void step(const Context& context, StepWriter& out);
+    void take(const OrderResult& result, Instant now, StepWriter& out);
+    /// The entry of that index has begun an attempt on this boot. The boot may be acquitted before
+    /// the next step sees the state.
+    void attempted(std::uint64_t index);
+
+    /// No guarded VM may start: none runs, and the disks may be out of reach.
+    bool holds_starts() const { return holds_starts_; }
+    /// Why this node is no place for a VM; empty: no device keeps it from its storage.
+    std::string trouble() const;
+    bool has_access() const;
+    /// For the daemon's next run in this boot.
+    std::string saved() const;
+    Instant next_deadline() const;
+
+ private:
+    enum class Access : std::uint8_t {
+        unknown,   ///< this boot has neither unfenced itself nor seen the status "on"
+        restored,  ///< it has
+        doubtful,  ///< an attempt or a check came after that
+    };
+    struct Announcement {
+        RequestId request;
+        Instant asked_at{};
+    };
+    struct Device {
+        FenceDevice settings;
+        std::string key;  ///< its order as text: nothing is known of a device with other options
+        Instant due{};
+        std::optional<OrderId> query{};
+        std::optional<OrderId> order{};
+        std::optional<Announcement> announcement{};
+        std::uint64_t begun = 0;     ///< index of the UnfencingBegun of `order`; 0: below level 3
+        bool is_checked = false;     ///< its status was asked since it became doubtful
+        bool owes_alert = false;     ///< it has reported off
+        bool has_alerted = false;    ///< and the end of the alert is owed
+        std::uint32_t failures = 0;  ///< in a row
+        std::string error{};
+    };
+
+    Access access(const Device& device) const;
+    void doubt(Device& device);
+    void hold_starts(const Context& context);
+    void check(Device& device, const Context& context, StepWriter& out);
+    void lift(Device& device, const Context& context, StepWriter& out);
+    void take_status(Device& device, const OrderResult& result, Instant now);
+    void take_lift(Device& device, const OrderResult& result, Instant now, StepWriter& out);
+
+    MemberId self_;
+    Incarnation incarnation_;
+    std::string name_;
+    Level level_ = 0;
+    std::map<std::string, Access> access_;  ///< by Device::key
+    std::uint64_t heeded_ = 0;              ///< the newest attempt that is dealt with
+    std::vector<Device> devices_;
+    bool holds_starts_ = false;
+};
+
+}  // namespace inquest::fencing
