@@ -1,6 +1,7 @@
 #include "heartbeat/cli/run.hpp"
 
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/client.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
@@ -28,6 +29,8 @@
 #include "heartbeat/cli/text/why_rebooted_text.hpp"
 #include "heartbeat/service/program_output.hpp"
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -71,7 +74,8 @@ wire::Exit run_fence_status(const Command& command) {
     const Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return refused(status.error());
     print(command.json ? line({{"fence", list_of(*status, "fence")},
-                               {"fenceable", list_of(*status, "fenceable")}}) +
+                               {"fenceable", list_of(*status, "fenceable")},
+                               {"warnings", list_of(*status, "fence_warnings")}}) +
                              "\n"
                        : fence_status_text(screen_here(), *status));
     return fence_status_exit(*status);
@@ -171,11 +175,16 @@ wire::Exit run_doctor(const Command& command) {
     return doctor_exit(report);
 }
 
-}  // namespace
+/// True for the commands that decide by the agreed state whether and how they change it.
+bool changes_cluster(Verb verb) {
+    constexpr std::array changing{
+        Verb::invite,   Verb::leave,       Verb::remove,    Verb::rekey,   Verb::maintenance,
+        Verb::arm,      Verb::confirm_off, Verb::readdress, Verb::release, Verb::fence_off,
+        Verb::vm_guard, Verb::vm_unguard,  Verb::vm_start,  Verb::vm_stop, Verb::vm_move};
+    return std::find(changing.begin(), changing.end(), verb) != changing.end();
+}
 
-wire::Exit run(const Command& typed) {
-    Command command = typed;
-    command.vm.name = proxmox_id(typed.vm.name);
+wire::Exit dispatch(const Command& command) {
     switch (command.verb) {
         case Verb::status: return run_status(command);
         case Verb::paths: return run_simple(command, {.verb = wire::Verb::paths}, paths_text);
@@ -229,6 +238,15 @@ wire::Exit run(const Command& typed) {
         case Verb::rdma_selftest: return run_rdma_selftest(command);
     }
     return wire::Exit::failed;
+}
+
+}  // namespace
+
+wire::Exit run(const Command& typed) {
+    Command command = typed;
+    command.vm.name = proxmox_id(typed.vm.name);
+    if (!changes_cluster(command.verb)) return dispatch(command);
+    return run_caught_up(command, [&] { return dispatch(command); });
 }
 
 }  // namespace inquest::cli

@@ -3,6 +3,7 @@
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/fence_reader.hpp"
 #include "heartbeat/config/section.hpp"
+#include "heartbeat/config/split_outlets.hpp"
 #include "heartbeat/config/suggestion.hpp"
 
 #include <algorithm>
@@ -226,7 +227,9 @@ class ClusterReader {
     // the same key again, and warnings about a file that was read in part.
     void check_relations() {
         const Complaints read = complaints_;
-        for (const Problem& problem : problems(config_.cluster)) {
+        std::vector<Problem> found = problems(config_.cluster);
+        for (Problem& problem : split_outlets(config_.cluster)) found.push_back(std::move(problem));
+        for (const Problem& problem : found) {
             if (problem.severity == Severity::warning && has_error(read)) continue;
             if (follows(problem, read)) continue;
             complaints_.push_back({problem.severity, std::string(cluster_file),

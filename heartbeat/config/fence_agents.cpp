@@ -23,6 +23,10 @@ constexpr std::string_view with_outlets =
     "pve raritan raritan_px3 rhevm skalar tripplite_snmp vbox virsh vmware vmware_rest "
     "vmware_soap vmware_vcloud wti xenapi zvmip ";
 
+constexpr std::string_view power_strips =
+    "apc apc_snmp cdu cyberpower_ssh eaton_snmp emerson eps ipdu lindypdu netio powerman raritan "
+    "raritan_px3 tripplite_snmp wti ";
+
 constexpr std::string_view of_storage = "brocade ceph cisco_mds ifmib mpath sanbox2 scsi ";
 
 constexpr std::array<std::pair<std::string_view, std::string_view>, 10> without_proof{{
@@ -59,6 +63,10 @@ AgentKind kind_of_agent(std::string_view agent) {
     if (is_listed(agent, with_outlets)) return AgentKind::outlets;
     if (is_listed(agent, of_storage)) return AgentKind::storage;
     return objection_to_agent(agent) ? AgentKind::no_proof : AgentKind::unknown;
+}
+
+bool may_switch_outlets(std::string_view agent) {
+    return is_listed(agent, power_strips) || kind_of_agent(agent) == AgentKind::unknown;
 }
 
 std::optional<Objection> objection_to_agent(std::string_view agent) {

@@ -23,6 +23,9 @@ enum class AgentKind : std::uint8_t {
 
 AgentKind kind_of_agent(std::string_view agent);
 
+/// True if the agent's plugs may be outlets of a power strip, and not blades or virtual machines.
+bool may_switch_outlets(std::string_view agent);
+
 /// The reason why a device must not be asked for a proof.
 struct Objection {
     std::string what;

@@ -52,6 +52,10 @@ std::vector<std::string> told(const ClusterState& state, const FencePlanSet& set
         all.push_back(fmt::format("{} shares {} with others instead of {}", member->name,
                                   set.plan.fate.empty() ? "nothing" : set.plan.fate,
                                   before.fate.empty() ? "nothing" : before.fate));
+    if (before.any_outlet_suffices != set.plan.any_outlet_suffices)
+        all.push_back(
+            fmt::format("each outlet of {} {} to cut all its power", member->name,
+                        set.plan.any_outlet_suffices ? "is known" : "is no longer known"));
     return all;
 }
 

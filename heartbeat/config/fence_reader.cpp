@@ -156,7 +156,7 @@ class FenceReader {
 
     void read_plan(std::size_t place, const Value& table) {
         const Section plan(cluster_file, key_of("node", place) + ".fence", table, complaints_);
-        plan.complain_of_unknown({"levels", "delay", "priority", "fate"});
+        plan.complain_of_unknown({"levels", "delay", "priority", "fate", "any_outlet_suffices"});
         FencePlan& read = cluster_.members[place].fence;
         for (const std::string& written : texts(plan, "levels")) {
             if (auto level = parse_level(written))
@@ -170,6 +170,7 @@ class FenceReader {
         read.priority =
             static_cast<std::uint8_t>(plan.number("priority", 0, 255).value_or(read.priority));
         read.fate = plan.text("fate").value_or("");
+        read.any_outlet_suffices = plan.flag("any_outlet_suffices").value_or(false);
     }
 
     std::vector<std::string> texts(const Section& section, std::string_view name) {

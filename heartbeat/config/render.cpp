@@ -99,6 +99,7 @@ std::string rendered(const FencePlan& plan) {
     if (plan.delay != Duration::zero()) text += "  " + length("delay", plan.delay);
     if (plan.priority != 0) text += fmt::format("  priority = {}\n", plan.priority);
     if (!plan.fate.empty()) text += fmt::format("  fate = {}\n", toml_string(plan.fate));
+    if (plan.any_outlet_suffices) text += "  any_outlet_suffices = true\n";
     return text;
 }
 

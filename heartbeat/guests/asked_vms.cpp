@@ -57,7 +57,11 @@ tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange&
                         .vcpus = found.vcpus,
                         .definition = VmDefinition(found.definition)};
     settings.shutdown_timeout = change.shutdown_timeout;
-    if (state.level >= 1) settings.disks = found.disks;
+    // Until level 3 a VM with more disks is guarded without them, and has a finding.
+    if (state.level >= 1 && found.disks.size() <= limits_at(state.level).disks_of_vm)
+        settings.disks = found.disks;
+    if (const GuardedVm* known = state.vms.vm(found.uuid))
+        settings.options = known->settings.options;
     for (const std::string& node : change.nodes) {
         const auto member = member_of(state, node);
         if (!member) return tl::unexpected(member.error());
@@ -76,6 +80,47 @@ tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange&
         settings.probes.push_back(address->text);
     }
     return settings;
+}
+
+/// The node where the VM runs or has its newest disks; else this one, unless it is a witness.
+MemberId default_keeper(const ClusterState& state, const GuardedVm& vm, MemberId self) {
+    if (is_owned(state, vm)) return vm.owner->member;
+    if (vm.drift.what != VmDrift::What::none && state.member(vm.drift.member) != nullptr)
+        return vm.drift.member;
+    const std::vector<MemberId>& allowed = vm.settings.allowed;
+    const auto is_host = [&](MemberId id) {
+        const AgreedMember* member = state.member(id);
+        return member != nullptr && member->role != Role::witness &&
+               member->standing == AgreedMember::Standing::joined;
+    };
+    const auto is_allowed = [&](MemberId id) {
+        return allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), id);
+    };
+    if (is_host(self) && is_allowed(self)) return self;
+    MemberId any = nobody;
+    for (const AgreedMember& member : state.members) {
+        if (is_host(member.id) && is_allowed(member.id)) return member.id;
+        if (is_host(member.id) && any == nobody) any = member.id;
+    }
+    return any;
+}
+
+/// Nobody where no definitions are removed: Proxmox VE has one for all nodes.
+tl::expected<MemberId, wire::Complaint> keeper_of(const wire::VmUnguardChange& change,
+                                                  const ClusterState& state, const GuardedVm& vm,
+                                                  MemberId self) {
+    const bool has_copies = domain::back_end_of(vm.settings.definition.text()).defines_on_each_node;
+    if (change.keeper.empty())
+        return has_copies && state.level >= 3 ? default_keeper(state, vm, self) : nobody;
+    if (!has_copies)
+        return refused("--keep-on applies only to libvirt, where each node has its own definition",
+                       "leave the option out");
+    const auto named = member_of(state, change.keeper);
+    if (named && is_owned(state, vm) && vm.owner->member != *named)
+        return refused(
+            fmt::format("{} runs on {}", vm.name, other_node(state, vm.owner->member)),
+            fmt::format("move it first: `inquest vm move {} {}`", vm.name, change.keeper));
+    return named;
 }
 
 }  // namespace
@@ -114,9 +159,11 @@ VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& st
                      const ThisBoot& here) {
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
-    if (!is_owned(state, *vm)) return AskedSentence{VmUnguarded{vm->uuid, nobody}, false};
+    const auto keeper = keeper_of(change, state, *vm, here.self);
+    if (!keeper) return tl::unexpected(keeper.error());
+    if (!is_owned(state, *vm)) return AskedSentence{VmUnguarded{vm->uuid, nobody, *keeper}, false};
     if (vm->owner->member == here.self)
-        return AskedSentence{VmUnguarded{vm->uuid, here.self}, false};
+        return AskedSentence{VmUnguarded{vm->uuid, here.self, *keeper}, false};
     const std::string owner = other_node(state, vm->owner->member);
     return refused(fmt::format("{} belongs to {} now", change.vm, owner),
                    fmt::format("give the command on {0}, where it then runs on; or stop it first: "
@@ -133,6 +180,10 @@ VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state
     const auto member = member_of(state, change.node);
     if (!member) return tl::unexpected(member.error());
     wanted.at = *member;
+    if (change.from.empty()) return AskedSentence{wanted, false};
+    const auto from = member_of(state, change.from);
+    if (!from) return tl::unexpected(from.error());
+    wanted.from = *from;
     return AskedSentence{wanted, false};
 }
 

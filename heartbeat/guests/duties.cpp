@@ -1,5 +1,7 @@
 #include "heartbeat/guests/duties.hpp"
 
+#include "heartbeat/core/cluster/unguard_rules.hpp"
+
 #include <algorithm>
 
 namespace inquest::guests {
@@ -32,6 +34,29 @@ bool is_proven_by_power(const ClusterState& state, const GuardedVm& vm) {
     return owner != nullptr && is_confirmed_by_power(state, owner->fence);
 }
 
+/// A storage cut has freed the VM from this boot, where it may still execute.
+bool is_lost_to_cut(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
+    const AgreedMember* self = state.member(here.self);
+    return vm.owner && is_this_kernels(*vm.owner, here) && self != nullptr && self->condemnation &&
+           lies_on(self->condemnation->cut, vm);
+}
+
+/// A Duty has room for one definition. The next one follows when that VM is handed back.
+std::vector<wire::HandBack> hand_backs(const ClusterState& state, MemberId self) {
+    std::vector<wire::HandBack> all;
+    bool has_definition = false;
+    for (const UnguardedVm& vm : state.vms.unguarded) {
+        if (all.size() >= wire::hand_backs_max) break;
+        if (!is_pending(vm, self)) continue;
+        const std::string_view definition = vm.keeper == self ? vm.definition.text() : "";
+        if (!definition.empty() && std::exchange(has_definition, true)) continue;
+        const AgreedMember* keeper = state.member(vm.keeper);
+        all.push_back({vm.uuid, vm.index, vm.name, keeper == nullptr ? "" : keeper->name,
+                       std::string(definition)});
+    }
+    return all;
+}
+
 }  // namespace
 
 const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint64_t epoch,
@@ -54,7 +79,8 @@ std::uint64_t DefinitionDigests::of(const GuardedVm& vm) {
 
 wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
     using Part = wire::VmPart;
-    if (!is_owned(state, vm)) return Part::unowned;
+    if (!is_owned(state, vm))
+        return is_lost_to_cut(state, vm, here) ? Part::foreign : Part::unowned;
     if (!is_this_kernels(*vm.owner, here))
         return is_wanted_at(vm, here.self) ? Part::arrive : Part::foreign;
     if (vm.owner->incarnation != here.incarnation) return Part::stop;
@@ -85,7 +111,9 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDi
                     .incarnation = here.incarnation,
                     .condemned = self != nullptr && self->condemnation &&
                                  self->condemnation->incarnation == here.incarnation,
-                    .follows = state.level >= 1};
+                    .follows = state.level >= 1,
+                    .disks_max = static_cast<std::uint16_t>(limits_at(state.level).disks_of_vm),
+                    .hand_backs = hand_backs(state, here.self)};
     for (const GuardedVm& vm : state.vms.list) {
         const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
         const wire::VmPart part = part_of(state, vm, here);

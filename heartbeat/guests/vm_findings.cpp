@@ -6,6 +6,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <optional>
+
 namespace inquest::guests {
 namespace {
 
@@ -81,10 +84,29 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
     return {};
 }
 
-}  // namespace
+/// Without agreed disks no node notices wrong files under their names, and no storage cut frees the
+/// VM. A VM that was guarded at level 0 gets them when it runs.
+std::optional<VmFinding> of_unknown_disks(const ClusterState& state, const GuardedVm& vm) {
+    if (state.level < 1 || !vm.settings.disks.empty()) return std::nullopt;
+    const std::string_view definition = vm.settings.definition.text();
+    const std::vector<domain::Disk> disks = domain::back_end_of(definition).disks_of(definition);
+    const auto written = static_cast<std::size_t>(std::count_if(
+        disks.begin(), disks.end(), [](const domain::Disk& disk) { return disk.is_written(); }));
+    if (written == 0) return std::nullopt;
+    const bool awaits_level = written > limits_at(state.level).disks_of_vm && state.level < 3;
+    return VmFinding{
+        "disks-unknown", vm.owner ? name_of(state, vm.owner->member) : "",
+        "its disks are not identified, so a node could start it from other files of the same names",
+        awaits_level
+            ? fmt::format("upgrade all nodes to {}, which knows more than {} disks",
+                          inquest::release_of(3), inline_disks_max)
+            : fmt::format("run `inquest vm guard {}` on a node that reaches all of them", vm.name),
+        false};
+}
 
-std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view,
-                                   const GuardedVm& vm, Instant now) {
+/// Those that need no look into the definition: the watch asks for them every second.
+std::vector<VmFinding> quick_findings(const ClusterState& state, const VmView& view,
+                                      const GuardedVm& vm, Instant now) {
     std::vector<VmFinding> findings;
     const bool owned = is_owned(state, vm);
     for (const auto& [member, remark] : view.remarks(vm.uuid, now)) {
@@ -104,12 +126,21 @@ std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view
     return findings;
 }
 
+}  // namespace
+
+std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view,
+                                   const GuardedVm& vm, Instant now) {
+    std::vector<VmFinding> findings = quick_findings(state, view, vm, now);
+    if (auto finding = of_unknown_disks(state, vm)) findings.push_back(std::move(*finding));
+    return findings;
+}
+
 std::vector<FindingWatch::Change> FindingWatch::follow(const ClusterState& state,
                                                        const VmView& view, Instant now) {
     std::vector<Change> changes;
     std::set<Key> ended = std::exchange(standing_, {});
     for (const GuardedVm& vm : state.vms.list) {
-        for (const VmFinding& finding : findings_of(state, view, vm, now)) {
+        for (const VmFinding& finding : quick_findings(state, view, vm, now)) {
             if (!finding.alerts) continue;
             const Key key{vm.name, finding.node, finding.kind};
             standing_.insert(key);

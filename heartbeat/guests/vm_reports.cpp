@@ -1,5 +1,9 @@
 #include "heartbeat/guests/vm_reports.hpp"
 
+#include "heartbeat/core/cluster/unguard_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <algorithm>
 #include <map>
 
 namespace inquest::guests {
@@ -26,6 +30,7 @@ void VmReports::press(const ClusterState& state) {
     if (!presence_) return;
     press_releases(state);
     press_failure(state);
+    press_hand_backs(state);
 }
 
 void VmReports::hand_over(const ClusterState& state, const std::vector<VmHost>& hosts,
@@ -54,6 +59,29 @@ void VmReports::press_releases(const ClusterState& state) {
         if (release && state.level >= 1) release->how = seen.why;
         if (release) releasing_[seen.uuid] = requests_.ask(*release);
     }
+}
+
+void VmReports::press_hand_backs(const ClusterState& state) {
+    std::erase_if(handing_back_, [&](const auto& one) { return !is_waiting(one.second); });
+    const std::vector<std::uint64_t>& done = presence_->handed_back;
+    std::vector<VmHandedBack> owed;
+    for (const UnguardedVm& vm : state.vms.unguarded) {
+        if (is_pending(vm, here_.self) && std::count(done.begin(), done.end(), vm.index) > 0)
+            owed.push_back({vm.uuid, vm.index, here_.self});
+    }
+    for (const VmHandedBack& report : owed) {
+        if (handing_back_.size() >= releases_max) return;
+        if (!handing_back_.contains(report.unguarded))
+            handing_back_[report.unguarded] = requests_.ask(report);
+    }
+}
+
+bool VmReports::has_only_own_vms(const ClusterState& state) const {
+    if (!presence_ || presence_->guests == RunningVms::unknown) return false;
+    return std::all_of(presence_->vms.begin(), presence_->vms.end(), [&](const wire::VmSeen& seen) {
+        const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here_);
+        return vm != nullptr && is_owned(state, *vm);
+    });
 }
 
 /// One that was not handled in its time is told again.

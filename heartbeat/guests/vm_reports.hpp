@@ -37,6 +37,9 @@ class VmReports {
 
     /// What the other members are told.
     wire::VmSight sight() const;
+    /// True if the guard knows its VMs, and has none that this boot does not own. A guard that
+    /// goes by an older Duty still lists a lost VM, whether it runs or not.
+    bool has_only_own_vms(const ClusterState& state) const;
     /// The highest number of a failure that is dealt with.
     std::uint32_t failures_heard() const { return failures_heard_; }
 
@@ -44,6 +47,7 @@ class VmReports {
     bool is_waiting(RequestId request) const;
     void press_releases(const ClusterState& state);
     void press_failure(const ClusterState& state);
+    void press_hand_backs(const ClusterState& state);
     void settle_failure();
 
     ThisBoot here_;
@@ -52,6 +56,7 @@ class VmReports {
     std::optional<wire::Presence> presence_;
     std::map<VmUuid, RequestId> releasing_;  ///< what is under way
     std::map<VmUuid, RequestId> departing_;
+    std::map<std::uint64_t, RequestId> handing_back_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
     struct Failure {
         std::uint32_t number = 0;

@@ -32,6 +32,7 @@ constexpr BackEnd proxmox_ve{
     .name = "Proxmox VE",
     .reads = [](std::string_view definition) { return definition.starts_with(summary_head); },
     .disks_of = [](std::string_view definition) { return parse_summary(definition).disks; },
+    .defines_on_each_node = false,
     .remedies =
         {
             .edit = "`qm set`",

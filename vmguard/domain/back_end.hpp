@@ -34,6 +34,7 @@ struct BackEnd {
     std::string_view name;
     bool (*reads)(std::string_view definition);
     std::vector<Disk> (*disks_of)(std::string_view definition);
+    bool defines_on_each_node = true;  ///< false: all nodes share one definition of a VM
     Remedies remedies;
 };
 

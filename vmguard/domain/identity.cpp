@@ -42,7 +42,6 @@ std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Ident
     std::sort(all.begin(), all.end());
     const auto same = [](const AgreedDisk& a, const AgreedDisk& b) { return a.disk == b.disk; };
     all.erase(std::unique(all.begin(), all.end(), same), all.end());
-    if (all.size() > written_disks_max) all.clear();
     return all;
 }
 

@@ -155,6 +155,12 @@ wire::DefinitionProposal Follower::proposal(const LocalVm& guest, const Step& st
         if (!reached || !step.identities.knows(look_.disks, step.now)) return next;
     }
     next.disks = disks_to_agree(guest, step);
+    // Beyond the highest limit the VM stays marked; below a higher level it goes on without disks.
+    if (next.disks.size() > step.duty.disks_max) {
+        const bool is_refused = next.disks.size() > written_disks_max;
+        next.disks.clear();
+        if (is_refused) return next;
+    }
     const bool differs = definition_.unagreed || next.disks != duty.disks;
     if (!differs || current(guest).size() > definition_bytes_max) return next;
     next.definition = current(guest);

@@ -61,6 +61,11 @@ wire::CandidateFound appraised(const Format& format, const Offer& offer, std::ui
     if (const auto taken = domain::collision(offer.claims, uuid_text(answer.uuid), disks, identify))
         add(answer.problems, to_text(*taken) + ": " + domain::collision_remedy);
     answer.disks = domain::agreed_disks(disks, identify);
+    if (answer.disks.size() > written_disks_max) {
+        add(answer.problems, fmt::format("it writes {} disks, and the limit is {}",
+                                         answer.disks.size(), written_disks_max));
+        answer.disks.clear();
+    }
     for (const Need& need : format.things_needed(offer.candidate.definition))
         add(answer.notes, note_on(need, identify));
     return answer;

@@ -42,7 +42,8 @@ class Asked {
                                      .levels = {},
                                      .delay = set.plan.delay,
                                      .priority = set.plan.priority,
-                                     .fate = set.plan.fate};
+                                     .fate = set.plan.fate,
+                                     .any_outlet_suffices = set.plan.any_outlet_suffices};
         for (const FenceLevel& level : set.plan.levels) change.levels.push_back(text(level));
         return change;
     }

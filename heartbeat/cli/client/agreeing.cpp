@@ -4,6 +4,7 @@
 #include "heartbeat/cli/text/handling_text.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace inquest::cli {
@@ -12,7 +13,7 @@ namespace {
 constexpr const char* withdrawn =
     "nothing is changed, now or later; fix the cause and run the command again";
 constexpr const char* may_still_happen =
-    "the coordinator has logged the change, and it takes effect once if quorum returns: see "
+    "the change may have reached the coordinator, and may still take effect, once: see "
     "`inquest events`; the command is safe to run again";
 
 /// The request that the daemon's answer names, as the one that asks what became of it.
@@ -51,7 +52,7 @@ wire::ErrorReply names_no_request() {
 }  // namespace
 
 Or<Agreed> agree(const Command& command, const wire::Change& change, const std::string& what,
-                 Waiting& waiting) {
+                 Waiting& waiting, std::initializer_list<EntryRefusal> harmless) {
     for (;;) {
         wire::Request asking{.verb = wire::Verb::ask};
         asking.change = change;
@@ -61,6 +62,8 @@ Or<Agreed> agree(const Command& command, const wire::Change& change, const std::
         const auto question = follow_up(*answer);
         if (!question) return tl::unexpected(names_no_request());
         Judgement judged = outcome(command, *question, waiting);
+        if (std::find(harmless.begin(), harmless.end(), judged.refusal) != harmless.end())
+            judged.state = Judgement::State::already;
         switch (judged.state) {
             case Judgement::State::agreed: return Agreed{Agreed::News::yes, std::move(*answer)};
             case Judgement::State::already: return Agreed{Agreed::News::no, std::move(*answer)};

@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/waiting.hpp"
 
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 
 namespace inquest::cli {
@@ -15,9 +16,10 @@ struct Agreed {
     Json answer;  ///< to the request: an invitation's id and secret
 };
 
-/// `what` says what was not done where it is refused: "n4 is not invited".
+/// `what` says what was not done where it is refused: "n4 is not invited". A refusal among
+/// `harmless` counts as "it was so already".
 Or<Agreed> agree(const Command& command, const wire::Change& change, const std::string& what,
-                 Waiting& waiting);
+                 Waiting& waiting, std::initializer_list<EntryRefusal> harmless = {});
 
 /// Has this node been removed from its cluster? Then its inquestd agrees on nothing any more.
 bool was_removed(const Command& command);

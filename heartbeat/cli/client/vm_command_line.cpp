@@ -153,12 +153,17 @@ void describe_vms(CLI::App& app, Command& command) {
         add_verb(*vm, command, "show", Verb::vm_show, "show the details of one VM", "");
     add_name(show, command.vm);
     describe_guard(*vm, command);
-    CLI::App* unguard =
-        add_verb(*vm, command, "unguard", Verb::vm_unguard,
-                 "stop guarding a VM and leave it to the hypervisor",
-                 "Run this on the VM's node, where the VM keeps running, or on any node after\n"
-                 "`inquest vm stop`.");
+    CLI::App* unguard = add_verb(
+        *vm, command, "unguard", Verb::vm_unguard,
+        "stop guarding a VM and leave it to the hypervisor",
+        "Run this on the VM's node, where the VM keeps running, or on any node after\n"
+        "`inquest vm stop`. One node keeps its libvirt definition. The others undefine theirs\n"
+        "and save the XML; disks, NVRAM and TPM state stay.");
     add_name(unguard, command.vm);
+    unguard
+        ->add_option("--keep-on", command.vm.keep_on,
+                     "the node that keeps a stopped VM (default: this one)")
+        ->type_name("NODE");
     add_timeout(unguard, command.vm);
     describe_running(*vm, command);
     CLI::App* capacity =

@@ -18,6 +18,7 @@ struct VmOptions {
     std::vector<std::string> probes;          ///< guard: the guest's own addresses, or "none" alone
     std::optional<std::string> shutdown_timeout;  ///< guard
     std::string to;                               ///< move: the node
+    std::string keep_on;                          ///< unguard: the node that keeps its definition
     bool override_veto = false;  ///< start: though it gives signs of life elsewhere
     bool from_agreed = false;    ///< start: though it has gone on to other disks
     std::string timeout = "2m";

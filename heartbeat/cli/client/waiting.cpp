@@ -11,6 +11,8 @@
 namespace inquest::cli {
 namespace {
 
+/// Most answers come within a commit's time, so the first pauses are short.
+constexpr std::chrono::milliseconds first_poll{5};
 constexpr std::chrono::milliseconds poll{100};
 constexpr std::chrono::seconds moment_after{2};
 constexpr std::chrono::seconds worth_showing{1};
@@ -38,7 +40,8 @@ bool Waiting::goes_on(const std::string& blocker) {
         say("waiting for " + clean(blocker_) + " (at most " + phrase(left()) + " more)\n");
     }
     if (left() == Duration::zero()) return false;
-    std::this_thread::sleep_for(std::min<Duration>(poll, left()));
+    const Duration waited = timeout_ - left();
+    std::this_thread::sleep_for(std::min(std::clamp<Duration>(waited, first_poll, poll), left()));
     return true;
 }
 

@@ -14,7 +14,7 @@ class Waiting {
     /// `timeout` as typed, such as "30s"; what cannot be read was refused before.
     explicit Waiting(const std::string& timeout);
 
-    /// Prints `blocker` once it has lasted a second, and waits 100 ms. False when the
+    /// Prints `blocker` once it has lasted a second, and waits up to 100 ms. False when the
     /// deadline has passed.
     bool goes_on(const std::string& blocker);
 

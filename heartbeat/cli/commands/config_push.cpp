@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/fence_check.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
@@ -66,14 +67,17 @@ struct Difference {
     config::Wanted wanted;
 };
 
-tl::expected<Difference, wire::Exit> difference(const Command& command) {
+tl::expected<Difference, wire::Exit> difference(const Command& command, const config::Text& text) {
     Or<ClusterState> state = agreed_state(command);
     if (!state) return tl::unexpected(refused(state.error()));
-    const auto wanted = config::read_cluster_alone(text_of_file(wanted_file(command)));
+    const auto wanted = config::read_cluster_alone(text);
     if (!wanted) return tl::unexpected(told(wanted.error()));
     config::Wanted changes = config::changes_between(*state, *wanted);
     for (Complaint& complaint : device_complaints(command, *wanted, changes))
         changes.complaints.push_back(std::move(complaint));
+    for (const Complaint& warning : wanted->warnings) {
+        if (warning.key.ends_with(".fence.levels")) changes.complaints.push_back(warning);
+    }
     return Difference{std::move(*state), std::move(changes)};
 }
 
@@ -93,9 +97,8 @@ void show(const Command& command, const std::vector<std::string>& effects) {
     for (const std::string& effect : effects) print("- " + clean(effect) + "\n");
 }
 
-wire::Exit ask_for_all(const Command& command, const Difference& found) {
+wire::Exit ask_for_all(const Command& command, const Difference& found, Waiting& waiting) {
     const config::Wanted& wanted = found.wanted;
-    Waiting waiting(command.life.timeout);
     for (const config::Wanted::Change& change : wanted.changes) {
         const Or<Agreed> agreed =
             agree(command, request_for(found.state, change),
@@ -116,20 +119,26 @@ wire::Exit run_config_show(const Command& command) {
 }
 
 wire::Exit run_config_diff(const Command& command) {
-    const auto found = difference(command);
+    const auto found = difference(command, text_of_file(wanted_file(command)));
     if (!found) return found.error();
     show(command, effects_of(*found));
     return told(found->wanted.complaints);
 }
 
+/// Against an old state the differences would be wrong, and the push would leave some out.
 wire::Exit run_config_push(const Command& command) {
-    const auto found = difference(command);
+    Waiting waiting(command.life.timeout);
+    // Before the wait: the default file is rewritten when this node applies a change.
+    const config::Text text = text_of_file(wanted_file(command));
+    if (const auto behind = catch_up(command, "the configuration is not changed", waiting))
+        return refused(*behind);
+    const auto found = difference(command, text);
     if (!found) return found.error();
     show(command, effects_of(*found));
     if (told(found->wanted.complaints) != wire::Exit::healthy)
         return refused("nothing is changed", "the file contains an invalid change",
                        "correct it; `inquest config show` prints what is agreed");
-    return ask_for_all(command, *found);
+    return ask_for_all(command, *found, waiting);
 }
 
 }  // namespace inquest::cli

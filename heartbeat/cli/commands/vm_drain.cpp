@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
 #include <algorithm>
@@ -51,13 +52,17 @@ void warn_of_restarts(const Command& command, const std::vector<Departure>& move
 wire::Exit move(const Command& command, const std::vector<Departure>& leaving,
                 const std::string& what, Waiting& waiting) {
     std::string stay;
+    const bool is_conditional = !leaving.empty() && cluster_level(command) >= 3;
     for (const Departure& one : leaving) {
         if (one.to.empty()) {
             stay += (stay.empty() ? "" : ", ") + one.vm;
             continue;
         }
-        const Or<Agreed> agreed =
-            agree(command, wire::VmWantChange{one.vm, Wanted::running, one.to}, what, waiting);
+        // Somebody may stop or move the VM meanwhile, and that stands.
+        const wire::VmWantChange change{
+            .vm = one.vm, .node = one.to, .from = is_conditional ? one.from : ""};
+        const Or<Agreed> agreed = agree(command, change, what, waiting,
+                                        {EntryRefusal::not_wanted, EntryRefusal::not_owner});
         if (!agreed) return refused(agreed.error());
     }
     for (;;) {

@@ -185,17 +185,4 @@ wire::Exit run_vm_guard(const Command& command) {
     return wire::Exit::healthy;
 }
 
-wire::Exit run_vm_unguard(const Command& command) {
-    const std::string& name = command.vm.name;
-    Waiting waiting(command.vm.timeout);
-    const Or<Agreed> agreed =
-        agree(command, wire::VmUnguardChange{name}, name + " is still guarded", waiting);
-    if (!agreed) return refused(agreed.error());
-    print(command.json ? line({{"unguarded", name}}) + "\n"
-                       : name +
-                             " is no longer guarded: nothing restarts it, and nothing keeps it "
-                             "from being started twice\n");
-    return wire::Exit::healthy;
-}
-
 }  // namespace inquest::cli

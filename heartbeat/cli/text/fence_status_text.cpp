@@ -34,6 +34,9 @@ std::string summary(const Screen& screen, const Json& status) {
         else if (state == "unknown")
             text += "of " + node + " it is not known yet\n";
     }
+    for (const Json& one : list_of(status, "fence_warnings"))
+        text += paint(screen, Tone::bad, "warning: ") + text_of(one, "what") + "\n  " +
+                text_of(one, "remedy") + "\n";
     return text.empty() ? "" : "\n" + text;
 }
 

@@ -165,6 +165,15 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::disk_taken:
             return {"", "another guarded VM writes to one of its disks",
                     "give each VM its own disk, or mark the disk <shareable/> in both"};
+        case EntryRefusal::too_old:
+        case EntryRefusal::withdrawn: return {"", "the request was withdrawn", again};
+        case EntryRefusal::loss_not_applied:
+            return {"", "that node may still run a VM that it has lost", "see `inquest vm list`"};
+        case EntryRefusal::too_many_disks:
+            return {"",
+                    "a VM may write " + std::to_string(written_disks_max) +
+                        " disks, and all guarded VMs together " + std::to_string(all_disks_max),
+                    "detach disks, or make them read-only"};
         case EntryRefusal::drifted:
             return {
                 "", "that node cannot reach the VM's current disks",
@@ -200,6 +209,7 @@ Judgement judge(const Json& handling) {
         else
             judged.state = is_overtaken(outcome) ? State::overtaken : State::failed;
         judged.failure = refusal_of_entry(outcome);
+        judged.refusal = from_word<EntryRefusal>(outcome).value_or(EntryRefusal::none);
         if (judged.state == State::overtaken)
             judged.blocker = "another request, which drew the same number or key before this one";
     } else if (stage == "expired") {

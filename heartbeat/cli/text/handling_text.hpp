@@ -25,6 +25,7 @@ struct Judgement {
     std::string blocker;      ///< while it waits, or waited
     wire::Exit late;          ///< what to exit with if the deadline passes now
     wire::Complaint failure;  ///< where it failed; `what` is for the caller to say
+    EntryRefusal refusal = EntryRefusal::none;
 };
 
 Judgement judge(const Json& handling);

@@ -1,0 +1,90 @@
+// inquest vm unguard: gives a VM back to its hypervisor, and reports which node keeps it.
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/commands/life.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::cli {
+namespace {
+
+/// A guard needs about two listings of its hypervisor.
+constexpr const char* hand_back_awaited = "8s";
+
+struct PendingNodes {
+    std::vector<std::string> all;
+    bool is_any_ready = false;  ///< one of them has a guard that answers
+};
+
+/// The nodes that have not reported their part yet; nothing where inquestd does not answer.
+std::optional<PendingNodes> pending_nodes(const Command& command) {
+    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+    if (!reply) return std::nullopt;
+    PendingNodes pending;
+    for (const Json& vm : list_of(*reply, "unguarded")) {
+        if (text_of(vm, "name") != command.vm.name) continue;
+        for (const Json& node : list_of(vm, "pending")) {
+            pending.all.push_back(text_of(node, "node"));
+            pending.is_any_ready = pending.is_any_ready || flag_of(node, "reached");
+        }
+    }
+    return pending;
+}
+
+std::optional<PendingNodes> await_hand_back(const Command& command) {
+    Waiting waiting(hand_back_awaited);
+    for (;;) {
+        auto pending = pending_nodes(command);
+        if (pending && !pending->is_any_ready) return pending;
+        if (!waiting.goes_on("the nodes to tidy their definitions")) return pending;
+    }
+}
+
+std::string hand_back_text(const std::string& name, const std::string& keeper,
+                           const std::optional<PendingNodes>& pending) {
+    std::string text = fmt::format("{} keeps the definition of {}.\n", keeper, name);
+    if (!pending) return text + "inquestd does not answer: see `inquest events` for the others.\n";
+    std::vector<std::string> others = pending->all;
+    if (std::erase(others, keeper) > 0)
+        text += fmt::format(
+            "{} has not defined it yet: see `journalctl -u inquest-guardd` there.\n", keeper);
+    text +=
+        "Every other node undefines its copy, and saves the XML in "
+        "/var/lib/libvirt/inquest/undefined.\n";
+    if (!others.empty())
+        text += fmt::format("Not done yet on {}: the hook there refuses {} until it is.\n",
+                            fmt::join(others, ", "), name);
+    return text;
+}
+
+}  // namespace
+
+wire::Exit run_vm_unguard(const Command& command) {
+    const std::string& name = command.vm.name;
+    Waiting waiting(command.vm.timeout);
+    const Or<Agreed> agreed = agree(command, wire::VmUnguardChange{name, command.vm.keep_on},
+                                    name + " is still guarded", waiting);
+    if (!agreed) return refused(agreed.error());
+    const std::string keeper = text_of(agreed->answer, "keeper");
+    const auto pending = keeper.empty() ? PendingNodes{} : await_hand_back(command);
+    if (command.json) {
+        print(line({{"unguarded", name},
+                    {"keeper", keeper.empty() ? Json() : Json(keeper)},
+                    {"pending", pending ? Json(pending->all) : Json()}}) +
+              "\n");
+        return wire::Exit::healthy;
+    }
+    print(name +
+          " is no longer guarded: nothing restarts it, and nothing keeps it from being started "
+          "twice\n");
+    if (!keeper.empty())
+        print(hand_back_text(name, keeper, pending));
+    else if (flag_of(agreed->answer, "leaves_copies"))
+        say("warning: not every node runs 0.4, so the nodes that have run " + name +
+            " keep their libvirt definitions: run `virsh undefine --keep-nvram` on all but one\n");
+    return wire::Exit::healthy;
+}
+
+}  // namespace inquest::cli
