@@ -132,13 +132,15 @@ void LedgerOracle::applied(const World& world, std::size_t host) {
     broken(world, one_state ? "one-state" : "one-membership", breach->what);
 }
 
-void LedgerOracle::asked(const World&, std::size_t, const ClusterEntry& entry) {
+void LedgerOracle::asked(const World& world, std::size_t, const ClusterEntry& entry) {
+    if (!history_.has_begun()) history_.begin(world.founded());
     history_.asked(entry);
 }
 
 void LedgerOracle::agreed(const World& world, std::size_t host, const agreement::Action& action) {
     const std::string& name = world.cluster().members[host].name;
     ClientHistory::Faults faults;
+    if (!history_.has_begun()) history_.begin(world.founded());
     if (const auto* told = std::get_if<agreement::Applied>(&action)) {
         history_.applied(*told, faults);
         note_change(world, *told);

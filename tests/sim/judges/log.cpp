@@ -45,7 +45,9 @@ void Log::note_entry(const World& world, std::size_t host, const agreement::Appl
     agreed_ = applied.index;
     const bool boot = std::holds_alternative<IncarnationBegun>(applied.entry.body) &&
                       applied.outcome == EntryRefusal::none;
-    if (boot || Clients::made(applied.entry.request)) return;
+    if (boot || std::holds_alternative<NoChange>(applied.entry.body) ||
+        Clients::made(applied.entry.request))
+        return;
     const auto by = world.place(applied.entry.asked_by);
     const auto& machines = world.cluster().members;
     const Transition told{.kind = Transition::Kind::agreed,

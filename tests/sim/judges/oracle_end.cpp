@@ -52,15 +52,6 @@ bool is_well(const World& world, const Facts& facts) {
     return true;
 }
 
-/// A slow device has carried out an order for an earlier boot, and the guest waits for its storage.
-bool is_cut_off_late(const World& world, const ClusterState& state, const GuardedVm& vm) {
-    const auto place = is_owned(state, vm) ? world.place(vm.owner->member) : std::nullopt;
-    if (!place || state.member(vm.owner->member)->condemnation) return false;
-    const auto& domains = world.host(*place).guard()->hypervisor().domains();
-    return vm.owner->incarnation > Incarnation(1) && domains.contains(vm.uuid) &&
-           domains.at(vm.uuid).seen.is == vmguard::ListedVm::Is::stuck;
-}
-
 }  // namespace
 
 void Oracle::Memory::judge_end(const World& world) {
@@ -164,7 +155,6 @@ void Oracle::Memory::judge_vms(const World& world, const ClusterState& state,
         if (is_owned(state, vm) && !sees_to_its_own(vm.owner->member)) continue;
         // It has ended during a block job, and may wait for a person.
         if (vm.drift.what == VmDrift::What::changing) continue;
-        if (is_cut_off_late(world, state, vm)) continue;
         const bool has_a_place = std::any_of(running.begin(), running.end(),
                                              [&](std::size_t host) { return could_own(vm, host); });
         if (has_a_place)

@@ -8,6 +8,7 @@
 #include "tests/sim/judges/lease_oracle.hpp"
 #include "tests/sim/judges/ledger_oracle.hpp"
 #include "tests/sim/judges/log.hpp"
+#include "tests/sim/judges/order_oracle.hpp"
 #include "tests/sim/judges/owner_oracle.hpp"
 #include "tests/sim/judges/vm_oracle.hpp"
 #include "tests/sim/judges/vm_state.hpp"
@@ -37,12 +38,13 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     LeaseOracle leases(scenario.cluster.members.size());
     VmOracle guests;
     FenceOracle fences;
+    OrderOracle orders;
     OwnerOracle owners;
     DiskOracle disks;
     CauseOracle causes;
     Expectations expectations;
-    std::vector<Watcher*> watchers{&log,    &oracle, &ledgers, &leases, &guests,
-                                   &fences, &owners, &disks,   &causes, &expectations};
+    std::vector<Watcher*> watchers{&log,    &oracle, &ledgers, &leases, &guests,      &fences,
+                                   &orders, &owners, &disks,   &causes, &expectations};
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world({scenario.cluster, scenario.outside, scenario.furniture.vms, scenario.seed,
@@ -62,7 +64,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
                     .ended = world.now()};
     for (const auto* more_of_them :
          {&ledgers.violations(), &leases.violations(), &guests.violations(), &fences.violations(),
-          &owners.violations(), &disks.violations(), &causes.violations(),
+          &orders.violations(), &owners.violations(), &disks.violations(), &causes.violations(),
           &expectations.violations()}) {
         outcome.violations.insert(outcome.violations.end(), more_of_them->begin(),
                                   more_of_them->end());

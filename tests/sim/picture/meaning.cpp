@@ -82,6 +82,9 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::stop: return who + "'s daemon says goodbye and ends";
         case Verb::fence_fails: return who + "'s fence device does not answer";
         case Verb::fence_lies: return who + "'s fence device lies";
+        case Verb::fence_refuses: return who + "'s fence device fails at once";
+        case Verb::storage_cut: return "somebody cuts " + who + " off from its storage";
+        case Verb::storage_restore: return "somebody restores " + who + "'s storage access";
         case Verb::fence_slow:
             return who + "'s fence devices take " + span(event.length) + " longer";
         case Verb::lose_disk: return who + " loses all that it has stored";

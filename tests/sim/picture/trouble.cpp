@@ -51,6 +51,9 @@ bool mends(const Event& event) {
         case Verb::fence_fails:
         case Verb::fence_lies:
         case Verb::fence_slow:
+        case Verb::fence_refuses:
+        case Verb::storage_cut:
+        case Verb::storage_restore:
         case Verb::lose_disk:
         case Verb::damage_disk:
         case Verb::invite:
@@ -153,6 +156,9 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::fence_fails:
         case Verb::fence_lies:
         case Verb::fence_slow:
+        case Verb::fence_refuses:
+        case Verb::storage_cut:
+        case Verb::storage_restore:
         case Verb::lose_disk:
         case Verb::damage_disk:
         case Verb::invite:
@@ -195,8 +201,10 @@ Trouble::Kind kind_of(const Event& event) {
     const bool instant = event.verb == Verb::clock_step || event.verb == Verb::lose_disk ||
                          event.verb == Verb::damage_disk || event.verb == Verb::reset ||
                          event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
-                         event.verb == Verb::fence_slow || is_errand(event.verb) ||
-                         is_of_virsh(event.verb) || is_of_clones(event.verb);
+                         event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
+                         event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
+                         is_errand(event.verb) || is_of_virsh(event.verb) ||
+                         is_of_clones(event.verb);
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;
 }
 

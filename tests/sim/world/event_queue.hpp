@@ -33,7 +33,9 @@ struct Due {
         stopped,       ///< and its last one
         power_answer,  ///< a fence device reports a power state
         fence_answer,  ///< host `host` hears what came of work `what`
-        farewell,      ///< host `host` is told by another member that entry `what` has removed it
+        storage,       ///< a storage device does its work `what`
+        storage_answer,  ///< host `host` hears what came of that work
+        farewell,        ///< host `host` is told by another member that entry `what` has removed it
     };
 
     Moment moment;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
+#include "heartbeat/fencing/steps.hpp"
 #include "tests/sim/world/moment.hpp"
 
 #include <cstddef>
@@ -23,11 +24,23 @@ struct FenceWork {
     agreement::FenceRequest order;
     Duration takes{};      ///< until it has done it
     bool dropped = false;  ///< nobody waits for it
+    bool refused = false;  ///< the device has failed it at once
+    bool was_off = false;  ///< the device had nothing to do
+};
+
+/// An order of heartbeat/fencing.
+struct StorageWork {
+    std::size_t by = 0;
+    std::uint32_t run = 0;
+    std::size_t target = 0;
+    fencing::DeviceOrder order;
+    bool cancelled = false;
+    fencing::OrderResult::Outcome outcome = fencing::OrderResult::Outcome::failed;
 };
 
 class FenceYard {
  public:
-    enum class Fault : std::uint8_t { fails, lies };
+    enum class Fault : std::uint8_t { fails, lies, refuses };
 
     /// From now on. An empty name: all devices of that machine.
     void be_faulty(std::size_t target, const std::string& device, Fault fault);
@@ -39,12 +52,16 @@ class FenceYard {
     bool lies(std::size_t target, const std::string& device) const {
         return is(target, device, Fault::lies);
     }
+    bool refuses(std::size_t target, const std::string& device) const {
+        return is(target, device, Fault::refuses);
+    }
     Duration takes(std::size_t target) const;
 
     /// Its number, for as long as the world lives.
     std::uint32_t begin(FenceWork work);
     void drop(std::size_t by, std::uint32_t run, const agreement::FenceRequestId& id);
     const FenceWork& work(std::uint32_t number) const { return works_[number]; }
+    FenceWork& work(std::uint32_t number) { return works_[number]; }
 
  private:
     struct Faulty {

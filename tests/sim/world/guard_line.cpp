@@ -12,13 +12,13 @@ GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests
     : here_(here), reports_(here, std::move(requests)), silent_until_(silent_until) {}
 
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                         const wire::LeaseTold& lease) {
+                         const wire::LeaseTold& lease, const std::string& storage_trouble) {
     const ClusterState& state = agreement.state();
     if (guard.has_ended() && presence_) guard_left();
     for (wire::GuardReport& report : guard.take_reports()) {
         if (auto* presence = std::get_if<wire::Presence>(&report)) {
             presence_ = std::move(*presence);
-            if (!guard.hypervisor().cut().empty()) presence_->trouble = "its storage is cut off";
+            if (presence_->trouble.empty()) presence_->trouble = storage_trouble;
             news_ = guests::hypervisor_seen(presence_, lease.left > Duration::zero());
             reports_.take(presence_);
             pressed_index_ = 0;

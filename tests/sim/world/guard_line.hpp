@@ -20,7 +20,10 @@ class GuardLine {
 
     /// Reads the guard's reports, and sends it a duty if one is due.
     void exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                  const wire::LeaseTold& lease);
+                  const wire::LeaseTold& lease, const std::string& storage_trouble);
+    bool has_only_own_vms(const ClusterState& state) const {
+        return reports_.has_only_own_vms(state);
+    }
     void guard_left();
     const std::optional<wire::Presence>& presence() const { return presence_; }
 

@@ -12,6 +12,7 @@
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
+#include "heartbeat/fencing/storage_fencing.hpp"
 #include "tests/sim/world/former_machine.hpp"
 #include "tests/sim/world/host_clock.hpp"
 #include "tests/sim/world/moment.hpp"
@@ -70,8 +71,6 @@ class Host {
     void end_daemon(Scribe::Ending ending = Scribe::Ending::cut);
     void crash(Moment now);  ///< its daemon dies under its supervisor
     void crash_guard(Moment now, Actions& out);
-    /// A fence device keeps it from these storages, by the attempt at that index of the ledger.
-    void cut_storage(const std::vector<std::string>& storages, std::uint64_t attempt);
     /// Its system disk goes on in other hardware, which the caller boots next.
     FormerMachine change_machine(Moment now, MachineId machine);
     void lose_disk();
@@ -135,6 +134,9 @@ class Host {
     const GuardLine* guard_line() const { return guard_line_.get(); }
     /// What it owes to the others as soon as they can hear it.
     agreement::Oneself oneself() const;
+    /// Its decisions about storage devices; none without a guard.
+    fencing::StorageFencing* storage() { return storage_.get(); }
+    fencing::Steps step_storage(Moment now);
 
     // Its cluster.
     MemberId self() const { return papers_.self; }
@@ -230,7 +232,6 @@ class Host {
     void end_vms();
     void open_watchdog(Moment now, const ClusterState& state, Actions& out);
     void close_watchdog_if_idle();
-    void lift_storage_cut(const ClusterState& state, const AgreedMember& self);
 
     Papers papers_;
     Keys* keys_;
@@ -250,9 +251,10 @@ class Host {
     std::uint32_t first_boot_tag_;  ///< 0 once it has booted
     std::function<RequestId(ClusterEntry::Body)> ask_;
     std::unique_ptr<Guard> guard_;
-    std::unique_ptr<GuardLine> guard_line_;  ///< of the daemon that runs, or ran last
-    LeaseEnd handed_on_;                     ///< to the holder, and to the next daemon
-    std::uint64_t cut_by_ = 0;               ///< the newest attempt that cut its storage
+    std::unique_ptr<GuardLine> guard_line_;             ///< of the daemon that runs, or ran last
+    LeaseEnd handed_on_;                                ///< to the holder, and to the next daemon
+    std::unique_ptr<fencing::StorageFencing> storage_;  ///< likewise
+    std::string storage_file_;                          ///< what it has saved
     WatchdogCard card_;
     bool card_told_ = false;  ///< the core knows that it is open
     Scribe scribe_;

@@ -27,6 +27,10 @@ void Host::open_guard_line(Moment now) {
         guests::VmReports::Requests{
             ask_, [this](RequestId request) { return scribe_.agreement().handling(request); }},
         clock_.since_boot(now) + papers_.cluster.timing.lease);
+    const std::uint64_t seed =
+        std::uint64_t{boot_tag_} << 32 | life_.session.value << 8 | papers_.self.value;
+    storage_ = std::make_unique<fencing::StorageFencing>(papers_.self, life_.incarnation,
+                                                         storage_file_, seed ^ run_);
 }
 
 /// The daemon sees the line to it close.
@@ -39,6 +43,7 @@ void Host::crash_guard(Moment now, Actions& out) {
 void Host::end_vms() {
     if (guard_) guard_->power_off();
     handed_on_ = {};
+    storage_file_.clear();
     card_.close();
 }
 
@@ -68,15 +73,16 @@ void Host::tend_vms(Moment now, Actions& out) {
     const AgreedMember* self = state.founded() ? state.member(papers_.self) : nullptr;
     if (self == nullptr) return;
     if (!card_told_) open_watchdog(now, state, out);
-    const bool may_run = enforces(*self, life_.incarnation, card_.reported());
+    const bool may_run = enforces(*self, life_.incarnation, card_.reported()) &&
+                         !storage_->own_access().holds_starts();
     const wire::LeaseTold lease{{clock_.since_boot(now), clock_.raw(now)},
                                 may_run ? lease_remaining(now) : Duration::zero()};
-    guard_line_->exchange(now, *guard_, scribe_.agreement(), lease);
+    guard_line_->exchange(now, *guard_, scribe_.agreement(), lease,
+                          storage_->own_access().trouble());
     const auto& presence = guard_line_->presence();
     RunningVms guests = presence ? presence->guests : RunningVms::unknown;
     if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;
     if (guests != node_->guests()) node_->step(lease.read.now, VmsTold{guests}, out);
-    if (lease.left > Duration::zero()) lift_storage_cut(state, *self);
 }
 
 /// The daemon opens it only when it may feed it.
@@ -90,16 +96,20 @@ void Host::open_watchdog(Moment now, const ClusterState& state, Actions& out) {
     card_told_ = true;
 }
 
-void Host::cut_storage(const std::vector<std::string>& storages, std::uint64_t attempt) {
-    if (guard_) guard_->hypervisor().cut_off(storages);
-    cut_by_ = std::max(cut_by_, attempt);
-}
-
-/// As heartbeat/daemon/actors/storage_cuts.cpp: a node lets itself in only while it has no VM.
-void Host::lift_storage_cut(const ClusterState& state, const AgreedMember& self) {
-    if (guard_->hypervisor().cut().empty() || state.index < cut_by_ || self.condemnation) return;
-    if (node_->guests() == RunningVms::none && !owns_any(state, self.id))
-        guard_->hypervisor().let_in();
+fencing::Steps Host::step_storage(Moment now) {
+    const agreement::Agreement& agreement = scribe_.agreement();
+    if (agreement.state().devices.empty()) return {};
+    const Instant local = clock_.since_boot(now);
+    fencing::Steps steps = storage_->step(
+        {.state = agreement.state(),
+         .now = local,
+         .is_current = agreement.is_current(local),
+         .has_coordinator = agreement.coordinator() != nobody && agreement.is_caught_up(),
+         .has_lease = lease_remaining(now) > Duration::zero(),
+         .guests = node_->guests(),
+         .has_only_own_vms = guard_line_->has_only_own_vms(agreement.state())});
+    storage_file_ = storage_->own_access().saved();
+    return steps;
 }
 
 FormerMachine Host::change_machine(Moment now, MachineId machine) {

@@ -48,6 +48,9 @@ enum class Verb : std::uint8_t {
     fence_fails,           ///< a fence device of a machine does not answer
     fence_lies,            ///< it says that it has switched the machine off, and does nothing
     fence_slow,            ///< the fence devices of a machine take so much longer
+    fence_refuses,         ///< a fence device of a machine fails at once, from now on
+    storage_cut,           ///< a person cuts a machine off at its storage devices, past Inquest
+    storage_restore,       ///< a person lifts that cut, or one of Inquest's
     lose_disk,             ///< all that it has stored is gone: its next boot counts from one
     damage_disk,           ///< a block of its ledger is wrong: its next daemon refuses to start
     disk_stall,            ///< its disk writes nothing for a while

@@ -14,6 +14,7 @@ namespace inquest::sim {
 class World;
 struct FenceWork;
 struct LedgerStep;
+struct StorageWork;
 
 class Watcher {
  public:
@@ -49,6 +50,10 @@ class Watcher {
     virtual void resetting(const World&, std::size_t /*host*/) {}
     /// A fence device is about to take a machine's power or storage.
     virtual void fencing(const World&, const FenceWork&) {}
+    /// A daemon gives a storage device an order outside an attempt.
+    virtual void ordered(const World&, const StorageWork&) {}
+    /// A storage device is about to restore a machine's access.
+    virtual void unfencing(const World&, const StorageWork&) {}
     /// What a person wanted cannot be, or nobody has answered.
     virtual void failed(const World&, const Event&, const std::string& /*why*/) {}
 };

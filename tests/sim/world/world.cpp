@@ -172,6 +172,8 @@ void World::take(const Due& due) {
         case Due::Kind::fence: switch_off_by_fence(due.what); break;
         case Due::Kind::fence_answer: answer_fence(due.what); break;
         case Due::Kind::power_answer: answer_power(due.what); break;
+        case Due::Kind::storage: do_storage_work(due.what); break;
+        case Due::Kind::storage_answer: answer_storage(due.what); break;
         case Due::Kind::stopping:
             if (due.what == hosts_[due.host].boot_tag()) go_on_stopping(due.host);
             break;
@@ -313,6 +315,11 @@ void World::apply_to(const Event& event, std::size_t place) {
             break;
         case Verb::fence_lies: fences_.be_faulty(place, event.word, FenceYard::Fault::lies); break;
         case Verb::fence_slow: fences_.be_slow(place, event.length); break;
+        case Verb::fence_refuses:
+            fences_.be_faulty(place, event.word, FenceYard::Fault::refuses);
+            break;
+        case Verb::storage_cut: cut_storage_by_hand(place); break;
+        case Verb::storage_restore: restore_storage(place); break;
         case Verb::lose_disk: host.lose_disk(); break;
         case Verb::damage_disk: host.scribe().disk().damage(); break;
         case Verb::reset: host.reset(); break;
@@ -458,6 +465,7 @@ void World::wake(std::size_t place) {
         arm_agreement(place);
     }
     if (host.is_member()) tell_of_vms(place);
+    if (host.is_member()) step_storage(place);
     if (!host.is_member()) return;
     for (Watcher* watcher : watchers_) watcher->woke(*this, place);
     if (now_ >= host.leaves_at())

@@ -158,10 +158,19 @@ class World {
 
     // Fence devices (world_fencing.cpp).
     void switch_off_by_fence(std::uint32_t work);
-    void cut_storage(const FenceWork& work);
     void answer_power(std::uint32_t work);
     void answer_fence(std::uint32_t work);
     void tell_fence(std::size_t host);
+
+    // Storage devices (world_storage.cpp).
+    bool is_cut(std::size_t host, const FenceDevice& device) const;
+    void cut_storage(std::size_t host, const FenceDevice& device);
+    void cut_storage_by_hand(std::size_t host);
+    void restore_storage(std::size_t host);
+    void do_storage_work(std::uint32_t work);
+    void step_storage(std::size_t host);
+    void carry_out(std::size_t host, const fencing::DeviceOrder& order);
+    void answer_storage(std::uint32_t work);
 
     // Guarded VMs (world_vms.cpp).
     void tell_of_vms(std::size_t host);
@@ -216,6 +225,7 @@ class World {
     std::vector<FormerMachine> formers_;
     std::size_t images_made_ = 0;
     FenceYard fences_;
+    std::vector<StorageWork> storage_works_;
     PoisonPills poison_pills_;
     std::vector<bool> stays_off_;  ///< [place]: a fence device took its power
     std::vector<Errand> errands_;

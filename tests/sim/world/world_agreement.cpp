@@ -165,6 +165,7 @@ void World::carry_out(std::size_t from, const agreement::SendMessage& message) {
 
 void World::carry_out(std::size_t place, const agreement::Applied& applied) {
     if (applied.outcome != EntryRefusal::none) return;
+    if (hosts_[place].storage() != nullptr) hosts_[place].storage()->take(applied);
     if (const auto* invited = std::get_if<Invited>(&applied.entry.body))
         meet(invited->member.id, invited->member.name);
     follow(place);

@@ -21,6 +21,11 @@ void World::carry_out(std::size_t by, const agreement::FenceRequest& order) {
     const auto place = static_cast<std::size_t>(target - machines.begin());
     const Duration takes = fences_.takes(place);
     const std::uint32_t work = fences_.begin({by, hosts_[by].run(), place, order, takes});
+    if (hosts_[by].storage() != nullptr) hosts_[by].storage()->take(order);
+    if (fences_.refuses(place, order.device.name)) {
+        fences_.work(work).refused = true;
+        return put(Due::Kind::fence_answer, now_ + 1ms, by, work);
+    }
     const bool fails = fences_.fails(place, order.device.name);
     if (!fails) put(Due::Kind::fence, now_ + takes, place, work);
     const Duration answers = fails ? order.device.timeout : std::min(takes, order.device.timeout);
@@ -37,7 +42,10 @@ void World::switch_off_by_fence(std::uint32_t number) {
     const FenceWork& work = fences_.work(number);
     if (work.dropped || fences_.lies(work.target, work.order.device.name)) return;
     for (Watcher* watcher : watchers_) watcher->fencing(*this, work);
-    if (work.order.device.proves == FenceProof::storage) return cut_storage(work);
+    if (work.order.device.proves == FenceProof::storage) {
+        fences_.work(number).was_off = is_cut(work.target, work.order.device);
+        return cut_storage(work.target, work.order.device);
+    }
     for (FormerMachine& former : formers_) {
         if (former.place == work.target) former.ends_at = std::min(former.ends_at, now_);
     }
@@ -45,28 +53,21 @@ void World::switch_off_by_fence(std::uint32_t number) {
     if (hosts_[work.target].power() != Host::Power::off) befall(work.target, Verb::power_off);
 }
 
-/// The machine keeps its power, and every storage that the device does not cover.
-void World::cut_storage(const FenceWork& work) {
-    const std::vector<std::string>& covers = work.order.device.covers;
-    hosts_[work.target].cut_storage(covers, work.order.id.attempt);
-    for (const FormerMachine& former : formers_) {
-        if (former.place == work.target) former.guard->hypervisor().cut_off(covers);
-    }
-    tell_of_hypervisor(work.target);
-}
-
 void World::answer_fence(std::uint32_t number) {
-    const FenceWork& work = fences_.work(number);
+    const FenceWork work = fences_.work(number);
     Host& host = hosts_[work.by];
     if (!host.runs() || host.run() != work.run || work.dropped) return;
     if (now_ < host.paused_until())
         return put(Due::Kind::fence_answer, host.paused_until(), work.by, number);
     const std::string& device = work.order.device.name;
     const bool late = work.takes > work.order.device.timeout;
-    const bool done = !fences_.fails(work.target, device) && !late;
-    step_agreement(work.by, agreement::FenceResult{work.order.id,
-                                                   done ? FenceStatus::done : FenceStatus::failed,
-                                                   done ? "" : "the device does not answer"});
+    const bool done = !fences_.fails(work.target, device) && !late && !work.refused;
+    const char* why = work.refused ? "the device refuses" : "the device does not answer";
+    const agreement::FenceResult result{work.order.id,
+                                        done ? FenceStatus::done : FenceStatus::failed,
+                                        done ? "" : why, done && work.was_off};
+    if (host.storage() != nullptr) host.storage()->take(result);
+    step_agreement(work.by, result);
     tell_fence(work.by);
 }
 
@@ -103,12 +104,13 @@ void World::answer_power(std::uint32_t number) {
 void World::tell_fence(std::size_t place) {
     Host& host = hosts_[place];
     if (!host.runs() || host.scribe().telling_fence) return;
-    auto owed = host.scribe().agreement().owed_answer();
-    if (!owed || host.scribe().agreement().coordinator() == nobody) return;
+    const agreement::Agreement& agreement = host.scribe().agreement();
+    auto owed = agreement.owed_answer();
+    if (agreement.coordinator() == nobody || (!owed && !agreement.needs_barrier())) return;
     ClusterEntry entry{.request = RequestId(people_.next() >> 1 | 1)};
-    entry.body = std::move(*owed);
+    entry.body = owed ? ClusterEntry::Body(std::move(*owed)) : NoChange{};
     host.scribe().telling_fence = entry.request;
-    ask(place, std::move(entry), own_request_time);
+    ask(place, std::move(entry), owed ? own_request_time : confirmation_lasts);
 }
 
 }  // namespace inquest::sim

@@ -164,6 +164,8 @@ std::optional<ClusterEntry::Body> World::invitation_of(const Errand& errand, std
 void World::answered(Errand& errand, const agreement::Handling& handling) {
     using Stage = agreement::Handling::Stage;
     errand.waits = false;
+    // A request that is withdrawn never takes effect: the next try is another one.
+    if (handling.stage == Stage::expired && handling.index != 0) errand.entry.reset();
     if (handling.stage == Stage::expired) return;
     // Somebody else was invited meanwhile, or this one was: look again.
     if (handling.outcome == EntryRefusal::id_taken || handling.outcome == EntryRefusal::name_taken)
