@@ -12,6 +12,18 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Enough for thousands of cards: each virtual function of an SR-IOV card may count as one.
+constexpr std::size_t tie_bytes_max = 1024 * 1024;
+
+/// A mark that is absent now may only be unreadable, or its driver not loaded yet. Forgetting it
+/// would let a copy pass that differs in this mark alone.
+Marks renewed_marks(const Marks& noted, Marks found) {
+    if (found.product.empty()) found.product = noted.product;
+    if (found.cards.empty()) found.cards = noted.cards;
+    if (found.installation.empty()) found.installation = noted.installation;
+    return found;
+}
+
 MachineId draw() {
     std::random_device random;
     MachineId id;
@@ -24,7 +36,7 @@ MachineId draw() {
 fs::path tie_file(const fs::path& state) { return state / "machine"; }
 
 tl::expected<std::optional<Tie>, std::string> read_tie(const fs::path& state) {
-    const auto text = files::read_start(tie_file(state));
+    const auto text = files::read_start(tie_file(state), tie_bytes_max);
     if (!text && text.error() == std::errc::no_such_file_or_directory) return std::nullopt;
     if (!text)
         return tl::unexpected(
@@ -63,10 +75,9 @@ tl::expected<MachineId, std::string> belongs_here(const fs::path& state, const M
     if (!noted) return tl::unexpected(noted.error());
     if (!*noted) return tie(state, found);
     // Where the disk is full the old marks stay: they are this machine's too.
-    if ((*noted)->marks != found) {
-        const Tie renewed{.id = (*noted)->id, .marks = found};
+    const Tie renewed{.id = (*noted)->id, .marks = renewed_marks((*noted)->marks, found)};
+    if (renewed != **noted)
         (void)files::write_whole(tie_file(state), text_of(renewed), files::Readers::owner);
-    }
     return (*noted)->id;
 }
 

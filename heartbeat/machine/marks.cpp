@@ -12,7 +12,6 @@ namespace {
 constexpr std::string_view header =
     "# inquestd notes here which machine this folder belongs to; do not edit, and copy it "
     "nowhere.\n";
-constexpr std::size_t cards_max = 64;
 constexpr std::size_t value_bytes_max = 64;
 
 /// Uuids that many boards have in common.
@@ -98,7 +97,7 @@ tl::expected<Tie, std::string> parse_tie(std::string_view text) {
             tie.id = *id;
         } else if (key == "product") {
             tie.marks.product = value;
-        } else if (key == "card" && tie.marks.cards.size() < cards_max) {
+        } else if (key == "card") {
             tie.marks.cards.push_back(value);
         } else if (key == "installation") {
             tie.marks.installation = value;
