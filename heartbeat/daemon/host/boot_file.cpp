@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/host/boot_file.hpp"
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/files/reading.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +9,6 @@
 #include <charconv>
 #include <cstring>
 #include <fcntl.h>
-#include <fstream>
 #include <sstream>
 #include <unistd.h>
 
@@ -17,6 +17,8 @@ namespace {
 
 /// One sector: the disk writes it whole or not at all.
 constexpr std::size_t file_bytes = 512;
+/// An administrator who restores the file by hand may add comments.
+constexpr std::size_t read_bytes_max = 64 * 1024;
 constexpr const char* header =
     "# inquestd counts this node's boots and its own runs here; do not edit.\n";
 
@@ -109,18 +111,17 @@ tl::expected<BootCount, std::string> count_boot(const std::filesystem::path& fol
                                                 const std::string& boot_id) {
     const std::filesystem::path file = folder / "boot";
     BootCount count{Incarnation(1), Session(1), boot_id};
-    std::error_code gone;
-    if (std::filesystem::exists(file, gone)) {
-        std::ifstream stream(file);
-        std::stringstream text;
-        text << stream.rdbuf();
-        const auto last = parse_boot_file(text.str());
-        if (!stream || !last) {
+    const Result<std::string> stored = files::read_start(file, read_bytes_max);
+    if (stored || stored.error() != std::errc::no_such_file_or_directory) {
+        const auto last = stored
+                              ? parse_boot_file(*stored)
+                              : tl::unexpected("cannot be read (" + stored.error().message() + ")");
+        if (!last) {
             return tl::unexpected(
                 fmt::format("{}: {}: restore it from a backup; without one write an incarnation "
                             "above the one that "
                             "`inquest status --json` shows for this node on its peers",
-                            file.string(), last ? "cannot be read" : last.error()));
+                            file.string(), last.error()));
         }
         count = next_count(*last, boot_id);
     }

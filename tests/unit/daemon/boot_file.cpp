@@ -97,6 +97,15 @@ TEST_SUITE("boot file") {
         CHECK(line == "incarnation = x");
     }
 
+    TEST_CASE("a file that cannot be examined is not taken for a first boot") {
+        const Folder folder;
+        std::filesystem::create_symlink("boot", folder.path() / "boot");
+        const auto counted = count_boot(folder.path(), "a");
+        REQUIRE(!counted.has_value());
+        CHECK(counted.error().find("cannot be read") != std::string::npos);
+        CHECK(std::filesystem::is_symlink(folder.path() / "boot"));
+    }
+
     TEST_CASE("a folder that is not there cannot hold a count") {
         const Folder folder;
         const auto counted = count_boot(folder.path() / "missing", "a");
