@@ -1,44 +1,58 @@
 #include "heartbeat/daemon/supervisor/machine.hpp"
 
-#include <filesystem>
-#include <fstream>
+#include "heartbeat/files/reading.hpp"
+
+#include <fmt/format.h>
+
+#include <system_error>
 
 namespace inquest::daemon {
 namespace {
 
 constexpr std::size_t cpuinfo_bytes = 64 * 1024;  ///< the first processor is enough
 
-std::string beginning_of(const char* file, std::size_t most) {
-    std::ifstream stream(file, std::ios::binary);
-    std::string text(most, '\0');
-    stream.read(text.data(), static_cast<std::streamsize>(most));
-    text.resize(static_cast<std::size_t>(stream.gcount()));
-    return text;
+std::string unknown_whether(const char* risk, const std::filesystem::path& file,
+                            const std::error_code& error) {
+    return fmt::format("{} cannot be read ({}), so this node may be {}", file.string(),
+                       error.message(), risk);
 }
 
-bool is_virtual() {
-    return beginning_of("/proc/cpuinfo", cpuinfo_bytes).find(" hypervisor") != std::string::npos ||
-           std::filesystem::exists("/sys/hypervisor/type");
+std::string why_pausable(const std::filesystem::path& root) {
+    constexpr const char* risk = "a virtual machine";
+    constexpr const char* is_virtual = "this node is a virtual machine, which can be paused";
+    const std::filesystem::path cpuinfo = root / "proc/cpuinfo";
+    const auto processors = files::read_start(cpuinfo, cpuinfo_bytes);
+    if (!processors) return unknown_whether(risk, cpuinfo, processors.error());
+    if (processors->find(" hypervisor") != std::string::npos) return is_virtual;
+    const std::filesystem::path hypervisor = root / "sys/hypervisor/type";
+    std::error_code error;
+    if (std::filesystem::exists(hypervisor, error)) return is_virtual;
+    return error ? unknown_whether(risk, hypervisor, error) : "";
 }
 
 /// `systemctl mask sleep.target` makes a link to /dev/null.
-bool is_kept_from_sleep() {
+bool is_kept_from_sleep(const std::filesystem::path& root) {
     std::error_code error;
-    return std::filesystem::read_symlink("/etc/systemd/system/sleep.target", error) == "/dev/null";
+    return std::filesystem::read_symlink(root / "etc/systemd/system/sleep.target", error) ==
+           "/dev/null";
 }
 
-bool can_suspend() {
-    constexpr std::size_t states_bytes = 128;
-    return !beginning_of("/sys/power/state", states_bytes).empty() && !is_kept_from_sleep();
+std::string why_suspendable(const std::filesystem::path& root) {
+    if (is_kept_from_sleep(root)) return "";
+    const std::filesystem::path file = root / "sys/power/state";
+    const auto states = files::read_start(file);
+    // A kernel without power management has no such file.
+    if (!states && states.error() == std::errc::no_such_file_or_directory) return "";
+    if (!states) return unknown_whether("suspended", file, states.error());
+    if (states->empty()) return "";
+    return "this machine can be suspended (`systemctl mask sleep.target` forbids it)";
 }
 
 }  // namespace
 
-std::string why_no_reset_is_certain() {
-    if (is_virtual()) return "this node is a virtual machine, which can be paused";
-    if (can_suspend())
-        return "this machine can be suspended (`systemctl mask sleep.target` forbids it)";
-    return "";
+std::string why_no_reset_is_certain(const std::filesystem::path& root) {
+    const std::string pausable = why_pausable(root);
+    return pausable.empty() ? why_suspendable(root) : pausable;
 }
 
 }  // namespace inquest::daemon

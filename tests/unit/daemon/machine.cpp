@@ -1,0 +1,59 @@
+// Whether other nodes may rely on this machine's reset.
+#include "heartbeat/daemon/supervisor/machine.hpp"
+
+#include "tests/unit/endings/files.hpp"
+
+#include <doctest/doctest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+namespace inquest::daemon::machine_test {
+namespace {
+
+/// A physical machine whose kernel cannot suspend it.
+struct Root {
+    Root() {
+        for (const char* name : {"proc", "sys/power", "sys/hypervisor", "etc/systemd/system"})
+            std::filesystem::create_directories(folder.path() / name);
+        write("proc/cpuinfo", "flags : fpu vmx\n");
+    }
+    void write(const char* name, const char* text) const {
+        std::ofstream(folder.path() / name) << text;
+    }
+    void link(const char* name, const char* target) const {
+        std::filesystem::create_symlink(target, folder.path() / name);
+    }
+    std::string doubt() const { return why_no_reset_is_certain(folder.path()); }
+    bool doubts(const char* words) const { return doubt().find(words) != std::string::npos; }
+
+    endings::Folder folder;
+};
+
+}  // namespace
+
+TEST_SUITE("certain reset") {
+    TEST_CASE("a machine that can be paused or suspended is not trusted") {
+        const Root root;
+        CHECK(root.doubt() == "");
+        root.write("sys/power/state", "freeze mem\n");
+        CHECK(root.doubts("can be suspended"));
+        root.link("etc/systemd/system/sleep.target", "/dev/null");
+        CHECK(root.doubt() == "");
+        root.write("proc/cpuinfo", "flags : fpu hypervisor\n");
+        CHECK(root.doubts("is a virtual machine"));
+    }
+
+    TEST_CASE("nor is one whose files cannot be read") {
+        const Root root;
+        root.link("sys/power/state", "state");
+        CHECK(root.doubts("sys/power/state cannot be read"));
+        root.link("sys/hypervisor/type", "type");
+        CHECK(root.doubts("sys/hypervisor/type cannot be read"));
+        std::filesystem::remove(root.folder.path() / "proc/cpuinfo");
+        CHECK(root.doubts("proc/cpuinfo cannot be read"));
+    }
+}
+
+}  // namespace inquest::daemon::machine_test
