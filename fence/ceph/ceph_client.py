@@ -10,7 +10,7 @@ import json
 import os
 import socket
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import Any, NoReturn
 
@@ -93,10 +93,13 @@ class Client:
         found |= {f"osd.{one['osd']}": one for one in osd_map["osds"] if one["up"]}
         return {name: public_addresses(one) for name, one in found.items()}
 
-    def own_addresses(self, osd_map: Json) -> set[str]:
-        """The addresses by which Ceph may know a client of this host."""
-        targets = set().union(*self.daemons(osd_map).values())
-        return set(map(source_towards, targets)) - {""} | {host_of(self.rados.get_addrs())}
+    def own_addresses(self, osd_map: Json, earlier: Iterable[str] = ()) -> set[str]:
+        """The addresses by which Ceph may know a client of this host. While a route is missing,
+        the `earlier` ones that this host still has count too, since the route may come back."""
+        sources = set(map(source_towards, set().union(*self.daemons(osd_map).values())))
+        if "" in sources:
+            sources.update(filter(is_local, earlier))
+        return sources - {""} | {host_of(self.rados.get_addrs())}
 
 
 def host_of(address: str) -> str:

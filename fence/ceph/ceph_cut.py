@@ -70,7 +70,7 @@ class Cut:
 
     def note_routes(self, node: str) -> set[str]:
         """Only a node itself knows its routes, so it notes their sources for the others."""
-        used = self.client.own_addresses(self.osd_map)
+        used = self.client.own_addresses(self.osd_map, self.notes.of("uses").get(node, ()))
         self.notes.write("uses", node, used)
         return used
 

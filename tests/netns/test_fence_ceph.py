@@ -73,6 +73,20 @@ def test_it_cuts_whole_and_lifts_what_it_has_cut(lab):
 
 
 @needs(nodes=2, vms=1, members="nobody", ceph="apart")
+def test_a_missing_route_does_not_hide_an_incomplete_plug(lab: Lab) -> None:
+    key = make_key(lab)
+    first, second = addresses(lab, "n2")
+    note = "inquest/client.inquest/uses/n2"
+    ceph_line.command(lab.name, "config-key set", key=note, val=f"{first} {second}")
+    # The agent looks routes up for port 9. Only those look-ups fail, so the monitor still answers.
+    lab.must("n2", *"ip rule add dport 9 unreachable".split())
+    ends(agent(lab, "n2", "status", key=key, plug=first), 1, f"reaches Ceph from {second}")
+    ends(agent(lab, "n1", "off", key=key, plug=first), 1, f"reaches Ceph from {second}")
+    lab.must("n2", *"ip rule del dport 9 unreachable".split())
+    ends(agent(lab, "n2", "status", key=key, plug=first), 0)
+
+
+@needs(nodes=2, vms=1, members="nobody", ceph="apart")
 def test_it_fails_in_one_line_and_by_its_deadline(lab):
     key = make_key(lab)
     (reader,) = ceph_line.command(
