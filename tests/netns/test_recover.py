@@ -180,6 +180,11 @@ def test_backup_and_restore(lab: Lab) -> None:
     await_all(lab, "alive")
     refused(lab.run("n1", "inquest", "arm"), "lost its ledger")
     refused(lab.run("n1", *restore, *FOR_REAL), "hears n2, n3")
+    control = "/run/inquest/inquestd.sock"
+    lab.must("n1", "mv", control, control + ".away")
+    unanswered = lab.run("n1", *restore, "--for-real", "--confirm", "lab", "--timeout", "2s")
+    refused(unanswered, "whether it hears other members")
+    lab.must("n1", "mv", control + ".away", control)
     for node in OTHERS:
         lab.kill(node)
     for what, (text, word) in damaged_copies(good).items():

@@ -116,11 +116,20 @@ tl::expected<ClusterState, wire::Complaint> state_after(const wire::LedgerBackup
                            "restore it on a node that voted");
 }
 
-/// Whom an inquestd hears that runs here without its ledger.
-std::string heard(const Command& command) {
+/// The members heard by an inquestd that runs here without its ledger. A daemon that runs and does
+/// not answer may hear some, so that is an error, unless a confirmed restore is being resumed.
+Or<std::string> heard(const Command& command, const Traces& found) {
     std::string names;
-    const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
-    if (!status) return names;
+    Waiting waiting(command.life.timeout);
+    Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
+    while (!status) {
+        if (found.begun == Traces::Begun::restoring || daemon_pid(folders(command)) == 0)
+            return names;
+        if (!waiting.goes_on("inquestd to report whether it hears other members"))
+            return tl::unexpected(waiting.ended(
+                not_restored, "restart inquestd, then run the command again", wire::Exit::failed));
+        status = ask(command.run, {.verb = wire::Verb::status});
+    }
     for (const Json& peer : list_of(*status, "peers")) {
         const std::string verdict = text_of(peer, "verdict");
         if (verdict == "alive" || verdict == "degraded" || verdict == "partitioned")
@@ -208,9 +217,11 @@ wire::Exit run_ledger_restore(const Command& command) {
     if (!after) return refused({after.error(), wire::Exit::failed});
     const RecoveryPlan plan = restore_plan(*backup, survivor);
     print(command.json ? line(plan_json(plan)) + "\n" : plan_text(screen_here(), plan));
-    if (const std::string names = heard(command); !names.empty())
+    const Or<std::string> names = heard(command, found);
+    if (!names) return refused(names.error());
+    if (!names->empty())
         return refused(
-            not_restored, "this node hears " + names + ", so the cluster is still running",
+            not_restored, "this node hears " + *names + ", so the cluster is still running",
             "run `inquest remove " + survivor + "` there, reset this node, and invite it again");
     if (!typed.for_real) {
         say("Nothing was changed. To do it: inquest ledger restore " + clean(typed.file) +

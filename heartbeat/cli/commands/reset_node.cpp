@@ -11,7 +11,9 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/daemon_process.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/wire/guard_line.hpp"
 
+#include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -52,6 +54,29 @@ bool is_meant(const Command& command, const std::string& word) {
     return is_typed(membership(command) + "\nType \"" + word + "\" to remove all of this: ", word);
 }
 
+/// The holder's socket exists while the watchdog is open. Without a daemon, only the guard's idle
+/// mark lets the holder disarm it.
+bool is_watchdog_left_armed(const fs::path& run) {
+    std::error_code error;
+    const bool may_be_open = fs::exists(run / "watchdog.sock", error) || error;
+    return may_be_open && !fs::exists(run / wire::guard_idle_file, error);
+}
+
+std::optional<wire::Complaint> watchdog_objection(const Command& command) {
+    constexpr const char* what = "this node is not reset";
+    const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
+    if (!status && is_watchdog_left_armed(command.run))
+        return wire::Complaint{
+            what, "inquestd does not answer, and guarded VMs may run here under an armed watchdog",
+            "start or restart inquestd, then run the command again"};
+    if (status && flag_of(object_of(*status, "watchdog"), "open") &&
+        text_of(*status, "guests") != "none")
+        return wire::Complaint{
+            what, "guarded VMs may run here, so the watchdog would reset the machine",
+            "move, stop or unguard them first; inquest-guardd and libvirtd must run"};
+    return std::nullopt;
+}
+
 wire::Exit remove_files(const Folders& where, const std::vector<fs::path>& files) {
     for (const fs::path& file : files) {
         std::error_code error;
@@ -79,14 +104,15 @@ wire::Exit run_reset_node(const Command& command) {
         say("this is a bare node already\n");
         return wire::Exit::healthy;
     }
-    const Json status = ask(command.run, {.verb = wire::Verb::status}).value_or(Json());
-    if (flag_of(object_of(status, "watchdog"), "open") && text_of(status, "guests") != "none")
-        return refused("this node is not reset",
-                       "guarded VMs may run here, so the watchdog would reset the machine",
-                       "move, stop or unguard them first; inquest-guardd and libvirtd must run");
+    if (const auto why = watchdog_objection(command)) return refused({*why, wire::Exit::failed});
     print("These files will be deleted:\n" + listed(files));
-    if (!command.life.yes && !is_meant(command, word_to_type(traces(where))))
-        return refused("nothing was removed", "another word was typed", "");
+    if (!command.life.yes) {
+        if (!is_meant(command, word_to_type(traces(where))))
+            return refused("nothing was removed", "another word was typed", "");
+        // A VM may have started while the prompt was open.
+        if (const auto why = watchdog_objection(command))
+            return refused({*why, wire::Exit::failed});
+    }
     Waiting waiting(command.life.timeout);
     if (const auto stopped = stop_daemon(where, waiting); !stopped) return refused(stopped.error());
     // What the daemon wrote while it ended is part of it.
