@@ -3,6 +3,7 @@ may conclude from it and when."""
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 from collections.abc import Iterator
@@ -220,3 +221,45 @@ def test_nobody_takes_the_place_of_a_holder(lab: Lab) -> None:
         trouble = eventually(lambda: watchdog(lab, "n3")["trouble"], "the next one may not open it")
         expect("opened before in this boot" in trouble, f"and says so: {trouble}")
         eventually(lambda: mux.cut_at is not None, "the machine is reset", bound=60)
+
+
+@needs(**MEMBERS)
+def test_a_damaged_mark_does_not_make_a_node_idle(lab: Lab) -> None:
+    with enforcing(lab, "n3") as muxes:
+        guard = guard_of(lab, "n3", "some")
+        eventually(lambda: status(lab, "n3")["guests"] == "some", "n3 learns of its guests")
+        guard.die()
+        lab.must("n3", "truncate", "--size=0", "/var/lib/inquest/guard.boot")
+        crash(lab, "n3", signal.SIGKILL)
+        await_all(lab, "alive")
+        guests = status(lab, "n3")["guests"]
+        expect(guests == "unknown", f"the next daemon does not know what runs: {guests}")
+        cut_off(lab, "n3")
+        eventually(lambda: muxes["n3"].cut_at is not None, "n3 is reset with its lease", bound=60)
+    lab.heal_all()
+    lab.start("n3")
+    eventually(lambda: status(lab, "n3")["guests"] == "none", "the next boot is idle")
+
+
+@needs(**MEMBERS)
+def test_reset_node_refuses_without_a_daemon_while_guests_may_run(lab: Lab) -> None:
+    with enforcing(lab, "n3"):
+        guard_of(lab, "n3", "some")
+        eventually(lambda: status(lab, "n3")["guests"] == "some", "n3 learns of its guests")
+        lab.stop_daemon("n3")
+        answer = lab.run("n3", "inquest", "reset-node", "--yes")
+        expect(answer.code == 1 and "armed watchdog" in answer.err, f"it refuses: {answer}")
+        ledger = power.home(lab.record(), "n3") / "state/ledger.db"
+        expect(ledger.exists(), "and deletes nothing")
+
+
+@needs(**MEMBERS)
+def test_a_feed_that_fails_is_reported(lab: Lab) -> None:
+    with enforcing(lab, "n3"):
+        expect(watchdog(lab, "n3")["fed"], "it is fed while watchdog-mux runs")
+    eventually(lambda: not watchdog(lab, "n3")["fed"], "it is not fed once that has ended")
+    shown = lab.run("n3", "inquest", "status")
+    expect(shown.code == 3 and "the write fails" in shown.out, f"status says so: {shown}")
+    checks = json.loads(lab.run("n3", "inquest", "doctor", "--json").out)["checks"]
+    (found,) = (check for check in checks if check["name"] == "watchdog")
+    expect(found["state"] == "failed" and "cannot be fed" in found["what"], f"doctor too: {found}")

@@ -239,6 +239,11 @@ std::string watchdog_text(const Screen& screen, const Json& status) {
         return paragraph("", paint(screen, Tone::warning, "No watchdog:") + " " + trouble + ".",
                          screen.width);
     if (!flag_of(watchdog, "open")) return "";
+    if (const std::string error = text_of(watchdog, "feed_error"); !error.empty())
+        return paragraph("",
+                         paint(screen, Tone::bad, "Watchdog not fed:") + " the write fails (" +
+                             error + "), so this machine may be reset. See `inquest doctor`.",
+                         screen.width);
     const std::string guests = text_of(status, "guests");
     const std::string runs = guests == "none"   ? "no guarded VM runs here"
                              : guests == "some" ? "guests run"
@@ -366,7 +371,8 @@ wire::Exit status_exit(const Json& status) {
     const Json& vms = list_of(status, "vms");
     const bool vms_run = std::all_of(vms.begin(), vms.end(), is_at_ease);
     const bool testifies = text_of(status, "cannot_testify").empty();
-    return healthy && testifies && vms_run ? wire::Exit::healthy : wire::Exit::degraded;
+    const bool feeds = text_of(object_of(status, "watchdog"), "feed_error").empty();
+    return healthy && testifies && vms_run && feeds ? wire::Exit::healthy : wire::Exit::degraded;
 }
 
 std::string warnings_text(const Screen& screen, const Json& status) {

@@ -177,6 +177,13 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
                   "see `inquest explain self`"));
         return;
     }
+    if (const std::string error = enforcing.feed_failure(); !error.empty()) {
+        checks.push_back(
+            check("watchdog", "failed",
+                  fmt::format("it cannot be fed ({}), so this machine may be reset", error),
+                  "move the VMs away, then check the device or watchdog-mux"));
+        return;
+    }
     const bool is_trusted = !enforcing.watchdog() || enforcing.watchdog()->trusted == Trusted::yes;
     checks.push_back(check("watchdog", is_trusted ? "ok" : "warning",
                            fmt::format("{}: resets this machine within {} of its last lease{}",

@@ -321,12 +321,14 @@ ordered_json lease(const LeaseReport& report) {
 }
 
 ordered_json watchdog(const WatchdogReport& report, const Knowledge& k) {
+    const std::string feed_error = k.enforcing.feed_failure();
     return {{"open", report.open},
             {"device", k.enforcing.device()},
-            {"fed", report.fed},
+            {"fed", report.fed && feed_error.empty()},
             {"starved_for_ms", ms(report.starved_for)},
             {"reset_within_ms", report.open ? ms(report.reset_within) : ordered_json(nullptr)},
-            {"trouble", k.enforcing.trouble()}};
+            {"trouble", k.enforcing.trouble()},
+            {"feed_error", feed_error}};
 }
 
 /// Without the lists that grow with the square of the members, or with the VMs.

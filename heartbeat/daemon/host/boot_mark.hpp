@@ -14,8 +14,11 @@ class BootMark {
     BootMark(std::filesystem::path file, std::string boot_id)
         : file_(std::move(file)), boot_id_(std::move(boot_id)) {}
 
-    /// Also where the file cannot be read: it may say so.
+    /// True also if the file is unreadable or damaged, since it may have named this boot.
     bool is_set() const;
+    /// Rewrites an unreadable or damaged file as set, so that the doubt ends with this boot.
+    /// Returns whether the file was in that state.
+    bool repair() const;
     /// Error: one line for a person; then it may be set or not.
     std::optional<std::string> set() const;
     void clear() const;

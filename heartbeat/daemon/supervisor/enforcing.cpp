@@ -40,6 +40,14 @@ Enforcing::Enforcing(const Parts& parts)
       guard_was_here_(guard_mark_.is_set()),
       guests_(unreported()) {
     if (!guard_was_here_) files::write_private(run_ / wire::guard_idle_file, "");
+    if (guard_mark_.repair())
+        journal_.say(Level::warning, guard_mark_.file().string() +
+                                         " was damaged: guarded VMs count as running until "
+                                         "inquest-guardd reports");
+    if (watchdog_mark_.repair())
+        journal_.say(Level::warning, watchdog_mark_.file().string() +
+                                         " was damaged: the watchdog counts as opened in this "
+                                         "boot; reboot if it does not open");
 }
 
 void Enforcing::consider(const Node& node, const config::HostConfig& config, Armed armed,
@@ -142,13 +150,17 @@ int Enforcing::feed_error() {
 
 void Enforcing::feed() {
     const int error = feed_error();
-    if (error != 0 && !starves_)
+    if (error != 0 && feed_errno_ == 0)
         journal_.say(
             Level::error,
             fmt::format(
                 "cannot feed the watchdog ({}): this machine will be reset if this persists",
                 std::strerror(error)));
-    starves_ = error != 0;
+    feed_errno_ = error;
+}
+
+std::string Enforcing::feed_failure() const {
+    return watchdog_ && feed_errno_ != 0 ? std::strerror(feed_errno_) : "";
 }
 
 /// The mark is there before anybody relies on this guard: the first word of a boot waits for a

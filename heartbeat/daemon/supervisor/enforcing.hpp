@@ -60,6 +60,8 @@ class Enforcing {
     const std::string& trouble() const { return trouble_; }
     /// Why its reset is in doubt, with a person's reason to trust it; empty where it is not.
     const std::string& doubt() const { return doubt_; }
+    /// Why the last feed of the open watchdog failed; empty if it succeeded.
+    std::string feed_failure() const;
 
  private:
     void accept(const wire::WatchdogIsOpen& open);
@@ -85,8 +87,8 @@ class Enforcing {
     std::string device_;
     std::string trouble_;
     std::string doubt_;
-    Instant ask_at_{};      ///< not before
-    bool starves_ = false;  ///< the last feed did not get through
+    Instant ask_at_{};    ///< not before
+    int feed_errno_ = 0;  ///< of the last feed
     bool has_called_ = false;
     bool leaving_ = false;
 };

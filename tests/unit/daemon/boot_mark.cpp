@@ -1,0 +1,48 @@
+#include "heartbeat/daemon/host/boot_mark.hpp"
+
+#include "tests/unit/endings/files.hpp"
+
+#include <doctest/doctest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+namespace inquest::daemon::boot_mark_test {
+
+TEST_SUITE("boot mark") {
+    TEST_CASE("a mark is set for one boot, also in the format of 0.3") {
+        const endings::Folder folder;
+        const BootMark mark(folder.path() / "guard.boot", "boot-1");
+        const BootMark next_boot(mark.file(), "boot-2");
+        CHECK(!mark.is_set());
+        REQUIRE(!mark.set());
+        CHECK(mark.is_set());
+        CHECK(!next_boot.is_set());
+        std::ofstream(mark.file()) << "boot-1\n";
+        CHECK(mark.is_set());
+        CHECK(!next_boot.repair());
+        CHECK(!next_boot.is_set());
+        mark.clear();
+        CHECK(!mark.repair());
+        CHECK(!mark.is_set());
+    }
+
+    TEST_CASE("a damaged mark counts as set, until the next boot") {
+        const endings::Folder folder;
+        const BootMark mark(folder.path() / "guard.boot", "boot-1");
+        const BootMark next_boot(mark.file(), "boot-2");
+        const std::string damaged[] = {
+            "", "boo", "\n", std::string(14, '\0'), "boot-3\nboot-1\n", std::string(300, 'x')};
+        for (const std::string& text : damaged) {
+            CAPTURE(text);
+            std::ofstream(mark.file()) << text;
+            CHECK(mark.is_set());
+            CHECK(mark.repair());
+            CHECK(mark.is_set());
+            CHECK(!next_boot.is_set());
+        }
+    }
+}
+
+}  // namespace inquest::daemon::boot_mark_test
