@@ -63,6 +63,10 @@ class Comparison {
         compare_paths();
         if (wanted_.cluster.timing != state_.timing)
             result_.changes.emplace_back(TimingSet{wanted_.cluster.timing});
+        // The reader may have raised this value, so the change is not what the file says.
+        for (const Complaint& warning : wanted_.warnings) {
+            if (warning.key == "timing.boot_grace") result_.complaints.push_back(warning);
+        }
         compare_members();
         for (Wanted::Change& change : fence_changes(state_, wanted_.cluster))
             result_.changes.push_back(std::move(change));

@@ -1,6 +1,7 @@
 #include "heartbeat/config/cluster_reader.hpp"
 
 #include "heartbeat/config/digest.hpp"
+#include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/fence_reader.hpp"
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/suggestion.hpp"
@@ -23,6 +24,22 @@ struct Place {
 
     std::string key() const { return list + "." + std::to_string(index + 1); }
 };
+
+/// Release 0.1 founded clusters with a shorter condemn_after, so its scripts may set a boot_grace
+/// below the one that `init` writes now. The ledger refuses that pair. Raising boot_grace condemns
+/// no node sooner than the file says; lowering condemn_after would.
+void raise_boot_grace(const Section& section, Timing& timing) {
+    const Value* written = section.value().find("boot_grace");
+    if (written == nullptr || timing.condemn_after != Timing::founding().condemn_after ||
+        timing.boot_grace < Timing{}.condemn_after || timing.boot_grace >= timing.condemn_after)
+        return;
+    const std::string wanted = duration_text(timing.boot_grace);
+    timing.boot_grace = timing.condemn_after;
+    section.warn(
+        *written, "boot_grace",
+        wanted + " is below condemn_after, so " + duration_text(timing.boot_grace) + " is used",
+        "to use " + wanted + ", set condemn_after to " + wanted + " or less");
+}
 
 class ClusterReader {
  public:
@@ -77,6 +94,7 @@ class ClusterReader {
         timing.watchdog = section.duration("watchdog").value_or(timing.watchdog);
         timing.margin = section.duration("margin").value_or(timing.margin);
         timing.pulse_limit = section.duration("pulse_limit").value_or(timing.pulse_limit);
+        raise_boot_grace(section, timing);
     }
 
     void read_path(const Place& place, const Value& table) {

@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/cluster_reader.hpp"
 #include "heartbeat/config/document.hpp"
+#include "heartbeat/config/node_document.hpp"
 #include "heartbeat/config/node_reader.hpp"
 
 #include <optional>
@@ -17,7 +18,8 @@ std::optional<Value> parsed(std::string_view file, const Text& text, Complaints&
         complaints.push_back(text.error());
         return std::nullopt;
     }
-    auto document = parse_document(*text);
+    auto document =
+        file == "node.toml" ? parse_node_document(*text, complaints) : parse_document(*text);
     if (document) return std::move(*document);
     const SyntaxError& error = document.error();
     complaints.push_back(
