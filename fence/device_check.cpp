@@ -109,8 +109,8 @@ class Check {
             if (const auto objection = config::objection_to_plugs(agent(), checked_.device.options))
                 error(*objection);
         } else if (!is_given("ip") && !is_given("ipaddr")) {
-            error("ip", "`ip` is missing", fmt::format("{} requires it", agent()),
-                  "add it to the options");
+            complain(Severity::warning, "ip", "`ip` is missing",
+                     fmt::format("{} requires it", agent()), "add it to the options");
         }
     }
 

@@ -65,10 +65,14 @@ def test_an_agreed_device_without_proof_yields_no_receipt(lab):
     expect(stands and not stands["receipt"], f"n3 runs, and has no receipt: {stands}")
     await_not_ready(lab, "fence_dummy proves nothing")
     await_not_ready(lab, "for-n1 switches n1 at the same address")
+    armed = lab.must("n1", "inquest", "arm").err
+    expect("warning: for-n3 could not switch n3 off" in armed, f"arm only warns: {armed}")
+    checked = lab.run("n1", "inquest", "config", "check")
+    expect(checked.code == 3 and "proves nothing" in checked.out, f"so does the check: {checked}")
 
     edit = "inquest config show | sed s/fence_dummy/fence_sbd/ >/run/inquest/wanted"
-    pushed = lab.run("n1", "sh", "-c", f"{edit}; inquest config push /run/inquest/wanted")
-    for words in ("fence_sbd proves nothing", "at the same address", "nothing is changed"):
+    pushed = lab.must("n1", "sh", "-c", f"{edit}; inquest config push /run/inquest/wanted")
+    for words in ("warning", "fence_sbd proves nothing", "at the same address"):
         expect(words in pushed.err, f"a push says {words!r}: {pushed.err}")
 
 
@@ -99,3 +103,6 @@ def test_the_check_wants_one_address_for_each_machine(lab):
         for one, words in rows:
             _, said = fenced.check([one], agents=Path("/usr/sbin"))
             expect(words in said if words else not json.loads(said)["complaints"], f"{one}: {said}")
+        _, said = fenced.check([checked(device("fence_ipmilan"))], agents=Path("/usr/sbin"))
+        severities = {one["severity"] for one in json.loads(said)["complaints"]}
+        expect(severities == {"warning"}, f"release 0.1 pushed a device without `ip`: {said}")

@@ -81,7 +81,7 @@ void describe_invite(CLI::App& app, Command& command) {
                   "PATH=ADDR, once per path; for a disk an unused slot, as in san=slot-2");
     add_role(invite, typed);
     invite->add_flag("--force", typed.anyway,
-                     "invite even if two paths share a subnet or an interface");
+                     "do not warn if two paths share a subnet or an interface");
     invite->add_flag("--no-vote", typed.no_vote, "add the node as a non-voting member");
     invite->add_option("--expires", typed.expires, "lifetime of the token")
         ->check(is_length)

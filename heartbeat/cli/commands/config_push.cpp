@@ -58,7 +58,10 @@ Complaints device_complaints(const Command& command, config::HostConfig wanted,
     for (const MemberConfig& member : wanted.cluster.members) {
         if (member.name == text_of(*here, "node")) wanted.self = member.id;
     }
-    return fence_complaints(wanted, command.etc);
+    // Release 0.1 pushed the devices that inquestd now skips. `inquest setup` relies on a refusal.
+    return fence_complaints(
+        wanted, command.etc,
+        command.life.guided ? config::Severity::error : config::Severity::warning);
 }
 
 struct Difference {
@@ -91,6 +94,14 @@ void show(const Command& command, const std::vector<std::string>& effects) {
     if (effects.empty()) return print("nothing differs from what is agreed\n");
     print("after a push, instead of what is agreed now:\n");
     for (const std::string& effect : effects) print("- " + clean(effect) + "\n");
+}
+
+/// A script for release 0.1 that replaces the text "3s" of condemn_after finds nothing to replace.
+void note_founding_timing(const Difference& found) {
+    if (!found.wanted.changes.empty() ||
+        found.state.timing.condemn_after != Timing::founding().condemn_after)
+        return;
+    say("note: condemn_after is 10s, as `inquest init` writes it; release 0.1 wrote 3s\n");
 }
 
 wire::Exit ask_for_all(const Command& command, const Difference& found) {
@@ -129,6 +140,7 @@ wire::Exit run_config_push(const Command& command) {
     if (told(found->wanted.complaints) != wire::Exit::healthy)
         return refused("nothing is changed", "the file contains an invalid change",
                        "correct it; `inquest config show` prints what is agreed");
+    if (!command.life.guided) note_founding_timing(*found);
     return ask_for_all(command, *found);
 }
 

@@ -170,14 +170,17 @@ Complaints metadata_complaints(const std::vector<wire::CheckedDevice>& devices,
 
 }  // namespace
 
-Complaints fence_complaints(const config::HostConfig& config, const std::filesystem::path& etc) {
+Complaints fence_complaints(const config::HostConfig& config, const std::filesystem::path& etc,
+                            Severity of_objections) {
     Complaints all;
     std::vector<wire::CheckedDevice> devices;
     for (const FenceDevice& device : config.cluster.devices) {
-        if (const auto objection = first_objection(device, config.cluster))
+        if (auto objection = first_objection(device, config.cluster)) {
+            objection->severity = of_objections;
             all.push_back(*objection);
-        else if (may_ask(device, config.self) || lets_in(device, config))
+        } else if (may_ask(device, config.self) || lets_in(device, config)) {
             devices.push_back(checked(device, config));
+        }
     }
     const Complaints more = metadata_complaints(devices, config.cluster, etc);
     all.insert(all.end(), more.begin(), more.end());

@@ -10,8 +10,9 @@
 namespace inquest::cli {
 
 /// Lists the objections to all devices, and checks those that this node may ask against their
-/// metadata. Warns where that check cannot run.
+/// metadata. Warns where that check cannot run. An objection gets the severity `of_objections`.
 config::Complaints fence_complaints(const config::HostConfig& config,
-                                    const std::filesystem::path& etc);
+                                    const std::filesystem::path& etc,
+                                    config::Severity of_objections);
 
 }  // namespace inquest::cli

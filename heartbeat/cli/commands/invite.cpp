@@ -151,9 +151,9 @@ wire::Exit run_invite(const Command& command) {
     if (const auto why = output_trouble(typed))
         return refused("no node is invited", *why, "give another FILE", wire::Exit::usage);
     if (const auto why = typed.anyway ? std::nullopt : false_redundancy(command, change))
-        return refused(
-            typed.name + " is not invited", *why,
-            "give each path its own subnet and card (`inquest readdress`), or add --force");
+        say("warning: " + *why +
+            ". They fail together; give each path its own subnet and card "
+            "with `inquest readdress`.\n");
     warn_of_paths_left_out(command, change);
     Waiting waiting(typed.timeout);
     const Or<Agreed> agreed = agree(command, change, typed.name + " is not invited", waiting);

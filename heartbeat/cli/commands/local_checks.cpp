@@ -81,7 +81,7 @@ Findings check_folder(const std::filesystem::path& etc) {
     if (config) {
         findings.complaints = config->warnings;
         append(findings.complaints, placement_complaints(*config));
-        append(findings.complaints, fence_complaints(*config, etc));
+        append(findings.complaints, fence_complaints(*config, etc, Severity::warning));
         append(findings.complaints, notify_complaints(*config));
     } else {
         findings.complaints = config.error();

@@ -1,4 +1,5 @@
 // inquest arm, disarm, maintenance: one word that all agree on.
+#include "heartbeat/cli/client/agreed_config.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
@@ -6,8 +7,10 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
+#include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/files/own_file.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace inquest::cli {
@@ -25,13 +28,27 @@ wire::Exit set(const Command& command, const wire::Change& change, const std::st
     return wire::Exit::healthy;
 }
 
-/// What could switch nobody off on the day on which it must; nothing where none is known to fail.
-std::optional<std::string> unfenceable(const Json& status) {
+/// inquestd skips such a device, so the node is fenced as if it had none.
+bool is_skipped(const ClusterState& state, const Json& readiness) {
+    const AgreedMember* node = state.member(text_of(readiness, "node"));
+    return node != nullptr &&
+           std::any_of(state.devices.begin(), state.devices.end(), [&](const FenceDevice& device) {
+               return device.name == text_of(readiness, "device") &&
+                      config::objection_to(device, node->id, state).has_value();
+           });
+}
+
+/// The first device that is known to fail; nothing if there is none. A skipped device only causes a
+/// warning, because release 0.1 armed with it.
+std::optional<std::string> unfenceable(const Command& command, const Json& status) {
+    const Or<ClusterState> state = agreed_state(command);
     for (const Json& one : list_of(status, "fence")) {
         const auto ready = one.find("ready");
         if (ready == one.end() || !ready->is_boolean() || ready->get<bool>()) continue;
-        return text_of(one, "device") + " could not switch " + text_of(one, "node") +
-               " off, asked from " + text_of(one, "from") + ": " + text_of(one, "why");
+        std::string why = text_of(one, "device") + " could not switch " + text_of(one, "node") +
+                          " off, asked from " + text_of(one, "from") + ": " + text_of(one, "why");
+        if (!state || !is_skipped(*state, one)) return why;
+        say("warning: " + why + "\n");
     }
     return std::nullopt;
 }
@@ -42,7 +59,7 @@ wire::Exit run_armed(const Command& command) {
     if (command.verb == Verb::arm) {
         const Or<Json> status = ask(command, {.verb = wire::Verb::status});
         if (!status) return refused(status.error());
-        if (const auto why = unfenceable(*status); why && !command.life.anyway)
+        if (const auto why = unfenceable(command, *status); why && !command.life.anyway)
             return refused("the cluster is not armed", *why,
                            "fix that, see `inquest fence status`, or run `inquest arm --force`");
         say(warnings_text(screen_here(), *status));
