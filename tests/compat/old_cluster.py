@@ -19,24 +19,34 @@ import power
 from check import ask, await_all, eventually
 from guests import await_boot, expect_no_twins
 from laboratory import Lab
-from plan import DISK_INSIDE, Plan
+from plan import BEAT_PORT, DISK_INSIDE, Plan
 
 EVER = "--since 2020-01-01T00:00:00Z"
 # The command behind each file of json/; an underscore stands for a blank in the others.
 COMMANDS = {
     "disk_status": f"disk status {DISK_INSIDE}",
     "events_since_1h": f"events {EVER}",
+    "history_n3": f"history n3 {EVER}",
     "history_n4": f"history n4 {EVER}",
     "incident_list": f"incident list {EVER}",
     "report": f"report {EVER}",
     "status_matrix": "status --matrix",
     "whyrebooted": "why-rebooted",
 }
-# These exist only after a heartbeat was refused, which this cluster does not cause.
-AFTER_A_REFUSAL = (".refused.replayed", ".beat.refused")
+# These exist only after a heartbeat was refused for a reason that this cluster does not cause.
+AFTER_A_REFUSAL = (".refused.replayed", ".refused.unknown-member", ".beat.refused")
 VM_SETTINGS = (
-    "name uuid wanted priority group nodes on_isolation restarts window_ms probes memory_mib vcpus"
+    "name uuid wanted priority group nodes on_isolation restarts window_ms probes memory_mib vcpus "
+    "shutdown_timeout_ms"
 ).split()
+
+
+def cause_rare_series(lab: Lab) -> None:
+    """Some metrics have a series only after a datagram was refused, or a node was switched off."""
+    lab.must("n2", "bash", "-c", f"echo no heartbeat >/dev/udp/192.0.2.1/{BEAT_PORT}")
+    lab.must("n1", "inquest", "fence", "test", "n3", "--for-real", "--yes")
+    lab.start("n3")
+    await_all(lab, "alive")
 
 
 def boot(lab: Lab, release: Path, binaries: Path) -> None:
@@ -55,16 +65,18 @@ def boot(lab: Lab, release: Path, binaries: Path) -> None:
     for node in plan.node_names():
         lab.start(node)
     await_all(lab, "alive")
-    # The recording stopped vm1 last of all; vm2 must come back by itself.
+    # The recording of 0995000 stopped vm1 last of all; vm2 must come back by itself.
     lab.must("n1", "inquest", "vm", "start", "vm1")
     for guest in plan.guest_names():
         await_boot(lab, guest, 1, bound=180)
+    lab.serve_pages("n1")
+    if "inquest_fence_attempts_total" in (release / "metrics.txt").read_text():
+        cause_rare_series(lab)
     eventually(
         lambda: {vm["state"] for vm in ask(lab, "n1", "vm", "list")["vms"]} == {"running"},
         "n1 shows both VMs as running",
     )
     expect_no_twins(lab)
-    lab.serve_pages("n1")
 
 
 def both(release: Path, lab: Lab, name: str) -> tuple[list[Any], list[Any]]:
@@ -98,7 +110,8 @@ def json_fields(release: Path, lab: Lab) -> Iterator[str]:
 def agreed_state(release: Path, lab: Lab) -> Iterator[str]:
     (then,), (today,) = both(release, lab, "vm_list")
     for before, now in zip(then["vms"], today["vms"], strict=True):
-        yield from (f"{before['name']}: {key}" for key in VM_SETTINGS if before[key] != now[key])
+        known = [key for key in VM_SETTINGS if key in before]
+        yield from (f"{before['name']}: {key}" for key in known if before[key] != now[key])
     if then["armed"] != today["armed"]:
         yield "armed"
     with tarfile.open(release / "n1.tar.gz") as tar:
@@ -110,7 +123,7 @@ def agreed_state(release: Path, lab: Lab) -> Iterator[str]:
 
 
 def past_events(release: Path, lab: Lab) -> Iterator[str]:
-    for name in ("events_since_1h", "history_n4"):
+    for name in ("events_since_1h", *(file.stem for file in release.glob("json/history_*"))):
         then, today = both(release, lab, name)
         for event in then:
             if not any(event.items() <= kept.items() for kept in today):

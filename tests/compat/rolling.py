@@ -47,10 +47,15 @@ def change_things(lab: Lab, node: str) -> None:
         lab.must(node, "inquest", *words.split())
 
 
+def oldest_release(lab: Lab, node: str) -> str:
+    """The limit for downgrades; empty at level 0."""
+    return lab.run(node, "cat", "/var/lib/inquest/oldest-release").out
+
+
 def roll(lab: Lab, order: str, old: Path) -> None:
     first, second, last = (f"n{digit}" for digit in order)
     with undisturbed_guests(lab):
-        level = status(lab, first).get("level", 0)
+        level, oldest = status(lab, first).get("level", 0), oldest_release(lab, first)
         upgrade(lab, first)
         downgrade(lab, first, old)
         for node in (first, second):
@@ -62,8 +67,10 @@ def roll(lab: Lab, order: str, old: Path) -> None:
         expect("on all nodes" in upgrade(lab, last), "it reports the end")
         for node in NODES:
             eventually(lambda: status(lab, node)["level"] > level, "the level rises by itself")
-            noted = ("test", "-s", "/var/lib/inquest/oldest-release")
-            eventually(lambda: lab.run(node, *noted).code == 0, "packages will refuse a downgrade")
+            eventually(
+                lambda: oldest_release(lab, node) not in ("", oldest),
+                "packages will refuse a downgrade",
+            )
 
 
 def passes(order: str, old: Path) -> bool:

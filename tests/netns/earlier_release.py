@@ -9,7 +9,8 @@ from pathlib import Path
 from shell import run
 
 ROOT = Path(__file__).resolve().parents[2]
-LAST = "0995000"
+LAST = "389b6ca"
+LAST_VERSION = "0.3.0"
 PROGRAMS = "inquest inquestd inquest-fenced inquest-guardd inquest-hook inquest-webd".split()
 
 

@@ -31,7 +31,9 @@ def provide(medium: Path, options: argparse.Namespace) -> None:
         run(["install", "-D", "--strip", str(programs / name), str(place)])
     with tempfile.TemporaryDirectory() as source:
         earlier_release.export(earlier_release.LAST, Path(source))
-        shutil.copytree(f"{source}/packaging/systemd", medium / "last/usr/lib/systemd/system")
+        systemd = medium / "last/usr/lib/systemd"
+        shutil.copytree(f"{source}/packaging/systemd", systemd / "system")
+        (systemd / "system/system.conf.d").rename(systemd / "system.conf.d")
         Path(source, "dashboards/web/README.md").unlink()  # that release does not install it
         shutil.copytree(f"{source}/dashboards/web", medium / "last/usr/share/inquest/web")
 
@@ -39,7 +41,8 @@ def provide(medium: Path, options: argparse.Namespace) -> None:
 def test_a_rolling_upgrade_and_a_purge(nodes):
     with founded(nodes, INSTALL) as cluster:
         log = Logbook(cluster)
-        expect(nodes[0].ask("status")["version"] == "0.1.0", "the last release runs")
+        before = nodes[0].ask("status")
+        expect(before["version"] == earlier_release.LAST_VERSION, "the last release runs")
         commands = manual.commands("docs/guides/upgrade.md#from-010")
         install, upgrade = (one.text for one in commands if one.node == "n1")
         with log.chore(install):
@@ -48,7 +51,7 @@ def test_a_rolling_upgrade_and_a_purge(nodes):
             with log.chore(f"{upgrade} on {node.name}", node, true="left"):
                 type_in(node, upgrade)
         for node in nodes:
-            eventually(lambda: node.ask("status")["level"] > 0, "the level rises")
+            eventually(lambda: node.ask("status")["level"] > before["level"], "the level rises")
             expect(doctor(node, "hook")["state"] == "ok", "libvirt asks the new hook")
             programs = node.must("for id in $(pgrep inquest); do readlink /proc/$id/exe; done")
             expect("deleted" not in programs, f"no old program runs: {programs}")

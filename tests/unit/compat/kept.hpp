@@ -1,4 +1,4 @@
-// Finds the files that release 0995000 has left.
+// Finds the files that a release has left.
 #pragma once
 
 #include <doctest/doctest.h>
@@ -8,8 +8,8 @@
 namespace inquest::test {
 
 /// From wherever in the tree the tests are run.
-inline std::filesystem::path kept(const char* file) {
-    const std::filesystem::path below = std::filesystem::path("tests/compat/0995000") / file;
+inline std::filesystem::path kept(const char* release, const char* file) {
+    const std::filesystem::path below = std::filesystem::path("tests/compat") / release / file;
     std::filesystem::path folder = std::filesystem::current_path();
     while (!std::filesystem::exists(folder / below) && folder != folder.root_path())
         folder = folder.parent_path();

@@ -22,7 +22,7 @@ using namespace std::chrono_literals;
 
 TEST_CASE("compat 0995000: a member's ledger opens, with all that was agreed") {
     const store::StoreFolder folder;
-    std::filesystem::copy_file(kept("ledger.db"), folder.ledger());
+    std::filesystem::copy_file(kept("0995000", "ledger.db"), folder.ledger());
     auto opened = store::Database::open(folder.ledger(), store::own, store::no_reserve);
     REQUIRE(opened.has_value());
     agreement::Settings settings;
@@ -52,10 +52,10 @@ TEST_CASE("compat 0995000: a member's ledger opens, with all that was agreed") {
 }
 
 TEST_CASE("compat 0995000: a backup and a token are read") {
-    const auto backup = wire::decode_backup(store::contents(kept("cluster.backup")));
+    const auto backup = wire::decode_backup(store::contents(kept("0995000", "cluster.backup")));
     REQUIRE(backup.has_value());
     CHECK(backup->state.vms.list.size() == 2);
-    const auto token = wire::decode_token(store::contents(kept("token.txt")));
+    const auto token = wire::decode_token(store::contents(kept("0995000", "token.txt")));
     REQUIRE(token.has_value());
     CHECK(token->cluster.name == "lab");
 }

@@ -1,5 +1,5 @@
-// Messages that the daemons of commit 0995000 have sent. Today's code reads each, and at level 0
-// writes the same bytes. A form that changes without a new level fails here.
+// Messages that the daemons of each release have sent. Today's code reads each, and at that
+// release's level writes the same bytes. A form that changes without a new level fails here.
 #include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/bus/message.hpp"
 #include "heartbeat/wire/beat_codec.hpp"
@@ -10,24 +10,34 @@
 #include "heartbeat/wire/guard_line.hpp"
 #include "heartbeat/wire/ledger_codec.hpp"
 #include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/release_note.hpp"
 #include "heartbeat/wire/vm_sight.hpp"
 #include "tests/unit/compat/kept.hpp"
 
 #include <doctest/doctest.h>
 
+#include <array>
+#include <cstdint>
 #include <fstream>
 #include <span>
 #include <string>
 #include <vector>
 
-namespace inquest::test::traffic_0995000_test {
+namespace inquest::test::traffic_test {
 namespace {
 
 using wire::Bytes;
 
-std::vector<Bytes> recorded(const std::string& wanted) {
+struct Release {
+    const char* commit;
+    std::uint8_t guard_line_level;
+};
+
+constexpr std::array<Release, 2> releases{{{"0995000", 0}, {"389b6ca", 1}}};
+
+std::vector<Bytes> recorded(const Release& release, const std::string& wanted) {
     std::vector<Bytes> all;
-    std::ifstream lines(kept("traffic.txt"));
+    std::ifstream lines(kept(release.commit, "traffic.txt"));
     for (std::string kind, hex; lines >> kind >> hex;) {
         if (kind != wanted) continue;
         Bytes& bytes = all.emplace_back();
@@ -42,8 +52,9 @@ std::string as_text(const Bytes& bytes) {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
-Bytes beat_again(std::span<const std::byte> bytes) {
-    const auto keys = wire::parse_keys(as_text(recorded("keys").front()), wire::cluster_tag("lab"));
+Bytes beat_again(const Release& release, std::span<const std::byte> bytes) {
+    const auto keys =
+        wire::parse_keys(as_text(recorded(release, "keys").front()), wire::cluster_tag("lab"));
     Beat beat;
     REQUIRE(wire::decode(bytes, keys.value(), beat).has_value());
     Bytes again(wire::beat_bytes_max);
@@ -56,10 +67,15 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
         return agreement::encode(agreement::decode_request(heard.body).value());
     if (heard.kind == bus::Kind::reply)
         return agreement::encode(agreement::decode_answer(heard.body).value());
-    if (heard.kind == bus::Kind::sight)
+    if (heard.kind == bus::Kind::sight) {
+        if (const auto version = wire::decode_release(heard.body))
+            return wire::encode_release(*version);
         return wire::encode(wire::decode_fence_sight(heard.body).value());
-    if (heard.kind == bus::Kind::guests)
+    }
+    if (heard.kind == bus::Kind::guests) {
+        if (const auto news = wire::decode_disk_news(heard.body)) return wire::encode(*news).at(0);
         return wire::encode(wire::decode_vm_sight(heard.body).value()).at(0);
+    }
     const ledger::Message message =
         wire::decode(heard.body, wire::LedgerRoute{route.sender, route.receiver}).value();
     Bytes again(wire::body_bytes(message));
@@ -67,12 +83,10 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
     return again;
 }
 
-}  // namespace
-
-TEST_CASE("compat 0995000: heartbeats and disk slots") {
-    for (const Bytes& bytes : recorded("beat")) CHECK(beat_again(bytes) == bytes);
+void check_beats(const Release& release) {
+    for (const Bytes& bytes : recorded(release, "beat")) CHECK(beat_again(release, bytes) == bytes);
     std::size_t slots = 0;
-    for (Bytes bytes : recorded("slot")) {
+    for (Bytes bytes : recorded(release, "slot")) {
         bytes.resize(wire::disk_block_bytes);
         const auto slot = wire::decode_disk_slot(wire::DiskBlock(bytes));
         if (!slot) continue;  // a poison pill
@@ -86,8 +100,8 @@ TEST_CASE("compat 0995000: heartbeats and disk slots") {
     CHECK(slots > 0);
 }
 
-TEST_CASE("compat 0995000: the bus") {
-    for (const Bytes& bytes : recorded("bus")) {
+void check_bus(const Release& release) {
+    for (const Bytes& bytes : recorded(release, "bus")) {
         const bus::Route route{wire::cluster_tag("lab"), bus::sender_of(bytes),
                                bus::receiver_of(bytes)};
         const bus::Message heard = bus::decode(bytes, route).value();
@@ -98,17 +112,45 @@ TEST_CASE("compat 0995000: the bus") {
     }
 }
 
-TEST_CASE("compat 0995000: the local lines") {
-    for (const Bytes& bytes : recorded("to-guard"))
-        CHECK(wire::encode(wire::decode_guard_order(bytes).value(), 0) == bytes);
-    for (const Bytes& bytes : recorded("from-guard"))
-        CHECK(wire::encode(wire::decode_guard_report(bytes).value(), 0) == bytes);
-    for (const Bytes& bytes : recorded("to-fenced"))
+void check_local_lines(const Release& release) {
+    for (const Bytes& bytes : recorded(release, "to-guard"))
+        CHECK(wire::encode(wire::decode_guard_order(bytes).value(), release.guard_line_level) ==
+              bytes);
+    for (const Bytes& bytes : recorded(release, "from-guard")) {
+        const wire::GuardReport report = wire::decode_guard_report(bytes).value();
+        // The guard writes at level 0 until it has heard from inquestd.
+        CHECK((wire::encode(report, release.guard_line_level) == bytes ||
+               wire::encode(report, 0) == bytes));
+    }
+    for (const Bytes& bytes : recorded(release, "to-fenced"))
         CHECK(to_text(wire::parse_agent_job(as_text(bytes)).value()) == as_text(bytes));
-    for (const Bytes& bytes : recorded("from-fenced"))
+    for (const Bytes& bytes : recorded(release, "from-fenced"))
         CHECK(to_text(wire::parse_agent_report(as_text(bytes)).value()) == as_text(bytes));
-    for (const Bytes& bytes : recorded("request"))
+    for (const Bytes& bytes : recorded(release, "request"))
         CHECK(to_text(wire::parse_request(as_text(bytes)).value()) == as_text(bytes));
 }
 
-}  // namespace inquest::test::traffic_0995000_test
+}  // namespace
+
+TEST_CASE("compat traffic: heartbeats and disk slots") {
+    for (const Release& release : releases) {
+        INFO(std::string(release.commit));
+        check_beats(release);
+    }
+}
+
+TEST_CASE("compat traffic: the bus") {
+    for (const Release& release : releases) {
+        INFO(std::string(release.commit));
+        check_bus(release);
+    }
+}
+
+TEST_CASE("compat traffic: the local lines") {
+    for (const Release& release : releases) {
+        INFO(std::string(release.commit));
+        check_local_lines(release);
+    }
+}
+
+}  // namespace inquest::test::traffic_test
