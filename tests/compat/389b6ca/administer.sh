@@ -6,7 +6,10 @@ set -euo pipefail
 inspect() { on "$1" inquest "${@:2}" || [[ $? == 3 ]]; }
 field() { python3 -ISc "import json, sys; j = json.load(sys.stdin); print($1)"; }
 retry() {
-    for _ in {1..120}; do "$@" && return || sleep 0.5; done
+    for _ in {1..120}; do
+        if "$@"; then return; fi
+        sleep 0.5
+    done
     return 1
 }
 vm_is() { [[ $(inspect n1 vm show vm1 --json | field "j['$1']") == "$2" ]]; }

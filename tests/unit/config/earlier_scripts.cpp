@@ -13,7 +13,8 @@ using namespace std::chrono_literals;
 const std::string generated = "node = \"n1\"\ninterface.lan-a = 'eth0'\ninterface.lan-b = 'eth1'\n";
 
 const std::string cluster = R"(cluster = "lab"
-path = [{name = "lan-a", kind = "udp", fate = "sw-a"}, {name = "lan-b", kind = "udp", fate = "sw-b"}]
+path = [{name = "lan-a", kind = "udp", fate = "sw-a"},
+        {name = "lan-b", kind = "udp", fate = "sw-b"}]
 node = [{name = "n1", id = 1, address = {lan-a = "192.0.2.1", lan-b = "198.51.100.1"}}]
 )";
 
