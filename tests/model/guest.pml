@@ -15,13 +15,17 @@ inline x_down() {
 	crash_of(0)
 }
 
-/* What is unknown, in flight or paused counts as a guest. */
+/* What is unknown, in flight, paused or still writing counts as a guest. */
 #ifdef DROP_ADOPT
 #define SEES_GUEST (aware && guest != GONE)
 #elif defined(DROP_IN_FLIGHT_COUNTS)
 #define SEES_GUEST (guest == RUNNING || guest == PAUSED)
 #elif defined(DROP_PAUSED_COUNTS)
 #define SEES_GUEST (guest == RUNNING || guest == STARTING)
+#elif defined(DROP_WRITES_COUNT)
+#define SEES_GUEST (guest != GONE && guest != DRAINING)
+#elif defined(DROP_WRITES_ARE_NOTED)
+#define SEES_GUEST (guest != GONE && (guest != DRAINING || restarts_left == RESTARTS))
 #else
 #define SEES_GUEST (guest != GONE)
 #endif
@@ -54,6 +58,8 @@ inline guest_gone() {
 #endif
 #ifdef DROP_RELEASE_WHEN_GONE
 #define RELEASABLE (guest == GONE || guest == PAUSED)
+#elif defined(DROP_RELEASE_WHEN_DRAINED)
+#define RELEASABLE (guest == GONE || guest == DRAINING)
 #else
 #define RELEASABLE (guest == GONE)
 #endif
@@ -88,6 +94,11 @@ proctype x_node() {
 	:: d_step { up[0] && guest == STARTING -> guest_gone() }
 #ifndef X_LASTS
 	:: d_step { up[0] && guest == RUNNING && !suspended -> guest_gone() }
+#endif
+#ifdef LATE_WRITES
+	/* The process is killed. Its last write lands at any later time, unless the host goes down first. */
+	:: d_step { up[0] && guest == RUNNING && !suspended -> guest = DRAINING }
+	:: d_step { up[0] && guest == DRAINING && !suspended -> check_one_guest(); guest_gone() }
 #endif
 #ifdef RELEASES
 	:: d_step { X_ACTS && RELEASABLE && incarnation == 1 && !released && VIEW(0).owner == 1 -> released = 1 }
@@ -158,6 +169,10 @@ proctype y_node() {
 		copy = RUNNING; check_former_owner(); check_one_guest() }
 #ifdef MIGRATES
 	:: d_step { up[1] && copy == PAUSED -> copy = GONE }
+#ifdef DROP_PERMIT_IS_FOR_ONE_START
+	/* A migration is announced to Y's hook and fails; a person's start takes its place. */
+	:: d_step { up[1] && copy == GONE && guest == RUNNING && lease -> copy = RUNNING; check_one_guest() }
+#endif
 #ifdef DROP_MIGRATE_PAUSED
 	/* libvirt's Finish resumes the guest, as it does without VIR_MIGRATE_PAUSED. */
 	:: d_step { up[1] && copy == PAUSED -> copy = RUNNING; check_one_guest() }

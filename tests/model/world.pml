@@ -54,6 +54,7 @@
 #define RUNNING 1
 #define STARTING 2
 #define PAUSED 3
+#define DRAINING 4      /* its process is gone, and a write of it may still land */
 
 /* Owners: 1 and 2 are X's incarnations. */
 #define FREE 0
@@ -174,14 +175,14 @@ inline size_of(mask) {
 	od
 }
 
-/* Invariant 1: no two nodes execute the guest; one that is kept from its disk may still execute. */
+/* Invariant 1: no two nodes execute the guest or write its disk; one that is kept from its disk may still execute. */
 #ifdef CUTS
 #define KEPT_FROM_DISK (cut && COVERED)
 #else
 #define KEPT_FROM_DISK false
 #endif
 inline check_one_guest() {
-	one_guest = !(guest == RUNNING && copy == RUNNING && !suspended && !KEPT_FROM_DISK);
+	one_guest = !((guest == RUNNING || guest == DRAINING) && copy == RUNNING && !suspended && !KEPT_FROM_DISK);
 	assert(one_guest)
 }
 
