@@ -1,13 +1,13 @@
 #include "vmguard/run.hpp"
 
 #include "heartbeat/service/log_line.hpp"
-#include "heartbeat/service/program_output.hpp"
 #include "vmguard/guard.hpp"
 #include "vmguard/libvirt/hypervisor.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/hypervisor.hpp"
+#include "vmguard/system_state.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
@@ -15,6 +15,7 @@
 
 #include <chrono>
 #include <csignal>
+#include <future>
 #include <memory>
 #include <string>
 
@@ -23,10 +24,19 @@ namespace {
 
 void say(const std::string& text) { service::log_line("inquest-guardd", text); }
 
-/// A restart, a stop and an upgrade send the same SIGTERM as a shutdown. Only systemd knows which.
-bool is_machine_stopping() {
-    return service::output_of({"systemctl", "is-system-running"}, std::chrono::seconds(20)).text ==
-           "stopping\n";
+/// A guess would either cut the guests' power or shut healthy ones down. So the guard goes on with
+/// its work, and asks until systemd answers.
+bool is_machine_stopping(boost::asio::io_context& io) {
+    using namespace std::chrono_literals;
+    io.restart();
+    for (bool is_first = true;; is_first = false) {
+        auto answer = std::async(std::launch::async, ask_system_state);
+        while (answer.wait_for(5ms) != std::future_status::ready) io.run_for(20ms);
+        const SystemState state = answer.get();
+        if (state != SystemState::unknown) return state == SystemState::stopping;
+        if (is_first) say("machine=unknown: systemd has not said whether it stops; asking again");
+        io.run_for(200ms);
+    }
 }
 
 /// The rules limit the time. systemd's own limit only ends a guard that hangs.
@@ -65,7 +75,7 @@ int run(const Settings& settings) {
     ::sd_notify(0, "READY=1");
     io.run();
     ::sd_notify(0, "STOPPING=1");
-    if (is_machine_stopping()) hand_over(io, guard);
+    if (is_machine_stopping(io)) hand_over(io, guard);
     guard.leave();
     say("guardd=stopped");
     return 0;

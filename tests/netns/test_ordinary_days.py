@@ -26,6 +26,11 @@ add chain inet host out { type filter hook output priority 0; }
 add rule inet host in udp dport 7740 drop
 add rule inet host out udp dport 7740 drop
 """
+# At a shutdown systemd's SIGTERM for the whole unit may hit the guard's child too.
+SYSTEMCTL = """#!/bin/sh
+mkdir /run/asked-once 2>/dev/null && kill $$
+echo stopping
+"""
 
 
 def shell(lab: Lab, node: str, command: str) -> str:
@@ -65,8 +70,8 @@ def test_restarts_keep_a_vm_and_a_shutdown_moves_it(lab: Lab) -> None:
     for node in ALL:
         let_move(lab, node)
     eventually(lambda: len(ask(lab, "n1", "vm", "show", "vm1")["fits"]) == 3, "all are ready")
-    stand_in = r"printf '#!/bin/sh\necho stopping\n' | install /dev/stdin /usr/sbin/systemctl"
-    shell(lab, "n3", stand_in)
+    lab.write("n3", "systemctl", SYSTEMCTL)
+    shell(lab, "n3", "install /etc/inquest/systemctl /usr/sbin; mkdir -p /run/systemd/system")
     stop_guard(lab, "n3")
     lab.stop_daemon("n3")
     eventually(lambda: not holders(lab, "n3"), "the watchdog is disarmed")
