@@ -206,8 +206,8 @@ std::vector<std::filesystem::path> manifest(const Folders& folders) {
     collect(folders.etc, {"cluster.toml"}, found);
     collect(folders.state,
             {"begin", "recover", "restore", "ledger.db", "events.db", "member", "removed", "boot",
-             "machine", "run", "guarded", "guarded-disks", "watchdog.test", "oldest-release",
-             "upgrading", "inquestd.log"},
+             "machine", "run", "guarded", "guarded-disks", "guarded.sums", "watchdog.test",
+             "oldest-release", "upgrading", "inquestd.log"},
             found);
     collect(folders.run, {"inquestd.sock", "inquestd.lock", "lease"}, found);
     collect(folders.etc / "keys", {"cluster.keys"}, found);

@@ -9,12 +9,32 @@
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
+#include "vmguard/domain/guarded_lists.hpp"
 
 #include <boost/asio/post.hpp>
 
 #include <utility>
 
 namespace inquest::daemon {
+namespace {
+
+/// In this order the hook finds intact lists after a crash at any step.
+std::optional<std::string> write_lists(const std::filesystem::path& state, const std::string& vms,
+                                       const std::string& disks) {
+    const std::string before = files::read_private(state / "guarded.sums").value_or("");
+    const std::string sums = domain::checksums_of(vms, disks);
+    std::optional<std::string> problem;
+    const auto write = [&](const char* name, const std::string& text) {
+        if (!problem) problem = files::write_own_file(state / name, text, files::Readers::owner);
+    };
+    if (!before.empty() && before != sums) write("guarded.sums", before + sums);
+    write("guarded", vms);
+    write("guarded-disks", disks);
+    if (before != sums) write("guarded.sums", sums);
+    return problem;
+}
+
+}  // namespace
 
 FollowedFiles::FollowedFiles(std::filesystem::path etc, std::filesystem::path state,
                              std::function<void(std::string)> complain)
@@ -42,12 +62,8 @@ void FollowedFiles::list_guarded(const ClusterState& state) {
         if (number != lists_asked_) return;
         std::string list;
         for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
-        auto problem = files::write_own_file(state_ / "guarded", list, files::Readers::owner);
-        if (!problem)
-            problem =
-                files::write_own_file(state_ / "guarded-disks", to_text(guests::agreed_claims(vms)),
-                                      files::Readers::owner);
-        if (problem) complain_(*problem);
+        if (const auto problem = write_lists(state_, list, to_text(guests::agreed_claims(vms))))
+            complain_(*problem);
     });
 }
 

@@ -1,0 +1,26 @@
+// The two lists that inquestd writes for the hook, and the test that they are intact.
+//
+// The checksums have a file of their own, so releases 0.1 and 0.3 read the lists as ever. It has
+// one checksum a line, and a list is intact if its checksum is among them. While the lists are
+// being replaced it holds the old and the new ones.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace inquest::domain {
+
+/// A missing file is an empty text; nothing stands for one that cannot be read.
+struct GuardedLists {
+    std::optional<std::string> vms;    ///< one uuid a line
+    std::optional<std::string> disks;  ///< as in claims.hpp
+    std::optional<std::string> checksums;
+};
+
+std::string checksums_of(std::string_view vms, std::string_view disks);
+
+/// Lists without checksums, as earlier releases wrote them, are checked against each other.
+bool is_intact(const GuardedLists& lists);
+
+}  // namespace inquest::domain
