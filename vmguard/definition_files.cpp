@@ -5,14 +5,24 @@
 
 namespace inquest::vmguard {
 
-Definitions read_definitions(const std::filesystem::path& state) {
+Definitions read_definitions(const std::filesystem::path& state,
+                             const std::function<void(const std::string&)>& log) {
+    const auto report = [&](const std::string& why) {
+        log("definition=unread why=\"" + why + ": edits that were not agreed yet are lost\"");
+    };
     Definitions all;
-    std::error_code ignored;
-    for (const auto& file : std::filesystem::directory_iterator(state / "definitions", ignored)) {
+    std::error_code error;
+    for (const auto& file : std::filesystem::directory_iterator(state / "definitions", error)) {
         const auto uuid = parse_uuid(file.path().filename().string());
-        const auto definition = parse_definition(files::read_private(file).value_or(""));
-        if (uuid && definition) all[*uuid] = *definition;
+        if (!uuid) continue;
+        const files::FileText text = files::read_private(file);
+        if (const auto definition = parse_definition(text.value_or("")))
+            all[*uuid] = *definition;
+        else
+            report(text ? file.path().string() + " is damaged" : text.error());
     }
+    if (error && error != std::errc::no_such_file_or_directory)
+        report((state / "definitions").string() + ": " + error.message());
     return all;
 }
 

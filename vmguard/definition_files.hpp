@@ -4,13 +4,16 @@
 #include "vmguard/rules/definition.hpp"
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 
 namespace inquest::vmguard {
 
-/// A damaged record counts as missing; the rules then start no VM that has drifted.
-Definitions read_definitions(const std::filesystem::path& state);
+/// A damaged record counts as missing; the rules then start no VM that has drifted. `log` gets
+/// a line for each.
+Definitions read_definitions(const std::filesystem::path& state,
+                             const std::function<void(const std::string&)>& log);
 
 /// Nothing removes the record. Returns why that failed; empty: it did not.
 std::string write_definition(const std::filesystem::path& state, const VmUuid& uuid,

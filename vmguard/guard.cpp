@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/definition_files.hpp"
+#include "vmguard/rules/overflow.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -30,8 +31,9 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
       state_(settings.state),
       notebook_(settings.run),
       lanes_(io),
+      writes_(settings.run, lanes_, log_),
       reconciler_(format, notebook_.found(), std::chrono::seconds(settings.shutdown_seconds),
-                  read_definitions(state_)),
+                  read_definitions(state_, log_), writes_.recorded_vms()),
       hypervisor_(make_hypervisor({
           .listed = [this](const Listing& listing) { see(listing); },
           .done =
@@ -51,6 +53,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
                   if (!fitness) return;
                   fitness->faults.insert(fitness->faults.end(), image_faults_.begin(),
                                          image_faults_.end());
+                  bound_faults(fitness->faults);
                   line_.tell(*fitness);
               },
       })),
@@ -124,6 +127,9 @@ void Guard::see(const Listing& listing) {
                  : fmt::format("hypervisor=silent why=\"{}\"", listing.trouble));
     silence_ = listing.trouble;
     reconciler_.see(listing, read_clocks());
+    for (const ListedVm& vm : listing.domains) {
+        if (reconciler_.is_guarded(vm.uuid)) writes_.follow(vm, listing.asked);
+    }
     act_soon();
 }
 

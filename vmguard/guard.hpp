@@ -9,6 +9,7 @@
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/reconciler.hpp"
 #include "vmguard/run.hpp"
+#include "vmguard/write_watch.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -68,6 +69,7 @@ class Guard {
     std::filesystem::path state_;
     Notebook notebook_;
     StorageLanes lanes_;
+    WriteWatch writes_;
     Reconciler reconciler_;
     std::unique_ptr<Hypervisor> hypervisor_;
     DutyLine line_;

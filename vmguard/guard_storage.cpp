@@ -14,10 +14,12 @@ constexpr std::size_t inquiries_max = 16;
 
 /// A stopped VM may have its next start on any node, so its firmware state is saved now.
 wire::CandidateFound answer_to(const Format& format, const Offer& offer, std::uint32_t offset,
-                               const Hypervisor::StorageJob& adopt_firmware) {
+                               const Hypervisor::Adoption& adopt_firmware) {
     wire::CandidateFound answer = appraised(format, offer, offset, storage::identify);
     if (!answer.problems.empty()) return answer;
-    if (std::string note = adopt_firmware(); !note.empty()) answer.notes.push_back(std::move(note));
+    for (const std::string& note : adopt_firmware()) {
+        if (!note.empty()) answer.notes.push_back(note);
+    }
     return answer;
 }
 
@@ -33,6 +35,14 @@ void Guard::ask_storage(const Tasks& tasks) {
             };
         });
     }
+    for (const auto& check : tasks.write_checks) {
+        writes_.check(check.first, check.second,
+                      [this, uuid = check.first](const std::string& pending) {
+                          reconciler_.checked_writes(uuid, pending, read_clocks());
+                          act_soon();
+                      });
+    }
+    for (const VmUuid& uuid : tasks.flushed) writes_.forget(uuid);
     for (const auto& save : tasks.saves) {
         lanes_.take(uuid_text(save.first),
                     [this, uuid = save.first, job = hypervisor_->firmware_saver(save.second)] {

@@ -3,7 +3,8 @@
 #include "heartbeat/service/local_socket.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
-#include <array>
+#include <charconv>
+#include <sstream>
 #include <utility>
 
 namespace inquest::vmguard {
@@ -14,15 +15,17 @@ namespace asio = boost::asio;
 }  // namespace
 
 std::optional<HookQuestion> parse_question(std::string_view text) {
-    const std::size_t first = text.find(' ');
-    const std::size_t last = text.rfind(' ');
-    if (first == std::string_view::npos || last == first) return std::nullopt;
-    const std::string_view said = text.substr(last + 1);
-    const auto uuid = parse_uuid(text.substr(first + 1, last - first - 1));
-    const auto operation = from_word<HookQuestion::Operation>(text.substr(0, first));
+    std::istringstream words{std::string(text)};
+    std::string verb, id, said, digits, surplus;
+    words >> verb >> id >> said >> digits >> surplus;
+    const auto uuid = parse_uuid(id);
+    const auto operation = from_word<HookQuestion::Operation>(verb);
     const bool is_known = said == "marked" || said == "listed" || said == "plain";
-    if (!operation || !uuid || !is_known) return std::nullopt;
-    return HookQuestion{*operation, *uuid, said == "marked", said == "listed"};
+    std::uint64_t epoch = 0;
+    const char* const end = digits.data() + digits.size();
+    const bool is_number = digits.empty() || std::from_chars(digits.data(), end, epoch).ptr == end;
+    if (!operation || !uuid || !is_known || !is_number || !surplus.empty()) return std::nullopt;
+    return HookQuestion{*operation, *uuid, said == "marked", said == "listed", epoch};
 }
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)

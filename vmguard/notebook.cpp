@@ -15,7 +15,8 @@ Notebook::Notebook(const std::filesystem::path& folder)
     std::ifstream stream(file);
     const std::string text{std::istreambuf_iterator<char>(stream), {}};
     const auto notes = parse_notes(text);
-    if (!stream || !notes)
+    // No guard writes the file before it has a note.
+    if (!stream || !notes || notes->empty())
         throw service::Failure(file.string() +
                                ": this record of stopped VMs is damaged: reboot this node, or "
                                "remove the file once none of its guarded VMs runs");

@@ -75,7 +75,8 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
             return {"no-hook", node, fmt::format("{} would not refuse a second start of it", node),
                     about};
         case Remark::firmware:
-            return {"firmware", node, "another node would start it without its NVRAM or TPM state",
+            return {"firmware", node,
+                    "another node would start it without its NVRAM, TPM state or console password",
                     about};
     }
     return {};

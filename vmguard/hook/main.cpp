@@ -6,8 +6,11 @@
 //
 // Where no guard answers, guarded domains are refused and all others begin. Who is guarded is then
 // known by the mark in the XML, and by what inquestd wrote down last. A domain that would write a
-// disk of another, guarded VM is refused by the lists alone.
+// disk of another, guarded VM is refused by the lists alone. While they are damaged, every domain
+// counts as guarded.
+#include "heartbeat/base/descriptor.hpp"
 #include "vmguard/domain/claims.hpp"
+#include "vmguard/domain/guarded_lists.hpp"
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/storage/identify.hpp"
@@ -17,6 +20,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <optional>
 #include <string>
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -27,23 +31,24 @@ namespace {
 
 constexpr timeval patience{.tv_sec = 2, .tv_usec = 0};
 
-std::string all_of(int fd, std::size_t bytes_max) {
+/// Nothing after an error, or beyond the limit.
+std::optional<std::string> all_of(int fd, std::size_t bytes_max) {
     std::string text;
     char part[16 * 1024];
-    while (text.size() < bytes_max) {
+    while (text.size() <= bytes_max) {
         const ssize_t length = ::read(fd, part, sizeof part);
-        if (length < 0 && errno == EINTR) continue;
-        if (length <= 0) break;
-        text.append(part, static_cast<std::size_t>(length));
+        if (length == 0) return text;
+        if (length < 0 && errno != EINTR) break;
+        if (length > 0) text.append(part, static_cast<std::size_t>(length));
     }
-    return text;
+    return std::nullopt;
 }
 
-/// Empty where it was never written.
-std::string list_in(const char* file) {
-    using namespace inquest::vmguard;
-    const int fd = ::open(file, O_RDONLY | O_CLOEXEC);
-    return fd < 0 ? "" : all_of(fd, guarded_list_bytes_max);
+/// Empty where it was never written; nothing where it cannot be read.
+std::optional<std::string> text_in(const std::string& file) {
+    const inquest::Descriptor fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+    if (fd.is_open()) return all_of(fd.get(), inquest::vmguard::guarded_list_bytes_max);
+    return errno == ENOENT ? std::optional<std::string>("") : std::nullopt;
 }
 
 /// Empty: nobody answers.
@@ -66,10 +71,9 @@ int refuse(const char* name, const std::string& why) {
     return 1;
 }
 
-bool takes_a_guarded_disk(const char* name, const std::string& xml) {
+bool takes_a_guarded_disk(const char* name, const std::string& xml, const std::string& lists) {
     using namespace inquest;
-    const domain::Claims claims =
-        domain::parse_claims(list_in(vmguard::found_claims) + list_in(vmguard::agreed_claims));
+    const domain::Claims claims = domain::parse_claims(lists);
     const auto found =
         domain::collision(claims, vmguard::uuid_in(xml), domain::disks_of(xml), storage::identify);
     if (found)
@@ -78,18 +82,14 @@ bool takes_a_guarded_disk(const char* name, const std::string& xml) {
     return found.has_value();
 }
 
-/// `qm start --migratedfrom` alone would boot the guest. Only with --stateuri does QEMU wait for
-/// its memory, and only the command line of the calling qm shows that.
-bool is_incoming_migration() {
-    using namespace std::string_literals;
-    if (std::getenv("PVE_MIGRATED_FROM") == nullptr) return false;
+/// Does the command line of a calling process have this text? Its words end with a zero byte.
+bool is_called_by(const std::string& text) {
     constexpr int ancestors_max = 8;
     long pid = ::getppid();
     for (int i = 0; i < ancestors_max && pid > 1; ++i) {
         const std::string process = "/proc/" + std::to_string(pid);
-        if (list_in((process + "/cmdline").c_str()).find("\0--stateuri\0"s) != std::string::npos)
-            return true;
-        const std::string status = list_in((process + "/status").c_str());
+        if (text_in(process + "/cmdline").value_or("").find(text) != std::string::npos) return true;
+        const std::string status = text_in(process + "/status").value_or("");
         const std::size_t place = status.find("\nPPid:");
         if (place == std::string::npos) break;
         pid = std::strtol(status.c_str() + status.find(':', place) + 1, nullptr, 10);
@@ -97,14 +97,28 @@ bool is_incoming_migration() {
     return false;
 }
 
+/// `qm start --migratedfrom` alone would boot the guest. Only with --stateuri does QEMU wait for
+/// its memory, and only the command line of the calling qm shows that.
+bool is_incoming_migration() {
+    using namespace std::string_literals;
+    return std::getenv("PVE_MIGRATED_FROM") != nullptr && is_called_by("\0--stateuri\0"s);
+}
+
+/// The lock outlives a backup that has died, and `qm start --skiplock` would then boot the guest.
+/// So the caller must be vzdump, or its task: `task UPID:n1:...:vzdump:101:root@pam:`.
+bool is_backup(const std::string& id) {
+    using namespace std::string_literals;
+    const std::string file = "\n" + text_in("/etc/pve/qemu-server/" + id + ".conf").value_or("");
+    return file.find("\nlock: backup\n") < file.find("\n[") &&
+           (is_called_by(":vzdump:") || is_called_by("/vzdump\0"s));
+}
+
 /// Proxmox VE calls it only for a VM that names it, and shows its standard output. A clone names it
 /// too, so the guard decides whether the VM is guarded.
 int before_proxmox_start(const std::string& id) {
     if (!inquest::domain::is_vm_id(id)) return 1;
-    const std::string file = "\n" + list_in(("/etc/pve/qemu-server/" + id + ".conf").c_str());
-    const bool is_backup = file.find("\nlock: backup\n") < file.find("\n[");
     const std::string operation = is_incoming_migration() ? "migrate"
-                                  : is_backup             ? "backup"
+                                  : is_backup(id)         ? "backup"
                                                           : "prepare";
     const std::string answer = asked(operation + " " + inquest::domain::uuid_of_id(id) + " listed");
     if (answer == "yes") return 0;
@@ -113,22 +127,54 @@ int before_proxmox_start(const std::string& id) {
                   answer.starts_with("no ") ? answer.substr(3) : "inquest-guardd does not answer");
 }
 
+/// A guard of release 0.3, which runs for a moment after an upgrade, ignores a question with an
+/// epoch.
+std::string asked_of_any_release(const std::string& question, const std::string& xml) {
+    const std::string answer = asked(question);
+    if (!answer.empty() || inquest::vmguard::migration_epoch_in(xml).empty()) return answer;
+    return asked(question.substr(0, question.rfind(' ')));
+}
+
+int before_libvirt_start(const char* name, const char* operation, const std::string& xml) {
+    using namespace inquest::vmguard;
+    const inquest::domain::GuardedLists lists{text_in(guarded_list), text_in(agreed_claims),
+                                              text_in(list_checksums)};
+    const auto found = text_in(found_claims);
+    if (takes_a_guarded_disk(name, xml, found.value_or("") + lists.disks.value_or(""))) return 1;
+    const bool listed = is_listed(xml, lists.vms.value_or(""));
+    // With a damaged list any domain may be guarded, until the guard has heard from inquestd.
+    const bool is_damaged = !found || !is_intact(lists);
+    const std::string answer =
+        asked_of_any_release(hook_question(operation, xml, listed || is_damaged), xml);
+    if (answer == "yes") return 0;
+    const bool is_refused = answer.starts_with("no ");
+    const std::string why = is_refused
+                                ? answer.substr(3)
+                                : "inquest-guardd does not answer: systemctl start inquest-guardd";
+    if (is_marked(xml) || listed || (is_refused && !is_damaged)) return refuse(name, why);
+    if (!is_damaged) return 0;
+    std::fprintf(stderr,
+                 "inquest: %s must not start: the list of guarded VMs (%s*) is damaged; restart "
+                 "inquestd, which writes it again\n",
+                 name, guarded_list);
+    return 1;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
     using namespace inquest::vmguard;
     if (argc == 3 && argv[2] == std::string_view("pre-start")) return before_proxmox_start(argv[1]);
     if (argc < 3 || !is_asked(argv[2])) return 0;
-    const std::string xml = all_of(STDIN_FILENO, std::string::npos);
+    const std::string xml = all_of(STDIN_FILENO, std::string::npos).value_or("");
+    if (uuid_in(xml).empty()) {
+        std::fprintf(stderr, "inquest: %s must not start: the hook got no XML with a uuid\n",
+                     argv[1]);
+        return 1;
+    }
     if (uuid_in(xml) == trial_uuid) {
         std::fprintf(stderr, "%s\n", trial_refusal);
         return 1;
     }
-    if (takes_a_guarded_disk(argv[1], xml)) return 1;
-    const std::string list = list_in(guarded_list);
-    const std::string answer = asked(hook_question(argv[2], xml, list));
-    if (answer == "yes") return 0;
-    if (answer.rfind("no ", 0) == 0) return refuse(argv[1], answer.substr(3));
-    if (!is_marked(xml) && !is_listed(xml, list)) return 0;
-    return refuse(argv[1], "inquest-guardd does not answer: systemctl start inquest-guardd");
+    return before_libvirt_start(argv[1], argv[2], xml);
 }

@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/binary_text.hpp"
+#include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
@@ -66,6 +67,13 @@ std::string failed_disks(virDomainPtr domain) {
     return names.empty() ? unnamed : names;
 }
 
+/// libvirt's API does not tell it. 0: there is no pid file.
+int qemu_pid(const std::string& name) {
+    int pid = 0;
+    std::ifstream("/run/libvirt/qemu/" + name + ".pid") >> pid;
+    return pid;
+}
+
 int parameter(const virDomainStatsRecord& record, std::string_view name) {
     for (int i = 0; i < record.nparams; ++i) {
         if (name == record.params[i].field) return record.params[i].value.i;
@@ -119,15 +127,8 @@ Listing Census::take(const Connection& connection) {
             seen.is == Is::off && parameter(record, "state.reason") == VIR_DOMAIN_SHUTOFF_SHUTDOWN;
         // What is handed over is paused, and no event tells when that is done.
         if (seen.is == Is::paused) look_again_at(seen.uuid);
-        const Traits traits = traits_of(record.dom, seen.uuid, listing.asked);
-        seen.marked = traits.marked;
-        seen.autostart = traits.autostart;
-        seen.handover = traits.handover;
-        // libvirt sends no event for a snapshot.
-        seen.defined = traits.marked ? definition_of(record.dom) : traits.defined;
-        if (has_id) seen.live = xml_of(record.dom, 0);
-        // A domain that has just ended shows its definition, which may name other disks.
-        if (has_id && virDomainIsActive(record.dom) != 1) seen.live.clear();
+        if (!describe(record.dom, seen, listing.asked))
+            listing.trouble = "libvirt cannot describe " + seen.name + ": " + libvirt_trouble();
         listing.domains.push_back(std::move(seen));
     }
     virDomainStatsRecordListFree(records);
@@ -155,7 +156,41 @@ std::string Census::failed_disks_of(const VmUuid& uuid, Instant now) {
     return is_silent ? unnamed : failed.names;
 }
 
-Census::Traits Census::traits_of(virDomainPtr domain, const VmUuid& uuid, Instant now) {
+bool Census::describe(virDomainPtr domain, ListedVm& vm, Instant now) {
+    const std::optional<Traits> traits = traits_of(domain, vm.uuid, now);
+    if (!traits) return false;
+    // libvirt sends no event for a snapshot.
+    const auto defined =
+        traits->marked ? definition_of(domain, VIR_DOMAIN_XML_SECURE) : traits->defined;
+    if (!defined) return false;
+    std::string live;
+    if (is_active(vm.is)) {
+        vm.pid = qemu_pid(vm.name);
+        live = xml_of(domain, VIR_DOMAIN_XML_SECURE);
+        const int runs = live.empty() ? -1 : virDomainIsActive(domain);
+        if (runs < 0 && !is_no_such_domain()) return false;
+        // A domain that has just ended shows its definition, which may name other disks.
+        if (runs != 1) live.clear();
+    }
+    vm.marked = traits->marked;
+    vm.autostart = traits->autostart;
+    vm.handover = traits->handover;
+    vm.defined = with_masked_passwords(*defined);
+    vm.live = with_masked_passwords(live);
+    std::string passwords = console_passwords(*defined, live);
+    const std::lock_guard lock(mutex_);
+    passwords_[vm.uuid] = std::move(passwords);
+    return true;
+}
+
+std::string Census::passwords(const VmUuid& uuid) {
+    const std::lock_guard lock(mutex_);
+    const auto found = passwords_.find(uuid);
+    return found == passwords_.end() ? "" : found->second;
+}
+
+std::optional<Census::Traits> Census::traits_of(virDomainPtr domain, const VmUuid& uuid,
+                                                Instant now) {
     {
         const std::lock_guard lock(mutex_);
         const auto found = known_.find(uuid);
@@ -164,17 +199,25 @@ Census::Traits Census::traits_of(virDomainPtr domain, const VmUuid& uuid, Instan
             now < after(found->second.seen, traits_last))
             return found->second;
     }
+    bool has_failed = false;
     const auto element = [&](const char* uri) {
         const std::unique_ptr<char, FreeText> said(virDomainGetMetadata(
             domain, VIR_DOMAIN_METADATA_ELEMENT, uri, VIR_DOMAIN_AFFECT_CURRENT));
+        if (!said && virGetLastErrorCode() != VIR_ERR_NO_DOMAIN_METADATA && !is_no_such_domain())
+            has_failed = true;
         return said ? std::optional<std::string>(said.get()) : std::nullopt;
     };
+    const auto mark = element(mark_uri);
+    const auto handover = has_failed ? std::nullopt : element(handover_uri);
     int autostart = 0;
-    virDomainGetAutostart(domain, &autostart);
-    const Traits traits{.marked = element(mark_uri).has_value(),
+    if (has_failed || (virDomainGetAutostart(domain, &autostart) != 0 && !is_no_such_domain()))
+        return std::nullopt;
+    const auto defined = definition_of(domain, VIR_DOMAIN_XML_SECURE);
+    if (!defined) return std::nullopt;
+    const Traits traits{.marked = mark.has_value(),
                         .autostart = autostart != 0,
-                        .handover = parse_handover(element(handover_uri).value_or("")),
-                        .defined = definition_of(domain),
+                        .handover = parse_handover(handover.value_or("")),
+                        .defined = *defined,
                         .seen = now};
     const std::lock_guard lock(mutex_);
     known_[uuid] = traits;

@@ -19,6 +19,8 @@ class Census : public std::enable_shared_from_this<Census> {
     Listing take(const Connection& connection);
     /// Something has happened to it: it is looked at anew.
     void look_again_at(const VmUuid& uuid);
+    /// The console passwords of a domain when it was listed last, as passwords_of() returns them.
+    std::string passwords(const VmUuid& uuid);
 
  private:
     /// What changes seldom, and costs a call each.
@@ -26,7 +28,7 @@ class Census : public std::enable_shared_from_this<Census> {
         bool marked = false;
         bool autostart = false;
         std::optional<Handover> handover;
-        std::string defined;
+        std::string defined;  ///< with its passwords
         Instant seen;
     };
     /// QEMU itself names the disks that have failed, if it still answers.
@@ -35,11 +37,14 @@ class Census : public std::enable_shared_from_this<Census> {
         std::optional<Instant> asked;  ///< and not answered yet
     };
     std::string failed_disks_of(const VmUuid& uuid, Instant now);
-    Traits traits_of(virDomainPtr domain, const VmUuid& uuid, Instant now);
+    std::optional<Traits> traits_of(virDomainPtr domain, const VmUuid& uuid, Instant now);
+    /// False: a call has failed.
+    bool describe(virDomainPtr domain, ListedVm& vm, Instant now);
 
     std::mutex mutex_;
     std::map<VmUuid, Traits> known_;
     std::map<VmUuid, FailedDisks> failed_;
+    std::map<VmUuid, std::string> passwords_;
     LibvirtLine asking_;
 };
 

@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/examination.hpp"
 
+#include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/rules/note.hpp"
@@ -152,14 +153,13 @@ std::optional<wire::VmFault> fault_of(virConnectPtr connection, const Machine& m
 }  // namespace
 
 ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
-                                   const std::filesystem::path& state) {
+                                   const std::filesystem::path& state, Census& census) {
     // Many VMs need the same.
     std::map<Machine, std::optional<wire::VmFault>> machines;
     std::map<Need, std::optional<What>> things;
     std::vector<wire::VmFault> faults;
     std::set<std::string> storages;
     for (const Examined& vm : vms) {
-        if (faults.size() >= wire::vm_faults_told_max) break;
         const Needs needs = needs_of(vm.definition);
         const auto [machine, is_new_machine] = machines.try_emplace(needs.machine);
         if (is_new_machine) machine->second = fault_of(connection.get(), needs.machine);
@@ -173,6 +173,9 @@ ExaminedFaults libvirt_examination(const Connection& connection, const std::vect
         examine_disks(vm, faults, storages);
         if (std::string missing = FirmwareState(state, vm.definition).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
+        const std::string passwords = vm.is_defined ? census.passwords(vm.uuid) : "";
+        if (std::string why = ConsoleStore(state, vm.definition).finding(passwords); !why.empty())
+            faults.push_back({What::unfit, std::move(why), vm.uuid});
         for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
     }
     if (virConnectIsAlive(connection.get()) != 1) return std::nullopt;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/wire/guard_line.hpp"
+#include "vmguard/libvirt/census.hpp"
 #include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -10,9 +11,9 @@
 
 namespace inquest::vmguard {
 
-/// What is wrong, at most wire::guest_faults_told_max. Nothing where libvirt has gone meanwhile:
+/// What is wrong. Nothing where libvirt has gone meanwhile:
 /// then nothing is known. Waits for libvirt, and for the storage of the disks.
 ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
-                                   const std::filesystem::path& state);
+                                   const std::filesystem::path& state, Census& census);
 
 }  // namespace inquest::vmguard

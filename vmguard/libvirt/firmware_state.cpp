@@ -34,11 +34,15 @@ std::string digest_text(const std::string& content) { return std::to_string(dige
 
 }  // namespace
 
+fs::path folder_of_copies(const fs::path& state, std::string_view xml) {
+    return is_on_shared_storage(state / "shared") ? state / "shared" : beside_a_disk(xml);
+}
+
 FirmwareState::FirmwareState(const fs::path& state, std::string_view xml)
     : shared_(state / "shared") {
     const std::vector<FirmwareFile> files = firmware_files(xml);
     if (files.empty()) return;
-    folder_ = is_on_shared_storage(shared_) ? shared_ : beside_a_disk(xml);
+    folder_ = folder_of_copies(state, xml);
     for (const FirmwareFile& file : files) {
         if (is_on_shared_storage(fs::path(file.path).parent_path())) continue;
         const std::string name = fmt::format("{}.{}", uuid_in(xml), file.what);
@@ -93,9 +97,10 @@ std::string FirmwareState::restore() const {
 
 std::string FirmwareState::missing() const {
     std::vector<std::string> names;
-    std::error_code ignored;
     for (const Part& part : parts_) {
-        if (folder_.empty() || !fs::exists(part.copy, ignored)) names.push_back(part.what);
+        std::error_code error;
+        if (folder_.empty() || fs::file_size(part.copy, error) == 0 || error)
+            names.push_back(part.what);
     }
     return fmt::format("{}", fmt::join(names, " and "));
 }

@@ -12,10 +12,13 @@
 
 namespace inquest::vmguard {
 
+/// `state`: the guard's own folder. The copies go to its subfolder `shared`, if that leads to
+/// shared storage, else beside the VM's first disk that is a file on shared storage. Empty: neither
+/// does.
+std::filesystem::path folder_of_copies(const std::filesystem::path& state, std::string_view xml);
+
 class FirmwareState {
  public:
-    /// `state`: the guard's own folder. The copies go to its subfolder `shared`, if that leads to
-    /// shared storage, else beside the VM's first disk that is a file on shared storage.
     FirmwareState(const std::filesystem::path& state, std::string_view xml);
 
     bool has_place() const { return !folder_.empty(); }

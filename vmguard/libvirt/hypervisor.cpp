@@ -1,12 +1,14 @@
 #include "vmguard/libvirt/hypervisor.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/examination.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/move.hpp"
 #include "vmguard/libvirt/rbd_images.hpp"
 #include "vmguard/libvirt/start.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/rules/note.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>
@@ -32,7 +34,7 @@ std::string trouble_unless(bool done) { return done ? "" : libvirt_trouble(); }
 
 /// Who is off, or not there, is as it shall be.
 std::string destroy(const Domain& domain) {
-    if (!domain) return virGetLastError()->code == VIR_ERR_NO_DOMAIN ? "" : libvirt_trouble();
+    if (!domain) return is_no_such_domain() ? "" : libvirt_trouble();
     if (virDomainDestroy(domain.get()) == 0) return "";
     const std::string trouble = libvirt_trouble();
     return virDomainIsActive(domain.get()) == 0 ? "" : trouble;
@@ -84,13 +86,39 @@ Candidate candidate(const Connection& connection, const std::string& name) {
         candidate.trouble = libvirt_trouble();
         return candidate;
     }
-    candidate.running = virDomainIsActive(domain.get()) == 1;
+    const int runs = virDomainIsActive(domain.get());
+    if (runs < 0) return {.name = name, .trouble = libvirt_trouble()};
+    candidate.running = runs == 1;
     constexpr unsigned long kib_per_mib = 1024;
     candidate.memory_mib = static_cast<std::uint32_t>(info.maxMem / kib_per_mib);
     candidate.vcpus = info.nrVirtCpu;
     candidate.definition = xml_of(domain.get(), VIR_DOMAIN_XML_INACTIVE);
+    if (candidate.definition.empty()) return {.name = name, .trouble = libvirt_trouble()};
     if (candidate.running) candidate.live = xml_of(domain.get(), 0);
+    if (candidate.running && candidate.live.empty())
+        return {.name = name, .trouble = libvirt_trouble()};
     return candidate;
+}
+
+std::string adopt_firmware(const FirmwareState& firmware, Guarded guarded) {
+    const std::string note = firmware.note();
+    if (note.empty() || !firmware.has_place()) return note;
+    const bool has_no_copy = guarded == Guarded::not_yet || !firmware.missing().empty();
+    const std::string trouble = has_no_copy ? firmware.save() : "";
+    return trouble.empty() ? note : "Its firmware state (NVRAM, TPM) cannot be saved: " + trouble;
+}
+
+std::string adopt_passwords(const ConsoleStore& store, const std::string& own, Guarded guarded) {
+    const bool has_no_copy = guarded == Guarded::not_yet || !store.has_copy();
+    const std::string trouble = has_no_copy ? store.save(own) : "";
+    return trouble.empty() ? store.note()
+                           : "Its console stays shut after a failover, as its password cannot be "
+                             "saved: " +
+                                 trouble;
+}
+
+VmUuid uuid_defined_in(const std::string& definition) {
+    return parse_uuid(uuid_in(definition)).value_or(VmUuid{});
 }
 
 }  // namespace
@@ -161,6 +189,12 @@ void LibvirtHypervisor::follow_events(const Connection& connection, const std::s
     if (id >= 0) heard.release();
 }
 
+std::string LibvirtHypervisor::answer(const HookQuestion& question, const Rules& rules) {
+    HookQuestion asked = question;
+    asked.precedes_own_start = !launches_->has(question.uuid);
+    return rules(asked);
+}
+
 void LibvirtHypervisor::look() {
     if (ear_->will_look.exchange(true)) return;
     seeing_.take([ear = ear_, census = census_, proof = proof_](const Connection& connection,
@@ -176,15 +210,16 @@ void LibvirtHypervisor::look() {
 
 void LibvirtHypervisor::carry_out(const Order& order) {
     const Instant ordered = read_clocks().now;
-    const auto job = [ear = ear_, census = census_, order, ordered, settings = settings_](
-                         const Connection& connection, const std::string& trouble) {
+    const auto job = [ear = ear_, census = census_, order, ordered, settings = settings_,
+                      launches = launches_](const Connection& connection,
+                                            const std::string& trouble) {
         Outcome outcome{order.deed, order.uuid, trouble};
         const bool is_late =
             order.deed == Deed::start && read_clocks().now >= after(ordered, start_worth);
         if (is_late)
             outcome.trouble = "libvirt timed out";
         else if (connection && order.deed == Deed::start)
-            outcome = libvirt_start(connection, order, settings.state);
+            outcome = libvirt_start(connection, order, settings.state, *launches);
         else if (connection)
             outcome.trouble = carried_out(connection, order, settings.move);
         const bool has_answered =
@@ -213,28 +248,28 @@ void LibvirtHypervisor::find(const std::string& name) {
 }
 
 void LibvirtHypervisor::examine(const std::vector<Examined>& vms) {
-    examining_.take([ear = ear_, vms, state = settings_.state](const Connection& connection,
-                                                               const std::string&) {
+    examining_.take([ear = ear_, census = census_, vms, state = settings_.state](
+                        const Connection& connection, const std::string&) {
         ear->tell(&Hearers::examined,
-                  connection ? libvirt_examination(connection, vms, state) : std::nullopt);
+                  connection ? libvirt_examination(connection, vms, state, *census) : std::nullopt);
     });
 }
 
 Hypervisor::StorageJob LibvirtHypervisor::firmware_saver(const std::string& definition) const {
-    return
-        [definition, state = settings_.state] { return FirmwareState(state, definition).save(); };
+    return [definition, state = settings_.state,
+            passwords = census_->passwords(uuid_defined_in(definition))] {
+        const std::string firmware = FirmwareState(state, definition).save();
+        const std::string console = ConsoleStore(state, definition).save(passwords);
+        return firmware.empty() ? console : firmware;
+    };
 }
 
-Hypervisor::StorageJob LibvirtHypervisor::firmware_adopter(const std::string& definition,
-                                                           Guarded guarded) const {
-    return [definition, guarded, state = settings_.state] {
-        const FirmwareState firmware(state, definition);
-        const std::string note = firmware.note();
-        if (note.empty() || !firmware.has_place()) return note;
-        const bool has_no_copy = guarded == Guarded::not_yet || !firmware.missing().empty();
-        const std::string trouble = has_no_copy ? firmware.save() : "";
-        return trouble.empty() ? note
-                               : "Its firmware state (NVRAM, TPM) cannot be saved: " + trouble;
+Hypervisor::Adoption LibvirtHypervisor::firmware_adopter(const std::string& definition,
+                                                         Guarded guarded) const {
+    return [definition, guarded, state = settings_.state,
+            passwords = census_->passwords(uuid_defined_in(definition))] {
+        return std::vector{adopt_firmware(FirmwareState(state, definition), guarded),
+                           adopt_passwords(ConsoleStore(state, definition), passwords, guarded)};
     };
 }
 

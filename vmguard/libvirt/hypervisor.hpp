@@ -9,6 +9,7 @@
 
 #include "vmguard/libvirt/census.hpp"
 #include "vmguard/libvirt/hook_proof.hpp"
+#include "vmguard/libvirt/launches.hpp"
 #include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -32,12 +33,13 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Hearers hearers);
     ~LibvirtHypervisor() override;
 
+    std::string answer(const HookQuestion& question, const Rules& rules) override;
     void look() override;
     void carry_out(const Order& order) override;
     void find(const std::string& name) override;
     void examine(const std::vector<Examined>& vms) override;
     StorageJob firmware_saver(const std::string& definition) const override;
-    StorageJob firmware_adopter(const std::string& definition, Guarded guarded) const override;
+    Adoption firmware_adopter(const std::string& definition, Guarded guarded) const override;
     domain::ImageFinder image_finder() const override;
 
  private:
@@ -49,6 +51,7 @@ class LibvirtHypervisor : public Hypervisor {
     std::shared_ptr<Ear> ear_;
     std::shared_ptr<Census> census_;
     std::shared_ptr<HookProof> proof_ = std::make_shared<HookProof>();
+    std::shared_ptr<Launches> launches_ = std::make_shared<Launches>();
     LibvirtLine seeing_;
     LibvirtLine ending_;
     LibvirtLine tending_;

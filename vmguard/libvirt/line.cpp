@@ -1,5 +1,6 @@
 #include "vmguard/libvirt/line.hpp"
 
+#include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
 
 #include <fmt/format.h>
@@ -126,16 +127,27 @@ Domain domain_of(const Connection& connection, const VmUuid& uuid) {
     return {virDomainLookupByUUID(connection.get(), bytes), virDomainFree};
 }
 
+bool is_no_such_domain() { return virGetLastErrorCode() == VIR_ERR_NO_DOMAIN; }
+
+/// Without VIR_DOMAIN_XML_SECURE libvirt would not even show that a console has a password.
 std::string xml_of(virDomainPtr domain, unsigned flags) {
-    char* const said = virDomainGetXMLDesc(domain, flags);
-    std::string xml = said == nullptr ? "" : said;
+    char* const said = virDomainGetXMLDesc(domain, flags | VIR_DOMAIN_XML_SECURE);
+    const std::string xml = said == nullptr ? "" : said;
     std::free(said);
-    return xml;
+    return (flags & VIR_DOMAIN_XML_SECURE) != 0 ? xml : with_masked_passwords(xml);
 }
 
-std::string definition_of(virDomainPtr domain) {
-    std::string xml = xml_of(domain, VIR_DOMAIN_XML_INACTIVE);
-    return virDomainIsPersistent(domain) == 1 ? xml : "";
+std::optional<std::string> definition_of(virDomainPtr domain, unsigned flags) {
+    const std::string xml = xml_of(domain, flags | VIR_DOMAIN_XML_INACTIVE);
+    const int is_persistent = xml.empty() ? -1 : virDomainIsPersistent(domain);
+    if (is_persistent < 0 && !is_no_such_domain()) return std::nullopt;
+    return is_persistent == 1 ? xml : "";
+}
+
+std::string passwords_of(virDomainPtr domain) {
+    if (domain == nullptr) return "";
+    return console_passwords(xml_of(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE),
+                             xml_of(domain, VIR_DOMAIN_XML_SECURE));
 }
 
 std::string libvirt_trouble() {

@@ -11,6 +11,7 @@
 #include <functional>
 #include <libvirt/libvirt.h>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace inquest::vmguard {
@@ -44,10 +45,16 @@ using Domain = std::unique_ptr<virDomain, decltype(&virDomainFree)>;
 
 /// Empty where libvirt has none of that uuid.
 Domain domain_of(const Connection& connection, const VmUuid& uuid);
-/// Waits for no guest. Empty where the domain has gone.
+/// After domain_of() has found nothing: true if libvirt has none, false if the call has failed.
+bool is_no_such_domain();
+
+/// Waits for no guest. Console passwords are masked, unless `flags` has VIR_DOMAIN_XML_SECURE.
+/// Empty where the call has failed.
 std::string xml_of(virDomainPtr domain, unsigned flags);
-/// Its inactive XML; empty where it is transient.
-std::string definition_of(virDomainPtr domain);
+/// The same of its inactive XML; empty where it is transient, nothing where a call has failed.
+std::optional<std::string> definition_of(virDomainPtr domain, unsigned flags = 0);
+/// As console_passwords() returns them. Those of its definition count before those of its QEMU.
+std::string passwords_of(virDomainPtr domain);
 
 /// The cause of this thread's last failed call, on one line.
 std::string libvirt_trouble();

@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/start.hpp"
 
 #include "heartbeat/files/own_file.hpp"
+#include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
@@ -30,28 +31,35 @@ std::string keep_aside(virDomainPtr domain, const Order& order,
 }  // namespace
 
 Outcome libvirt_start(const Connection& connection, const Order& order,
-                      const std::filesystem::path& state) {
+                      const std::filesystem::path& state, Launches& launches) {
     Outcome outcome{.deed = Deed::start, .uuid = order.uuid};
     const Domain before = domain_of(connection, order.uuid);
+    if (!before && !is_no_such_domain())
+        return {.uuid = order.uuid, .trouble = libvirt_trouble(), .unanswered = true};
     if (before && virDomainIsActive(before.get()) == 1) return outcome;
     outcome.trouble = wrong_disk(order, storage::identify);
     if (outcome.trouble.empty()) outcome.trouble = FirmwareState(state, order.definition).restore();
     if (outcome.trouble.empty() && before) {
-        outcome.unanswered = !is_same_definition(definition_of(before.get()), order.replaces);
+        const auto defined = definition_of(before.get());
+        if (!defined) return {.uuid = order.uuid, .trouble = libvirt_trouble(), .unanswered = true};
+        outcome.unanswered = !is_same_definition(*defined, order.replaces);
         outcome.trouble = outcome.unanswered ? "its definition has just been edited"
                                              : keep_aside(before.get(), order, state);
     }
     if (!outcome.trouble.empty()) return outcome;
 
-    const Domain domain(virDomainDefineXML(connection.get(), order.definition.c_str()),
-                        virDomainFree);
-    if (domain) outcome.defined = definition_of(domain.get());
+    const std::string xml =
+        ConsoleStore(state, order.definition).unmasked(passwords_of(before.get()));
+    const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
+    if (domain) outcome.defined = definition_of(domain.get()).value_or("");
     constexpr int no = 0;
     // Its disks have gone on since its memory was saved here.
     constexpr unsigned afresh = VIR_DOMAIN_START_FORCE_BOOT;
-    if (domain && virDomainSetAutostart(domain.get(), no) == 0 &&
-        virDomainCreateWithFlags(domain.get(), afresh) == 0)
-        return outcome;
+    launches.begin(order.uuid);
+    const bool has_started = domain && virDomainSetAutostart(domain.get(), no) == 0 &&
+                             virDomainCreateWithFlags(domain.get(), afresh) == 0;
+    launches.end(order.uuid);
+    if (has_started) return outcome;
     outcome.trouble = libvirt_trouble();
     outcome.locked = has_met_a_lock();
     return outcome;

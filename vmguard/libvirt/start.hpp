@@ -1,6 +1,7 @@
 // Defines and starts a guarded VM in libvirt.
 #pragma once
 
+#include "vmguard/libvirt/launches.hpp"
 #include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -10,6 +11,6 @@ namespace inquest::vmguard {
 
 /// `state`: the guard's own folder. Waits for the VM's storage and for libvirt's hook.
 Outcome libvirt_start(const Connection& connection, const Order& order,
-                      const std::filesystem::path& state);
+                      const std::filesystem::path& state, Launches& launches);
 
 }  // namespace inquest::vmguard

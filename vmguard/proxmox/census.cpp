@@ -58,11 +58,13 @@ std::string hold_of(const Context::View& view, const wire::Duty& duty, Instant n
 
 }  // namespace
 
-void Census::find_processes(const std::set<std::string>& guarded) {
+std::string Census::find_processes(const std::set<std::string>& guarded) {
     for (auto& [id, known] : known_) {
         if (known.qemu && known.qemu->ends_within({})) known.qemu.reset();
     }
-    for (const std::string& id : Qemu::ids()) {
+    const auto ids = Qemu::ids();
+    if (!ids) return ids.error();
+    for (const std::string& id : *ids) {
         Known& known = known_[id];
         if (known.qemu) continue;
         known.qemu = Qemu::of(id);
@@ -81,6 +83,7 @@ void Census::find_processes(const std::set<std::string>& guarded) {
         // A guest that was paused may have been resumed.
         if (!status.empty() || known_[id].status != "prelaunch") known_[id].status = status;
     }
+    return "";
 }
 
 vmguard::ListedVm Census::listed(const Context& context, const Context::View& view,
@@ -108,6 +111,7 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
     if (is_held && value_of(guest.settings, "lock") == "backup") return vm;
 
     vm.is = is_of(known.status);
+    vm.pid = known.qemu->pid();
     vm.live = vm.defined;
     if (vm.is == Is::stuck) vm.storage = "a disk";
     if (known.status == "running") arrivals.clear(id);
@@ -133,7 +137,8 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
 vmguard::Listing Census::take(const Context& context, Instant asked) {
     vmguard::Listing listing{.asked = asked};
     const std::set<std::string> guarded = asserted_ids();
-    find_processes(guarded);
+    listing.trouble = find_processes(guarded);
+    if (!listing.trouble.empty()) return listing;
     const Context::View view = context.view(asked, 300ms);
     for (const auto& [id, guest] : view.cluster.guests) {
         if (guest.node == view.cluster.self && !guest.is_container) known_.try_emplace(id);

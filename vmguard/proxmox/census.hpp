@@ -24,7 +24,8 @@ class Census {
         bool may_have_migrated = false;  ///< if it is gone next, and its file is elsewhere
     };
 
-    void find_processes(const std::set<std::string>& guarded);
+    /// Returns the error, if any.
+    std::string find_processes(const std::set<std::string>& guarded);
     vmguard::ListedVm listed(const Context& context, const Context::View& view,
                              const std::string& id);
 

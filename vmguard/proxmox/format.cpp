@@ -59,6 +59,7 @@ class SummaryFormat final : public vmguard::Format {
                   [](const auto& a, const auto& b) { return a.target < b.target; });
         return to_text(summary);
     }
+    std::string with_protection(Text text, Text) const override { return std::string(text); }
     std::string as_guarded(Text text) const override { return std::string(text); }
 
     tl::expected<std::string, std::string> startable(Text text, const VmUuid& uuid) const override {

@@ -2,6 +2,7 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
+#include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/census.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/examination.hpp"
@@ -19,6 +20,10 @@ namespace {
 
 using namespace std::chrono_literals;
 using vmguard::Deed;
+
+constexpr const char* backup_start = "backup";
+/// Between the hook and the scope qm activates the VM's volumes.
+constexpr Duration permit_lasts = 2min;
 
 std::string ordered(const std::string& id, const char* command) {
     const auto done = qmp(id, command);
@@ -65,35 +70,46 @@ vmguard::Outcome outcome_of(Context& context, const vmguard::Order& order) {
     return start(context, order);
 }
 
+/// No permit outlives the guard that gave it.
+void revoke_permits() {
+    for (const std::string& id : permits.ids()) {
+        if (permits.text(id) == own_start) orphans.set(id);
+        permits.clear(id);
+    }
+}
+
 class ProxmoxHypervisor final : public vmguard::Hypervisor {
  public:
     ProxmoxHypervisor(boost::asio::io_context& io, Hearers hearers, Context::Log log)
         : hearers_(std::move(hearers)),
           context_(std::make_shared<Context>(std::move(log))),
           lanes_(io) {
-        for (const std::string& id : permits.ids()) {
-            if (permits.text(id) == own_start) orphans.set(id);
-            permits.clear(id);
-        }
+        revoke_permits();
         for (const std::string& id : departures.ids())
             once("move " + id, [id](Context& context) { break_off(context, id); });
     }
 
+    ~ProxmoxHypervisor() override { revoke_permits(); }
+
     void follow(const wire::Duty& duty) override {
         context_->follow(duty);
-        once("arrivals", [](Context& context) { keep_arrivals(*context.duty()); });
+        once("arrivals", [](Context& context) { watch_arrivals(context); });
     }
 
     std::string answer(const vmguard::HookQuestion& question, const Rules& rules) override {
         using Operation = vmguard::HookQuestion::Operation;
         const std::string id = id_of(question.uuid);
-        vmguard::HookQuestion plain = question;
-        plain.operation = Operation::prepare;
+        vmguard::HookQuestion asked = question;
         // A start without a quorum looks like a migration.
-        if (permits.text(id) == own_start) return rules(plain);
-        std::string why = rules(question);
-        if (why.empty() && question.operation == Operation::migrate) return rules(plain);
-        if (why.empty() && question.operation == Operation::backup) permit_backup(id);
+        if (permits.text(id) == own_start) {
+            asked.operation = Operation::prepare;
+            return rules(asked);
+        }
+        asked.precedes_own_start = true;
+        if (question.operation == Operation::migrate) return admit_migration(asked, rules);
+        std::string why = rules(asked);
+        if (why.empty() && question.operation == Operation::backup && permits.set(id, backup_start))
+            revoke_after_start(id, backup_start);
         return why;
     }
 
@@ -144,8 +160,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     StorageJob firmware_saver(const std::string&) const override {
         return [] { return ""; };
     }
-    StorageJob firmware_adopter(const std::string& definition, vmguard::Guarded) const override {
-        return firmware_saver(definition);
+    Adoption firmware_adopter(const std::string&, vmguard::Guarded) const override {
+        return [] { return std::vector<std::string>(); };
     }
 
     domain::ImageFinder image_finder() const override {
@@ -175,12 +191,28 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             [this, lane](bool) { --queued_[lane]; });
     }
 
-    /// The permit lasts until QEMU is there, or qm has given up.
-    void permit_backup(const std::string& id) {
-        permits.set(id, "backup");
-        once("backup " + id, [id](Context&) {
-            while (!Qemu::of(id) && !lock_vm(id, 200ms).is_open()) continue;
-            if (permits.text(id) == "backup") permits.clear(id);
+    /// The hook has seen that this very start waits for the VM's memory, and is asked only once.
+    std::string admit_migration(vmguard::HookQuestion question, const Rules& rules) {
+        const std::string id = id_of(question.uuid);
+        const auto duty = context_->duty_of(id);
+        question.migration_epoch = duty ? duty->epoch : 0;
+        std::string why = rules(question);
+        question.operation = vmguard::HookQuestion::Operation::prepare;
+        if (why.empty()) why = rules(question);
+        if (!why.empty() || !duty) return why;
+        if (!permit_arrival(id, duty->epoch))
+            return "a QEMU of it is here, or /run is not writable";
+        revoke_after_start(id, incoming_start);
+        return "";
+    }
+
+    /// qm holds the VM's lock from the hook to the scope, so no other start can use the permit. It
+    /// lasts until QEMU is there, or qm has given up.
+    void revoke_after_start(const std::string& id, const char* permit) {
+        once("permit " + id, [id, permit](Context&) {
+            const Instant expires = boot_now() + permit_lasts;
+            while (!Qemu::of(id) && !lock_vm(id, 200ms).is_open() && boot_now() < expires) continue;
+            if (permits.text(id) == permit) permits.clear(id);
         });
     }
 

@@ -27,12 +27,7 @@ bool is_filed_at(const std::string& node, const std::string& id) {
 
 /// qm forks a task, which leads a process group with ssh in it.
 void kill_migration(const std::string& id) {
-    std::error_code ignored;
-    for (const auto& entry : std::filesystem::directory_iterator("/proc", ignored)) {
-        const auto pid =
-            static_cast<pid_t>(std::strtol(entry.path().filename().c_str(), nullptr, 10));
-        const std::vector<std::string> words =
-            pid > 1 ? command_line_of(std::to_string(pid)) : std::vector<std::string>();
+    for (const auto& [pid, words] : all_command_lines()) {
         if (!words.empty() && words[0].starts_with("task UPID:") &&
             words[0].find(":qmigrate:" + id + ":") != std::string::npos)
             ::kill(::getpgid(pid) == pid ? -pid : pid, SIGKILL);

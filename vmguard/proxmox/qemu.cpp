@@ -8,7 +8,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <poll.h>
@@ -27,6 +29,20 @@ bool is_readable(const Descriptor& one, Duration time) {
     return ::poll(&ready, 1, static_cast<int>(ms.count())) > 0;
 }
 
+std::vector<std::string> command_line_of(int pid) {
+    std::vector<std::string> words;
+    std::ifstream line("/proc/" + std::to_string(pid) + "/cmdline");
+    for (std::string one; std::getline(line, one, '\0');) words.push_back(one);
+    return words;
+}
+
+bool names_pid_file(const std::vector<std::string>& words, const std::string& file) {
+    const auto is_it = [&](const std::string& option, const std::string& value) {
+        return option.ends_with("-pidfile") && (value == file || value == "/var" + file);
+    };
+    return std::adjacent_find(words.begin(), words.end(), is_it) != words.end();
+}
+
 }  // namespace
 
 bool read_within(const Descriptor& from, Duration time, std::string& text) {
@@ -37,31 +53,48 @@ bool read_within(const Descriptor& from, Duration time, std::string& text) {
     return length > 0;
 }
 
-std::vector<std::string> command_line_of(const std::string& pid) {
-    std::vector<std::string> words;
-    std::ifstream line("/proc/" + pid + "/cmdline");
-    for (std::string one; std::getline(line, one, '\0');) words.push_back(one);
-    return words;
+std::map<int, std::vector<std::string>> all_command_lines() {
+    std::map<int, std::vector<std::string>> all;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
+         entry.increment(error)) {
+        const int pid = std::atoi(entry->path().filename().c_str());
+        if (pid > 1) all[pid] = command_line_of(pid);
+    }
+    return all;
 }
+
+Qemu::Qemu(std::string id, int pid)
+    : id_(std::move(id)),
+      pid_(pid),
+      process_(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))),
+      words_(command_line_of(pid)) {}
 
 std::optional<Qemu> Qemu::of(const std::string& id) {
     const std::string file = qemu_folder + id + ".pid";
     pid_t pid = 0;
-    if (!(std::ifstream(file) >> pid) || pid <= 1) return std::nullopt;
-    Descriptor process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-    Qemu qemu(id, std::move(process), command_line_of(std::to_string(pid)));
-    if (qemu.has_option("/var" + file) || qemu.has_option(file)) return qemu;
+    if (!(std::ifstream(file) >> pid) || pid <= 1) {
+        if (::access(file.c_str(), F_OK) != 0 && errno == ENOENT) return std::nullopt;
+        // A damaged pid file does not mean that no QEMU runs.
+        for (const auto& [other, words] : all_command_lines()) {
+            if (names_pid_file(words, file)) pid = other;
+        }
+        if (pid <= 1) return std::nullopt;
+    }
+    Qemu qemu(id, pid);
+    if (names_pid_file(qemu.words_, file)) return qemu;
     return std::nullopt;
 }
 
-std::vector<std::string> Qemu::ids() {
+tl::expected<std::vector<std::string>, std::string> Qemu::ids() {
     std::vector<std::string> all;
-    std::error_code ignored;
-    for (const auto& file : std::filesystem::directory_iterator(qemu_folder, ignored)) {
+    std::error_code error;
+    for (const auto& file : std::filesystem::directory_iterator(qemu_folder, error)) {
         if (file.path().extension() == ".pid" && domain::is_vm_id(file.path().stem().string()))
             all.push_back(file.path().stem());
     }
-    return all;
+    if (!error || error == std::errc::no_such_file_or_directory) return all;
+    return tl::unexpected(std::string(qemu_folder) + " cannot be read: " + error.message());
 }
 
 bool Qemu::has_option(const std::string& option) const {

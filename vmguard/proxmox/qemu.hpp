@@ -6,6 +6,7 @@
 
 #include <tl/expected.hpp>
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,9 +17,10 @@ class Qemu {
  public:
     /// Nothing: none runs.
     static std::optional<Qemu> of(const std::string& id);
-    /// The IDs that have a pid file.
-    static std::vector<std::string> ids();
+    /// The IDs that have a pid file, or why they cannot be listed.
+    static tl::expected<std::vector<std::string>, std::string> ids();
 
+    int pid() const { return pid_; }
     bool has_option(const std::string& option) const;
     /// A process that is exiting may still write; this waits for its very end.
     bool ends_within(Duration time) const;
@@ -26,10 +28,10 @@ class Qemu {
     bool end() const;
 
  private:
-    Qemu(std::string id, Descriptor process, std::vector<std::string> words)
-        : id_(std::move(id)), process_(std::move(process)), words_(std::move(words)) {}
+    Qemu(std::string id, int pid);
 
     std::string id_;
+    int pid_;
     Descriptor process_;
     std::vector<std::string> words_;
 };
@@ -39,7 +41,8 @@ class Qemu {
 tl::expected<std::string, std::string> qmp(const std::string& id, const std::string& command,
                                            Duration patience = std::chrono::seconds(3));
 
-std::vector<std::string> command_line_of(const std::string& pid);
+/// Of all processes but init, by their IDs.
+std::map<int, std::vector<std::string>> all_command_lines();
 
 /// Appends what arrives within that time. False: the other end has closed.
 bool read_within(const Descriptor& from, Duration time, std::string& text);

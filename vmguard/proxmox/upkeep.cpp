@@ -23,21 +23,6 @@ vmguard::HookState keep_refusals(const Context& context) {
                            : vmguard::HookState{vmguard::HookState::Is::failed, trouble};
 }
 
-void keep_arrivals(const wire::Duty& duty) {
-    constexpr const char* arrival = "arrival";
-    std::set<std::string> awaited;
-    for (const wire::VmDuty& vm : duty.vms) {
-        const std::string id = vm.part == wire::VmPart::arrive ? id_of(vm.uuid) : "";
-        if (id.empty()) continue;
-        awaited.insert(id);
-        // A copy that is here already keeps the epoch under which it came.
-        if (!Qemu::of(id) && arrivals.set(id, std::to_string(vm.epoch))) permits.set(id, arrival);
-    }
-    for (const std::string& id : permits.ids()) {
-        if (!awaited.contains(id) && permits.text(id) == arrival) permits.clear(id);
-    }
-}
-
 std::string secure(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
     if (!cluster) return cluster.error();

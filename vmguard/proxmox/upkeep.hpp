@@ -11,9 +11,6 @@ namespace inquest::proxmox {
 /// Puts the hook script and the assertions in place. Touches no file of /etc/pve.
 vmguard::HookState keep_refusals(const Context& context);
 
-/// Opens and closes the permits of incoming copies. Touches only /run.
-void keep_arrivals(const wire::Duty& duty);
-
 /// Each returns why it failed; empty: it is done.
 std::string secure(Context& context, const std::string& id);
 std::string unmark(Context& context, const std::string& id);

@@ -140,6 +140,7 @@ class Tracker {
         apply_pending(std::move(in_effect));
         const Targets moved = format_.differing_disks(current(), live);
         become(format_.with_disks(current(), live, moved));
+        become(format_.with_protection(current(), live));
         const std::vector<Disk> defined = format_.disks_of(domain_.defined);
         it_.unsure = false;
         for (const Disk& disk : format_.disks_of(live)) {

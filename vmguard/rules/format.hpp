@@ -51,7 +51,7 @@ class Format {
     virtual std::vector<domain::Disk> disks_of(Text definition) const = 0;
     virtual Size size_of(Text definition) const = 0;
     virtual std::vector<Need> things_needed(Text definition) const = 0;
-    /// Does the host keep NVRAM or TPM state of the VM in files of its own?
+    /// Does the host keep NVRAM, TPM state or console passwords of the VM, which the ledger lacks?
     virtual bool has_firmware_state(Text definition) const = 0;
     /// The disks whose last writes may outlast the VM in the host's cache.
     virtual std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) const = 0;
@@ -68,6 +68,9 @@ class Format {
     std::string with_disks(Text definition, Text from) const {
         return with_disks(definition, from, differing_disks(definition, from));
     }
+
+    /// `definition` with a password required on each console that requires one in `live`.
+    virtual std::string with_protection(Text definition, Text live) const = 0;
 
     /// An edited definition as the ledger is to have it: marked as guarded, without a host cache.
     virtual std::string as_guarded(Text definition) const = 0;

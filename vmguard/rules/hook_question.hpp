@@ -1,6 +1,7 @@
 // What libvirt's hook asks the guard, and where: one packet there, one back.
 //
 //   prepare 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked        or listed, or plain
+//   migrate 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked 4      with the epoch of a hand-over mark
 //   yes
 //   no n2 owns it
 //
@@ -25,10 +26,15 @@ inline constexpr const char* guarded_list = "/var/lib/inquest/guarded";
 /// inquestd; and as this node finds them, written by the guard.
 inline constexpr const char* agreed_claims = "/var/lib/inquest/guarded-disks";
 inline constexpr const char* found_claims = "/run/inquest/guard.disks";
+/// The checksums of the two lists that inquestd writes (vmguard/domain/guarded_lists.hpp).
+inline constexpr const char* list_checksums = "/var/lib/inquest/guarded.sums";
 inline constexpr std::size_t guarded_list_bytes_max = std::size_t{16} * 1024 * 1024;
 
 /// The namespace of the mark in a domain's metadata. The hook looks for these very letters.
 inline constexpr const char* mark_uri = "urn:inquest:guarded";
+
+/// The namespace of what stands on a guest while it moves: `<handover epoch="4" complete="yes"/>`.
+inline constexpr const char* handover_uri = "urn:inquest:handover";
 
 /// The operations that could begin a second guest. libvirt would end a running one if a hook
 /// refused `reconnect`, so every other operation passes, known or not.
@@ -52,12 +58,25 @@ inline bool is_listed(std::string_view xml, std::string_view list) {
     return !uuid.empty() && list.find(uuid) != std::string_view::npos;
 }
 
-inline std::string hook_question(std::string_view operation, std::string_view xml,
-                                 std::string_view list) {
-    const char* const sign = is_marked(xml)         ? " marked"
-                             : is_listed(xml, list) ? " listed"
-                                                    : " plain";
-    return std::string(operation) + " " + std::string(uuid_in(xml)) + sign;
+/// The digits of the epoch in the mark of a migration that is under way; empty without one.
+inline std::string_view migration_epoch_in(std::string_view xml) {
+    constexpr auto none = std::string_view::npos;
+    const std::size_t uri = xml.find(handover_uri);
+    const std::size_t begin = uri == none ? none : xml.rfind('<', uri);
+    if (begin == none) return {};
+    const std::string_view element = xml.substr(begin, xml.find('>', uri) - begin);
+    constexpr std::string_view before = " epoch=\"";
+    const std::size_t epoch = element.find(before);
+    if (epoch == none || element.find(" complete=\"no\"") == none) return {};
+    const std::string_view rest = element.substr(epoch + before.size());
+    return rest.substr(0, rest.find_first_not_of("0123456789"));
+}
+
+inline std::string hook_question(std::string_view operation, std::string_view xml, bool listed) {
+    const char* const sign = is_marked(xml) ? " marked" : listed ? " listed" : " plain";
+    const std::string epoch(migration_epoch_in(xml));
+    return std::string(operation) + " " + std::string(uuid_in(xml)) + sign +
+           (epoch.empty() ? "" : " " + epoch);
 }
 
 /// The guard starts this domain to prove that libvirt asks the hook, which always refuses it.

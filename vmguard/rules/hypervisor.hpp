@@ -54,6 +54,7 @@ struct ListedVm {
     bool interrupted = false;  ///< the hypervisor has left it paused after a call that failed
     bool shut_down = false;    ///< it is off because its own operating system switched it off
     std::string filed_at{};    ///< the other node that the hypervisor's own record names for it
+    int pid = 0;               ///< of its QEMU; 0: it has none, or it is not known
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -153,6 +154,10 @@ struct HookQuestion {
     VmUuid uuid{};
     bool marked = false;
     bool listed = false;  ///< it was guarded when this node last knew
+    /// The epoch under which its source has marked it for a migration; 0: it has no such mark.
+    std::uint64_t migration_epoch = 0;
+    /// The back end has not handed the guard's own start to the hypervisor yet.
+    bool precedes_own_start = false;
 
     friend bool operator==(const HookQuestion&, const HookQuestion&) = default;
 };
@@ -202,10 +207,12 @@ class Hypervisor {
     /// A job that may wait for storage. The guard runs it on another thread, where it may outlive
     /// the hypervisor.
     using StorageJob = std::function<std::string()>;
-    /// Saves the VM's NVRAM and TPM state where other nodes find it. Returns the error, if any.
+    /// Saves the VM's NVRAM, TPM state and console passwords where other nodes find them. Returns
+    /// the error, if any.
     virtual StorageJob firmware_saver(const std::string& definition) const = 0;
-    /// The same for `inquest vm guard`. Returns a note for the person, if there is one.
-    virtual StorageJob firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
+    /// The same for `inquest vm guard`. Returns notes for the person; empty ones are left out.
+    using Adoption = std::function<std::vector<std::string>()>;
+    virtual Adoption firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
     /// For one such job.
     virtual domain::ImageFinder image_finder() const = 0;
 };

@@ -319,6 +319,7 @@ std::optional<Judgement> evicted(const LocalVm& guest, const Ground& ground) {
 
 Judgement by_part(const LocalVm& guest, const Ground& ground) {
     const wire::VmDuty& duty = *guest.duty;
+    if (guest.is_draining()) return {.state = State::stopping, .why = guest.writes.reason()};
     if (guest.behind) return left_alone(guest, ground);
     if (is_ours(duty) && guest.is_ending(duty.since)) {
         if (guest.is_active()) return destroyed("it runs under an epoch that has ended");
@@ -373,6 +374,7 @@ std::string refusal_to_start(const LocalVm& guest, const Ground& ground) {
     if (!guest.duty) return "this node's ledger does not know it";
     const wire::VmDuty& duty = *guest.duty;
     if (guest.behind) return "this node's ledger lags: try again in a moment";
+    if (guest.is_draining() && duty.part == wire::VmPart::arrive) return guest.writes.reason();
     switch (duty.part) {
         case wire::VmPart::foreign: return duty.owner + " owns it";
         case wire::VmPart::unowned: return "nobody owns it: see inquest vm start";

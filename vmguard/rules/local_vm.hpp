@@ -9,6 +9,7 @@
 #include "heartbeat/wire/guard_line.hpp"
 #include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"
+#include "vmguard/rules/last_writes.hpp"
 #include "vmguard/rules/note.hpp"
 
 #include <array>
@@ -78,6 +79,7 @@ struct LocalVm {
     bool behind = false;
     StartText text;
     Holds holds;
+    LastWrites writes;
 
     std::optional<ListedVm> domain;     ///< nothing: the hypervisor has none of that uuid
     Instant seen;                       ///< when it was asked
@@ -118,7 +120,10 @@ struct LocalVm {
     /// By the ledger, or by its own mark. Of what runs and is neither nobody is told.
     bool is_guarded() const { return duty || (domain && domain->marked); }
     /// What is unknown counts as running.
-    bool may_run() const { return is_in_hand(Deed::start) || !is_known() || is_active(); }
+    bool may_have_process() const { return is_in_hand(Deed::start) || !is_known() || is_active(); }
+    /// Its process is gone, and its writes may not have ended.
+    bool is_draining() const { return !may_have_process() && writes.may_land(); }
+    bool may_run() const { return may_have_process() || is_draining(); }
     /// Once it has been decided nothing takes it back, not even before it is on the disk.
     bool is_ending(std::uint64_t since) const { return ends(noting, since) || has_ended(since); }
     bool has_ended(std::uint64_t since) const { return ends(note, since); }

@@ -9,7 +9,8 @@ namespace {
 
 /// What a node owns, and what runs though it owns it not.
 bool is_worth_telling(const LocalVm& guest) {
-    return (guest.duty && is_ours(*guest.duty)) || (guest.is_guarded() && guest.is_active());
+    const bool runs = guest.is_active() || guest.is_draining();
+    return (guest.duty && is_ours(*guest.duty)) || (guest.is_guarded() && runs);
 }
 
 /// Between two tries it runs for a moment, and its disks are as they were.
@@ -29,6 +30,11 @@ wire::VmSeen told(const LocalVm& guest, const Judgement& judgement, Instant now)
 }
 
 }  // namespace
+
+bool Reconciler::is_guarded(const VmUuid& uuid) const {
+    const auto found = cares_.find(uuid);
+    return found != cares_.end() && found->second.guest.is_guarded();
+}
 
 wire::Presence Reconciler::presence(const Clocks& now) const {
     const Ground ground = this->ground(now);

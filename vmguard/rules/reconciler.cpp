@@ -37,6 +37,12 @@ Duration retry_after(std::uint32_t failures) {
 /// What was seen before it was done says nothing any more.
 bool changes_what_runs(Deed deed) { return deed != Deed::secure && deed != Deed::unmark; }
 
+/// A process may begin and end between two listings.
+bool may_have_run(const Outcome& outcome) {
+    if (outcome.deed == Deed::start) return outcome.trouble.empty() || outcome.unanswered;
+    return outcome.deed == Deed::destroy;
+}
+
 /// What follows from its success, until the next listing says so.
 void believe(LocalVm& guest, Deed deed) {
     if (deed == Deed::start)
@@ -55,13 +61,15 @@ std::string in_quotes(const std::string& why) {
 }  // namespace
 
 Reconciler::Reconciler(const Format& format, const Notes& before, Duration shutdown_grace,
-                       const Definitions& definitions)
+                       const Definitions& definitions, const std::vector<VmUuid>& writers)
     : format_(&format), shutdown_grace_(shutdown_grace), notes_(before), wanted_(before) {
     for (const auto& [uuid, note] : before) {
         LocalVm& guest = care(uuid).guest;
         guest.note = note;
         guest.lives = note.what == Noted::begun;
+        if (note.what != Noted::ended) guest.writes.expect();
     }
+    for (const VmUuid& uuid : writers) care(uuid).guest.writes.expect();
     for (const auto& [uuid, definition] : definitions) care(uuid).follower = Follower(definition);
 }
 
@@ -74,6 +82,7 @@ Reconciler::Care& Reconciler::care(const VmUuid& uuid) {
     for (const ListedVm& domain : listing_.domains) {
         if (domain.uuid == uuid) guest.domain = domain;
     }
+    if (guest.is_active()) guest.writes.expect();
     return place->second;
 }
 
@@ -144,7 +153,7 @@ void Reconciler::assign(const wire::VmDuty& duty, const Clocks& now) {
         guest.move_again.reset();
     }
     if (duty.part == wire::VmPart::arrive && (is_new || guest.duty->part != duty.part))
-        care.asked = false;
+        care.permit = {};
     guest.name = duty.name;
     guest.duty = duty;
 }
@@ -200,6 +209,7 @@ void Reconciler::see(const Listing& listing, const Clocks& now) {
 void Reconciler::observe(Care& care, const Clocks& now) {
     LocalVm& guest = care.guest;
     if (guest.is_active()) {
+        guest.writes.expect();
         guest.lives = guest.lives || !guest.is_in_hand(Deed::destroy);
         guest.strayed = false;
         guest.probed.reset();
@@ -237,9 +247,12 @@ void Reconciler::done(const Outcome& outcome, const Clocks& now) {
     if (changes_what_runs(outcome.deed)) guest.doubted = now.now;
     if (guest.duty && !outcome.defined.empty()) care.follower.written(guest, outcome.defined);
     if (outcome.deed == Deed::move && !outcome.unanswered) guest.move_failure = outcome.trouble;
+    if (may_have_run(outcome)) guest.writes.expect();
+    const bool has_permit_left =
+        outcome.deed == Deed::start && std::exchange(care.permit, {}).is_unused();
     if (outcome.trouble.empty()) {
         believe(guest, outcome.deed);
-        if (outcome.deed == Deed::start) guest.past_hook = !care.asked;
+        if (outcome.deed == Deed::start) guest.past_hook = has_permit_left;
         return;
     }
     if (outcome.deed == Deed::move && !outcome.unanswered) {
@@ -304,6 +317,7 @@ Tasks Reconciler::step(const Clocks& now) {
     if (handing_over_ && is_handing_over(ground)) handing_over_ = now.now;
     follow_disks(now.now, tasks);
     for (auto& [uuid, care] : cares_) {
+        check_writes(care, now.now, tasks);
         const Judgement judgement = judge(care.guest, ground);
         carry_out(care, judgement, now, tasks);
         if (judgement.again > now.now) next_ = std::min(next_, judgement.again);
@@ -387,7 +401,7 @@ void Reconciler::order(Care& care, Deed deed, const Clocks& now, Tasks& tasks) {
         const auto ready = format_->startable(order.definition, guest.uuid);
         if (!ready) return fail(care, VmFailure::What::start_failed, ready.error(), now);
         order.definition = *ready;
-        care.asked = false;
+        care.permit = Permit(Permit::Operation::own_start, guest.duty->since, now.now);
     }
     if (deed == Deed::move) {
         order.to = guest.duty->to;
@@ -412,43 +426,6 @@ void Reconciler::write_notes(const Clocks& now, Tasks& tasks) {
     if (writing_ || wanted_ == notes_ || now.now < write_at_) return;
     writing_ = wanted_;
     tasks.notes = wanted_;
-}
-
-std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) {
-    const auto found = cares_.find(question.uuid);
-    const bool is_named = found != cares_.end() && found->second.guest.duty;
-    // What was known before counts until inquestd speaks.
-    const bool is_guarded = question.marked || is_named || (question.listed && !duty_);
-    if (!is_guarded) return "";
-    switch (question.operation) {
-        case HookQuestion::Operation::migrate:
-            if (handing_over_) return "this node is shutting down";
-            if (!attended_) return "inquestd does not run here";
-            if (found != cares_.end() && found->second.guest.duty &&
-                found->second.guest.duty->part == wire::VmPart::arrive) {
-                found->second.asked = true;
-                return "";
-            }
-            return "only inquest vm move migrates it";
-        case HookQuestion::Operation::restore:
-            return "its disks have gone on since its memory was saved";
-        case HookQuestion::Operation::backup:
-            if (attended_ && is_named && found->second.guest.duty->part == wire::VmPart::unowned)
-                return "";
-            return "it is not stopped: back it up in snapshot mode, or after inquest vm stop";
-        case HookQuestion::Operation::prepare: break;
-    }
-    if (!duty_) return "inquestd has not said yet whose it is: try again in a moment";
-    if (found == cares_.end())
-        return "this node's ledger does not know it; if it is guarded no more: " +
-               format_->unmark_command();
-    // libvirt asks twice for a guest that migrates in: `migrate`, then `prepare`. `virsh start`
-    // asks only the second.
-    const auto& duty = found->second.guest.duty;
-    const bool arrives = duty && duty->part == wire::VmPart::arrive;
-    const bool was_announced = std::exchange(found->second.asked, !arrives);
-    if (arrives && !was_announced) return duty->owner + " owns it";
-    return refusal_to_start(found->second.guest, ground(now));
 }
 
 }  // namespace inquest::vmguard

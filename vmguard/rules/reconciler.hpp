@@ -9,6 +9,7 @@
 #include "vmguard/rules/follower.hpp"
 #include "vmguard/rules/local_vm.hpp"
 #include "vmguard/rules/offer.hpp"
+#include "vmguard/rules/permit.hpp"
 #include "vmguard/rules/tasks.hpp"
 
 #include <cstdint>
@@ -23,9 +24,10 @@ namespace inquest::vmguard {
 class Reconciler {
  public:
     /// `before`: what this node's guard had noted in this boot. `definitions`: in any boot.
+    /// `writers`: the VMs whose writes it had not seen end.
     Reconciler(const Format& format, const Notes& before,
                Duration shutdown_grace = shutdown_grace_default,
-               const Definitions& definitions = {});
+               const Definitions& definitions = {}, const std::vector<VmUuid>& writers = {});
 
     void hear(const wire::Duty& duty, const Clocks& now);
     void hear(const wire::DefinitionPiece& piece, const Clocks& now);
@@ -38,6 +40,8 @@ class Reconciler {
     void checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now);
     void identified(const domain::Source& source, const domain::Identity& identity,
                     const Clocks& now);
+    /// `pending`: why a write of its ended process may still land; empty: none can.
+    void checked_writes(const VmUuid& uuid, const std::string& pending, const Clocks& now);
     /// `trouble`: why its firmware state is not saved; empty: it is.
     void saved(const VmUuid& uuid, const std::string& trouble, const Clocks& now);
 
@@ -45,6 +49,8 @@ class Reconciler {
     void lose_daemon() { attended_ = false; }
     /// Is it certain that no guarded VM runs here, and that none starts before the next Duty?
     bool is_idle() const;
+    /// By the ledger, or by its own mark.
+    bool is_guarded(const VmUuid& uuid) const;
     /// The ledger may guard this domain, as it runs, before a Duty says so.
     void note_offer(const Candidate& candidate, const Clocks& now);
     /// systemd stops the machine: every guest moves or ends, and is released.
@@ -76,7 +82,7 @@ class Reconciler {
         Instant failed;   ///< last
         Instant refused;  ///< an order failed then, which was no guest's fault; not at once again
         Instant fetched;  ///< when a piece was asked for last
-        bool asked = false;  ///< the hook has, about the start or the migration in hand
+        Permit permit;
         std::optional<Instant> forgotten;  ///< since when the Duty names it no more
     };
 
@@ -91,11 +97,14 @@ class Reconciler {
     void fetch_ahead(const Clocks& now, Tasks& tasks);
     void write_notes(const Clocks& now, Tasks& tasks);
 
+    // reconciler_hook.cpp
+    std::string admit(Care& care, const HookQuestion& question, const Clocks& now);
     // reconciler_shutdown.cpp
     bool is_handing_over(const Ground& ground) const;
     void forget_offers(Instant now);
     // reconciler_disks.cpp
     void follow_disks(Instant now, Tasks& tasks);
+    void check_writes(Care& care, Instant now, Tasks& tasks);
     void claim_disks(Instant now, Tasks& tasks);
     void find_second_writers(Instant now);
 

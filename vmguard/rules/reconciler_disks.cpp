@@ -1,5 +1,6 @@
 // The reconciler's look at all disks of this node: which belong to guarded VMs, which other domains
 // write them, and which of the disks that other nodes ask about are here too.
+#include "vmguard/rules/overflow.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <fmt/format.h>
@@ -10,6 +11,12 @@ namespace inquest::vmguard {
 namespace {
 
 constexpr Duration claims_last = std::chrono::seconds(1);
+
+/// QEMU completes a migration only after it has flushed its disks and given them up.
+bool has_flushed(const LocalVm& guest) {
+    return guest.domain && guest.domain->is == ListedVm::Is::migrated && guest.note &&
+           guest.note->what == Noted::leaving;
+}
 
 }  // namespace
 
@@ -23,6 +30,29 @@ void Reconciler::identified(const domain::Source& source, const domain::Identity
 void Reconciler::saved(const VmUuid& uuid, const std::string& trouble, const Clocks& now) {
     care(uuid).follower.saved(trouble);
     next_ = now.now;
+}
+
+void Reconciler::checked_writes(const VmUuid& uuid, const std::string& pending, const Clocks& now) {
+    care(uuid).guest.writes.checked(pending, now.now);
+    next_ = now.now;
+}
+
+void Reconciler::check_writes(Care& care, Instant now, Tasks& tasks) {
+    LocalVm& guest = care.guest;
+    if (!guest.is_draining()) return;
+    if (has_flushed(guest) && guest.writes.begin_check(now)) {
+        guest.writes.checked("", now);
+        return tasks.flushed.push_back(guest.uuid);
+    }
+    const std::string defined = guest.domain ? guest.domain->defined : "";
+    // A transient domain leaves no definition behind, so a new guard waits for the ledger's.
+    if (defined.empty() && (!duty_ || (guest.duty && !guest.has_text()))) return;
+    if (guest.writes.next_check() > now) next_ = std::min(next_, guest.writes.next_check());
+    if (!guest.writes.begin_check(now)) return;
+    const std::vector<domain::Disk>& followed = care.follower.disks();
+    tasks.write_checks[guest.uuid] =
+        followed.empty() ? format_->disks_of(defined.empty() ? guest.text.definition : defined)
+                         : followed;
 }
 
 void Reconciler::follow_disks(Instant now, Tasks& tasks) {
@@ -46,6 +76,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
     for (const wire::VmRemark& remark : second_writers_)
         care(remark.vm).guest.holds.second_writer = remark.about;
     news_.remarks.insert(news_.remarks.begin(), second_writers_.begin(), second_writers_.end());
+    bound_remarks(news_.remarks);
     for (const wire::DiskQuestion& question : duty_->heard.questions) {
         const domain::Identity* here =
             identities_.of(domain::parse_source(question.source), now, new_identity_lasts);
@@ -105,7 +136,8 @@ std::optional<Offer> Reconciler::offer(Candidate candidate, Instant asked) const
         offer.agreed = guest.duty->disks;
     }
     if (!candidate.live.empty())
-        candidate.definition = format_->with_disks(candidate.definition, candidate.live);
+        candidate.definition = format_->with_protection(
+            format_->with_disks(candidate.definition, candidate.live), candidate.live);
     offer.candidate = std::move(candidate);
     offer.claims = claims_.value_or(domain::Claims());
     offer.allows_media = duty_ && duty_->follows;

@@ -29,7 +29,10 @@ struct Tasks {
     std::map<VmUuid, std::string> saves;
     /// The definition of VMs that Ceph may have shut out; answered by `checked_images`.
     std::map<VmUuid, std::string> image_checks;
-    std::optional<Notes> notes;  ///< to be on the disk; answered by `noted`
+    /// The disks of VMs whose process has ended; answered by `checked_writes`.
+    std::map<VmUuid, std::vector<domain::Disk>> write_checks;
+    std::vector<VmUuid> flushed;  ///< the VMs whose writes have ended without a check
+    std::optional<Notes> notes;   ///< to be on the disk; answered by `noted`
     /// To be on the disk soon; nothing: to be removed.
     std::map<VmUuid, std::optional<Definition>> definitions;
     std::optional<domain::Claims> claims;  ///< for libvirt's hook

@@ -56,10 +56,14 @@ bool is_given_up(const GuardedVm& vm, const ClusterEntry& entry) {
 
 // ---- What truly runs ----------------------------------------------------------------------------
 
-/// The machines that execute a VM, without those that a cut keeps from all of its agreed disks:
-/// such a guest has pivoted away from them, which the disk oracle judges.
+/// The machines that execute a VM or still have writes of it, without those that a cut keeps from
+/// all of its agreed disks: such a guest has pivoted away from them, which the disk oracle judges.
 Nodes OwnerOracle::writers(const World& world, const VmUuid& vm) const {
     Nodes where = world.executing(vm);
+    for (std::size_t place = 0; place < world.size(); ++place) {
+        const Guard* guard = world.host(place).guard();
+        if (guard != nullptr && guard->hypervisor().has_late_writes(vm)) where.push_back(place);
+    }
     std::erase_if(where, [&](std::size_t place) {
         const auto& cut = world.host(place).guard()->hypervisor().cut();
         return !cut.empty() &&

@@ -75,6 +75,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::pause: return who + "'s software stands still for " + span(event.length);
         case Verb::crash: return who + "'s daemon dies and is started again";
         case Verb::guard_crash: return who + "'s guard dies and is started again";
+        case Verb::storage_stall: return who + "'s storage holds writes for " + span(event.length);
         case Verb::corosync_cut:
         case Verb::libvirt_hang:
             return who + "'s hypervisor answers nothing for " + span(event.length);

@@ -46,6 +46,7 @@ bool mends(const Event& event) {
         case Verb::guard_crash:
         case Verb::corosync_cut:
         case Verb::libvirt_hang:
+        case Verb::storage_stall:
         case Verb::stop:
         case Verb::shutdown:
         case Verb::fence_fails:
@@ -148,6 +149,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::guard_crash:
         case Verb::corosync_cut:
         case Verb::libvirt_hang:
+        case Verb::storage_stall:
         case Verb::stop:
         case Verb::shutdown:
         case Verb::fence_fails:

@@ -34,6 +34,8 @@ constexpr std::array entries{
           "its hypervisor has no quorum for a while: guests run on, none starts"),
     there("libvirt-hang", Verb::libvirt_hang, Shape::nodes_length, "NODE... DURATION",
           "its hypervisor answers nothing for a while: guests run on, none starts or ends"),
+    there("storage-stall", Verb::storage_stall, Shape::nodes_length, "NODE... DURATION",
+          "its storage holds writes for a while: those of a guest that is killed land afterwards"),
     there(
         "lose-disk", Verb::lose_disk, Shape::nodes, "NODE...",
         "all that it has stored is gone: its next boot counts from one, and a voter votes no more"),

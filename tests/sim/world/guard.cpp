@@ -34,6 +34,7 @@ void Guard::power_off() {
     hypervisor_.power_off();
     reconciler_.reset();
     notes_.clear();
+    writers_.clear();
     idle_ = true;
     shuts_down_ = false;
     acts_at_ = end_of_time;
@@ -94,7 +95,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     if (now < acts_at_) return;
     if (!reconciler_) {
         reconciler_.emplace(vmguard::libvirt_xml(), notes_, vmguard::shutdown_grace_default,
-                            definitions_);
+                            definitions_, std::vector(writers_.begin(), writers_.end()));
         looks_at_ = now;
     }
     act(now);
@@ -112,16 +113,30 @@ void Guard::act(Moment now) {
     const Clocks here = clocks(now);
     if (now >= looks_at_) {
         looks_at_ = now + interval;
-        if (!hypervisor_.hangs(now)) reconciler_->see(hypervisor_.list(here.now, now), here);
+        if (!hypervisor_.hangs(now)) {
+            reconciler_->see(hypervisor_.list(here.now, now), here);
+            for (const VmUuid& uuid : hypervisor_.guests()) writers_.insert(uuid);
+        }
     }
     vmguard::Tasks tasks = reconciler_->step(here);
     for (vmguard::Order& order : tasks.orders) hypervisor_.take(std::move(order), now);
     for (const domain::Source& source : tasks.sources)
         reconciler_->identified(source, hypervisor_.identify(source.path), here);
     store(tasks, here);
+    check_writes(tasks, here);
     if (now < connects_at_) return;
     reports_.insert(reports_.end(), tasks.wants.begin(), tasks.wants.end());
     reports_.insert(reports_.end(), tasks.proposals.begin(), tasks.proposals.end());
+}
+
+/// As vmguard/write_watch.cpp.
+void Guard::check_writes(const vmguard::Tasks& tasks, const Clocks& here) {
+    for (const VmUuid& uuid : tasks.flushed) writers_.erase(uuid);
+    for (const auto& [uuid, disks] : tasks.write_checks) {
+        const bool is_pending = hypervisor_.has_late_writes(uuid);
+        if (!is_pending) writers_.erase(uuid);
+        reconciler_->checked_writes(uuid, is_pending ? "its storage holds writes" : "", here);
+    }
 }
 
 void Guard::store(vmguard::Tasks& tasks, const Clocks& here) {

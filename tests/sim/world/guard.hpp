@@ -9,6 +9,7 @@
 #include "vmguard/rules/reconciler.hpp"
 
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -53,6 +54,7 @@ class Guard {
     Clocks clocks(Moment now) const;
     void act(Moment now);
     void store(vmguard::Tasks& tasks, const Clocks& here);
+    void check_writes(const vmguard::Tasks& tasks, const Clocks& here);
     void report(Moment now);
 
     HostClock clock_;
@@ -61,6 +63,7 @@ class Guard {
     bool idle_ = true;
     bool shuts_down_ = false;
     vmguard::Notes notes_;
+    std::set<VmUuid> writers_;  ///< the VMs that have a record of open disks
     vmguard::Definitions definitions_;
     Moment acts_at_ = end_of_time;  ///< or starts, while it does not run
     Moment looks_at_{};

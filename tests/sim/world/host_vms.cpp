@@ -10,7 +10,8 @@
 namespace inquest::sim {
 
 bool Host::runs_vms() const {
-    return power_ == Power::on && guard_ && !guard_->hypervisor().guests().empty();
+    if (power_ != Power::on || !guard_) return false;
+    return !guard_->hypervisor().guests().empty() || guard_->hypervisor().has_late_writes();
 }
 
 bool Host::executes(const VmUuid& vm, Moment now) const {

@@ -62,11 +62,13 @@ Moment Hypervisor::due() const {
     Moment first = end_of_time;
     for (const Job& job : jobs_) first = std::min(first, job.due);
     for (const auto& [uuid, domain] : domains_) first = std::min(first, domain.pivots_at);
-    return std::max(first, hangs_until_);
+    first = std::max(first, hangs_until_);
+    return late_writers_.empty() ? first : std::min(first, stalls_until_);
 }
 
 std::vector<vmguard::Outcome> Hypervisor::work(Moment now, const Peers& peers) {
     std::vector<vmguard::Outcome> outcomes;
+    if (now >= stalls_until_) late_writers_.clear();
     if (hangs(now)) return outcomes;
     for (auto& [uuid, domain] : domains_) {
         if (now < domain.pivots_at) continue;
@@ -100,13 +102,18 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
     Domain& domain = found->second;
     switch (order.deed) {
         case Deed::start: break;
-        case Deed::destroy: end(domain); break;
+        case Deed::destroy:
+            if (now < stalls_until_ && domain.seen.is == Is::running)
+                late_writers_.insert(order.uuid);
+            end(domain);
+            break;
         case Deed::secure: domain.seen.marked = true; break;
         case Deed::unmark: domain.seen.marked = false; break;
         case Deed::move: return migrate(job, domain, now, peers(order.to));
         case Deed::shut_down:
             if (domain.seen.is != Is::running) return "domain is not running";
-            end(domain);
+            // A guest flushes its disks before it switches itself off.
+            if (now >= stalls_until_) end(domain);
             break;
         case Deed::pause:
             if (!is_active(domain.seen.is)) return "domain is not running";
@@ -147,11 +154,15 @@ std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment
     return "";
 }
 
-std::string Hypervisor::admit(Operation operation, const Domain& domain, Moment now) {
+std::string Hypervisor::admit(Operation operation, const Domain& domain, Moment now,
+                              std::uint64_t migration_epoch) {
     for (const std::string& path : domain.images) {
         if (!reaches(path)) return "cannot access " + path;
     }
-    return hook_({.operation = operation, .uuid = domain.seen.uuid, .marked = domain.seen.marked},
+    return hook_({.operation = operation,
+                  .uuid = domain.seen.uuid,
+                  .marked = domain.seen.marked,
+                  .migration_epoch = migration_epoch},
                  now);
 }
 
@@ -181,6 +192,10 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
     if (copy == peer->domains_.end() ||
         copy->second.seen.handover != vmguard::Handover{job.order.epoch, false})
         return "the copy is gone";
+    if (now < stalls_until_) {
+        end(copy->second);
+        return "its disks cannot be flushed";
+    }
     if (domain.seen.is != Is::running) {
         end(copy->second);
         return "domain is not running";
@@ -194,8 +209,10 @@ std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Momen
     const auto known = domains_.find(source.seen.uuid);
     if (known != domains_.end() && is_active(known->second.seen.is))
         return "domain is already active";
-    if (std::string refusal = admit(Operation::migrate, source, now); !refusal.empty())
-        return refusal;
+    for (const Operation operation : {Operation::migrate, Operation::prepare}) {
+        if (std::string refusal = admit(operation, source, now, epoch); !refusal.empty())
+            return refusal;
+    }
     Domain& copy = domains_[source.seen.uuid] = source;
     copy.seen.is = Is::paused;
     copy.seen.handover = vmguard::Handover{epoch, false};
@@ -259,6 +276,7 @@ void Hypervisor::cut_off(const std::vector<std::string>& storages) {
 void Hypervisor::power_off() {
     for (auto& [uuid, domain] : domains_) end(domain);
     jobs_.clear();
+    late_writers_.clear();
     hangs_until_ = {};
 }
 

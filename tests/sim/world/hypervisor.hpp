@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -45,6 +46,9 @@ class Hypervisor {
     // Faults. Definitions, local images and storage cuts outlive the power.
     void power_off();
     void hang(Moment until) { hangs_until_ = until; }
+    /// As with io_uring: a guest that is destroyed meanwhile is gone at once, and its writes land
+    /// when the storage answers again.
+    void stall_storage(Moment until) { stalls_until_ = until; }
     /// As Proxmox VE when corosync is cut: a start waits until pmxcfs notices, and then none
     /// begins.
     void lose_quorum(Moment now, Duration length);
@@ -62,6 +66,9 @@ class Hypervisor {
 
     const std::map<VmUuid, Domain>& domains() const { return domains_; }
     bool executes(const VmUuid& uuid) const;
+    /// Its process is gone, and a write of it has yet to land.
+    bool has_late_writes(const VmUuid& uuid) const { return late_writers_.contains(uuid); }
+    bool has_late_writes() const { return !late_writers_.empty(); }
     /// The VMs that execute, or would if their storage answered.
     std::vector<VmUuid> guests() const;
     domain::Identity identify(const std::string& path) const;
@@ -79,7 +86,8 @@ class Hypervisor {
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
     std::string receive(const Domain& source, std::uint64_t epoch, Moment now);
-    std::string admit(vmguard::HookQuestion::Operation operation, const Domain& domain, Moment now);
+    std::string admit(vmguard::HookQuestion::Operation operation, const Domain& domain, Moment now,
+                      std::uint64_t migration_epoch = 0);
     std::string why_busy(const VmUuid& uuid) const;
     bool reaches(const std::string& path) const;
     void run(Domain& domain) const;
@@ -89,6 +97,8 @@ class Hypervisor {
     std::vector<Job> jobs_;
     Images local_images_;
     std::vector<std::string> cut_;  ///< fence devices keep the machine from these storages
+    std::set<VmUuid> late_writers_;
+    Moment stalls_until_{};
     Moment hangs_until_{};
     Moment no_quorum_known_{};
     Moment no_quorum_until_{};

@@ -23,12 +23,13 @@ enum class Verb : std::uint8_t {
     corosync_cut,  ///< its hypervisor has no quorum for a while: guests run on and end, none starts
     libvirt_hang,  ///< its hypervisor answers nothing for a while: guests run on, none starts or
                    ///< ends
-    invite,        ///< a machine is known as a member that may join
-    join,          ///< a machine is made bare, invited where it is not, and begins to take part
-    leave,         ///< a member asks for its own removal
-    remove,        ///< a member is one no more
-    reset,         ///< all that a machine knows of its cluster is gone: it is a bare one
-    rekey,         ///< a new key for all
+    storage_stall,  ///< its storage holds writes for a while, also those of a QEMU that ends
+    invite,         ///< a machine is known as a member that may join
+    join,           ///< a machine is made bare, invited where it is not, and begins to take part
+    leave,          ///< a member asks for its own removal
+    remove,         ///< a member is one no more
+    reset,          ///< all that a machine knows of its cluster is gone: it is a bare one
+    rekey,          ///< a new key for all
     maintenance,
     arm,
     disarm,

@@ -305,6 +305,10 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::corosync_cut:
             if (Guard* guard = host.guard()) guard->hypervisor().lose_quorum(now_, event.length);
             break;
+        case Verb::storage_stall:
+            if (Guard* guard = host.guard()) guard->hypervisor().stall_storage(now_ + event.length);
+            arm_guard(place);
+            break;
         case Verb::libvirt_hang:
             if (Guard* guard = host.guard()) guard->hypervisor().hang(now_ + event.length);
             break;

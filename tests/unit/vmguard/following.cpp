@@ -83,6 +83,7 @@ struct Host {
         if (tasks.notes) guard.noted("", now());
         for (const auto& source : tasks.sources)
             guard.identified(source, identity_of(source), now());
+        for (const auto& check : tasks.write_checks) guard.checked_writes(check.first, "", now());
         for (const auto& [uuid, record] : tasks.definitions)
             records[uuid] = parse_definition(to_text(record.value())).value();
         for (const wire::DefinitionProposal& proposal : tasks.proposals) {

@@ -329,10 +329,9 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
         CAPTURE(row.why);
         GuardWorld world;
         world.say(Part::arrive, 4, 1h);
-        CHECK(world.reconciler.answer({HookQuestion::Operation::migrate, web, true}, world.now()) ==
-              "");
-        CHECK(world.reconciler.answer({HookQuestion::Operation::prepare, web, true}, world.now()) ==
-              "");
+        for (const auto asked :
+             {HookQuestion::Operation::migrate, HookQuestion::Operation::prepare})
+            CHECK(world.reconciler.answer({asked, web, true, false, 4}, world.now()) == "");
         world.is = Is::paused;
         world.handover = row.handover;
         world.settle();

@@ -116,7 +116,7 @@ TEST_CASE("whoever would guard a domain is told all that hinders it") {
                         .definition = domain("<graphics type='vnc' passwd='secret'/>")};
     candidate.live = domain("<disk><driver cache='writeback'/></disk>");
     const wire::CandidateFound hindered = found(candidate, 0);
-    CHECK(hindered.problems.size() == 2);
+    CHECK(hindered.problems.size() == 1);
     CHECK(hindered.definition.find("secret") == std::string::npos);
 
     candidate = {
@@ -149,17 +149,17 @@ TEST_CASE("the hook asks only where a second guest could begin") {
 
 TEST_CASE("the hook's question is understood") {
     const std::string xml = *startable(domain(""), *parse_uuid(web));
-    const std::string other = "21111111-2222-3333-4444-000000000001\n";
-    CHECK(parse_question(hook_question("prepare", xml, other + web + "\n")) ==
+    CHECK(parse_question(hook_question("prepare", xml, true)) ==
           HookQuestion{HookQuestion::Operation::prepare, *parse_uuid(web), true});
-    CHECK(parse_question(hook_question("migrate", domain(""), other)) ==
+    CHECK(parse_question(hook_question("migrate", domain(""), false)) ==
           HookQuestion{HookQuestion::Operation::migrate, *parse_uuid(web), false});
-    CHECK(parse_question(hook_question("prepare", domain(""), other + web + "\n")) ==
+    CHECK(parse_question(hook_question("prepare", domain(""), true)) ==
           HookQuestion{HookQuestion::Operation::prepare, *parse_uuid(web), false, true});
-    CHECK_FALSE(is_listed("<domain/>", other));
+    CHECK_FALSE(is_listed("<domain/>", web + "\n"));
     for (const std::string& none :
-         {hook_question("prepare", "", other), "reconnect " + web + " marked", "prepare " + web,
-          "prepare " + web + " maybe", std::string("prepare"), std::string()}) {
+         {hook_question("prepare", "", false), "migrate " + web + " marked 4x",
+          "reconnect " + web + " marked", "prepare " + web, "prepare " + web + " maybe",
+          std::string("prepare"), std::string()}) {
         CAPTURE(none);
         CHECK_FALSE(parse_question(none).has_value());
     }

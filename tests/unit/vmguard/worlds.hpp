@@ -67,6 +67,10 @@ class GuardWorld {
         for (const Tasks::Probe& probe : tasks.probes) reconciler.probed(probe.uuid, life, now());
         for (const auto& check : tasks.image_checks)
             reconciler.checked_images(check.first, shut_out, now());
+        for (const auto& check : tasks.write_checks) {
+            ++write_checks;
+            if (pending_writes) reconciler.checked_writes(check.first, *pending_writes, now());
+        }
         for (const Order& order : tasks.orders) {
             last = order;
             done.push_back(order.deed);
@@ -119,6 +123,8 @@ class GuardWorld {
     bool marked = true;
     HookState hook;
     std::optional<Handover> handover;
+    std::optional<std::string> pending_writes = "";  ///< what a check finds; nothing: it hangs
+    int write_checks = 0;
     bool notes_fail = false;
     bool holds = false;  ///< the hypervisor takes its time
     bool blind = false;  ///< it lists nothing of what it has done

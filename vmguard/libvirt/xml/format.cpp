@@ -1,6 +1,7 @@
 #include "vmguard/libvirt/xml/format.hpp"
 
 #include "vmguard/libvirt/xml/comparing.hpp"
+#include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
@@ -15,7 +16,9 @@ class LibvirtXml final : public Format {
     std::vector<domain::Disk> disks_of(Text xml) const override { return domain::disks_of(xml); }
     Size size_of(Text xml) const override { return vmguard::size_of(xml); }
     std::vector<Need> things_needed(Text xml) const override { return needs_of(xml).things; }
-    bool has_firmware_state(Text xml) const override { return !firmware_files(xml).empty(); }
+    bool has_firmware_state(Text xml) const override {
+        return !firmware_files(xml).empty() || has_console_password(xml);
+    }
     std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) const override {
         return vmguard::cached_disks(disks);
     }
@@ -30,6 +33,9 @@ class LibvirtXml final : public Format {
     }
     std::string with_disks(Text xml, Text from, const Targets& targets) const override {
         return vmguard::with_disks(xml, from, targets);
+    }
+    std::string with_protection(Text xml, Text live) const override {
+        return with_passwords_required(xml, live);
     }
     std::string as_guarded(Text xml) const override { return vmguard::as_guarded(xml); }
     tl::expected<std::string, std::string> startable(Text xml, const VmUuid& uuid) const override {

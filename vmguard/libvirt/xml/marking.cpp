@@ -2,6 +2,7 @@
 
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/xml_document.hpp"
+#include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/rules/note.hpp"
 
 #include <fmt/format.h>
@@ -83,16 +84,6 @@ void mark(pugi::xml_node domain) {
     guarded.append_attribute(fmt::format("xmlns:{}", mark_key).c_str()) = mark_uri;
 }
 
-/// A copy in the ledger is read by all members: passwords of consoles have no business there.
-bool drop_passwords(const pugi::xml_node& domain) {
-    bool had_any = false;
-    for (pugi::xml_node graphics : domain.child("devices").children("graphics")) {
-        had_any = graphics.remove_attribute("passwd") || had_any;
-        graphics.remove_attribute("passwdValidTo");
-    }
-    return had_any;
-}
-
 /// Why the text is no domain; empty: it is one.
 std::string mistake_in(const XmlDocument& read, std::size_t bytes) {
     if (bytes > definition_bytes_max)
@@ -142,9 +133,8 @@ std::string as_guarded(std::string_view xml) {
         if (!bypasses_cache(said)) set_attribute(disk.child("driver"), "cache", "none");
     }
     read.root.child("metadata").remove_child(metadata_of(read.root, handover_uri));
-    drop_passwords(read.root);
     mark(read.root);
-    return read.text();
+    return with_masked_passwords(read.text());
 }
 
 std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) {
@@ -188,11 +178,8 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
     for (const std::string& disk : cached_disks(domain::disks_of(candidate.live)))
         found.problems.push_back(fmt::format(
             "disk {} uses the host's cache: set cache='none' and restart the VM", disk));
-    if (drop_passwords(read.root))
-        found.problems.emplace_back(
-            "its console has a password, which would be visible to all members: remove it");
     mark(read.root);
-    const std::string xml = read.text();
+    const std::string xml = with_masked_passwords(read.text());
     if (xml.size() > definition_bytes_max) {
         found.problems.push_back(
             fmt::format("its XML has more than {} bytes", definition_bytes_max));

@@ -23,8 +23,7 @@ namespace inquest::vmguard {
 inline constexpr const char* mark_key = "inquest";
 inline constexpr const char* mark_element = "<guarded/>";
 
-/// The namespace of what stands on a guest while it moves: `<handover epoch="4" complete="yes"/>`.
-inline constexpr const char* handover_uri = "urn:inquest:handover";
+/// The element in the namespace handover_uri.
 std::string to_text(const Handover& handover);
 /// Nothing where the element is none.
 std::optional<Handover> parse_handover(std::string_view element);

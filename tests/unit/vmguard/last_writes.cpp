@@ -1,0 +1,139 @@
+// A VM whose process is gone counts as running until its writes have ended.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::last_writes_test {
+namespace {
+
+using Is = ListedVm::Is;
+using Part = wire::VmPart;
+using State = wire::VmState;
+
+constexpr const char* held = "the kernel still has writes for /dev/san/web";
+
+GuardWorld running() {
+    GuardWorld node;
+    node.say(Part::run, 4, 1h);
+    node.settle();
+    REQUIRE(node.seen().state == State::running);
+    node.done.clear();
+    return node;
+}
+
+void check_that_it_counts(const GuardWorld& node) {
+    CHECK(node.reconciler.presence(node.now()).guests == RunningVms::some);
+    CHECK(node.seen().state == State::stopping);
+    CHECK(node.seen().why.starts_with("its process is gone, but "));
+    CHECK_FALSE(node.was(Deed::start));
+}
+
+void let_writes_end(GuardWorld& node) {
+    node.pending_writes = "";
+    node.settle(100);
+}
+
+}  // namespace
+
+TEST_CASE("last writes: a VM that was killed is not released before they have ended") {
+    GuardWorld node = running();
+    node.pending_writes = held;
+    node.say(Part::stop, 4, 0s);
+    node.settle(100);
+    REQUIRE(node.done == std::vector{Deed::destroy});
+    check_that_it_counts(node);
+    CHECK(node.seen().why.ends_with(held));
+    node.reconciler.lose_daemon();
+    CHECK_FALSE(node.reconciler.is_idle());
+
+    let_writes_end(node);
+    CHECK(node.seen().state == State::gone);
+    CHECK(node.reconciler.is_idle());
+}
+
+TEST_CASE("last writes: a VM that has crashed is not started again before") {
+    GuardWorld node = running();
+    node.pending_writes = held;
+    node.is = Is::off;
+    node.settle(100);
+    check_that_it_counts(node);
+    let_writes_end(node);
+    CHECK(node.was(Deed::start));
+}
+
+TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated") {
+    GuardWorld node = running();
+    node.pending_writes.reset();
+    node.is = Is::off;
+    node.settle(300);
+    check_that_it_counts(node);
+    CHECK(node.write_checks == 1);
+}
+
+TEST_CASE("last writes: a check says nothing of a process that began after it") {
+    GuardWorld node;
+    node.pending_writes.reset();
+    node.say(Part::foreign, 4, 1h);
+    for (int copy = 0; copy < 2; ++copy) {
+        node.is = Is::running;
+        node.settle();
+    }
+    node.reconciler.checked_writes(web, "", node.now());
+    node.settle();
+    check_that_it_counts(node);
+    CHECK(node.write_checks == 2);
+}
+
+TEST_CASE("last writes: a VM that has vanished while no guard ran is checked") {
+    GuardWorld node;
+    SUBCASE("by the note of any release") {
+        node.reconciler = Reconciler(libvirt_xml(), {{web, {4, Noted::begun}}});
+        node.say(Part::stop, 4, 1h);
+    }
+    SUBCASE("by the record of its open disks") {
+        node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
+        node.say(Part::foreign, 4, 1h);
+    }
+    node.pending_writes = held;
+    node.settle();
+    check_that_it_counts(node);
+    let_writes_end(node);
+    CHECK(node.reconciler.presence(node.now()).guests == RunningVms::none);
+}
+
+TEST_CASE("last writes: a VM that begins and ends between two listings is checked") {
+    GuardWorld node;
+    node.holds = true;
+    node.blind = true;
+    node.say(Part::run, 4, 1h);
+    node.settle();
+    node.finish(Deed::start);
+    node.done.clear();
+    node.is = Is::off;
+    node.pending_writes = held;
+    node.settle();
+    check_that_it_counts(node);
+}
+
+TEST_CASE("last writes: a target admits no migration beside them") {
+    GuardWorld node;
+    node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
+    node.pending_writes = held;
+    node.say(Part::arrive, 4, 1h);
+    node.settle();
+    using Operation = HookQuestion::Operation;
+    node.reconciler.answer({Operation::migrate, web, true, false, 4}, node.now());
+    CHECK(node.reconciler.answer({Operation::prepare, web, true, false, 4}, node.now())
+              .ends_with(held));
+}
+
+TEST_CASE("last writes: a live migration has flushed them, and waits for no check") {
+    GuardWorld node = running();
+    node.pending_writes.reset();
+    node.say(Part::leave, 4, 1h);
+    node.settle();
+    CHECK(node.seen().state == State::gone);
+    CHECK(node.write_checks == 0);
+}
+
+}  // namespace inquest::vmguard::last_writes_test

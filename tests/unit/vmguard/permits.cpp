@@ -1,0 +1,93 @@
+// The hook admits one start for each permit, and no other.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::permits_test {
+namespace {
+
+using Operation = HookQuestion::Operation;
+using Part = wire::VmPart;
+
+bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch = 0) {
+    return node.reconciler.answer({operation, web, true, false, migration_epoch}, node.now())
+        .empty();
+}
+
+GuardWorld starting() {
+    GuardWorld node;
+    node.holds = true;
+    node.say(Part::run, 4, 1h);
+    node.settle();
+    REQUIRE(node.done == std::vector{Deed::start});
+    return node;
+}
+
+}  // namespace
+
+TEST_CASE("permit: a target admits the announced migration, once") {
+    GuardWorld node;
+    node.say(Part::arrive, 4, 1h);
+    CHECK_FALSE(admits(node, Operation::prepare, 4));
+    REQUIRE(admits(node, Operation::migrate, 4));
+    SUBCASE("a start by hand neither passes nor takes the permit") {
+        CHECK_FALSE(admits(node, Operation::prepare));
+        CHECK_FALSE(admits(node, Operation::prepare, 3));
+        CHECK(admits(node, Operation::prepare, 4));
+        CHECK_FALSE(admits(node, Operation::prepare, 4));
+    }
+    SUBCASE("it expires") {
+        node.clock += 31s;
+        CHECK_FALSE(admits(node, Operation::prepare, 4));
+    }
+    SUBCASE("it ends with the ownership") {
+        node.say(Part::arrive, 5, 1h);
+        CHECK_FALSE(admits(node, Operation::prepare, 5));
+    }
+    SUBCASE("it ends with the move") {
+        node.say(Part::foreign, 4, 1h);
+        node.say(Part::arrive, 4, 1h);
+        CHECK_FALSE(admits(node, Operation::prepare, 4));
+    }
+}
+
+TEST_CASE("permit: a migration that the owner's guard has not marked is refused") {
+    GuardWorld node;
+    node.say(Part::arrive, 4, 1h);
+    CHECK_FALSE(admits(node, Operation::migrate));
+    CHECK_FALSE(admits(node, Operation::migrate, 3));
+}
+
+TEST_CASE("permit: the guard's own start passes once") {
+    GuardWorld node = starting();
+    CHECK(node.reconciler.answer({.uuid = web, .precedes_own_start = true}, node.now()) ==
+          "inquest is starting it already");
+    CHECK(admits(node, Operation::prepare));
+    CHECK_FALSE(admits(node, Operation::prepare));
+}
+
+TEST_CASE("permit: a start that is still under way passes neither late nor for another epoch") {
+    GuardWorld node = starting();
+    SUBCASE("late") { node.clock += 121s; }
+    SUBCASE("another epoch") { node.say(Part::run, 6, 1h); }
+    CHECK_FALSE(admits(node, Operation::prepare));
+}
+
+TEST_CASE("permit: it is for its own operation") {
+    Permit permit(Permit::Operation::own_start, 4, at(1s));
+    CHECK_FALSE(permit.use(Permit::Operation::incoming_migration, 4, at(2s)));
+    CHECK(permit.use(Permit::Operation::own_start, 4, at(2s)));
+}
+
+TEST_CASE("permit: the hook reads the epoch of a migration that is under way") {
+    const auto marked = [](const std::string& complete) {
+        return "<metadata><inquest:guarded xmlns:inquest=\"urn:inquest:guarded\"/>"
+               "<inquest:handover xmlns:inquest=\"urn:inquest:handover\" epoch=\"12\" complete=\"" +
+               complete + "\"/></metadata>";
+    };
+    CHECK(migration_epoch_in(marked("no")) == "12");
+    CHECK(migration_epoch_in(marked("yes")).empty());
+    CHECK(migration_epoch_in(xml_of(web)).empty());
+}
+
+}  // namespace inquest::vmguard::permits_test

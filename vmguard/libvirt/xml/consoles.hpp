@@ -1,0 +1,30 @@
+// The passwords of a domain's VNC and SPICE consoles. Pure.
+//
+// Outside libvirt and the files of console_store.hpp a password is always masked: a fixed word that
+// has expired in 1970 takes its place. So the ledger knows that a console has a password, and
+// whoever starts the masked XML as it is, such as release 0.3, starts the console shut.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace inquest::vmguard {
+
+/// Masked or not.
+bool has_console_password(std::string_view xml);
+std::string with_masked_passwords(std::string_view xml);
+/// `xml` with a masked password on each console that has a password in `from`.
+std::string with_passwords_required(std::string_view xml, std::string_view from);
+
+/// The passwords that are not masked, as a small domain of their own; empty if there are none.
+/// For each console `preferred` counts before `fallback`.
+std::string console_passwords(std::string_view preferred, std::string_view fallback = "");
+
+/// `xml` with its masks replaced from `passwords`. A console that has none there stays shut, behind
+/// `random_word` and the expired date.
+std::string with_passwords(std::string_view xml, std::string_view passwords,
+                           const std::string& random_word);
+/// Does `xml` require a password that `passwords` lacks?
+bool lacks_password(std::string_view xml, std::string_view passwords);
+
+}  // namespace inquest::vmguard

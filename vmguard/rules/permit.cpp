@@ -1,0 +1,29 @@
+#include "vmguard/rules/permit.hpp"
+
+#include <chrono>
+
+namespace inquest::vmguard {
+namespace {
+
+/// A start may queue behind others, and then wait for its storage.
+constexpr Duration start_permit_lasts = std::chrono::minutes(2);
+/// Between its two questions libvirt may have to probe QEMU's capabilities.
+constexpr Duration migration_permit_lasts = std::chrono::seconds(30);
+
+}  // namespace
+
+Permit::Permit(Operation operation, std::uint64_t since, Instant now)
+    : operation_(operation),
+      since_(since),
+      expires_(after(
+          now, operation == Operation::own_start ? start_permit_lasts : migration_permit_lasts)) {}
+
+bool Permit::use(Operation operation, std::uint64_t since, Instant now) {
+    if (operation != operation_) return false;
+    if (since != since_) return false;
+    if (now >= expires_) return false;
+    operation_ = Operation::none;
+    return true;
+}
+
+}  // namespace inquest::vmguard

@@ -1,0 +1,28 @@
+// The guard's consent to one start of a VM. The hook admits a start only by using one up.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+
+#include <cstdint>
+
+namespace inquest::vmguard {
+
+class Permit {
+ public:
+    enum class Operation : std::uint8_t { none, own_start, incoming_migration };
+
+    Permit() = default;
+    /// `since`: the ownership that it is given under, as in VmDuty.
+    Permit(Operation operation, std::uint64_t since, Instant now);
+
+    /// True at most once: for its own operation and ownership, and before it expires.
+    bool use(Operation operation, std::uint64_t since, Instant now);
+    bool is_unused() const { return operation_ != Operation::none; }
+
+ private:
+    Operation operation_ = Operation::none;
+    std::uint64_t since_ = 0;
+    Instant expires_;
+};
+
+}  // namespace inquest::vmguard

@@ -1,0 +1,73 @@
+#include "vmguard/write_watch.hpp"
+
+#include "vmguard/rules/note.hpp"
+#include "vmguard/writes/drain.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <utility>
+
+namespace inquest::vmguard {
+namespace {
+
+/// A change of the listed VM renews its record at once. A QEMU that starts opens its disks without
+/// such a change, so the next listing renews it once more.
+constexpr Duration record_lasts = std::chrono::seconds(10);
+
+std::string write_lane(const VmUuid& uuid) { return "writes " + uuid_text(uuid); }
+
+}  // namespace
+
+WriteWatch::WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Callback log)
+    : records_(run / "guard.open"), lanes_(lanes), log_(std::move(log)) {}
+
+std::vector<VmUuid> WriteWatch::recorded_vms() const {
+    std::vector<VmUuid> vms;
+    for (const std::string& name : records_.vms()) {
+        if (const auto uuid = parse_uuid(name)) vms.push_back(*uuid);
+    }
+    return vms;
+}
+
+void WriteWatch::follow(const ListedVm& vm, Instant now) {
+    if (!is_active(vm.is) || vm.pid == 0) return;
+    Recording& last = recordings_[vm.uuid];
+    const bool has_changed = last.vm != vm;
+    if (last.is_running || (!has_changed && now < last.due)) return;
+    last.vm = vm;
+    last.due = has_changed ? now : after(now, record_lasts);
+    last.is_running = true;
+    record(vm);
+}
+
+void WriteWatch::record(const ListedVm& vm) {
+    lanes_.take(write_lane(vm.uuid), [this, records = records_, uuid = vm.uuid, pid = vm.pid] {
+        return [this, uuid, error = records.update(uuid_text(uuid), pid)] {
+            Recording& last = recordings_[uuid];
+            last.is_running = false;
+            if (std::exchange(last.error, error) != error && !error.empty())
+                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", uuid_text(uuid), error));
+        };
+    });
+}
+
+void WriteWatch::forget(const VmUuid& uuid) {
+    lanes_.take(write_lane(uuid), [records = records_, vm = uuid_text(uuid)] {
+        records.remove(vm);
+        return [] {};
+    });
+}
+
+void WriteWatch::check(const VmUuid& uuid, const std::vector<domain::Disk>& disks,
+                       const Callback& done) {
+    lanes_.take(write_lane(uuid), [records = records_, vm = uuid_text(uuid), disks, done] {
+        const auto recorded = records.read(vm);
+        const std::string pending = recorded ? writes::pending_writes(*recorded, disks)
+                                             : "the record of its open disks cannot be read";
+        if (pending.empty()) records.remove(vm);
+        return [done, pending] { done(pending); };
+    });
+}
+
+}  // namespace inquest::vmguard

@@ -1,0 +1,1 @@
+inquest_module(inquest_vmguard_writes COLD USES inquest_files inquest_storage)

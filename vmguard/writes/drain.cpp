@@ -1,0 +1,178 @@
+#include "vmguard/writes/drain.hpp"
+
+#include "heartbeat/base/descriptor.hpp"
+#include "vmguard/storage/pool_volume.hpp"
+#include "vmguard/storage/shared_file.hpp"
+#include "vmguard/writes/image_locks.hpp"
+#include "vmguard/writes/unsent_data.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <fcntl.h>
+#include <fstream>
+#include <linux/magic.h>
+#include <sys/fsuid.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <sys/vfs.h>
+#include <system_error>
+#include <thread>
+#include <unistd.h>
+
+namespace inquest::writes {
+namespace {
+
+constexpr auto check_interval = std::chrono::milliseconds(20);
+constexpr auto check_limit = std::chrono::milliseconds(300);
+
+std::string still_writing(const std::string& path) {
+    return "the kernel still has writes for " + path;
+}
+
+/// A storage that no longer has the disk, or refuses it to this node, refuses the writes too. After
+/// a timeout or an I/O error nothing is known.
+std::string after_error(const std::string& path, int error) {
+    constexpr std::array refusals{ENOENT, ENOTDIR,  ESTALE, EACCES,    EPERM,
+                                  ENXIO,  ENOTCONN, ENODEV, ENOMEDIUM, ECONNABORTED};
+    if (std::count(refusals.begin(), refusals.end(), error) > 0) return "";
+    return path + " cannot be checked (" + std::generic_category().message(error) + ")";
+}
+
+/// An NFS export with root_squash admits only the owner. The change of IDs holds for this thread.
+class AsOwnerOf {
+ public:
+    explicit AsOwnerOf(std::filesystem::path path) {
+        struct stat found {};
+        while (::stat(path.c_str(), &found) != 0 && path.has_relative_path())
+            path = path.parent_path();
+        ::setfsgid(found.st_gid);
+        ::setfsuid(found.st_uid);
+    }
+    ~AsOwnerOf() {
+        ::setfsuid(::geteuid());
+        ::setfsgid(::getegid());
+    }
+    AsOwnerOf(const AsOwnerOf&) = delete;
+    AsOwnerOf& operator=(const AsOwnerOf&) = delete;
+};
+
+std::string check_lock(const std::string& path, const std::string& inode) {
+    switch (lock_state(inode)) {
+        case LockState::released: break;
+        case LockState::orphaned: return still_writing(path);
+        case LockState::unreadable: return "/proc/locks cannot be read";
+    }
+    return "";
+}
+
+std::string inode_name(const struct stat& file) {
+    std::array<char, 64> text{};
+    std::snprintf(text.data(), text.size(), "%02x:%02x:%lu", major(file.st_dev), minor(file.st_dev),
+                  file.st_ino);
+    return text.data();
+}
+
+/// The counter leaves out requests that wait in the queue, so a read has to pass the queue first.
+/// A read that fails has passed it too.
+std::string check_device_queue(const std::string& path, dev_t device) {
+    const Descriptor disk(::open(path.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
+    if (!disk.is_open()) return after_error(path, errno);
+    constexpr std::size_t block_bytes = 4096;
+    alignas(block_bytes) std::array<char, block_bytes> block{};
+    [[maybe_unused]] const ssize_t length = ::pread(disk.get(), block.data(), block.size(), 0);
+    std::ifstream counters("/sys/dev/block/" + std::to_string(major(device)) + ":" +
+                           std::to_string(minor(device)) + "/inflight");
+    unsigned long reads = 0, writes = 0;
+    if (!(counters >> reads >> writes)) return "sysfs has no request count for " + path;
+    return writes == 0 ? "" : still_writing(path);
+}
+
+/// A FUSE file system such as GlusterFS keeps QEMU's lock itself, until the kernel releases the
+/// file. If the lock is held, perhaps by another node, an idle connection is evidence as well.
+std::string check_fuse_lock(const std::string& path, const Descriptor& file, dev_t device) {
+    struct flock lock {};
+    lock.l_type = F_WRLCK;
+    lock.l_start = write_lock_byte;
+    lock.l_len = 1;
+    if (::fcntl(file.get(), F_OFD_GETLK, &lock) == 0 && lock.l_type == F_UNLCK) return "";
+    std::ifstream counter("/sys/fs/fuse/connections/" + std::to_string(minor(device)) + "/waiting");
+    unsigned long waiting = 0;
+    return counter >> waiting && waiting == 0 ? "" : still_writing(path);
+}
+
+/// On network file systems SIGKILL also ends the wait for a synchronous direct write, and the lock
+/// with it. A buffered read there first waits for all direct I/O on the inode.
+std::string check_shared_file(const OpenDisk& disk, dev_t device) {
+    const Descriptor file(::open(disk.path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!file.is_open()) return after_error(disk.path, errno);
+    ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
+    char byte = 0;
+    if (::pread(file.get(), &byte, 1, 0) < 0) return after_error(disk.path, errno);
+    ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
+    struct statfs system {};
+    if (::fstatfs(file.get(), &system) != 0) return after_error(disk.path, errno);
+    const bool hides_lock = system.f_type == FUSE_SUPER_MAGIC && disk.locked_inode.empty();
+    return hides_lock ? check_fuse_lock(disk.path, file, device) : "";
+}
+
+std::string check_disk(const OpenDisk& disk) {
+    const bool has_lock = !disk.locked_inode.empty();
+    std::string why = has_lock ? check_lock(disk.path, disk.locked_inode) : "";
+    if (!why.empty()) return why;
+    std::optional<AsOwnerOf> owner;
+    if (::access(disk.path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(disk.path);
+    struct stat found {};
+    if (::stat(disk.path.c_str(), &found) != 0) return after_error(disk.path, errno);
+    if (S_ISREG(found.st_mode) && storage::is_shared(disk.path))
+        why = check_shared_file(disk, found.st_dev);
+    owner.reset();
+    if (has_lock || !why.empty()) return why;
+    why = check_lock(disk.path, inode_name(found));
+    return why.empty() && S_ISBLK(found.st_mode) ? check_device_queue(disk.path, found.st_rdev)
+                                                 : why;
+}
+
+std::string check_source(const domain::Source& named, const OpenDisks& recorded) {
+    using Kind = domain::Source::Kind;
+    const domain::Source source =
+        named.kind == Kind::volume ? storage::behind_volume("/", named) : named;
+    if (source.kind == Kind::network) return unsent_data(source);
+    if (source.kind != Kind::file && source.kind != Kind::block) return "";
+    std::error_code ignored;
+    const std::string path = std::filesystem::weakly_canonical(source.path, ignored);
+    const auto is_it = [&](const OpenDisk& disk) {
+        return disk.path == path || disk.path == source.path;
+    };
+    return std::any_of(recorded.begin(), recorded.end(), is_it) ? ""
+                                                                : check_disk({source.path, ""});
+}
+
+std::string check_once(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
+    for (const OpenDisk& disk : recorded) {
+        if (std::string why = check_disk(disk); !why.empty()) return why;
+    }
+    for (const domain::Disk& disk : defined) {
+        if (!disk.is_written()) continue;
+        for (const domain::Source& source : {disk.source, disk.mirror}) {
+            if (std::string why = check_source(source, recorded); !why.empty()) return why;
+        }
+    }
+    return "";
+}
+
+}  // namespace
+
+std::string pending_writes(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
+    const auto end = std::chrono::steady_clock::now() + check_limit;
+    std::string why = check_once(recorded, defined);
+    while (!why.empty() && std::chrono::steady_clock::now() < end) {
+        std::this_thread::sleep_for(check_interval);
+        why = check_once(recorded, defined);
+    }
+    return why;
+}
+
+}  // namespace inquest::writes

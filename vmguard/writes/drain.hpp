@@ -1,0 +1,18 @@
+// Checks that no write of a VM is still on its way, after its QEMU process has ended.
+#pragma once
+
+#include "vmguard/domain/disks.hpp"
+#include "vmguard/writes/open_disks.hpp"
+
+#include <string>
+#include <vector>
+
+namespace inquest::writes {
+
+/// Returns why a write may still land; empty: none can. `recorded` has the stronger evidence; disks
+/// of the definition that it lacks are checked by their paths.
+///
+/// Blocks for as long as the storage hangs, and otherwise for at most a third of a second.
+std::string pending_writes(const OpenDisks& recorded, const std::vector<domain::Disk>& defined);
+
+}  // namespace inquest::writes

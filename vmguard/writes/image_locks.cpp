@@ -1,0 +1,59 @@
+#include "vmguard/writes/image_locks.hpp"
+
+#include "vmguard/writes/open_disks.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <optional>
+#include <sstream>
+
+namespace inquest::writes {
+namespace {
+
+std::optional<int> count_locks(const std::string& inode) {
+    std::ifstream table("/proc/locks");
+    int count = 0;
+    for (std::string line; std::getline(table, line);) count += locked_inode(line) == inode ? 1 : 0;
+    return table.eof() && !table.bad() ? std::optional(count) : std::nullopt;
+}
+
+/// Another VM may write a shareable disk, and a new QEMU may get the inode number of an old one.
+int count_living_holders(const std::string& inode) {
+    int count = 0;
+    std::error_code error;
+    for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
+         entry.increment(error)) {
+        const int pid = std::atoi(entry->path().filename().c_str());
+        const OpenDisks disks = pid > 0 ? open_disks_of(pid).value_or(OpenDisks()) : OpenDisks();
+        const auto is_it = [&](const OpenDisk& disk) { return disk.locked_inode == inode; };
+        count += std::any_of(disks.begin(), disks.end(), is_it) ? 1 : 0;
+    }
+    return count;
+}
+
+}  // namespace
+
+std::string locked_inode(std::string_view line) {
+    const std::size_t place = line.find(": OFDLCK ");
+    if (place == std::string_view::npos) return "";
+    std::istringstream words{std::string(line.substr(place + 1))};
+    std::string skipped, mode, inode;
+    long first = 0, last = 0;
+    words >> skipped >> skipped >> mode >> skipped >> inode >> first >> last;
+    const bool covers = first <= write_lock_byte && write_lock_byte <= last;
+    return words && mode == "READ" && covers ? inode : "";
+}
+
+/// The table is read twice: the kernel hands it out page by page, and a line can slip between two
+/// pages when another lock ends.
+LockState lock_state(const std::string& inode) {
+    const std::optional<int> before = count_locks(inode);
+    const int holders = before > 0 ? count_living_holders(inode) : 0;
+    const std::optional<int> after = count_locks(inode);
+    if (!before || !after) return LockState::unreadable;
+    return std::max(*before, *after) > holders ? LockState::orphaned : LockState::released;
+}
+
+}  // namespace inquest::writes

@@ -1,0 +1,24 @@
+// QEMU's image lock as evidence that the kernel still uses a file.
+//
+// QEMU holds an open file description lock on byte 101 of each image that it writes. Such a lock
+// ends with the last reference to the open file, and each io_uring request holds one. All of this
+// is read from /proc, so nothing here waits for storage.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace inquest::writes {
+
+inline constexpr long write_lock_byte = 101;
+
+/// The locked inode, such as `00:05:412`, if this line of /proc/locks or of an fdinfo file is
+/// QEMU's write lock. Otherwise empty.
+std::string locked_inode(std::string_view line);
+
+enum class LockState { released, orphaned, unreadable };
+
+/// `orphaned`: the inode has a write lock that belongs to no living process.
+LockState lock_state(const std::string& inode);
+
+}  // namespace inquest::writes
