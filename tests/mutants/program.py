@@ -28,6 +28,7 @@ UNITS = (
     "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
     "agreement/power_witness",
+    "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"

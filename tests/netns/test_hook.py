@@ -8,10 +8,11 @@ import signal
 import hypervisor
 from check import ask, eventually, expect, needs
 from guests import expect_no_twins, hosts, start_guarded, ticks, virsh
-from laboratory import Lab
+from laboratory import Lab, Output
 from test_guardd import restart_libvirtd
 
 HOOK = f"{hypervisor.HOOKS}/inquest"
+LIST = "/var/lib/inquest/guarded"
 
 
 def await_hook(lab: Lab, node: str, state: str, words: str = "") -> None:
@@ -47,6 +48,27 @@ def test_a_libvirtd_that_started_before_the_hook(lab):
     await_hook(lab, "n1", "ok")
     lab.must("n1", "inquest", "vm", "guard", "vm2")
     expect_no_twins(lab)
+
+
+@needs(nodes=2, vms=2, members="ledger")
+def test_a_damaged_list_refuses_every_domain(lab: Lab) -> None:
+    def ask_hook(guest: str) -> Output:
+        asked = f"{HOOK} {guest} prepare begin - </etc/libvirt/{guest}.xml"
+        return lab.run("n2", "sh", "-c", asked)
+
+    start_guarded(lab, "n1", "vm1")
+    eventually(lambda: "n1 owns it" in ask_hook("vm1").err, "n2 knows that vm1 is guarded")
+    eventually(lambda: lab.run("n2", "test", "-s", LIST).code == 0, "and has written it down")
+    lab.must("n2", "truncate", "--size=0", LIST)
+    expect(ask_hook("vm2").code == 0, "a guard that knows the ledger needs no list")
+    hypervisor.send(lab.record(), "n2", "inquest-guardd", signal.SIGKILL)
+    for guest in ("vm1", "vm2"):
+        said = ask_hook(guest)
+        expect(said.code == 1 and "is damaged" in said.err, f"{guest} is refused: {said}")
+    lab.stop_daemon("n2")
+    lab.start("n2")
+    eventually(lambda: ask_hook("vm2").code == 0, "inquestd writes the list again")
+    expect(ask_hook("vm1").code == 1, "with vm1 in it")
 
 
 @needs(nodes=2, vms=2, members="ledger")

@@ -1,0 +1,78 @@
+"""A QEMU with io_uring is killed while its storage holds a write, which lands after its end."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+from collections.abc import Iterator
+
+import guarding
+import hypervisor
+import power
+import proxmox
+import ticker
+from check import ask, eventually, expect, needs, stays
+from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
+from laboratory import Lab
+from shell import run
+
+DEVICE = f"{hypervisor.DISKS_INSIDE}/vm1"
+
+
+@contextlib.contextmanager
+def disk_behind_fuse(lab: Lab, node: str) -> Iterator[int]:
+    """Gives the node its own way to the disk of vm1. Yields the process that serves it."""
+    os.link(ticker.disk_file(lab.name, "vm1"), ticker.shared_folder(lab.name) / "disk")
+    (server,) = power.program_ids(lab.record(), node, "bindfs")
+    loop = run(["losetup", "--find", "--show", f"/proc/{server}/root/srv/disk"]).strip()
+    with open(loop, "rb"):
+        run(["losetup", "--detach", loop])  # takes effect with its last user
+        at = os.stat(loop).st_rdev
+        lab.must(node, "rm", DEVICE)
+        lab.must(node, "mknod", DEVICE, "b", str(os.major(at)), str(os.minor(at)))
+        try:
+            yield server
+        finally:
+            os.kill(server, signal.SIGCONT)
+
+
+def kill_over_a_stalled_write(lab: Lab, name: str) -> None:
+    def why() -> str:
+        return str(ask(lab, "n2", "vm", "show", name)["why"])
+
+    def has_moved_on() -> bool:
+        return bool(hosts(lab, "vm1")) or ask(lab, "n2", "vm", "show", name)["owner"] != "n1"
+
+    with disk_behind_fuse(lab, "n1") as server:
+        start_guarded(lab, "n1", "vm1")
+        eventually(lambda: lab.run("n1", "sh", "-c", "grep vm1 /run/inquest/guard.open/*").out,
+                   "the guard has recorded its disk")
+        os.kill(server, signal.SIGSTOP)
+        eventually(lambda: not ticks(lab, "vm1"), "a write hangs")
+        last = ticker.last_tick(lab.name, "vm1")
+        hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGKILL)
+        hypervisor.send(lab.record(), "n1", hypervisor.QEMU, signal.SIGKILL)
+        eventually(lambda: not hosts(lab, "vm1"), "its process is gone")
+        guarding.start_services(lab.record(), "n1")
+        eventually(lambda: f"still has writes for {DEVICE}" in why(), "it says why", seen=why)
+        lab.run("n2", "inquest", "vm", "move", name, "n2", "--timeout", "1s")
+        stays(lab, 3, has_moved_on, "vm1 is neither started nor released")
+        expect(ticker.last_tick(lab.name, "vm1") == last, "the write has not landed yet")
+    tick = await_boot(lab, "vm1", 2)
+    expect(last and tick.before > last.before + last.count, "the next boot finds the late write")
+    expect(hosts(lab, "vm1") == ["n2"], "on the other node")
+    expect_no_twins(lab)
+
+
+@needs(nodes=2, vms=1, members="ledger")
+def test_a_late_write_holds_its_vm(lab: Lab) -> None:
+    lab.must("n1", "sed", "-i", "s/cache='none'/& io='io_uring'/", "/etc/libvirt/vm1.xml")
+    kill_over_a_stalled_write(lab, "vm1")
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_late_write_holds_its_vm_on_proxmox(lab: Lab) -> None:
+    file = proxmox.file_of(lab.name, "vm1")
+    file.write_text(file.read_text().replace("size=1M", "aio=io_uring,size=1M"))
+    kill_over_a_stalled_write(lab, "101")
