@@ -95,6 +95,23 @@ def test_unfit_vms_and_a_backup(lab):
     await_words(lab, "n2", "inquest doctor", "vmbr7")
 
 
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_target_admits_only_the_migration_past_a_foreign_hook_script(lab: Lab) -> None:
+    with proxmox.file_of(lab.name, "vm1").open("a") as file:
+        file.write("hookscript: /bin/true\n")
+    start_guarded(lab, "n1", "vm1")
+    lab.must("n1", "qm", "set", "101", "--lock", "snapshot")
+    eventually(lambda: "n2" in ask(lab, "n2", "vm", "show", "101")["fits"], "n2 is ready")
+    lab.run("n2", "inquest", "vm", "move", "101", "n2", "--timeout", "2s")
+    await_words(lab, "n1", "cat /var/log/inquest-guardd.log", "it is locked (snapshot)")
+    by_hand = said(lab, "n2", "qm start 101 --skiplock 1 --migratedfrom n1")
+    expect("systemd job failed" in by_hand, f"a start by hand is refused: {by_hand}")
+    lab.must("n1", "qm", "unlock", "101")
+    eventually(lambda: hosts(lab, "vm1") == ["n2"], "the migration is admitted")
+    settled(lab, 1)
+    await_words(lab, "n2", "ls /run/inquest/starts | wc -l", "0")
+
+
 def allow(lab: Lab, node: str, way: str) -> None:
     lab.must(node, "sh", "-c", f"printf '[proxmox]\n{way} = true\n' >>/etc/inquest/node.toml")
 
