@@ -17,7 +17,24 @@ INVARIANTS = {
     "ends_in_time": "4",
     "ends_by_right": "7",
     "receipt_true": "1 (a receipt is not true)",
+    "order_current": "3 (an order outlives its reason)",
+    "loss_applied": "1 (a node with a lease does not know its loss)",
+    "at_most_once": "`linearizable` (a request takes effect twice)",
+    "answer_true": "`linearizable` (an answer is false)",
 }
+
+
+@dataclass(frozen=True)
+class Model:
+    file: str  # where Spin begins
+    goal_file: str
+    goal: str  # the text of a line that a search must reach, or it shows nothing
+
+
+CLUSTER = Model("inquest.pml", "guest.pml", "copy = RUNNING; check_former_owner()")
+CUTS = Model("orders.pml", "orders.pml", "goal of cuts")
+TAKEOVER = Model("orders.pml", "orders.pml", "goal of takeover")
+REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
 
 
 @dataclass(frozen=True)
@@ -26,6 +43,7 @@ class Configuration:
     what: str  # what is in it
     defines: tuple[str, ...]
     quick: bool = True  # part of the quick set too
+    model: Model = CLUSTER
 
 
 @dataclass(frozen=True)
@@ -43,6 +61,24 @@ GROW = ("CHANGES_VOTERS", "OLD_VOTERS=3", "NEW_VOTERS=7")
 SHRINK = ("NODES=4", "CHANGES_VOTERS", "OLD_VOTERS=15", "NEW_VOTERS=7", "LEADERS=2")
 
 CONFIGURATIONS = (
+    Configuration(
+        "unfencing",
+        "a storage cut, its repetition by a member of any age, an acquittal, and X's own order `on`",
+        (),
+        model=CUTS,
+    ),
+    Configuration(
+        "takeover",
+        "an attempt is replaced while its order `off` is under way, and the next one fails",
+        ("TAKEOVER",),
+        model=TAKEOVER,
+    ),
+    Configuration(
+        "requests",
+        "one request: late copies, a deposed coordinator, a short memory, snapshots, a withdrawal",
+        (),
+        model=REQUESTS,
+    ),
     Configuration(
         "voters",
         "3 voters; X or another leads; a voter crashes, a new leader truncates; self-fence wait",
@@ -289,6 +325,34 @@ DROPPED = (
             "shrink", "DROP_GRANTS_NAME_VOTERS", "receipt_true"),
     Dropped("voters-only", "X counts itself although it is no voter",
             "witnesses", "DROP_VOTERS_ONLY", ONE_GUEST),
+    Dropped("confirm-first", "a member repeats a cut by a state of any age",
+            "unfencing", "DROP_CONFIRM_FIRST", "order_current"),
+    Dropped("acquit-after-loss", "a node is acquitted before it has applied the loss of its guest",
+            "unfencing", "DROP_ACQUIT_AFTER_LOSS", "loss_applied"),
+    Dropped("lift-commits-first", "X lifts its cut without an entry",
+            "unfencing", "DROP_LIFT_COMMITS_FIRST", ONE_GUEST),
+    Dropped("lift-at-once", "X gives the order `on` long after its entry",
+            "unfencing", "DROP_LIFT_AT_ONCE", ONE_GUEST),
+    Dropped("lift-not-condemned", "a condemned X may lift its cut",
+            "unfencing", "DROP_LIFT_NOT_CONDEMNED", ONE_GUEST),
+    Dropped("lift-after-loss", "a request from before the loss still counts",
+            "unfencing", "DROP_LIFT_AFTER_LOSS", ONE_GUEST),
+    Dropped("lift-without-lost-guest", "X asks while the guest that it has lost still runs",
+            "unfencing", "DROP_LIFT_WITHOUT_LOST_GUEST", ONE_GUEST),
+    Dropped("racing-cut-is-void", "a cut counts although X's order `on` is open",
+            "unfencing", "DROP_RACING_CUT_IS_VOID", ONE_GUEST),
+    Dropped("acquit-after-order", "an acquittal does not wait for an abandoned order",
+            "takeover", "DROP_ACQUIT_AFTER_ORDER", "condemned_first"),
+    Dropped("wait-has-confirmation", "that wait has only the device's timeout",
+            "takeover", "DROP_WAIT_HAS_CONFIRMATION", "condemned_first"),
+    Dropped("too-old", "a copy counts although its request may be forgotten",
+            "requests", "DROP_TOO_OLD", "at_most_once"),
+    Dropped("snapshot-ends-request", "the asker repeats a request that a snapshot may have skipped",
+            "requests", "DROP_SNAPSHOT_ENDS_REQUEST", "answer_true"),
+    Dropped("refusal-is-committed", "a coordinator refuses by its own state",
+            "requests", "DROP_REFUSAL_IS_COMMITTED", "answer_true"),
+    Dropped("withdrawal-is-committed", "a request that is not in the log counts as withdrawn",
+            "requests", "DROP_WITHDRAWAL_IS_COMMITTED", "answer_true"),
     Dropped("assume-device-true", "assumption: a device reports off what it did not switch off",
             "power", "BREAK_DEVICE_IS_TRUE", ONE_GUEST),
     Dropped("assume-no-suspend", "assumption: the machine is suspended, and its watchdog with it",

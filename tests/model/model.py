@@ -32,13 +32,13 @@ def base_of(dropped: Dropped) -> Configuration:
 def verdict_of(result: search.Result) -> str:
     if result.broken:
         return f"FAILED: invariant {INVARIANTS[result.broken]} breaks at {result.broken_depth}"
-    if not result.y_started:
-        return "FAILED: shows nothing, for Y never starts the guest"
+    if not result.reached_goal:
+        return "FAILED: shows nothing, for it never reaches its goal"
     return f"holds up to {result.bound}" if result.bound else "holds, every state seen"
 
 
 def judge_configuration(build: Path, one: Configuration) -> tuple[bool, str]:
-    result = search.search(build / "model" / one.name, one.defines)
+    result = search.search(build / "model" / one.name, one.model, one.defines)
     verdict = verdict_of(result)
     figures = f"{result.states:>9} states  depth {result.depth:>4}  {result.seconds:6.1f} s"
     line = f"  {one.name:<12} {figures}  {verdict}\n      {one.what}"
@@ -46,8 +46,9 @@ def judge_configuration(build: Path, one: Configuration) -> tuple[bool, str]:
 
 
 def judge_dropped(build: Path, one: Dropped) -> tuple[bool, str]:
-    defines = (*base_of(one).defines, one.switch)
-    result = search.search(build / "model" / one.name, defines, search.TRAIL_DEPTH_MAX)
+    base = base_of(one)
+    defines = (*base.defines, one.switch)
+    result = search.search(build / "model" / one.name, base.model, defines, search.TRAIL_DEPTH_MAX)
     found = f"invariant {INVARIANTS[result.broken]}" if result.broken else "no counterexample"
     good = result.broken == one.breaks
     wanted = "" if good else f"  FAILED: expected invariant {INVARIANTS[one.breaks]}"

@@ -14,12 +14,13 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
+from configurations import Model
+
 HERE = Path(__file__).resolve().parent
 DEPTH_MAX = 1_000_000
 TRAIL_DEPTH_MAX = 100  # a dropped rule: shallow counterexamples are the ones that can be read
 MEMORY_MB_MAX = 4000
 HASH_BITS = 22
-FIRST_STEP_OF_Y = "copy = RUNNING; check_former_owner()"
 
 
 class Failure(Exception):
@@ -34,7 +35,7 @@ class Result:
     broken: str  # the assertion that failed; empty if none did
     broken_depth: int
     bound: str  # what ended the search before its end; empty if it saw every state
-    y_started: bool  # the search got as far as Y starting the guest
+    reached_goal: bool
 
 
 def run(words: list[str], folder: Path, log: Path) -> str:
@@ -46,13 +47,13 @@ def run(words: list[str], folder: Path, log: Path) -> str:
     return said
 
 
-def build(folder: Path, defines: tuple[str, ...]) -> None:
+def build(folder: Path, model: Model, defines: tuple[str, ...]) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     for source in HERE.glob("*.pml"):
         shutil.copy(source, folder)
     switches = [f"-D{define}" for define in defines]
-    run(["spin", "-a", *switches, "inquest.pml"], folder, folder / "spin.log")
+    run(["spin", "-a", *switches, model.file], folder, folder / "spin.log")
     # Every step touches shared variables, so partial order reduction would only cost time.
     options = ["-DSAFETY", "-DNOREDUCE", "-DNOFAIR", "-DVECTORSZ=2048", f"-DMEMLIM={MEMORY_MB_MAX}"]
     run(["gcc", "-O1", "-w", *options, "-o", "pan", "pan.c"], folder, folder / "gcc.log")
@@ -63,10 +64,9 @@ def number(pattern: str, text: str) -> int:
     return int(float(found.group(1))) if found else 0
 
 
-def y_start_line() -> int:
-    """The line of the model in which Y starts the guest."""
-    lines = (HERE / "guest.pml").read_text(encoding="utf-8").splitlines()
-    return next(number for number, line in enumerate(lines, 1) if FIRST_STEP_OF_Y in line)
+def goal_line(model: Model) -> int:
+    lines = (HERE / model.goal_file).read_text(encoding="utf-8").splitlines()
+    return next(number for number, line in enumerate(lines, 1) if model.goal in line)
 
 
 def bound_of(said: str, depth_max: int) -> str:
@@ -77,14 +77,16 @@ def bound_of(said: str, depth_max: int) -> str:
     return ""
 
 
-def search(folder: Path, defines: tuple[str, ...], depth_max: int = DEPTH_MAX) -> Result:
-    build(folder, defines)
+def search(
+    folder: Path, model: Model, defines: tuple[str, ...], depth_max: int = DEPTH_MAX
+) -> Result:
+    build(folder, model, defines)
     since = time.monotonic()
     said = run(["./pan", f"-m{depth_max}", f"-w{HASH_BITS}"], folder, folder / "search.log")
     broken = re.search(r"assertion violated (\w+) \(at depth (\d+)\)", said)
     if broken is None and not re.search(r"errors: 0$", said, re.MULTILINE):
         raise Failure(f"{folder}: an error that is no assertion: see search.log there")
-    unreached = set(re.findall(r"guest\.pml:(\d+), state", said))
+    unreached = set(re.findall(re.escape(model.goal_file) + r":(\d+), state", said))
     return Result(
         states=number(r"([0-9.e+]+) states, stored", said),
         depth=number(r"depth reached (\d+)", said),
@@ -92,13 +94,13 @@ def search(folder: Path, defines: tuple[str, ...], depth_max: int = DEPTH_MAX) -
         broken=broken.group(1) if broken else "",
         broken_depth=int(broken.group(2)) if broken else 0,
         bound=bound_of(said, depth_max),
-        y_started=str(y_start_line()) not in unreached,
+        reached_goal=str(goal_line(model)) not in unreached,
     )
 
 
 def trail(folder: Path) -> str:
     """The counterexample that a search has left in the folder: one line a step."""
-    words = ["spin", "-t", "-p", "-g", "inquest.pml"]
+    words = ["spin", "-t", "-p", "-g", next(folder.glob("*.trail")).stem]
     environment = {**os.environ, "LC_ALL": "C"}
     done = subprocess.run(
         words, cwd=folder, capture_output=True, text=True, check=False, env=environment
