@@ -7,6 +7,7 @@
 #include "vmguard/libvirt/move.hpp"
 #include "vmguard/libvirt/rbd_images.hpp"
 #include "vmguard/libvirt/start.hpp"
+#include "vmguard/libvirt/undefining.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/rules/note.hpp"
 
@@ -59,9 +60,15 @@ std::string secure(const Domain& domain) {
 }
 
 std::string carried_out(const Connection& connection, const Order& order,
-                        const std::string& move_uri) {
+                        const std::string& move_uri, const std::filesystem::path& state) {
+    if (order.deed == Deed::hand_back && !order.definition.empty()) {
+        if (std::string trouble = libvirt_define(connection, order, state); !trouble.empty())
+            return trouble;
+    }
     const Domain domain = domain_of(connection, order.uuid);
     if (order.deed == Deed::destroy) return destroy(domain);
+    const bool is_unguarded = order.deed == Deed::hand_back || order.deed == Deed::undefine;
+    if (!domain && is_unguarded && is_no_such_domain()) return "";
     if (!domain) return libvirt_trouble();
     switch (order.deed) {
         case Deed::shut_down: return trouble_unless(virDomainShutdown(domain.get()) == 0);
@@ -69,7 +76,10 @@ std::string carried_out(const Connection& connection, const Order& order,
         case Deed::resume: return trouble_unless(virDomainResume(domain.get()) == 0);
         case Deed::move: return libvirt_move(domain.get(), order, move_uri);
         case Deed::secure: return secure(domain);
-        case Deed::unmark: return set_mark(domain, nullptr);
+        case Deed::unmark:
+        case Deed::hand_back: return set_mark(domain, nullptr);
+        case Deed::undefine:
+            return undefine(domain, state / "undefined", std::to_string(order.epoch));
         case Deed::start:
         case Deed::destroy: break;
     }
@@ -221,7 +231,7 @@ void LibvirtHypervisor::carry_out(const Order& order) {
         else if (connection && order.deed == Deed::start)
             outcome = libvirt_start(connection, order, settings.state, *launches);
         else if (connection)
-            outcome.trouble = carried_out(connection, order, settings.move);
+            outcome.trouble = carried_out(connection, order, settings.move, settings.state);
         const bool has_answered =
             !is_late && connection && virConnectIsAlive(connection.get()) == 1;
         if (!outcome.trouble.empty() && !has_answered) outcome.unanswered = true;
@@ -229,13 +239,15 @@ void LibvirtHypervisor::carry_out(const Order& order) {
         ear->tell(&Hearers::done, outcome);
     };
     switch (order.deed) {
-        case Deed::start: return starting_.take(job);
+        case Deed::start:
+        case Deed::hand_back: return starting_.take(job);
         case Deed::move: return moving_.take(job);
         case Deed::destroy: return ending_.take(job);
         case Deed::shut_down:
         case Deed::pause:
         case Deed::resume:
         case Deed::secure:
+        case Deed::undefine:
         case Deed::unmark: return tending_.take(job);
     }
 }

@@ -65,4 +65,24 @@ Outcome libvirt_start(const Connection& connection, const Order& order,
     return outcome;
 }
 
+std::string libvirt_define(const Connection& connection, const Order& order,
+                           const std::filesystem::path& state) {
+    const Domain before = domain_of(connection, order.uuid);
+    if (!before && !is_no_such_domain()) return libvirt_trouble();
+    if (before && virDomainIsActive(before.get()) != 0) return "it has just been started";
+    std::string trouble = FirmwareState(state, order.definition).restore();
+    Order replacing = order;
+    replacing.keeps_replaced = true;
+    if (trouble.empty() && before) trouble = keep_aside(before.get(), replacing, state);
+    if (!trouble.empty()) return trouble;
+    const std::string xml =
+        ConsoleStore(state, order.definition).unmasked(passwords_of(before.get()));
+    const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
+    if (!domain) return libvirt_trouble();
+    // The disks have gone on since a memory was saved here.
+    const bool has_saved_memory = virDomainHasManagedSaveImage(domain.get(), 0) == 1;
+    return has_saved_memory && virDomainManagedSaveRemove(domain.get(), 0) != 0 ? libvirt_trouble()
+                                                                                : "";
+}
+
 }  // namespace inquest::vmguard

@@ -13,4 +13,9 @@ namespace inquest::vmguard {
 Outcome libvirt_start(const Connection& connection, const Order& order,
                       const std::filesystem::path& state, Launches& launches);
 
+/// Defines an unguarded VM as a start would, with its firmware state and console passwords, and
+/// keeps a copy of a definition that differs. Returns the error, if any.
+std::string libvirt_define(const Connection& connection, const Order& order,
+                           const std::filesystem::path& state);
+
 }  // namespace inquest::vmguard

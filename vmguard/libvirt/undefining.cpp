@@ -59,6 +59,21 @@ void save_snapshots(const Domain& domain, const std::filesystem::path& folder) {
         save_xml(folder / fmt::format("snapshot-{}.xml", i + 1), texts[i]);
 }
 
+/// Returns the folder of the saved XML.
+std::filesystem::path save_and_undefine(const Domain& domain, const std::filesystem::path& folder,
+                                        const std::string& suffix) {
+    constexpr unsigned flags = VIR_DOMAIN_UNDEFINE_MANAGED_SAVE |
+                               VIR_DOMAIN_UNDEFINE_SNAPSHOTS_METADATA |
+                               VIR_DOMAIN_UNDEFINE_CHECKPOINTS_METADATA |
+                               VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | VIR_DOMAIN_UNDEFINE_KEEP_TPM;
+    const std::string name = virDomainGetName(domain.get());
+    std::filesystem::path kept = folder / fmt::format("{}.{}", name, suffix);
+    save_xml(kept / "domain.xml", xml_of(domain.get(), VIR_DOMAIN_XML_SECURE));
+    save_snapshots(domain, kept);
+    must_succeed(virDomainUndefineFlags(domain.get(), flags) == 0, "cannot undefine " + name);
+    return kept;
+}
+
 }  // namespace
 
 void undefine_guarded(const std::string& uri, const std::filesystem::path& folder) {
@@ -75,19 +90,24 @@ void undefine_guarded(const std::string& uri, const std::filesystem::path& folde
                 "the guarded VM {} runs here: move it away with `inquest maintenance on`",
                 virDomainGetName(domain.get())));
     }
-    constexpr unsigned flags = VIR_DOMAIN_UNDEFINE_MANAGED_SAVE |
-                               VIR_DOMAIN_UNDEFINE_SNAPSHOTS_METADATA |
-                               VIR_DOMAIN_UNDEFINE_CHECKPOINTS_METADATA |
-                               VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | VIR_DOMAIN_UNDEFINE_KEEP_TPM;
+    const std::string now = std::to_string(std::time(nullptr));
     for (const Domain& domain : domains) {
         const std::string name = virDomainGetName(domain.get());
-        const std::filesystem::path kept = folder / fmt::format("{}.{}", name, std::time(nullptr));
-        save_xml(kept / "domain.xml", xml_of(domain.get(), VIR_DOMAIN_XML_SECURE));
-        save_snapshots(domain, kept);
-        must_succeed(virDomainUndefineFlags(domain.get(), flags) == 0, "cannot undefine " + name);
         fmt::print("Undefined the guarded VM {} on this node; its XML is in {}\n", name,
-                   kept.string());
+                   save_and_undefine(domain, folder, now).string());
     }
+}
+
+std::string undefine(const Domain& domain, const std::filesystem::path& folder,
+                     const std::string& suffix) {
+    // To undefine a running domain would make it transient, and lose it at its end.
+    if (virDomainIsActive(domain.get()) != 0) return "it runs here";
+    try {
+        save_and_undefine(domain, folder, suffix);
+    } catch (const service::Failure& failure) {
+        return failure.what();
+    }
+    return "";
 }
 
 }  // namespace inquest::vmguard

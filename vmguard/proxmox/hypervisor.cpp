@@ -65,6 +65,9 @@ vmguard::Outcome outcome_of(Context& context, const vmguard::Order& order) {
         case Deed::resume: return done(resume(id));
         case Deed::move: return move_live(context, order);
         case Deed::secure: return done(slowly(secure(context, id)));
+        // All nodes share one definition, so none is removed.
+        case Deed::undefine:
+        case Deed::hand_back:
         case Deed::unmark: return done(slowly(unmark(context, id)));
     }
     return start(context, order);

@@ -90,11 +90,13 @@ enum class Deed : std::uint8_t {
     destroy,    ///< as if its power was cut
     pause,
     resume,
-    move,    ///< to another node, as it runs; there it stays paused
-    secure,  ///< marks it as guarded and takes its autostart away
-    unmark,  ///< it is guarded no more
+    move,       ///< to another node, as it runs; there it stays paused
+    secure,     ///< marks it as guarded and takes its autostart away
+    unmark,     ///< it is guarded no more
+    hand_back,  ///< this node keeps it: defines it as given, if it is off, and removes its mark
+    undefine,   ///< another node keeps it: saves its definition, and removes that
 };
-inline constexpr std::size_t deeds = 8;
+inline constexpr std::size_t deeds = 10;
 std::string_view word(Deed deed);
 
 struct Order {
@@ -102,7 +104,7 @@ struct Order {
     VmUuid uuid{};
     std::string definition;   ///< for a start: what it is defined as from now on
     std::string to;           ///< for a move: an address of that node
-    std::uint64_t epoch = 0;  ///< for a move: that it is owned under here
+    std::uint64_t epoch = 0;  ///< for a move: that it is owned under here; else HandBack::index
     /// For a start: the definition that it overwrites. The hypervisor does nothing where it has
     /// another one by now, and reports the start as unanswered.
     std::string replaces{};

@@ -278,6 +278,7 @@ Judgement left(const LocalVm& guest, const Ground& ground) {
 Judgement foreign(const LocalVm& guest) {
     const std::string& owner = guest.duty->owner;
     if (!guest.is_active()) return as_it_is(guest, "");
+    if (owner.empty()) return destroyed("a storage cut has taken it from this node");
     return destroyed(fmt::format("it runs here without a right: {} owns it", owner));
 }
 
@@ -351,6 +352,8 @@ std::string_view word(Deed deed) {
         case Deed::move: return "move";
         case Deed::secure: return "secure";
         case Deed::unmark: return "unmark";
+        case Deed::hand_back: return "hand-back";
+        case Deed::undefine: return "undefine";
     }
     return "?";
 }
@@ -376,7 +379,8 @@ std::string refusal_to_start(const LocalVm& guest, const Ground& ground) {
     if (guest.behind) return "this node's ledger lags: try again in a moment";
     if (guest.is_draining() && duty.part == wire::VmPart::arrive) return guest.writes.reason();
     switch (duty.part) {
-        case wire::VmPart::foreign: return duty.owner + " owns it";
+        case wire::VmPart::foreign:
+            return duty.owner.empty() ? "this node has lost it" : duty.owner + " owns it";
         case wire::VmPart::unowned: return "nobody owns it: see inquest vm start";
         case wire::VmPart::stop: return "it is to stay stopped: see inquest vm start";
         case wire::VmPart::leave: return "it moves to another node";

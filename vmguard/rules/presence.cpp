@@ -58,6 +58,7 @@ wire::Presence Reconciler::presence(const Clocks& now) const {
     presence.failures = failures_;
     presence.news = news_;
     presence.shuts_down = handing_over_.has_value();
+    presence.handed_back = handed_back();
     return presence;
 }
 

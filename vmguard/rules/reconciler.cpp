@@ -252,6 +252,10 @@ void Reconciler::done(const Outcome& outcome, const Clocks& now) {
         outcome.deed == Deed::start && std::exchange(care.permit, {}).is_unused();
     if (outcome.trouble.empty()) {
         believe(guest, outcome.deed);
+        if (outcome.deed == Deed::hand_back || outcome.deed == Deed::undefine) {
+            care.handed_back = care.handing_back;
+            if (!guest.duty) care.forgotten = now.now;
+        }
         if (outcome.deed == Deed::start) guest.past_hook = has_permit_left;
         return;
     }
@@ -315,6 +319,7 @@ Tasks Reconciler::step(const Clocks& now) {
     if (ground.leased)
         next_ = std::min(next_, after(now.now, wire::remaining(duty_->lease, now.reading())));
     if (handing_over_ && is_handing_over(ground)) handing_over_ = now.now;
+    hand_back(now, tasks);
     follow_disks(now.now, tasks);
     for (auto& [uuid, care] : cares_) {
         check_writes(care, now.now, tasks);
@@ -388,8 +393,9 @@ void Reconciler::carry_out(Care& care, const Judgement& judgement, const Clocks&
         !std::exchange(guest.checking_images, true))
         tasks.image_checks[guest.uuid] = guest.domain->live;
     const bool is_forgotten = care.forgotten && now.now >= after(*care.forgotten, mark_kept);
-    if (is_forgotten && ground(now).leased && guest.domain && guest.domain->marked)
-        order(care, Deed::unmark, now, tasks);
+    // A Duty has no room for all unguarded VMs, and a copy that is to go must keep its mark.
+    const bool may_unmark = is_forgotten && duty_->hand_backs.empty() && ground(now).leased;
+    if (may_unmark && guest.domain && guest.domain->marked) order(care, Deed::unmark, now, tasks);
 }
 
 void Reconciler::order(Care& care, Deed deed, const Clocks& now, Tasks& tasks) {

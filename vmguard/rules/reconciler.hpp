@@ -84,6 +84,8 @@ class Reconciler {
         Instant fetched;  ///< when a piece was asked for last
         Permit permit;
         std::optional<Instant> forgotten;  ///< since when the Duty names it no more
+        std::uint64_t handing_back = 0;    ///< HandBack::index of the order in hand
+        std::uint64_t handed_back = 0;     ///< and of the last one that has succeeded
     };
 
     Care& care(const VmUuid& uuid);
@@ -97,6 +99,11 @@ class Reconciler {
     void fetch_ahead(const Clocks& now, Tasks& tasks);
     void write_notes(const Clocks& now, Tasks& tasks);
 
+    // reconciler_hand_back.cpp
+    void hand_back(const Clocks& now, Tasks& tasks);
+    std::vector<std::uint64_t> handed_back() const;
+    /// Why a VM that was unguarded may not start here yet; empty: nothing of the kind.
+    std::string hand_back_refusal(const VmUuid& uuid) const;
     // reconciler_hook.cpp
     std::string admit(Care& care, const HookQuestion& question, const Clocks& now);
     // reconciler_shutdown.cpp

@@ -14,6 +14,7 @@ bool is_awaited_migration(const HookQuestion& question, const wire::VmDuty& duty
 
 std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) {
     const auto found = cares_.find(question.uuid);
+    if (std::string refusal = hand_back_refusal(question.uuid); !refusal.empty()) return refusal;
     const bool is_named = found != cares_.end() && found->second.guest.duty;
     // What was known before counts until inquestd speaks.
     const bool is_guarded = question.marked || is_named || (question.listed && !duty_);

@@ -33,8 +33,9 @@ std::string still_there(const Json& reply, const std::vector<Departure>& leaving
         if (one.to.empty() || vm == nullptr) continue;
         const std::string state = text_of(*vm, "state");
         const bool is_settled = state == "running" || state == "stopped";
-        if (text_of(*vm, "owner") == one.from || !is_settled)
-            return vm_blocker(*vm, {Awaited::State::runs, one.to}).value_or("");
+        if (text_of(*vm, "owner") != one.from && is_settled) continue;
+        const std::string blocker = vm_blocker(*vm, {Awaited::State::runs, one.to}).value_or("");
+        return blocker.empty() ? one.vm + " to leave " + one.from : blocker;
     }
     return "";
 }

@@ -27,8 +27,7 @@ EntryRefusal check_keeper(const ClusterState& state, const GuardedVm& vm, Member
 
 UnguardedVm unguarded(const ClusterState& state, const GuardedVm& vm, MemberId keeper) {
     UnguardedVm record{.uuid = vm.uuid, .name = vm.name, .index = state.index, .keeper = keeper};
-    if (!is_owned(state, vm) && vm.drift.member != keeper)
-        record.definition = vm.settings.definition;
+    if (vm.drift.member != keeper) record.definition = vm.settings.definition;
     for (const AgreedMember& member : state.members) {
         if (has_hypervisor(member)) record.pending.push_back(member.id);
     }

@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
@@ -49,19 +50,26 @@ void FollowedFiles::write(const ClusterState& state, const std::vector<AgreedKey
         });
 }
 
-void FollowedFiles::list_guarded(const ClusterState& state) {
+void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
     Digest digest;
+    // The hook also refuses an unguarded VM until this node has tidied its definition.
+    std::vector<VmUuid> pending;
+    for (const UnguardedVm& vm : state.vms.unguarded) {
+        if (is_pending(vm, self)) pending.push_back(vm.uuid);
+    }
+    for (const VmUuid& uuid : pending) digest.add(uuid);
     for (const GuardedVm& vm : state.vms.list) {
         digest.add(vm.uuid);
         digest.add(vm.settings.definition.digest());
         for (const AgreedDisk& disk : vm.settings.disks) digest.add(disk.disk);
     }
     if (std::exchange(guarded_, digest.value()) == digest.value()) return;
-    boost::asio::post(thread_, [this, vms = state.vms, number = ++lists_asked_] {
+    boost::asio::post(thread_, [this, vms = state.vms, pending, number = ++lists_asked_] {
         // A newer list waits behind this one.
         if (number != lists_asked_) return;
         std::string list;
         for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
+        for (const VmUuid& uuid : pending) list += wire::uuid_text(uuid) + "\n";
         if (const auto problem = write_lists(state_, list, to_text(guests::agreed_claims(vms))))
             complain_(*problem);
     });

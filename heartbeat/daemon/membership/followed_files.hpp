@@ -32,7 +32,7 @@ class FollowedFiles {
     void write(const ClusterState& state, const std::vector<AgreedKey>& keys);
     /// To be called with a state that no earlier one of this node was ahead of: a VM that is
     /// missing could be started by hand after a boot. Writes where the list is another than before.
-    void list_guarded(const ClusterState& state);
+    void list_guarded(const ClusterState& state, MemberId self);
     /// Writes the oldest release that reads this state. The packages refuse a downgrade below it.
     void note_level(const ClusterState& state);
     /// The beginning is over: the secret of the invitation is not needed any more.

@@ -213,7 +213,7 @@ void Membership::tell_recovery() {
 void Membership::followed(const ClusterState& state) {
     hooks_.agreed();
     if (!is_member(state, identity_.self)) return;
-    if (runner_->agreement().is_caught_up()) files_.list_guarded(state);
+    if (runner_->agreement().is_caught_up()) files_.list_guarded(state, identity_.self);
     files_.note_level(state);
     const config::HostConfig& before = hooks_.config();
     const std::vector<AgreedKey> keys = runner_->agreement().keys();

@@ -108,6 +108,8 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             end(domain);
             break;
         case Deed::secure: domain.seen.marked = true; break;
+        case Deed::undefine:
+        case Deed::hand_back:
         case Deed::unmark: domain.seen.marked = false; break;
         case Deed::move: return migrate(job, domain, now, peers(order.to));
         case Deed::shut_down:
