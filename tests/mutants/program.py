@@ -29,6 +29,8 @@ UNITS = (
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
     "agreement/power_witness",
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
+    "agreement/answers", "core/cluster/open_orders", "core/cluster/vm_level_3",
+    "fencing/unfencing", "vmguard/hand_back",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"

@@ -58,6 +58,7 @@ unit_tests(daemon inquest_daemon_events inquest_daemon_membership inquest_daemon
            inquest_daemon_supervisor node_world asio)
 unit_tests(endings inquest_endings)
 unit_tests(fence inquest_fence)
+unit_tests(fencing inquest_fencing)
 unit_tests(guests inquest_guests)
 unit_tests(incidents inquest_incidents)
 unit_tests(ledger inquest_sim_judges ledger_world)

@@ -46,6 +46,9 @@ class FencedWorld : public ArmedWorld {
     void keep_moving(const std::vector<MemberId>& lost, Duration length) {
         run_until(length, [&] {
             if (coordinator() != nobody) move(coordinator(), missed(lost));
+            for (const MemberId each : running()) {
+                if (member(each.value).needs_barrier()) ask(each, NoChange{}, 100ms);
+            }
             return false;
         });
     }

@@ -102,6 +102,9 @@ class AgreementWorld {
         return *members_.at(id(number)).agreement;
     }
     const ClusterState& state(int number) const { return member(number).state(); }
+    bool is_current(MemberId of) const {
+        return member(of.value).is_current(now_ + members_.at(of).clock);
+    }
     std::vector<MemberId> running() const;
     bool knows(MemberId member) const { return members_.contains(member); }
     /// Who coordinates in the newest term that anyone does; nobody, if none does.

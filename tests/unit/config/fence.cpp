@@ -144,6 +144,23 @@ TEST_SUITE("config fence") {
         }
     }
 
+    TEST_CASE("outlets of one node in separate levels are warned of, until that is meant") {
+        const auto warns = [](const std::string& plan, const std::string& agent = "fence_apc") {
+            std::string devices = bmc;
+            for (const std::string name : {"feed-a", "feed-b"})
+                devices += "[[fence.device]]\nname = \"" + name + "\"\nagent = \"" + agent +
+                           "\"\noptions = {ip = \"" + name + "\"}\nplugs = {n1 = \"1\"}\n";
+            const std::string said = complaints(cluster_toml(devices, "fence = {" + plan + "}\n"));
+            return said.find("one level, \"feed-a+feed-b\"") != std::string::npos;
+        };
+        CHECK(warns(R"(levels = ["feed-a", "feed-b"])"));
+        CHECK(warns(R"(levels = ["bmc-n1", "feed-a+feed-b", "feed-b"])", "fence_own"));
+        CHECK_FALSE(warns(R"(levels = ["bmc-n1", "feed-a+feed-b", "self"])"));
+        CHECK_FALSE(warns(R"(levels = ["feed-a+self", "feed-b+bmc-n1"])"));
+        CHECK_FALSE(warns(R"(levels = ["feed-a", "feed-b"], any_outlet_suffices = true)"));
+        CHECK_FALSE(warns(R"(levels = ["feed-a", "feed-b"])", "fence_virsh"));
+    }
+
     TEST_CASE("what is agreed reads back from the file that is written of it") {
         ClusterState state = agreed_cluster();
         FenceDevice device{.name = "pdu", .agent = "fence_apc"};
@@ -157,6 +174,7 @@ TEST_SUITE("config fence") {
         state.members[0].fence.levels = {*parse_level("pdu+self"), *parse_level("operator")};
         state.members[0].fence.delay = 3s;
         state.members[0].fence.priority = 4;
+        state.members[0].fence.any_outlet_suffices = true;
         state.members[0].fence.fate = "rack-1";
         const auto read = read_cluster_alone(render(state));
         REQUIRE(read.has_value());

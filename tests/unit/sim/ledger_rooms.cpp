@@ -170,6 +170,25 @@ TEST_SUITE("sim.ledger") {
             history.applied(applied(request(3), 4), faults);
             CHECK(faults.size() == 1);
         }
+        SUBCASE("refused for what was never so") {
+            history.answered(
+                {RequestId(2), {agreement::Handling::Stage::refused, {}, EntryRefusal::already}},
+                faults);
+            CHECK(faults.size() == 1);
+        }
+        SUBCASE("withdrawn, and done") {
+            history.answered({RequestId(2), {agreement::Handling::Stage::expired}}, faults);
+            CHECK(faults.empty());
+            history.applied(applied(request(2), 6), faults);
+            CHECK(faults.size() == 1);
+        }
+        SUBCASE("unknown, and done") {
+            history.answered(
+                {RequestId(2), {.stage = agreement::Handling::Stage::expired, .handed = true}},
+                faults);
+            history.applied(applied(request(2), 6), faults);
+            CHECK(faults.empty());
+        }
         SUBCASE("never asked for, or asked for otherwise") {
             history.applied(applied(request(9), 6), faults);
             CHECK(faults.size() == 1);

@@ -96,9 +96,9 @@ VmSettings largest_settings() {
     return settings;
 }
 
-std::vector<AgreedDisk> most_disks() {
+std::vector<AgreedDisk> most_disks(std::size_t count = inline_disks_max) {
     std::vector<AgreedDisk> disks;
-    for (std::size_t i = 1; i <= written_disks_max; ++i)
+    for (std::size_t i = 1; i <= count; ++i)
         disks.push_back({i << 40, ~std::uint64_t{i}, i % 2 == 0});
     return disks;
 }
@@ -204,6 +204,22 @@ std::vector<ClusterEntry> one_of_each() {
     with_disks.shutdown_timeout = shutdown_timeout_max;
     add(VmGuarded{vm, std::string(name_bytes_max, 'v'), with_disks,
                   VmGuarded::Running{id(22), Incarnation(23)}});
+
+    // What came with level 3: each of those as a request of that level, and the new sentences.
+    for (ClusterEntry stamped : std::vector(all)) {
+        stamped.asked_after = std::uint64_t{1} << 55;
+        all.push_back(stamped);
+    }
+    add(NoChange{EntryRefusal::withdrawn});
+    add(UnfencingBegun{id(44), Incarnation(45), std::string(fence_name_bytes_max, 'd'), 9});
+    add(UnfencingEnded{id(46), 10, Duration(11)});
+    add(Acquitted{id(47), 12, Duration(13)});
+    add(FencePlanSet{id(48), {.any_outlet_suffices = true}});
+    add(VmGuarded{vm, "v", largest_settings(), std::nullopt, VmDefinition::named(7, 8)});
+    add(VmFollowed{.uuid = vm, .annex = VmDefinition::named(7, 8)});
+    add(VmWanted{.uuid = vm, .from = id(49)});
+    add(VmUnguarded{vm, id(50), id(51)});
+    add(VmHandedBack{vm, 14, id(52)});
     return all;
 }
 
@@ -269,6 +285,23 @@ ClusterState newest_state() {
         vm.settings.disks = most_disks();
         vm.drift = {VmDrift::What::changing, id(1), std::string(drift_bytes_max, 'd')};
     }
+    return state;
+}
+
+/// The same with all that it got at level 3.
+ClusterState state_of_level_3() {
+    ClusterState state = newest_state();
+    for (AgreedMember& member : state.members) {
+        member.unfencings.assign(open_unfencings_max, {"san", {5, fence_timeout_max}});
+        member.loss_index = 6;
+        member.fence.any_outlet_suffices = true;
+        member.condemnation->abandoned = OpenOrder{7, Duration(8)};
+        member.condemnation->attempt->tasks[0].races_unfencing = true;
+    }
+    state.vms.list[0].settings.disks = most_disks(written_disks_max);
+    state.vms.list[0].settings.options = {{"a", ""}, {"b", std::string(255, 'v')}};
+    state.vms.unguarded = {{{std::byte{8}}, "a", 9, id(1), VmDefinition("<domain/>"), {id(1)}},
+                           {{std::byte{9}}, "b", 10, id(1), {}, {id(2), id(3)}}};
     return state;
 }
 
@@ -344,7 +377,7 @@ TEST_CASE("cluster codec: the largest entry fits the ledger") {
     for (const ClusterEntry& said : one_of_each()) {
         largest = std::max(largest, wire::encode(said).size());
     }
-    CHECK(largest == 985);
+    CHECK(largest == 994);
     CHECK(largest <= wire::entry_bytes_max);
     CHECK(wire::entry_bytes_max <= ledger::command_bytes_max);
 }
@@ -373,7 +406,7 @@ TEST_CASE("cluster codec: times of a state that nobody could wait by are none") 
 
 TEST_CASE("cluster codec: states there and back") {
     for (const ClusterState& state :
-         {ClusterState{}, cluster_of(3).state, full_state(), newest_state()}) {
+         {ClusterState{}, cluster_of(3).state, full_state(), newest_state(), state_of_level_3()}) {
         const Bytes bytes = wire::encode(state);
         const auto again = wire::decode_state(bytes);
         REQUIRE(again.has_value());

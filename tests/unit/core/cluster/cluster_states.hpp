@@ -83,6 +83,9 @@ inline ClusterEntry asked(ClusterEntry::Body body) {
     if (const auto* as_it_is = std::get_if<VmFollowed>(&said.body))
         said.asked_by = as_it_is->member;
     if (const auto* drifted = std::get_if<VmDrifted>(&said.body)) said.asked_by = drifted->member;
+    if (const auto* begun = std::get_if<UnfencingBegun>(&said.body)) said.asked_by = begun->member;
+    if (const auto* ended = std::get_if<UnfencingEnded>(&said.body)) said.asked_by = ended->member;
+    if (const auto* back = std::get_if<VmHandedBack>(&said.body)) said.asked_by = back->member;
     return said;
 }
 

@@ -59,7 +59,8 @@ struct VmsTold {
             told.accept(*part);
             next = next_to_guard(vms(), said);
         }
-        const std::string_view outcome = tell(ClusterEntry::Body(said));
+        const std::string_view outcome = tell(ClusterEntry::Body(
+            std::holds_alternative<VmGuarded>(next) ? std::get<VmGuarded>(next) : said));
         if (is_new && outcome == "accepted" && !said.running)
             told.accept(VmWanted{said.uuid, Wanted::running});
         return outcome;

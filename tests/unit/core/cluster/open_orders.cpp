@@ -1,0 +1,85 @@
+// Orders that a device may still carry out: a node's own "on", and an abandoned "off".
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/settings/digest.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::test::open_orders_test {
+namespace {
+
+/// Member 3 owns vm1, which `san` covers, and vm2, which it does not.
+struct Cuttable : VmsTold {
+    explicit Cuttable(Level level = 3) {
+        told.accept(LevelSet{level, "0"});
+        FenceDevice san = *told.state.device("san");
+        san.covers = {"nfs:san"};
+        told.accept(FenceDeviceSet{san});
+        told.accept(FencePlanSet{id(3), plan({"san", "bmc-n3"})});
+        VmSettings settings = vm_settings();
+        settings.disks = {{1, digest_of("nfs:san")}};
+        accept(guarded(1, settings));
+        accept(guarded(2));
+        accept(given(1, 3));
+        accept(given(2, 3));
+    }
+    UnfencingBegun unfencing() const { return {id(3), Incarnation(4), "san", told.state.index}; }
+    void cut() {
+        told.accept(begin(told, 0, {id(1)}));
+        told.accept(answer(told, 0, id(1)));
+    }
+    void fail_bmc() {
+        told.accept(begin(told, 1, {id(2)}));
+        told.accept(answer(told, 0, id(2), FenceStatus::failed));
+    }
+    Acquitted acquittal(Duration waited = {}) const {
+        return {id(3), condemnation(told).index, waited};
+    }
+};
+
+}  // namespace
+
+TEST_CASE("open orders: who may unfence itself") {
+    Cuttable cluster;
+    const UnfencingBegun early = cluster.unfencing();
+    CHECK(cluster.tell(UnfencingBegun{id(3), Incarnation(3), "san", 99}) == "old-incarnation");
+    CHECK(cluster.tell(UnfencingBegun{id(3), Incarnation(4), "pdu-a", 99}) == "no-device");
+    CHECK(word(cluster.told.tell(entry(early))) == "malformed");
+    condemn(cluster.told);
+    CHECK(cluster.tell(cluster.unfencing()) == "condemned");
+    cluster.cut();
+    cluster.fail_bmc();
+    cluster.accept(cluster.acquittal());
+    CHECK(cluster.tell(early) == "loss-not-applied");
+    CHECK(cluster.tell(cluster.unfencing()) == "accepted");
+    CHECK(Cuttable(2).tell(early) == "old-level");
+}
+
+TEST_CASE("open orders: a cut that races an unfencing frees no VM") {
+    Cuttable cluster;
+    cluster.accept(cluster.unfencing());
+    const std::uint64_t begun = cluster.told.state.index;
+    condemn(cluster.told);
+    cluster.told.accept(begin(cluster.told, 0, {id(1)}));
+    CHECK(cluster.tell(UnfencingEnded{id(3), begun, 67s}) == "too-soon");
+    CHECK(word(cluster.told.tell(entry(UnfencingEnded{id(3), begun}))) == "malformed");
+    SUBCASE("the node reports its end") { cluster.accept(UnfencingEnded{id(3), begun}); }
+    SUBCASE("it must have ended") { cluster.accept(UnfencingEnded{id(3), begun, 68s}); }
+    cluster.told.accept(answer(cluster.told, 0, id(1)));
+    CHECK(cluster.owned(1));
+    cluster.cut();
+    CHECK_FALSE(cluster.owned(1));
+}
+
+TEST_CASE("open orders: an acquittal waits for an order that was abandoned") {
+    for (const Level level : {Level{2}, Level{3}}) {
+        Cuttable cluster(level);
+        condemn(cluster.told);
+        cluster.told.accept(begin(cluster.told, 1, {id(1)}));
+        cluster.fail_bmc();
+        if (level == 3) CHECK(cluster.tell(cluster.acquittal(67s)) == "too-soon");
+        CHECK(cluster.tell(cluster.acquittal(level == 3 ? 68s : 0s)) == "accepted");
+    }
+}
+
+}  // namespace inquest::test::open_orders_test

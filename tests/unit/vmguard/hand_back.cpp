@@ -1,0 +1,71 @@
+// A VM that is no longer guarded: one node keeps it, and the others remove their definitions.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::hand_back_test {
+namespace {
+
+void unguard(GuardWorld& node, const std::string& keeper) {
+    node.duty.vms.clear();
+    node.duty.lease = {node.now().reading(), 1h};
+    node.duty.hand_backs = {{web, 17, "web", keeper, keeper == node.duty.node ? node.xml : ""}};
+    node.reconciler.hear(node.duty, node.now());
+}
+
+std::string hook(GuardWorld& node) {
+    return node.reconciler.answer({HookQuestion::Operation::prepare, web, node.marked}, node.now());
+}
+
+bool is_reported(const GuardWorld& node) {
+    return node.reconciler.presence(node.now()).handed_back == std::vector<std::uint64_t>{17};
+}
+
+}  // namespace
+
+TEST_CASE("hand back: another node undefines its copy, and refuses it until then") {
+    GuardWorld node;
+    node.is = ListedVm::Is::off;
+    SUBCASE("it knew the VM") { node.say(wire::VmPart::foreign, 4); }
+    SUBCASE("it was away, and its copy has no mark") { node.marked = false; }
+    node.settle();
+    node.holds = true;
+    unguard(node, "n2");
+    node.settle();
+    REQUIRE(node.done == std::vector{Deed::undefine});
+    node.finish(Deed::undefine, "cannot save its XML");
+    node.clock += 10s;
+    node.settle();
+    CHECK(node.done == std::vector{Deed::undefine, Deed::undefine});
+    CHECK(hook(node) == "it was unguarded, and n2 keeps it");
+    CHECK_FALSE(is_reported(node));
+    node.is.reset();
+    node.finish(Deed::undefine);
+    CHECK(is_reported(node));
+}
+
+TEST_CASE("hand back: a copy that runs is left as it is") {
+    GuardWorld node;
+    node.is = ListedVm::Is::running;
+    unguard(node, "n2");
+    node.settle();
+    CHECK(node.done.empty());
+    CHECK_FALSE(is_reported(node));
+}
+
+TEST_CASE("hand back: the keeper defines a stopped VM, and only unmarks a running one") {
+    for (const bool runs : {false, true}) {
+        GuardWorld node;
+        if (runs) node.is = ListedVm::Is::running;
+        unguard(node, "n1");
+        CHECK(hook(node) == "it is being handed back: try again in a moment");
+        node.settle();
+        CHECK(node.done == std::vector{Deed::hand_back});
+        CHECK(node.last.definition == (runs ? "" : node.xml));
+        CHECK(is_reported(node));
+        node.marked = false;
+        CHECK(hook(node).empty());
+    }
+}
+
+}  // namespace inquest::vmguard::hand_back_test
