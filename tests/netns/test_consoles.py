@@ -24,7 +24,8 @@ def test_a_console_keeps_its_password_or_stays_shut(lab: Lab) -> None:
     on_file = on_source("vm1", *source_of("/srv/vm1.img"))
     on_device = lab.must("n1", "cat", "/etc/libvirt/vm2.xml").out
     for guest, xml in (("vm1", on_file), ("vm2", on_device)):
-        lab.write("n1", "vm.xml", xml.replace("</devices>", CONSOLE.format("s3same") + "</devices>"))
+        console = CONSOLE.format("s3same")
+        lab.write("n1", "vm.xml", xml.replace("</devices>", f"{console}</devices>"))
         must(lab, "n1", "define", "/etc/inquest/vm.xml")
         must(lab, "n1", "start", guest)
         await_boot(lab, guest, 1)

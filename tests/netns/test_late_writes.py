@@ -37,6 +37,18 @@ def disk_behind_fuse(lab: Lab, node: str) -> Iterator[int]:
             os.kill(server, signal.SIGCONT)
 
 
+def stall_a_write(lab: Lab, server: int) -> bool:
+    """Fails if it has caught a flush: a thread waits for that, and would keep QEMU alive."""
+    os.kill(server, signal.SIGSTOP)
+    eventually(lambda: not ticks(lab, "vm1"), "the guest waits for its disk")
+    (qemu,) = power.program_ids(lab.record(), "n1", hypervisor.QEMU)
+    if "D" not in run(["ps", "-L", "-o", "state=", "-p", str(qemu)]):
+        return True
+    os.kill(server, signal.SIGCONT)
+    expect(ticks(lab, "vm1", 10), "the guest goes on")
+    return False
+
+
 def kill_over_a_stalled_write(lab: Lab, name: str) -> None:
     def why() -> str:
         return str(ask(lab, "n2", "vm", "show", name)["why"])
@@ -48,8 +60,7 @@ def kill_over_a_stalled_write(lab: Lab, name: str) -> None:
         start_guarded(lab, "n1", "vm1")
         eventually(lambda: lab.run("n1", "sh", "-c", "grep vm1 /run/inquest/guard.open/*").out,
                    "the guard has recorded its disk")
-        os.kill(server, signal.SIGSTOP)
-        eventually(lambda: not ticks(lab, "vm1"), "a write hangs")
+        eventually(lambda: stall_a_write(lab, server), "a write hangs")
         last = ticker.last_tick(lab.name, "vm1")
         hypervisor.send(lab.record(), "n1", "inquest-guardd", signal.SIGKILL)
         hypervisor.send(lab.record(), "n1", hypervisor.QEMU, signal.SIGKILL)

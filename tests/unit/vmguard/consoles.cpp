@@ -58,6 +58,16 @@ TEST_CASE("consoles: a new password changes the definition, and another one does
     CHECK(is_same_definition(locked, with_consoles("passwd='new'", "passwd='newer'")));
 }
 
+TEST_CASE("consoles: one that other hosts reach without a login is found") {
+    CHECK(open_console(with_consoles("listen='0.0.0.0'"), "#vnc_sasl = 1\n") == "vnc");
+    CHECK(open_console(with_consoles("", "listen='192.0.2.1'"), "vnc_sasl = 1\n") == "spice");
+    CHECK(open_console(unprotected, "vnc_listen = \"0.0.0.0\"\n") == "vnc");
+    CHECK(open_console(unprotected, "").empty());
+    CHECK(open_console(with_consoles("listen='127.0.0.1'"), "").empty());
+    CHECK(open_console(with_consoles("listen='0.0.0.0'"), "vnc_sasl = 1\n").empty());
+    CHECK(open_console(as_guarded(with_consoles("listen='::' passwd='x'")), "").empty());
+}
+
 TEST_CASE("consoles: the agreed definition learns of a password that it lacks") {
     const wire::VmDuty duty{
         .uuid = web, .epoch = 4, .part = wire::VmPart::run, .domain = 9, .since = 4};

@@ -27,4 +27,8 @@ std::string with_passwords(std::string_view xml, std::string_view passwords,
 /// Does `xml` require a password that `passwords` lacks?
 bool lacks_password(std::string_view xml, std::string_view passwords);
 
+/// The type of a console that other hosts reach without any login; empty if there is none.
+/// `qemu_conf` is the text of libvirt's qemu.conf, which may demand one of all consoles.
+std::string open_console(std::string_view xml, std::string_view qemu_conf);
+
 }  // namespace inquest::vmguard
