@@ -116,14 +116,11 @@ void Unfencing::follow(const Context& context, StepWriter& out) {
         out.cancel(gone.order);
     }
     devices_ = std::move(planned);
-    // One device of a level may cut while another fails, and the node be acquitted after that.
-    if (self->incarnation != incarnation_ || !self->condemnation || !self->condemnation->attempt)
-        return;
-    for (const FenceTask& task : self->condemnation->attempt->tasks) {
-        for (Device& device : devices_) {
-            if (device.settings.name == task.part.device) doubt(device);
-        }
-    }
+    // A snapshot skips the entries of an attempt, and may skip the acquittal too.
+    if (self->incarnation != incarnation_) return;
+    if (self->condemnation && self->condemnation->attempt)
+        attempted(self->condemnation->attempt->index);
+    attempted(self->loss_index);
 }
 
 // ---- What is done -------------------------------------------------------------------------------

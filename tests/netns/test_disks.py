@@ -118,3 +118,25 @@ def test_a_hung_guest_hides_no_other(lab: Lab) -> None:
         (other,) = set(power.program_ids(lab.record(), "n1", hypervisor.QEMU)) - {hung}
         os.kill(other, signal.SIGKILL)
         await_boot(lab, "vm1", 2)
+
+
+@needs(**CLUSTER)
+def test_a_vm_with_thirty_disks_does_not_start_from_other_files(lab: Lab) -> None:
+    names = [f"sd{a}{b}" for a in "ab" for b in "abcdefghijklmno"]
+    disks = "<controller type='scsi' model='virtio-scsi'/>" + "".join(
+        "<disk type='file'><driver name='qemu' type='raw' cache='none'/>"
+        f"<source file='/srv/{name}'/><target dev='{name}' bus='scsi'/>"
+        f"<address type='drive' unit='{unit}'/></disk>"
+        for unit, name in enumerate(names)
+    )
+    files = [f"/srv/{name}" for name in names]
+    definition = power.home(lab.record(), "n1") / "libvirt/etc/vm1.xml"
+    definition.write_text(definition.read_text().replace("</devices>", disks + "</devices>"))
+    lab.must("n1", "truncate", "-s", "1M", *files)
+    must(lab, "n1", "define", "/etc/libvirt/vm1.xml")
+    lab.must("n2", "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", "/srv")
+    lab.must("n2", "truncate", "-s", "1M", *files)
+    lab.must("n1", "inquest", "vm", "guard", "vm1", "--nodes", "n2")
+    expect(not shown(lab, "n3", "vm1")["findings"], "its disks are known")
+    said = lab.run("n1", "inquest", "vm", "start", "vm1", "--timeout", "20s")
+    expect(said.code != 0 and "another disk" in said.err, f"n2 refuses its own files: {said}")

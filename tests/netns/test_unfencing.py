@@ -134,3 +134,21 @@ def test_a_storage_cut_frees_only_what_it_covers(lab: Lab) -> None:
     )
     lab.must("n1", "inquest", "confirm-off", "n3", "--confirm", "n3")
     await_boot(lab, "vm2", 2)
+
+
+@needs(nodes=3, vms=1, members="ledger")
+def test_a_node_that_is_cut_and_not_condemned_lifts_the_cut_beside_its_vm(lab: Lab) -> None:
+    start_guarded(lab, "n3", "vm1")
+    cut_off_by_the_switch(lab)
+    eventually(lambda: "ready" in lab.run("n1", "inquest", "fence", "status").out, "it is probed")
+    stays(lab, 3, lambda: let_in(lab), "a device that is new beside a VM is not ordered on")
+    (zone(lab) / "n3").touch()
+    eventually(lambda: let_in(lab) == ["done"], "n3 lifts the cut", bound=90.0)
+
+    def alerts() -> list[str]:
+        return [e["to"] for e in events(lab, "n3") if "cut-off" in (e["from"], e["to"])]
+
+    eventually(lambda: alerts() == ["cut-off", "connected"], "with an alert", seen=alerts)
+    committed = [e["reason"] for e in events(lab, "n1") if "storage access" in e["reason"]]
+    expect(committed[0] == "n3 orders zone to restore its storage access", f"first: {committed}")
+    expect(hosts(lab, "vm1") == ["n3"], "its VM has stayed")

@@ -77,9 +77,9 @@ TEST_CASE("answers: a late copy of a refused or settled request takes no effect"
 TEST_CASE("answers: a deaf asker's request takes effect once") {
     Settings settings;
     bool has_snapshots = false;
-    SUBCASE("it catches up by the log") { settings.ledger.snapshot_entries = 10'000; }
+    SUBCASE("it catches up by the log") { settings.ledger.kept_entries = 10'000; }
     SUBCASE("it catches up by a snapshot") {
-        settings.ledger.snapshot_entries = 16;
+        settings.ledger.log_bytes_compact = 1024;
         settings.ledger.kept_entries = 4;
         has_snapshots = true;
     }
