@@ -166,6 +166,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
             return {"", "another guarded VM writes to one of its disks",
                     "give each VM its own disk, or mark the disk <shareable/> in both"};
         case EntryRefusal::too_old:
+            return {"", "the request took too long to reach the coordinator", again};
         case EntryRefusal::withdrawn: return {"", "the request was withdrawn", again};
         case EntryRefusal::loss_not_applied:
             return {"", "that node may still run a VM that it has lost", "see `inquest vm list`"};

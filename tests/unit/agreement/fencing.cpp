@@ -195,7 +195,10 @@ TEST_CASE("agreement: a restart asks again, and looks first") {
     REQUIRE(world.heard(leader.value).orders.size() == 1);
     world.crash(leader);
     world.start(leader);
-    REQUIRE(world.run_until(20s, [&] { return world.heard(leader.value).orders.size() == 2; }));
+    REQUIRE(world.run_until(20s, [&] {
+        if (world.member(leader.value).needs_barrier()) world.ask(leader, NoChange{}, 100ms);
+        return world.heard(leader.value).orders.size() == 2;
+    }));
     CHECK(world.heard(leader.value).orders[1].look_first);
     CHECK(world.heard(leader.value).orders[1].id == world.heard(leader.value).orders[0].id);
     CHECK(world.fault() == "");

@@ -313,7 +313,7 @@ class Trouble {
             case Handling::Stage::refused: ++life_.refused; return;
             case Handling::Stage::handled: break;
         }
-        ++life_.handled;
+        ++(answer->outcome == EntryRefusal::none ? life_.handled : life_.refused);
         for (const AgreedMember& member : state.members) {
             const HandledRequest* shown = world_.state(member.id.value).request(asked.request);
             if (shown == nullptr || shown->outcome != answer->outcome)

@@ -202,7 +202,7 @@ TEST_CASE("agreement: the last vote is not given up") {
     CHECK(world.fate(world.ask(id(1), Invited{silent})) == "accepted");
     world.run(5s);
     CHECK(world.state(1).member(id(2))->standing == AgreedMember::Standing::joined);
-    CHECK(world.fate(world.ask(id(2), Removed{id(1), key(2)})) == "refused: last-member");
+    CHECK(world.fate(world.ask(id(2), Removed{id(1), key(2)})) == "last-member");
     CHECK(world.fault() == "");
 }
 

@@ -41,20 +41,21 @@ TEST_CASE("requests: at any member, handled, with all members' states showing it
     CHECK(world.fault() == "");
 }
 
-TEST_CASE("requests: what would be refused is refused at once, wherever it is asked") {
+TEST_CASE("requests: a refusal is committed at once, wherever the request is asked") {
     AgreementWorld world(21);
     world.grow_to(3);
     for (int number = 1; number <= 3; ++number) {
         const std::uint64_t before = world.state(1).index;
         const RequestId request = world.ask(id(number), Removed{id(9), key(9)});
-        CHECK(world.fate(request, 1s) == "refused: no-member");
-        CHECK(world.state(1).index == before);
+        CHECK(world.fate(request, 1s) == "no-member");
+        world.run(100ms);
+        CHECK(world.state(1).index == before + 1);
         CHECK(world.member(number).handling(request)->outcome == EntryRefusal::no_member);
     }
     CHECK(world.fault() == "");
 }
 
-TEST_CASE("requests: a removal that would leave too few waits, and nothing of it is written") {
+TEST_CASE("requests: a removal that would leave too few waits, and is withdrawn") {
     AgreementWorld world(29);
     world.grow_to(3);
     REQUIRE(world.run_until(5s, [&] { return world.coordinator() != nobody; }));
@@ -64,7 +65,6 @@ TEST_CASE("requests: a removal that would leave too few waits, and nothing of it
     world.crash(lost);
     world.run(3s);
     REQUIRE(world.coordinator() == leads);
-    const auto last = world.member(leads.value).ledger().log().last();
     // Asked of the coordinator itself and of another, who hands it on.
     for (const MemberId asked : {leads, other}) {
         CAPTURE(asked.value);
@@ -77,7 +77,7 @@ TEST_CASE("requests: a removal that would leave too few waits, and nothing of it
         CHECK(handling->stage == Stage::expired);
         CHECK_FALSE(handling->handed);
     }
-    CHECK(world.member(leads.value).ledger().log().last() == last);
+    CHECK(world.state(leads.value).member(other) != nullptr);
     CHECK(world.fate(world.ask(leads, Removed{lost, key(7)}, 5s)) == "accepted");
     CHECK(world.fault() == "");
 }

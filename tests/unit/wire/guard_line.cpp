@@ -38,7 +38,7 @@ Duty duty_of(std::size_t vms) {
         vm.to = std::string(address_bytes_max, '2');
         vm.since = 123;
         vm.drift = VmDrift::What::changing;
-        vm.disks.resize(written_disks_max);
+        if (i < all_disks_max / written_disks_max) vm.disks.resize(written_disks_max);
         duty.vms.push_back(vm);
     }
     return duty;
