@@ -322,7 +322,8 @@ class Agreement {
     bool is_on_another_machine() const;
     bool knows_its_losses(MemberId member, Instant now) const;
     ClusterEntry acquittal(const AcquitProposal& proposal, Instant now);
-    bool waits_for_acquittal(MemberId member, const Proposals& proposals, Instant now);
+    bool waits_for_acquittal(MemberId member, const Proposals& proposals, const FenceWaits& waits,
+                             Instant now);
     Hold hold_for(const AgreedMember& member, const Proposals& proposals, Instant now) const;
 
     // Fencing.
@@ -340,7 +341,7 @@ class Agreement {
     bool has_applied_own_term() const;
     bool needs_order() const;
     void confirm(Instant asked_at);
-    std::optional<UnfencingEnded> expired_unfencing(Instant now);
+    std::optional<OrderEnded> expired_order(Instant now);
 
     // Guests.
     std::optional<VmGiven> owed_vm(Instant now) const;
@@ -424,8 +425,8 @@ class Agreement {
         Instant proposed_at{};
     };
     OwnAttempt own_attempt_;
-    /// Since when the coordinator has known of each open unfencing, by its index.
-    std::map<std::uint64_t, Instant> unfencing_since_;
+    /// Since when the coordinator has known of each open order, by its index.
+    std::map<std::uint64_t, Instant> order_since_;
     /// What was asked of this node's devices, and what they have answered.
     std::map<FenceRequestId, std::optional<FenceResult>> orders_;
     /// What this node's guard has said, and when; what each member has told of its room.

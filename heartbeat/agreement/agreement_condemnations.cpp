@@ -169,14 +169,18 @@ ClusterEntry Agreement::acquittal(const AcquitProposal& proposal, Instant now) {
     return entry;
 }
 
-/// The node is heard, and only an abandoned order delays its acquittal. Another attempt would
-/// switch off a healthy node.
-bool Agreement::waits_for_acquittal(MemberId member, const Proposals& proposals, Instant now) {
-    return std::any_of(proposals.acquit.begin(), proposals.acquit.end(),
-                       [&](const AcquitProposal& proposal) {
-                           return proposal.member == member && knows_its_losses(member, now) &&
-                                  check(state_, acquittal(proposal, now)) == EntryRefusal::too_soon;
-                       });
+/// The node is heard, and only an abandoned order or its next report delays its acquittal. Another
+/// attempt would switch off a healthy node.
+bool Agreement::waits_for_acquittal(MemberId member, const Proposals& proposals,
+                                    const FenceWaits& waits, Instant now) {
+    const auto heard =
+        std::find_if(proposals.acquit.begin(), proposals.acquit.end(),
+                     [&](const AcquitProposal& each) { return each.member == member; });
+    if (heard == proposals.acquit.end()) return false;
+    const EntryRefusal refusal = check(state_, acquittal(*heard, now));
+    if (knows_its_losses(member, now)) return refusal == EntryRefusal::too_soon;
+    return (refusal == EntryRefusal::none || refusal == EntryRefusal::too_soon) &&
+           waits.ended < reports_missed_max * settings_.report_interval;
 }
 
 /// A node may have lost VMs by a receipt or a partial storage cut. Acquitted, it gets leases again

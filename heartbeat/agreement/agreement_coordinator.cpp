@@ -20,7 +20,7 @@ void Agreement::coordinate(Instant now, Actions& out) {
     const bool all_committed = ledger_.committed() == ledger_.log().last();
     if (!all_committed || ledger_.log().term_at(ledger_.committed()) != ledger_.term()) return;
     std::vector<ClusterEntry::Body> all = owed(now);
-    if (const auto expired = expired_unfencing(now)) all.emplace_back(*expired);
+    if (const auto expired = expired_order(now)) all.emplace_back(*expired);
     for (ClusterEntry::Body& body : all) {
         ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds_};
         entry.body = std::move(body);

@@ -116,7 +116,8 @@ void Agreement::fence(const Proposals& proposals, Instant now, Actions& out) {
         if (ledger_.committed() != ledger_.log().last()) continue;
         const auto entry = next_of_fence(*target, proposals, waits, now);
         if (!entry) continue;
-        if (condemnation.wished_by.empty() && waits_for_acquittal(target->id, proposals, now))
+        if (condemnation.wished_by.empty() &&
+            waits_for_acquittal(target->id, proposals, waits, now))
             continue;
         if (propose(*entry, now, out) == Holdup::none)
             own_attempt_ = {ledger_.log().last(), ledger_.term(), now};
@@ -125,19 +126,21 @@ void Agreement::fence(const Proposals& proposals, Instant now, Actions& out) {
                   [&](const auto& known) { return !current.contains(known.first.first); });
 }
 
-/// Starts a stopwatch for each open unfencing, and returns one whose order must be over.
-std::optional<UnfencingEnded> Agreement::expired_unfencing(Instant now) {
+/// Starts a stopwatch for each open order of a member, and returns one that must be over.
+std::optional<OrderEnded> Agreement::expired_order(Instant now) {
     std::map<std::uint64_t, Instant> timed;
-    std::optional<UnfencingEnded> expired;
+    std::optional<OrderEnded> expired;
+    const auto time = [&](MemberId member, const OpenOrder& order) {
+        const Instant since = order_since_.try_emplace(order.index, now).first->second;
+        timed[order.index] = since;
+        if (now - since >= order_lifetime(order))
+            expired = OrderEnded{member, order.index, now - since};
+    };
     for (const AgreedMember& member : state_.members) {
-        for (const OpenUnfencing& open : member.unfencings) {
-            const Instant since = unfencing_since_.try_emplace(open.order.index, now).first->second;
-            timed[open.order.index] = since;
-            if (now - since >= order_lifetime(open.order))
-                expired = UnfencingEnded{member.id, open.order.index, now - since};
-        }
+        for (const OpenUnfencing& open : member.unfencings) time(member.id, open.order);
+        if (member.open_off) time(member.id, *member.open_off);
     }
-    unfencing_since_ = std::move(timed);
+    order_since_ = std::move(timed);
     return expired;
 }
 

@@ -90,7 +90,10 @@ void Unfencing::doubt(Device& device) {
 void Unfencing::attempted(std::uint64_t index) {
     if (index <= heeded_) return;
     heeded_ = index;
-    for (Device& device : devices_) doubt(device);
+    for (Device& device : devices_) {
+        // A device that is new beside VMs must stay unknown: see lift().
+        if (access(device) != Access::unknown) doubt(device);
+    }
 }
 
 void Unfencing::follow(const Context& context, StepWriter& out) {
@@ -129,6 +132,7 @@ void Unfencing::step(const Context& context, StepWriter& out) {
     const AgreedMember* self = context.state.member(self_);
     if (self == nullptr) return;
     hold_starts(context);
+    has_lost_vm_ = !context.has_only_own_vms && context.guests == RunningVms::some;
     const bool is_accepted = self->incarnation == incarnation_ && !self->condemnation;
     const bool is_in_touch = context.has_coordinator && context.has_lease;
     for (Device& device : devices_) {
@@ -240,7 +244,7 @@ void Unfencing::take_lift(Device& device, const OrderResult& result, Instant now
     device.error.clear();
     device.failures = 0;
     device.due = now + check_interval;
-    if (device.begun != 0) out.ask(UnfencingEnded{self_, device.begun}, end_reported_within);
+    if (device.begun != 0) out.ask(OrderEnded{self_, device.begun}, end_reported_within);
     if (std::exchange(device.has_alerted, false))
         out.alert(
             {name_, "cut-off", "connected",
@@ -256,6 +260,9 @@ std::string Unfencing::trouble() const {
         if (!is_lifted_soon)
             return fmt::format(
                 "its storage may be cut off: {} unfences it when no guarded VM runs here", name);
+        if (!holds_starts_ && has_lost_vm_)
+            return "its storage may still be cut off: a VM that it has lost has not ended here; "
+                   "reboot the node if that lasts";
         if (device.error.empty())
             return fmt::format("its storage may still be cut off: {} has not unfenced it yet",
                                name);

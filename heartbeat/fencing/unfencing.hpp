@@ -83,6 +83,7 @@ class Unfencing {
     std::uint64_t heeded_ = 0;              ///< the newest attempt that is dealt with
     std::vector<Device> devices_;
     bool holds_starts_ = false;
+    bool has_lost_vm_ = false;
 };
 
 }  // namespace inquest::fencing

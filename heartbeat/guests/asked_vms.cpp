@@ -1,6 +1,7 @@
 #include "heartbeat/guests/asked_vms.hpp"
 
 #include "heartbeat/config/address.hpp"
+#include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
 #include "heartbeat/wire/binary_text.hpp"
@@ -116,6 +117,10 @@ tl::expected<MemberId, wire::Complaint> keeper_of(const wire::VmUnguardChange& c
         return refused("--keep-on applies only to libvirt, where each node has its own definition",
                        "leave the option out");
     const auto named = member_of(state, change.keeper);
+    const bool is_lost = named && state.member(*named)->condemnation && vm.drift.member != *named;
+    if (is_lost)
+        return refused(change.keeper + " is condemned, and cannot define the VM",
+                       "name another node, or wait until that one is back");
     if (named && is_owned(state, vm) && vm.owner->member != *named)
         return refused(
             fmt::format("{} runs on {}", vm.name, other_node(state, vm.owner->member)),
@@ -161,6 +166,10 @@ VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& st
     if (vm == nullptr) return no_vm(change.vm);
     const auto keeper = keeper_of(change, state, *vm, here.self);
     if (!keeper) return tl::unexpected(keeper.error());
+    if (may_be_migrating(state, *vm))
+        return refused(fmt::format("{} is moving to {}", change.vm, other_node(state, vm->at)),
+                       "wait until `inquest vm list` shows it there, and give the command on that "
+                       "node");
     if (!is_owned(state, *vm)) return AskedSentence{VmUnguarded{vm->uuid, nobody, *keeper}, false};
     if (vm->owner->member == here.self)
         return AskedSentence{VmUnguarded{vm->uuid, here.self, *keeper}, false};

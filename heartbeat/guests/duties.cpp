@@ -41,15 +41,16 @@ bool is_lost_to_cut(const ClusterState& state, const GuardedVm& vm, const ThisBo
            lies_on(self->condemnation->cut, vm);
 }
 
-/// A Duty has room for one definition. The next one follows when that VM is handed back.
+/// The definitions of a Duty share the room of the largest. The rest follow as those are done.
 std::vector<wire::HandBack> hand_backs(const ClusterState& state, MemberId self) {
     std::vector<wire::HandBack> all;
-    bool has_definition = false;
+    std::size_t room = definition_bytes_max;
     for (const UnguardedVm& vm : state.vms.unguarded) {
         if (all.size() >= wire::hand_backs_max) break;
         if (!is_pending(vm, self)) continue;
         const std::string_view definition = vm.keeper == self ? vm.definition.text() : "";
-        if (!definition.empty() && std::exchange(has_definition, true)) continue;
+        if (definition.size() > room) continue;
+        room -= definition.size();
         const AgreedMember* keeper = state.member(vm.keeper);
         all.push_back({vm.uuid, vm.index, vm.name, keeper == nullptr ? "" : keeper->name,
                        std::string(definition)});

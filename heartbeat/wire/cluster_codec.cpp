@@ -168,7 +168,9 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.list(member.unfencings, open_unfencings_max, [&](auto& open) {
         pack.text(open.device, fence_name_bytes_max);
         fields(pack, open.order);
+        pack.word(open.repeats, two);
     });
+    pack.optional(member.open_off, [&](auto& order) { fields(pack, order); });
     pack.number(member.loss_index);
 }
 
@@ -508,7 +510,7 @@ void fields(Pack& pack, typename Pack::template Of<UnfencingBegun>& begun) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<UnfencingEnded>& ended) {
+void fields(Pack& pack, typename Pack::template Of<OrderEnded>& ended) {
     pack.number(ended.member);
     pack.number(ended.begun);
     pack.length(ended.waited);

@@ -29,6 +29,8 @@ bit acquitted_after_loss;
 bit unfencing;
 byte unfencing_age = LONG_AGO;
 byte abandoned_age = LONG_AGO;
+bit repeats;    /* the open unfencing has replaced another */
+bit held;       /* X has booted, and gets no guest before an open "off" has expired */
 
 /* The world. */
 bit cut;
@@ -36,6 +38,9 @@ bit cut_answered;
 bit x_runs = 1;
 bit y_runs;
 byte on_age = LONG_AGO;     /* of X's order "on" */
+byte older_age = LONG_AGO;  /* of one that it gave before */
+bit on_is_newest;           /* that order belongs to the open unfencing */
+bit on_succeeded;
 byte off_age = LONG_AGO;    /* of Z's order "off" */
 byte reason_age = LONG_AGO; /* since the cluster last counted on the cut */
 
@@ -64,7 +69,7 @@ inline check_one_guest() {
 active proctype clock() {
 	do
 	:: d_step { AGE(unfencing_age); AGE(abandoned_age); AGE(on_age); AGE(off_age); AGE(x_asked_age);
-		AGE(z_confirmed_age); if :: counted -> reason_age = 0 :: else -> AGE(reason_age) fi }
+		AGE(older_age); AGE(z_confirmed_age); if :: counted -> reason_age = 0 :: else -> AGE(reason_age) fi }
 	od
 }
 
@@ -93,6 +98,16 @@ active proctype clock() {
 #else
 #define CUT_COUNTS (!races)
 #endif
+#ifdef DROP_RETRY_MUST_EXPIRE
+#define SUCCESS_ENDS_IT true
+#else
+#define SUCCESS_ENDS_IT (!repeats)
+#endif
+#ifdef DROP_BOOT_AFTER_ORDER
+#define ORDER_IS_OPEN false
+#else
+#define ORDER_IS_OPEN (attempt == OPEN || abandoned_age < LIFETIME)
+#endif
 
 active proctype coordinator() {
 	do
@@ -108,13 +123,18 @@ active proctype coordinator() {
 #ifdef TAKEOVER
 	:: d_step { attempt == OPEN -> attempt = REPLACED; abandoned_age = 0 }
 	:: d_step { attempt == REPLACED -> attempt = ENDED }
+	:: d_step { condemned -> condemned = 0;
+		if :: ORDER_IS_OPEN -> held = 1; abandoned_age = 0 :: else fi; attempt = NO_ATTEMPT }
+	:: d_step { held && abandoned_age >= LIFETIME -> held = 0 }
 #else
 	:: d_step { attempt == OPEN && cut_answered ->
 		attempt = ENDED; if :: CUT_COUNTS -> counted = 1; lost = 1 :: else fi }
 	:: d_step { x_asks -> x_asks = 0;
-		if :: NOT_CONDEMNED && HAS_APPLIED -> unfencing = 1; unfencing_age = 0; x_may_lift = 1
+		if :: NOT_CONDEMNED && HAS_APPLIED -> repeats = unfencing; unfencing = 1; unfencing_age = 0;
+			x_may_lift = 1; on_is_newest = 0; on_succeeded = 0
 		:: else fi }
 	:: d_step { unfencing && unfencing_age >= LIFETIME -> unfencing = 0 }
+	:: d_step { unfencing && on_succeeded && SUCCESS_ENDS_IT -> unfencing = 0 }
 #endif
 	od
 }
@@ -132,7 +152,7 @@ active proctype z_node() {
 	:: d_step { z_believes = (attempt == OPEN); z_confirmed_age = 0 }
 	:: d_step { Z_MAY_ORDER -> z_believes = 0; off_age = 0 }
 	:: d_step { off_age <= TIMEOUT -> off_age = LONG_AGO;
-		condemned_first = condemned; assert(condemned_first) } /* goal of takeover */
+		condemned_first = (condemned || held); assert(condemned_first) } /* goal of takeover */
 	od
 }
 #else
@@ -167,8 +187,11 @@ active proctype x_node() {
 	:: d_step { !x_runs && !x_knows_loss -> x_runs = 1; check_one_guest() }
 	:: d_step { !x_asks && RUNS_NOTHING_LOST ->
 		x_asks = 1; x_applied = x_knows_acquittal; x_asked_age = 0; x_may_lift = 0 }
-	:: d_step { X_MAY_LIFT && on_age > TIMEOUT -> x_may_lift = 0; on_age = 0 }
-	:: d_step { on_age <= TIMEOUT -> on_age = LONG_AGO; cut = 0; check_one_guest() }
+	:: d_step { X_MAY_LIFT && older_age > TIMEOUT ->
+		x_may_lift = 0; older_age = on_age; on_age = 0; on_is_newest = 1 }
+	:: d_step { on_age <= TIMEOUT ->
+		on_age = LONG_AGO; on_succeeded = on_is_newest; cut = 0; check_one_guest() }
+	:: d_step { older_age <= TIMEOUT -> older_age = LONG_AGO; cut = 0; check_one_guest() }
 	od
 }
 

@@ -113,6 +113,21 @@ def test_a_guest_moves_as_it_runs(lab: Lab) -> None:
     expect_no_twins(lab)
 
 
+@needs(**CLUSTER, bound=420.0)
+def test_unguard_waits_for_a_move(lab: Lab) -> None:
+    begin(lab)
+    move = half_way(lab, "n3", "n1", "n2")
+    refused = lab.run("n3", "inquest", "vm", "unguard", GUEST, "--timeout", "1s")
+    expect(refused.code == 1 and "is moving to n1" in refused.err, f"{refused}")
+    unguard = Running(lab, "n1", ("inquest", "vm", "unguard", GUEST))
+    lab.must("n1", "nft", "delete table inet trickle")
+    move.ended()
+    answer = unguard.ended()
+    expect(answer.code == 0 and "n1 keeps the definition" in answer.out, f"{answer}")
+    expect(hosts(lab, GUEST) == ["n1"] and ticks(lab, GUEST), "it runs on the target")
+    expect(virsh(lab, "n3", "start", GUEST).code != 0, "the source has no copy to start")
+
+
 @needs(**CLUSTER, bound=900.0)
 def test_a_move_outlives_the_power_of_either_node(lab: Lab) -> None:
     begin(lab)

@@ -37,6 +37,8 @@ def test_unguard_removes_the_other_definitions_also_on_a_node_that_is_away(lab: 
     expect("n3 keeps the definition of vm1" in said and "Not done yet on n2" in said, said)
     expect(defining(lab, "vm1") == ["n2", "n3"], f"n1's is gone: {defining(lab, 'vm1')}")
     expect(virsh(lab, "n2", "start", "vm1").code != 0, "the hook of n2 refuses its copy")
+    doctor = lab.run("n1", "inquest", "--json", "doctor").out
+    expect("n2 may still define or run a copy" in doctor, doctor)
     hypervisor.send(lab.record(), "n2", "inquest-guardd", signal.SIGCONT)
     eventually(lambda: not ask(lab, "n1", "vm", "list")["unguarded"], "n2 catches up")
     expect(defining(lab, "vm1") == ["n3"], f"one is left: {defining(lab, 'vm1')}")

@@ -25,7 +25,7 @@ void Reconciler::hand_back(const Clocks& now, Tasks& tasks) {
                              guest.is_in_hand(Deed::hand_back) || guest.is_in_hand(Deed::undefine);
         if (is_busy || !guest.is_known() || now.now < after(care.refused, hand_back_retry))
             continue;
-        if (!is_kept && guest.is_active()) continue;
+        if (!is_kept && guest.may_run()) continue;
         Order order{.deed = deed, .uuid = vm.uuid, .epoch = vm.index};
         const bool is_edited_here = guest.domain && care.follower.definition().unagreed;
         if (is_kept && !is_edited_here && !guest.is_active()) order.definition = vm.definition;

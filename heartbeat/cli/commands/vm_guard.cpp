@@ -92,6 +92,10 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
     const std::vector<std::string> problems = texts_of(domain, "problems");
     std::string why;
     for (const std::string& problem : problems) why += (why.empty() ? "" : "; ") + problem;
+    if (why.starts_with("its XML has more than"))
+        return wire::ErrorReply{
+            {what, why, "remove devices or metadata from it: docs/guides/vms.md has the limits"},
+            wire::Exit::failed};
     if (!flag_of(domain, "there"))
         return wire::ErrorReply{
             {what, why.empty() ? "the hypervisor of this node has no VM of that name" : why,

@@ -2,6 +2,7 @@
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/text/vm_text.hpp"
 
 #include <fmt/format.h>
 
@@ -12,6 +13,29 @@ namespace {
 
 /// A guard needs about two listings of its hypervisor.
 constexpr const char* hand_back_awaited = "8s";
+
+/// A guard resumes a VM that has arrived within one listing. A person may have paused it for good.
+constexpr const char* start_awaited = "5s";
+
+/// Nobody would resume a VM that is unguarded on its way: it arrives paused. The daemon reports
+/// whatever else is wrong.
+void await_arrival(const Command& command) {
+    Waiting moving(command.vm.timeout);
+    std::optional<Waiting> starting;
+    for (;;) {
+        const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
+        const Json* vm = reply ? vm_of(*reply, command.vm.name) : nullptr;
+        if (vm == nullptr) return;
+        if (const std::string to = text_of(*vm, "moving_to"); !to.empty()) {
+            if (!moving.goes_on("its move to " + to)) return;
+            continue;
+        }
+        const std::string state = text_of(*vm, "state");
+        if (state != "starting" && state != "paused") return;
+        if (!starting) starting.emplace(start_awaited);
+        if (!starting->goes_on(command.vm.name + " to run")) return;
+    }
+}
 
 struct PendingNodes {
     std::vector<std::string> all;
@@ -49,13 +73,17 @@ std::string hand_back_text(const std::string& name, const std::string& keeper,
     std::vector<std::string> others = pending->all;
     if (std::erase(others, keeper) > 0)
         text += fmt::format(
-            "{} has not defined it yet: see `journalctl -u inquest-guardd` there.\n", keeper);
+            "{} has not defined it yet. If that node is up, see `journalctl -u inquest-guardd` "
+            "there.\n",
+            keeper);
     text +=
         "Every other node undefines its copy, and saves the XML in "
         "/var/lib/libvirt/inquest/undefined.\n";
     if (!others.empty())
-        text += fmt::format("Not done yet on {}: the hook there refuses {} until it is.\n",
-                            fmt::join(others, ", "), name);
+        text += fmt::format(
+            "Not done yet on {}: do not start {} there. The hook refuses it, unless that node has "
+            "been away since before `vm guard`.\n",
+            fmt::join(others, ", "), name);
     return text;
 }
 
@@ -63,6 +91,7 @@ std::string hand_back_text(const std::string& name, const std::string& keeper,
 
 wire::Exit run_vm_unguard(const Command& command) {
     const std::string& name = command.vm.name;
+    await_arrival(command);
     Waiting waiting(command.vm.timeout);
     const Or<Agreed> agreed = agree(command, wire::VmUnguardChange{name, command.vm.keep_on},
                                     name + " is still guarded", waiting);

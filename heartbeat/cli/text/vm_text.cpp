@@ -151,7 +151,8 @@ std::string vm_text(const Screen& screen, const Json& vm) {
     text += "\n";
     constexpr std::size_t indent = 15;
     for (const auto& [name, value] : lines)
-        if (!value.empty()) text += paragraph(padded(name, indent), value, screen.width);
+        if (!value.empty())
+            text += paragraph(padded(std::string(name) + " ", indent), value, screen.width);
     const std::string failed = failures(vm);
     return text + (failed.empty() ? "" : "\n" + failed);
 }

@@ -53,7 +53,7 @@ bool needs_level_3(const Said&) {
 }
 bool needs_level_3(const NoChange&) { return true; }
 bool needs_level_3(const UnfencingBegun&) { return true; }
-bool needs_level_3(const UnfencingEnded&) { return true; }
+bool needs_level_3(const OrderEnded&) { return true; }
 bool needs_level_3(const VmHandedBack&) { return true; }
 bool needs_level_3(const Acquitted& said) { return said.waited != Duration::zero(); }
 bool needs_level_3(const FencePlanSet& said) { return said.plan.any_outlet_suffices; }
@@ -71,7 +71,7 @@ bool is_one_of(const ClusterEntry& entry) {
 
 bool is_node_report(const ClusterEntry& entry) {
     return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
-                     UnfencingBegun, UnfencingEnded, VmReleased, VmFailed, VmFollowed, VmDrifted,
+                     UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmFollowed, VmDrifted,
                      VmHandedBack>(entry);
 }
 

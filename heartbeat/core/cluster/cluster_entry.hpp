@@ -312,13 +312,13 @@ struct UnfencingBegun {
     friend bool operator==(const UnfencingBegun&, const UnfencingBegun&) = default;
 };
 
-/// That order is over: the node itself has seen it succeed, or the coordinator has `waited`.
-struct UnfencingEnded {
+/// An open order is over: the node has seen its unfencing succeed, or the coordinator has `waited`.
+struct OrderEnded {
     MemberId member;
-    std::uint64_t begun = 0;  ///< the index of that entry
+    std::uint64_t begun = 0;  ///< the index of the order
     Duration waited{};
 
-    friend bool operator==(const UnfencingEnded&, const UnfencingEnded&) = default;
+    friend bool operator==(const OrderEnded&, const OrderEnded&) = default;
 };
 
 using Sentence =
@@ -328,7 +328,7 @@ using Sentence =
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
                  FenceBegun, FenceResultRecorded, WordWithdrawn, DefinitionPart, VmGuarded,
                  VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
-                 VmDrifted, AddressSet, NoChange, UnfencingBegun, UnfencingEnded, VmHandedBack>;
+                 VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmHandedBack>;
 
 struct ClusterEntry {
     /// One sentence. How one of so many kinds is copied, compared and destroyed is compiled once,

@@ -127,7 +127,8 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (state.member(member.name) != nullptr) return Refusal::name_taken;
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
     if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
-        member.machine != MachineId{} || !member.unfencings.empty() || member.loss_index != 0)
+        member.machine != MachineId{} || !member.unfencings.empty() || member.open_off ||
+        member.loss_index != 0)
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
         refusal != Refusal::none)
@@ -272,6 +273,7 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
                         member->condemnation->receipt != Receipt::none;
     if (!proven) return Refusal::same_kernel;
     keep_proof(state, begun.member);
+    if (state.level >= 3) keep_open_orders(state, *member);
     member->condemnation.reset();
     member->self_fencing.reset();
     member->incarnation = begun.incarnation;
@@ -308,7 +310,7 @@ Refusal make(ClusterState& state, const FenceResultRecorded& said) {
 Refusal make(ClusterState& state, const UnfencingBegun& said) {
     return begin_unfencing(state, said);
 }
-Refusal make(ClusterState& state, const UnfencingEnded& said) { return end_unfencing(state, said); }
+Refusal make(ClusterState& state, const OrderEnded& said) { return end_order(state, said); }
 // self_fencing_rules.hpp has those about self-fencing times.
 Refusal make(ClusterState& state, const SelfFencingSet& said) {
     return set_self_fencing(state, said);
@@ -406,7 +408,7 @@ bool speaks_for_another(const ClusterEntry& entry) {
         return said->member != entry.asked_by;
     if (const auto* said = std::get_if<UnfencingBegun>(&entry.body))
         return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<UnfencingEnded>(&entry.body))
+    if (const auto* said = std::get_if<OrderEnded>(&entry.body))
         return said->waited == Duration::zero() && said->member != entry.asked_by;
     return false;
 }

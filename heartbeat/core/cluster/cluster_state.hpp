@@ -136,6 +136,8 @@ struct AgreedMember {
     FencePlan fence;                           ///< no levels: nothing switches it off
     MachineId machine{};                       ///< of `incarnation`
     std::vector<OpenUnfencing> unfencings{};
+    /// An "off" against an earlier boot. Until it expires, this boot gets no VM and lifts no cut.
+    std::optional<OpenOrder> open_off{};
     /// The newest entry that acquitted it after a storage cut, which may have cost it VMs.
     std::uint64_t loss_index = 0;
 

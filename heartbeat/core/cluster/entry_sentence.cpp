@@ -203,10 +203,11 @@ class Teller {
         return fmt::format("{} orders {} to restore its storage access", name(begun.member),
                            begun.device);
     }
-    std::string operator()(const UnfencingEnded& ended) const {
-        return fmt::format("the order to restore the storage access of {} has {}",
-                           name(ended.member),
-                           ended.waited == Duration::zero() ? "succeeded" : "expired");
+    std::string operator()(const OrderEnded& ended) const {
+        if (ended.waited != Duration::zero())
+            return fmt::format("an order to a fence device of {} has expired", name(ended.member));
+        return fmt::format("the order to restore the storage access of {} has succeeded",
+                           name(ended.member));
     }
     std::string operator()(const VmWanted& wanted) const {
         if (wanted.wanted == Wanted::stopped)

@@ -70,6 +70,8 @@ struct OpenOrder {
 struct OpenUnfencing {
     std::string device;
     OpenOrder order;
+    /// It replaced an open order, which may still land after this one has succeeded.
+    bool repeats = false;
 
     friend bool operator==(const OpenUnfencing&, const OpenUnfencing&) = default;
 };

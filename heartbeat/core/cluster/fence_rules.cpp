@@ -101,6 +101,15 @@ Condemnation* standing(ClusterState& state, MemberId member, std::uint64_t index
 
 }  // namespace
 
+void keep_open_orders(const ClusterState& state, AgreedMember& member) {
+    if (!member.condemnation || !member.condemnation->attempt) return;
+    abandon_orders(state, *member.condemnation);
+    if (const auto& abandoned = member.condemnation->abandoned) {
+        const Duration earlier = member.open_off.value_or(OpenOrder{}).timeout;
+        member.open_off = OpenOrder{state.index, std::max(abandoned->timeout, earlier)};
+    }
+}
+
 // ---- What there is ------------------------------------------------------------------------------
 
 EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {

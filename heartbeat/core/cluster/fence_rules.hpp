@@ -35,6 +35,9 @@ bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int
 /// In an armed cluster, of a condemnation that nothing holds and nothing has proven, as the next
 /// attempt, by members that may. A person's wish needs no armed cluster, and is no part of a storm.
 EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun);
+
+/// A new boot ends the member's condemnation, but not the orders that devices still hold.
+void keep_open_orders(const ClusterState& state, AgreedMember& member);
 /// The last thing that its level asks for makes it a receipt. Where that is a storage cut it is one
 /// only if every VM that the node owns lies on what was cut; else these VMs alone are free, and the
 /// other levels go on.

@@ -12,29 +12,36 @@ EntryRefusal begin_unfencing(ClusterState& state, const UnfencingBegun& begun) {
     if (member == nullptr) return EntryRefusal::no_member;
     if (member->incarnation != begun.incarnation) return EntryRefusal::old_incarnation;
     if (member->condemnation) return EntryRefusal::condemned;
+    if (member->open_off) return EntryRefusal::being_fenced;
     if (begun.applied < member->loss_index) return EntryRefusal::loss_not_applied;
     const FenceDevice* device = state.device(begun.device);
     if (device == nullptr || device->proves != FenceProof::storage) return EntryRefusal::no_device;
     OpenUnfencing* open = find_in(
         member->unfencings, [&](const OpenUnfencing& each) { return each.device == begun.device; });
+    const bool repeats = open != nullptr;
     if (open == nullptr) {
         if (member->unfencings.size() >= open_unfencings_max) return EntryRefusal::no_room;
         open = &member->unfencings.emplace_back();
     }
-    *open = {begun.device, {state.index, std::max(open->order.timeout, device->timeout)}};
+    *open = {begun.device, {state.index, std::max(open->order.timeout, device->timeout)}, repeats};
     return EntryRefusal::none;
 }
 
-EntryRefusal end_unfencing(ClusterState& state, const UnfencingEnded& ended) {
+EntryRefusal end_order(ClusterState& state, const OrderEnded& ended) {
     AgreedMember* member = state.member(ended.member);
     if (member == nullptr) return EntryRefusal::no_member;
+    if (member->open_off && member->open_off->index == ended.begun) {
+        if (ended.waited < order_lifetime(*member->open_off)) return EntryRefusal::too_soon;
+        member->open_off.reset();
+        return EntryRefusal::none;
+    }
     auto& all = member->unfencings;
     const auto open = std::find_if(all.begin(), all.end(), [&](const OpenUnfencing& each) {
         return each.order.index == ended.begun;
     });
     if (open == all.end()) return EntryRefusal::already;
-    if (ended.waited != Duration::zero() && ended.waited < order_lifetime(open->order))
-        return EntryRefusal::too_soon;
+    const bool must_expire = ended.waited != Duration::zero() || open->repeats;
+    if (must_expire && ended.waited < order_lifetime(open->order)) return EntryRefusal::too_soon;
     all.erase(open);
     return EntryRefusal::none;
 }

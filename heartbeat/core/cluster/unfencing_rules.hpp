@@ -11,7 +11,8 @@ namespace inquest {
 
 /// Refused while the node is condemned, or has not applied the loss of a VM.
 EntryRefusal begin_unfencing(ClusterState& state, const UnfencingBegun& begun);
-EntryRefusal end_unfencing(ClusterState& state, const UnfencingEnded& ended);
+/// Closes an unfencing, or an "off" against an earlier boot.
+EntryRefusal end_order(ClusterState& state, const OrderEnded& ended);
 
 /// True while that device may still restore the member's access.
 bool is_unfencing(const AgreedMember& member, std::string_view device);

@@ -17,6 +17,7 @@ EntryRefusal check_keeper(const ClusterState& state, const GuardedVm& vm, Member
     if (keeper == nullptr) return EntryRefusal::no_member;
     if (!has_hypervisor(*keeper)) return EntryRefusal::not_allowed;
     if (is_owned(state, vm) && vm.owner->member != id) return EntryRefusal::owned;
+    if (may_be_migrating(state, vm)) return EntryRefusal::owned;
     const bool has_drifted = vm.drift.what != VmDrift::What::none;
     if (has_drifted && vm.drift.member != id && state.member(vm.drift.member) != nullptr)
         return EntryRefusal::drifted;
@@ -73,6 +74,10 @@ EntryRefusal hand_back(ClusterState& state, const VmHandedBack& said) {
 
 void forget_in_unguarded(GuardedVms& vms, MemberId gone) {
     for (std::size_t i = vms.unguarded.size(); i > 0; --i) strike(vms, vms.unguarded[i - 1], gone);
+}
+
+bool may_be_migrating(const ClusterState& state, const GuardedVm& vm) {
+    return is_owned(state, vm) && vm.at != nobody && vm.at != vm.owner->member;
 }
 
 bool is_pending(const UnguardedVm& vm, MemberId member) {

@@ -15,6 +15,9 @@ EntryRefusal hand_back(ClusterState& state, const VmHandedBack& said);
 /// Nobody waits for a member that has left the cluster.
 void forget_in_unguarded(GuardedVms& vms, MemberId gone);
 
+/// Such a VM has no keeper yet: it may arrive on the target after its source was told to keep it.
+bool may_be_migrating(const ClusterState& state, const GuardedVm& vm);
+
 bool is_pending(const UnguardedVm& vm, MemberId member);
 
 }  // namespace inquest

@@ -222,6 +222,7 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
         return Refusal::no_member;
     if (member->boot_tag == 0) return Refusal::old_incarnation;
     if (member->condemnation) return Refusal::condemned;
+    if (member->open_off) return Refusal::being_fenced;
     if (member->maintenance == Maintenance::on) return Refusal::in_maintenance;
     const std::vector<MemberId>& allowed = vm.settings.allowed;
     const bool listed =

@@ -313,6 +313,25 @@ void check_hook(const Knowledge& k, ordered_json& checks) {
         checks.push_back(check("hook", "failed", trouble, "no guarded VM starts here until then"));
 }
 
+void check_unguarded(const ClusterState& state, ordered_json& checks) {
+    for (const UnguardedVm& vm : state.vms.unguarded) {
+        const std::string keeper = guests::name_of(state, vm.keeper);
+        for (const MemberId member : vm.pending) {
+            const std::string node = guests::name_of(state, member);
+            const std::string what =
+                member == vm.keeper
+                    ? fmt::format("{} keeps the unguarded VM, and has not defined it yet", node)
+                    : fmt::format(
+                          "{} keeps the unguarded VM, and {} may still define or run a copy",
+                          keeper, node);
+            checks.push_back(check(
+                "vm " + vm.name, "warning", what,
+                fmt::format("on {}, see `virsh list --all` and `journalctl -u inquest-guardd`",
+                            node)));
+        }
+    }
+}
+
 /// The guard is not checked on a witness, or while no VM is guarded.
 void check_guard(const Knowledge& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
@@ -325,6 +344,7 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
              guests::findings_of(state, runner->vm_view(), vm, k.clocks.now))
             checks.push_back(check("vm " + vm.name, "warning", finding.what, finding.remedy));
     }
+    check_unguarded(state, checks);
     check_hook(k, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);

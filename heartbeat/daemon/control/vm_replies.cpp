@@ -1,5 +1,6 @@
 #include "heartbeat/daemon/control/vm_replies.hpp"
 
+#include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
@@ -96,6 +97,8 @@ std::string vm(const guests::VmPicture& picture, const StorageNames& known, cons
         .add("storage", standing.storage)
         .add("wanted", word(vm.wanted))
         .add("home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home))
+        .add("moving_to", may_be_migrating(state, vm) ? ordered_json(name_of(state, vm.at))
+                                                      : ordered_json(nullptr))
         .add("priority", settings.priority)
         .add("group", settings.group)
         .add("nodes", names_of(state, settings.allowed))

@@ -242,6 +242,13 @@ RequestId AgreementRunner::ask(ClusterEntry::Body body, Duration time) {
     return request;
 }
 
+/// Notes the request first, because its answer may come before ask() returns.
+void AgreementRunner::ask_and_note(std::optional<RequestId>& open, ClusterEntry::Body body,
+                                   Duration time) {
+    open = RequestId(drawn());
+    ask(*open, std::move(body), time);
+}
+
 void AgreementRunner::ask(RequestId request, ClusterEntry::Body body, Duration time) {
     ClusterEntry entry{
         .request = request, .asked_by = identity_.self, .wall_seconds = wall_seconds()};
@@ -505,7 +512,7 @@ void AgreementRunner::show_oneself() {
                                .machine = MachineId(identity_.machine)};
     if (secret_) oneself.invitation = wire::digest(*secret_);
     if (auto owed = agreement::introduction(agreement_.state(), oneself))
-        open = ask(std::move(*owed), own_request_time);
+        ask_and_note(open, std::move(*owed), own_request_time);
 }
 
 /// What a device has answered, as long as the state does not show it; or the barrier that an order
@@ -513,9 +520,9 @@ void AgreementRunner::show_oneself() {
 void AgreementRunner::tell_fence() {
     if (telling_fence_ || agreement_.coordinator() == nobody) return;
     if (auto owed = agreement_.owed_answer())
-        telling_fence_ = ask(std::move(*owed), own_request_time);
+        ask_and_note(telling_fence_, std::move(*owed), own_request_time);
     else if (agreement_.needs_barrier())
-        telling_fence_ = ask(NoChange{}, confirmation_lasts);
+        ask_and_note(telling_fence_, NoChange{}, confirmation_lasts);
 }
 
 std::string AgreementRunner::name_of(MemberId member) const {

@@ -184,6 +184,7 @@ class AgreementRunner final : private bus::Sink {
     void judge_fencing(MemberId only = nobody);
     fencing::Context storage_context() const;
     void ask(RequestId request, ClusterEntry::Body body, Duration time);
+    void ask_and_note(std::optional<RequestId>& open, ClusterEntry::Body body, Duration time);
     void tell_vms(const wire::DiskNews& news);
     void take_vms(const bus::Message& message);
     void take_answer(const store::Answer& answer);

@@ -264,6 +264,47 @@ TEST_CASE("agreement: a device that fails is followed by a pause, and asked agai
     CHECK(world.fault() == "");
 }
 
+TEST_CASE("agreement: a node that is heard after a cut gets time to apply its losses") {
+    FencedWorld world;
+    const MemberId leader = world.coordinator();
+    const MemberId lost = world.follower();
+    FenceDevice pdu{.name = "pdu", .agent = "fence_apc"};
+    pdu.options = {{"ip", "192.0.2.50"}};
+    pdu.plugs = {{lost, "7"}};
+    FenceDevice san = pdu;
+    san.name = "san";
+    san.options = {{"ip", "192.0.2.51"}};
+    san.proves = FenceProof::storage;
+    san.covers = {"nfs:san"};
+    world.accept(FenceDeviceSet{pdu});
+    world.accept(FenceDeviceSet{san});
+    const std::string own = bmc(lost.value).name;
+    world.accept(FencePlanSet{lost, plan({"san", own.c_str(), "pdu"})});
+    world.crash(lost);
+    for (const FenceStatus result : {FenceStatus::done, FenceStatus::failed}) {
+        world.keep_moving({lost}, 3s);
+        const MemberId by = world.condemnation(lost).attempt->tasks[0].by;
+        world.reply(by, {world.heard(by.value).orders.back().id, result, ""});
+        world.tell(by);
+    }
+    REQUIRE(world.orders().size() == 2);
+    REQUIRE_FALSE(world.condemnation(lost).cut.empty());
+    Proposals heard = world.missed({lost});
+    heard.condemn.clear();
+    heard.acquit = world.heard_again(lost).acquit;
+    const auto hear = [&](Duration length) {
+        world.run_until(length, [&] {
+            world.move(leader, heard);
+            return false;
+        });
+    };
+    hear(4s);
+    CHECK(world.condemnation(lost).attempts == 2);
+    hear(2s);
+    CHECK(world.condemnation(lost).attempts == 3);
+    CHECK(world.fault() == "");
+}
+
 TEST_CASE(
     "agreement: who is missed together with another is held, who is proven off is not missed") {
     FencedWorld world(5);

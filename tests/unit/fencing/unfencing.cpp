@@ -60,6 +60,11 @@ TEST_CASE("unfencing: a device that is new beside VMs is only asked for its stat
     REQUIRE(node.look() == "status");
     node.answer(Outcome::is_off);
     CHECK(node.look().empty());
+    SUBCASE("nothing happens") {}
+    SUBCASE("an attempt to fence the node fails") {
+        node.decisions.take(agreement::Applied{40, entry(Condemned{id(3), Incarnation(4)})});
+        node.decisions.take(agreement::Applied{41, entry(FenceBegun{id(3), 40})});
+    }
     node.now += 5s;
     REQUIRE(node.look() == "status");
     node.answer(Outcome::is_on);
@@ -124,7 +129,11 @@ TEST_CASE("unfencing: a success ends the open order, and a failure is tried agai
         node.now += 1s;
     }
     node.unfence();
-    CHECK(open() == 0);
+    CHECK(open() == 1);  // a failed order may still land
+
+    StorageNode lucky(3);
+    lucky.unfence();
+    CHECK(lucky.state().member(id(3))->unfencings.empty());
 }
 
 TEST_CASE("unfencing: a condemnation, or another plan, cancels the order") {
@@ -181,6 +190,7 @@ TEST_CASE("unfencing: a node that is cut and not condemned alerts, and lifts the
         node.has_only_own_vms = false;
         CHECK(node.look().empty());
         CHECK(node.alerts.size() == 1);
+        CHECK(node.access().trouble().ends_with("reboot the node if that lasts"));
         node.has_only_own_vms = true;
     }
     node.unfence();

@@ -61,6 +61,20 @@ TEST_CASE("last writes: a VM that has crashed is not started again before") {
     CHECK(node.was(Deed::start));
 }
 
+TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
+    GuardWorld node = running();
+    node.pending_writes = held;
+    node.is = Is::off;
+    node.settle(100);
+    node.duty.vms.clear();
+    node.duty.hand_backs = {{web, 17, "web", "n2", ""}};
+    node.reconciler.hear(node.duty, node.now());
+    node.settle(100);
+    CHECK_FALSE(node.was(Deed::undefine));
+    let_writes_end(node);
+    CHECK(node.was(Deed::undefine));
+}
+
 TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated") {
     GuardWorld node = running();
     node.pending_writes.reset();

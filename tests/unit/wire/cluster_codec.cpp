@@ -212,7 +212,7 @@ std::vector<ClusterEntry> one_of_each() {
     }
     add(NoChange{EntryRefusal::withdrawn});
     add(UnfencingBegun{id(44), Incarnation(45), std::string(fence_name_bytes_max, 'd'), 9});
-    add(UnfencingEnded{id(46), 10, Duration(11)});
+    add(OrderEnded{id(46), 10, Duration(11)});
     add(Acquitted{id(47), 12, Duration(13)});
     add(FencePlanSet{id(48), {.any_outlet_suffices = true}});
     add(VmGuarded{vm, "v", largest_settings(), std::nullopt, VmDefinition::named(7, 8)});

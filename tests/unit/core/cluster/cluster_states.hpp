@@ -84,7 +84,7 @@ inline ClusterEntry asked(ClusterEntry::Body body) {
         said.asked_by = as_it_is->member;
     if (const auto* drifted = std::get_if<VmDrifted>(&said.body)) said.asked_by = drifted->member;
     if (const auto* begun = std::get_if<UnfencingBegun>(&said.body)) said.asked_by = begun->member;
-    if (const auto* ended = std::get_if<UnfencingEnded>(&said.body)) said.asked_by = ended->member;
+    if (const auto* ended = std::get_if<OrderEnded>(&said.body)) said.asked_by = ended->member;
     if (const auto* back = std::get_if<VmHandedBack>(&said.body)) said.asked_by = back->member;
     return said;
 }

@@ -61,10 +61,10 @@ TEST_CASE("open orders: a cut that races an unfencing frees no VM") {
     const std::uint64_t begun = cluster.told.state.index;
     condemn(cluster.told);
     cluster.told.accept(begin(cluster.told, 0, {id(1)}));
-    CHECK(cluster.tell(UnfencingEnded{id(3), begun, 67s}) == "too-soon");
-    CHECK(word(cluster.told.tell(entry(UnfencingEnded{id(3), begun}))) == "malformed");
-    SUBCASE("the node reports its end") { cluster.accept(UnfencingEnded{id(3), begun}); }
-    SUBCASE("it must have ended") { cluster.accept(UnfencingEnded{id(3), begun, 68s}); }
+    CHECK(cluster.tell(OrderEnded{id(3), begun, 67s}) == "too-soon");
+    CHECK(word(cluster.told.tell(entry(OrderEnded{id(3), begun}))) == "malformed");
+    SUBCASE("the node reports its end") { cluster.accept(OrderEnded{id(3), begun}); }
+    SUBCASE("it must have ended") { cluster.accept(OrderEnded{id(3), begun, 68s}); }
     cluster.told.accept(answer(cluster.told, 0, id(1)));
     CHECK(cluster.owned(1));
     cluster.cut();
@@ -80,6 +80,31 @@ TEST_CASE("open orders: an acquittal waits for an order that was abandoned") {
         if (level == 3) CHECK(cluster.tell(cluster.acquittal(67s)) == "too-soon");
         CHECK(cluster.tell(cluster.acquittal(level == 3 ? 68s : 0s)) == "accepted");
     }
+}
+
+TEST_CASE("open orders: the success of a retry does not close the order before it") {
+    Cuttable cluster;
+    cluster.accept(cluster.unfencing());
+    cluster.accept(cluster.unfencing());
+    const std::uint64_t retry = cluster.told.state.index;
+    CHECK(cluster.tell(OrderEnded{id(3), retry}) == "too-soon");
+    CHECK(cluster.tell(OrderEnded{id(3), retry, 68s}) == "accepted");
+}
+
+TEST_CASE("open orders: a new boot gets no VM while an earlier \"off\" may land") {
+    Cuttable cluster;
+    condemn(cluster.told);
+    cluster.told.accept(begin(cluster.told, 1, {id(1)}));
+    SUBCASE("the device has not answered") {}
+    SUBCASE("the attempt was replaced") { cluster.fail_bmc(); }
+    cluster.accept(IncarnationBegun{id(3), Incarnation(5), 0xb007});
+    const std::uint64_t boot = cluster.told.state.index;
+    const UnfencingBegun unfencing{id(3), Incarnation(5), "san", boot};
+    CHECK(cluster.tell(VmWanted{uuid(2), Wanted::running, id(3)}) == "being-fenced");
+    CHECK(cluster.tell(unfencing) == "being-fenced");
+    CHECK(cluster.tell(OrderEnded{id(3), boot, 67s}) == "too-soon");
+    cluster.accept(OrderEnded{id(3), boot, 68s});
+    CHECK(cluster.tell(unfencing) == "accepted");
 }
 
 }  // namespace inquest::test::open_orders_test

@@ -101,4 +101,14 @@ TEST_CASE("vm unguard: the state remembers the nodes until each has done its par
     CHECK(cluster.vms().unguarded.empty());
 }
 
+TEST_CASE("vm unguard: no node keeps a VM that is moving") {
+    VmsTold cluster = newest();
+    cluster.accept(guarded(1));
+    cluster.accept(given(1, 1));
+    cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    CHECK(cluster.tell(VmUnguarded{uuid(1), id(1), id(1)}) == "owned");
+    cluster.accept(VmWanted{uuid(1), Wanted::running, id(1)});
+    cluster.accept(VmUnguarded{uuid(1), id(1), id(1)});
+}
+
 }  // namespace inquest::test::vm_level_3_test
