@@ -63,7 +63,7 @@ SHRINK = ("NODES=4", "CHANGES_VOTERS", "OLD_VOTERS=15", "NEW_VOTERS=7", "LEADERS
 CONFIGURATIONS = (
     Configuration(
         "unfencing",
-        "a storage cut, its repetition by a member of any age, an acquittal, and X's own order `on`",
+        "a storage cut, its repetition by a member of any age, an acquittal, and X's order `on`",
         (),
         model=CUTS,
     ),

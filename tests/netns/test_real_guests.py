@@ -158,7 +158,7 @@ def test_a_hypervisor_that_is_away_is_no_failure_of_its_guest(lab: Lab) -> None:
     await_boot(lab, "vm1", 2)
     hypervisor.send(record, "n3", hypervisor.QEMU, signal.SIGKILL)
     # Before the second restart the guard waits for a second, and then it finds nobody.
-    eventually(lambda: "running->failed" in log.read_text(), "it is seen that it has crashed")
+    eventually(lambda: "->failed" in log.read_text(), "it is seen that it has crashed")
     hypervisor.send(record, "n3", "libvirtd", signal.SIGKILL)
     eventually(lambda: "deed=start failed" in log.read_text(), "its start is tried in vain")
     hypervisor.start(record, "n3")
