@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from agreed import coordinator, member_of
-from check import ask, await_all, expect, needs
+from check import ask, await_all, eventually, expect, needs
 from laboratory import Lab
 
 NODES = ["n1", "n2", "n3"]
@@ -28,5 +28,9 @@ def test_a_node_that_is_cut_off_claims_nothing_from_its_old_state(lab: Lab) -> N
     await_all(lab, "alive")
     expect(member_of(lab, other, third)["maintenance"], "the withdrawn command has done nothing")
     expect(not ask(lab, deposed, "maintenance", "on", third, "--keep-vms")["changed"], "already")
-    current = lab.run(deposed, "inquest", "vm", "start", "web")
-    expect(current.code == 1 and "out of date" not in current.err, f"{current}")
+
+    def refuses_plainly() -> bool:
+        current = lab.run(deposed, "inquest", "vm", "start", "web")
+        return current.code == 1 and "out of date" not in current.err
+
+    eventually(refuses_plainly, "a node that is current refuses without a caveat")

@@ -30,7 +30,8 @@ std::optional<wire::ErrorReply> catch_up(const Command& command, const std::stri
 }
 
 wire::Exit run_caught_up(const Command& command, const std::function<wire::Exit()>& run) {
-    Waiting briefly("900ms");
+    // Shorter than an election timeout: a node that has just gone deaf can still send its request.
+    Waiting briefly("150ms");
     const bool is_current = !catch_up(command, "", briefly);
     const wire::Exit exit = run();
     if (!is_current && exit == wire::Exit::failed)
