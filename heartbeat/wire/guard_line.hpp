@@ -132,7 +132,7 @@ struct HandBack {
     friend bool operator==(const HandBack&, const HandBack&) = default;
 };
 
-struct Duty {
+struct Duty {  // NOLINT(clang-analyzer-optin.performance.Padding): a process has only one
     MemberId member;
     std::string node;  ///< its name
     Incarnation incarnation;
