@@ -106,7 +106,7 @@ MemberId default_keeper(const ClusterState& state, const GuardedVm& vm, MemberId
     return any;
 }
 
-/// Nobody where no definitions are removed: Proxmox VE has one for all nodes.
+/// Returns `nobody` below level 3, and on Proxmox VE, whose nodes share one definition.
 tl::expected<MemberId, wire::Complaint> keeper_of(const wire::VmUnguardChange& change,
                                                   const ClusterState& state, const GuardedVm& vm,
                                                   MemberId self) {

@@ -59,7 +59,7 @@ wire::Exit move(const Command& command, const std::vector<Departure>& leaving,
             stay += (stay.empty() ? "" : ", ") + one.vm;
             continue;
         }
-        // Somebody may stop or move the VM meanwhile, and that stands.
+        // The drain yields to a `vm stop` or `vm move` that commits first.
         const wire::VmWantChange change{
             .vm = one.vm, .node = one.to, .from = is_conditional ? one.from : ""};
         const Or<Agreed> agreed = agree(command, change, what, waiting,

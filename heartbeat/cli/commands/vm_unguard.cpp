@@ -17,7 +17,7 @@ constexpr const char* hand_back_awaited = "8s";
 /// A guard resumes a VM that has arrived within one listing. A person may have paused it for good.
 constexpr const char* start_awaited = "5s";
 
-/// Nobody would resume a VM that is unguarded on its way: it arrives paused. The daemon reports
+/// A migrated VM arrives paused, and the guard resumes only guarded VMs. The daemon reports
 /// whatever else is wrong.
 void await_arrival(const Command& command) {
     Waiting moving(command.vm.timeout);

@@ -12,7 +12,7 @@ namespace inquest {
 EntryRefusal unguard(ClusterState& state, const VmUnguarded& said);
 EntryRefusal hand_back(ClusterState& state, const VmHandedBack& said);
 
-/// Nobody waits for a member that has left the cluster.
+/// Drops a removed member from the pending nodes of each unguarded VM.
 void forget_in_unguarded(GuardedVms& vms, MemberId gone);
 
 /// Such a VM has no keeper yet: it may arrive on the target after its source was told to keep it.
