@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/vm_story.hpp"
 
 #include <algorithm>
 #include <map>
@@ -114,7 +115,7 @@ void VmReports::press_failure(const ClusterState& state) {
 wire::VmSight VmReports::sight() const {
     wire::VmSight sight{.incarnation = here_.incarnation};
     if (!presence_) {
-        sight.trouble = "inquest-guardd does not run";
+        sight.trouble = guard_absent;
         return sight;
     }
     sight.trouble = presence_->shuts_down ? wire::shutting_down : presence_->trouble;

@@ -47,6 +47,13 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
     if (seen != nullptr && seen->epoch == vm.epoch) return as_told(*seen);
     const VmView::Room* room = picture.view.room(id, picture.now);
     if (room == nullptr) return {"unknown", owner + " owns it, and says nothing of its guests", ""};
+    // The owner has its lease, so only its own release or a receipt frees the VM.
+    if (room->trouble == guard_absent || room->trouble == guard_silent)
+        return {"unknown",
+                fmt::format("{0} owns it, and {1}; run `systemctl restart inquest-guardd` there, "
+                            "or `inquest fence off {0}` to start it elsewhere",
+                            owner, room->trouble),
+                ""};
     if (!room->ready)
         return {"unknown", fmt::format("{} owns it, and {}", owner, room->trouble), ""};
     return {"starting", owner + " has just been given it", ""};

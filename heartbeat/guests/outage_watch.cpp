@@ -1,0 +1,127 @@
+#include "heartbeat/guests/outage_watch.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/guests/vm_story.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::guests {
+namespace {
+
+/// The guard's default; the ledger does not know what a node's own file sets instead.
+constexpr Duration usual_shutdown_timeout = std::chrono::seconds(60);
+
+/// By the terms that the member has committed, or else by those that the settings ask of it.
+Duration own_reset_time(const ClusterState& state, const AgreedMember& member) {
+    const SelfFencing asked{{.reset_within = state.timing.watchdog}, state.timing.lease};
+    return self_fence_wait(member.self_fencing.value_or(asked), state.timing.margin);
+}
+
+/// The parts of a level run side by side. A person's word has no bound, and adds nothing.
+Duration level_time(const ClusterState& state, const AgreedMember& member,
+                    const FenceLevel& level) {
+    Duration longest = has_itself(level) ? own_reset_time(state, member) : Duration::zero();
+    for (const FencePart& part : level) {
+        if (const FenceDevice* device = state.device(part.device))
+            longest = std::max(longest, device->timeout + fence_answer_time);
+    }
+    return longest;
+}
+
+Duration fencing_time(const ClusterState& state, const AgreedMember& member) {
+    if (member.fence.levels.empty()) return own_reset_time(state, member);
+    Duration all = member.fence.delay;
+    for (const FenceLevel& level : member.fence.levels) all += level_time(state, member, level);
+    return all;
+}
+
+std::string owner_name(const ClusterState& state, const GuardedVm& vm) {
+    return is_owned(state, vm) ? name_of(state, vm.owner->member) : "";
+}
+
+std::string outage_text(const VmPicture& picture, const GuardedVm& vm, Duration length) {
+    const VmStanding standing = standing_of(picture, vm);
+    const std::string fact =
+        standing.state == "unknown"
+            ? fmt::format("no node has reported {} as running for {}", vm.name, phrase(length))
+            : fmt::format("{} has been down for {} ({})", vm.name, phrase(length), standing.state);
+    if (standing.why.empty()) return fmt::format("{}: see `inquest explain {}`", fact, vm.name);
+    return fmt::format("{}: {}", fact, standing.why);
+}
+
+}  // namespace
+
+/// An owner that is heard and gets no grants is condemned last, when its lease has ended.
+Duration outage_bound(const ClusterState& state) {
+    const Timing& timing = state.timing;
+    const Duration detection =
+        std::max(timing.boot_grace, timing.lease + own_report_time) + timing.condemn_after;
+    Duration fencing = Duration::zero();
+    for (const AgreedMember& member : state.members) {
+        if (member.role != Role::witness) fencing = std::max(fencing, fencing_time(state, member));
+    }
+    return detection + fencing + start_time_max;
+}
+
+/// A guest that is asked to shut down for a move still runs, until its shutdown timeout.
+bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm,
+                        Instant now) {
+    const bool owned = is_owned(state, vm);
+    const wire::VmSeen* seen = owned ? view.guest(vm.owner->member, vm.uuid, now) : nullptr;
+    if (seen != nullptr && seen->epoch != vm.epoch) seen = nullptr;
+    if (seen != nullptr && seen->state == wire::VmState::stopping) {
+        const Duration own = vm.settings.shutdown_timeout;
+        const Instant began = stopping_since_.try_emplace(vm.uuid, now).first->second;
+        return !outages_.contains(vm.uuid) &&
+               now - began < (own > Duration::zero() ? own : usual_shutdown_timeout);
+    }
+    stopping_since_.erase(vm.uuid);
+    if (!owned) return view.stray(vm.uuid, now) != nobody;
+    return seen != nullptr && seen->state == wire::VmState::running;
+}
+
+std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, const VmView& view,
+                                                     const std::vector<VmHost>& hosts, Instant now,
+                                                     std::int64_t wall_seconds) {
+    const Duration bound = outage_bound(state);
+    std::vector<Change> changes;
+    std::map<VmUuid, Outage> lasting;
+    std::optional<VmPicture> picture;  // only for a new report, because it plans all VMs
+    for (const GuardedVm& vm : state.vms.list) {
+        if (is_up(state, view, vm, now) || vm.wanted != Wanted::running) continue;
+        auto known = outages_.extract(vm.uuid);
+        Outage& outage = lasting[vm.uuid] = known ? known.mapped() : Outage{vm.name, now};
+        if (outage.is_reported || now - outage.since <= bound) continue;
+        outage.is_reported = true;
+        if (!picture) picture.emplace(picture_of(state, view, hosts, now, wall_seconds));
+        changes.push_back({Change::Kind::down, vm.uuid, vm.name, owner_name(state, vm),
+                           outage.since, outage_text(*picture, vm, now - outage.since)});
+    }
+    for (const auto& [uuid, ended] : outages_) {
+        if (!ended.is_reported) continue;
+        const GuardedVm* vm = state.vms.vm(uuid);
+        const bool runs = vm != nullptr && vm->wanted == Wanted::running;
+        changes.push_back(
+            {runs ? Change::Kind::running : Change::Kind::unwanted, uuid, ended.name,
+             runs ? owner_name(state, *vm) : "", ended.since,
+             fmt::format("{} {} after {}", ended.name,
+                         runs ? "is running again" : "was stopped or unguarded by a command",
+                         phrase(now - ended.since))});
+    }
+    outages_ = std::move(lasting);
+    std::erase_if(stopping_since_,
+                  [&](const auto& known) { return state.vms.vm(known.first) == nullptr; });
+    return changes;
+}
+
+std::optional<Instant> OutageWatch::overdue_since(const VmUuid& uuid) const {
+    const auto found = outages_.find(uuid);
+    if (found == outages_.end() || !found->second.is_reported) return std::nullopt;
+    return found->second.since;
+}
+
+}  // namespace inquest::guests

@@ -1,0 +1,61 @@
+// Which wanted VMs are down for longer than a failover may take.
+//
+// A VM counts as down while no node reports it as running, so also while its state is unknown. Each
+// node measures that by its own clock, from its own start at the earliest.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_planning.hpp"
+#include "heartbeat/guests/vm_view.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::guests {
+
+/// From the entry that frees a VM until its next owner reports it as running.
+inline constexpr Duration start_time_max{std::chrono::seconds(60)};
+
+/// The longest failover that the settings allow: detection, every fencing level of the slowest node
+/// in turn, and a start.
+Duration outage_bound(const ClusterState& state);
+
+class OutageWatch {
+ public:
+    /// A VM has passed the bound, or such an outage has ended.
+    struct Change {
+        enum class Kind : std::uint8_t { down, running, unwanted };
+        Kind kind = Kind::down;
+        VmUuid uuid{};
+        std::string vm;
+        std::string node;  ///< its owner; empty: it has none
+        Instant since{};   ///< when the outage began
+        std::string text;  ///< for people: how long, why, and what to do
+    };
+
+    /// Call it about once a second. `hosts` and `wall_seconds` are those of plan_vms().
+    std::vector<Change> follow(const ClusterState& state, const VmView& view,
+                               const std::vector<VmHost>& hosts, Instant now,
+                               std::int64_t wall_seconds);
+
+    /// When its outage began, if follow() has reported it and it still lasts.
+    std::optional<Instant> overdue_since(const VmUuid& uuid) const;
+
+ private:
+    struct Outage {
+        std::string name;
+        Instant since{};
+        bool is_reported = false;
+    };
+    bool is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm, Instant now);
+
+    std::map<VmUuid, Outage> outages_;
+    std::map<VmUuid, Instant> stopping_since_;
+};
+
+}  // namespace inquest::guests

@@ -1,0 +1,115 @@
+// VMs that stay down: the bound, and what is reported when.
+#include "heartbeat/guests/outage_watch.hpp"
+
+#include "heartbeat/guests/vm_story.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
+
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+namespace inquest::guests::outage_watch_test {
+namespace {
+
+using namespace inquest::test;
+using State = wire::VmState;
+using Texts = std::vector<std::string>;
+
+/// n3 owns vm1.
+struct Scene {
+    VmsTold told;
+    VmView view;
+    OutageWatch watch;
+    Instant now = Instant{} + 1h;
+
+    Scene() {
+        told.accept(guarded(1));
+        told.accept(given(1, 3));
+    }
+    const ClusterState& state() const { return told.told.state; }
+    Duration bound() const {
+        return std::chrono::floor<std::chrono::seconds>(outage_bound(state()));
+    }
+    /// n3 reports `sight` each second for so long.
+    Texts pass(Duration length, const wire::VmSight& sight) {
+        Texts texts;
+        for (const Instant end = now + length; now < end; now += 1s) {
+            view.take(id(3), sight, now);
+            for (const auto& change : watch.follow(state(), view, {}, now, 1000))
+                texts.push_back(change.text);
+        }
+        return texts;
+    }
+    Texts pass(Duration length, State seen, const std::string& why = "") {
+        wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
+        sight.vms.push_back({.uuid = uuid(1), .epoch = 1, .state = seen, .why = why});
+        return pass(length, sight);
+    }
+};
+
+}  // namespace
+
+TEST_CASE("outage: the bound follows the timings and the slowest node's fencing levels") {
+    VmsTold told;
+    ClusterState& state = told.told.state;
+    state.timing = Timing::founding();
+    const auto seconds = [&] { return outage_bound(state) / 1s; };
+    CHECK(seconds() == 45 + 40 + 60);
+    const auto device = [](const char* name) { return FencePart{FencePart::Kind::device, name}; };
+    FencePlan& plan = state.member(id(3))->fence;
+    plan.levels = {{device("pdu-a"), device("pdu-b")}};
+    CHECK(seconds() == 45 + 65 + 60);
+    plan.levels.push_back({{FencePart::Kind::itself, ""}});
+    plan.levels.push_back({{FencePart::Kind::operators_word, ""}});
+    plan.delay = 7s;
+    CHECK(seconds() == 45 + 7 + 65 + 40 + 60);
+    state.timing.boot_grace = 5min;
+    CHECK(seconds() == 310 + 7 + 65 + 40 + 60);
+}
+
+TEST_CASE("outage: reported once beyond the bound, and once at its end") {
+    Scene scene;
+    CHECK(scene.pass(10min, State::running).empty());
+    const Instant began = scene.now;
+    CHECK(scene.pass(scene.bound() + 1s, State::vetoed, "its disk is locked").empty());
+    CHECK_FALSE(scene.watch.overdue_since(uuid(1)));
+    CHECK(scene.pass(10min, State::vetoed, "its disk is locked") ==
+          Texts{"vm1 has been down for 2m19s (vetoed): its disk is locked"});
+    CHECK((scene.watch.overdue_since(uuid(1)) == began));
+    SUBCASE("it runs again") {
+        CHECK(scene.pass(1min, State::starting).empty());
+        CHECK(scene.pass(1min, State::running) == Texts{"vm1 is running again after 13m19s"});
+    }
+    SUBCASE("a command stops it") {
+        scene.told.accept(VmWanted{uuid(1), Wanted::stopped});
+        CHECK(scene.pass(10min, State::absent) ==
+              Texts{"vm1 was stopped or unguarded by a command after 12m19s"});
+    }
+    CHECK_FALSE(scene.watch.overdue_since(uuid(1)));
+}
+
+TEST_CASE("outage: failovers within the bound do not add up") {
+    Scene scene;
+    for (int round = 0; round < 3; ++round) {
+        CHECK(scene.pass(scene.bound(), State::starting).empty());
+        CHECK(scene.pass(1s, State::running).empty());
+    }
+}
+
+TEST_CASE("outage: a shutdown counts only after its timeout") {
+    Scene scene;
+    CHECK(scene.pass(1min + scene.bound(), State::stopping).empty());
+    CHECK(scene.pass(2s, State::stopping).size() == 1);
+    CHECK(scene.pass(10min, State::stopping).empty());
+}
+
+TEST_CASE("outage: the report on an owner without a guard says what a person can do") {
+    Scene scene;
+    const Texts texts = scene.pass(10min, {.incarnation = Incarnation(4), .trouble = guard_absent});
+    CHECK(texts == Texts{"no node has reported vm1 as running for 2m19s: n3 owns it, and "
+                         "inquest-guardd does not run; run `systemctl restart inquest-guardd` "
+                         "there, or `inquest fence off n3` to start it elsewhere"});
+}
+
+}  // namespace inquest::guests::outage_watch_test
