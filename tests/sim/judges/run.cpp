@@ -48,7 +48,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world({scenario.cluster, scenario.outside, scenario.furniture.vms, scenario.seed,
-                 authentication, off_from_the_start(scenario.events)},
+                 authentication, off_from_the_start(scenario.events), scenario.level},
                 std::move(watchers));
     // What happens at the first instant comes before any node: one powered off then never ran.
     world.plan(scenario.events);

@@ -80,6 +80,10 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::libvirt_hang:
             return who + "'s hypervisor answers nothing for " + span(event.length);
         case Verb::shutdown: return who + " shuts down, and hands its VMs over";
+        case Verb::reboot: return who + " hands its VMs over, and reboots";
+        case Verb::upgrade: return who + " gets a new release";
+        case Verb::memory: return fmt::format("{} has {} MiB for guests", who, event.bytes);
+        case Verb::bridge: return "the bridge of " + who + " is " + event.word;
         case Verb::stop: return who + "'s daemon says goodbye and ends";
         case Verb::fence_fails: return who + "'s fence device does not answer";
         case Verb::fence_lies: return who + "'s fence device lies";

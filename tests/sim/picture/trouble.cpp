@@ -22,7 +22,7 @@ bool is_of_switch(Verb verb) { return verb == Verb::switch_off || verb == Verb::
 
 bool ends_a_daemon(Verb verb) {
     return verb == Verb::power_off || verb == Verb::hang || verb == Verb::crash ||
-           verb == Verb::stop || verb == Verb::shutdown;
+           verb == Verb::stop || verb == Verb::shutdown || verb == Verb::reboot;
 }
 
 /// Does it set something to where it does no harm?
@@ -49,6 +49,10 @@ bool mends(const Event& event) {
         case Verb::storage_stall:
         case Verb::stop:
         case Verb::shutdown:
+        case Verb::reboot:
+        case Verb::upgrade:
+        case Verb::memory:
+        case Verb::bridge:
         case Verb::fence_fails:
         case Verb::fence_lies:
         case Verb::fence_slow:
@@ -155,6 +159,10 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::storage_stall:
         case Verb::stop:
         case Verb::shutdown:
+        case Verb::reboot:
+        case Verb::upgrade:
+        case Verb::memory:
+        case Verb::bridge:
         case Verb::fence_fails:
         case Verb::fence_lies:
         case Verb::fence_slow:
@@ -205,8 +213,9 @@ Trouble::Kind kind_of(const Event& event) {
                          event.verb == Verb::fence_fails || event.verb == Verb::fence_lies ||
                          event.verb == Verb::fence_slow || event.verb == Verb::fence_refuses ||
                          event.verb == Verb::storage_cut || event.verb == Verb::storage_restore ||
-                         is_errand(event.verb) || is_of_virsh(event.verb) ||
-                         is_of_clones(event.verb);
+                         event.verb == Verb::upgrade || event.verb == Verb::memory ||
+                         event.verb == Verb::bridge || is_errand(event.verb) ||
+                         is_of_virsh(event.verb) || is_of_clones(event.verb);
     return instant ? Trouble::Kind::instant : Trouble::Kind::lasting;
 }
 

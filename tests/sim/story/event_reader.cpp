@@ -28,6 +28,7 @@ class Arguments {
             case Shape::nodes_length: nodes_with(parse_length, event_.length); break;
             case Shape::nodes_step: nodes_with(parse_step, event_.length); break;
             case Shape::nodes_rate: nodes_with(parse_ppm, event_.millionths); break;
+            case Shape::nodes_mib: nodes_with(parse_mib, event_.bytes); break;
             case Shape::nodes_paths:
                 if (has(2)) places(rest_, event_.nodes, PathWords::needed);
                 break;
@@ -44,6 +45,9 @@ class Arguments {
                 break;
             case Shape::node_device:
                 if (has(1)) node_device();
+                break;
+            case Shape::node_device_askers:
+                if (has(1)) node_device_askers();
                 break;
             case Shape::vms:
                 if (has(1)) read_vms(rest_, names_, event_);
@@ -89,6 +93,17 @@ class Arguments {
             return names_.note("names more than one device", "write a line for each");
         if (rest_.size() == 2) event_.word = rest_.back();
         names_.nodes(rest_.first(1), event_.nodes);
+    }
+
+    void node_device_askers() {
+        const auto from = std::find(rest_.begin() + 1, rest_.end(), "from");
+        if (from != rest_.end()) {
+            const auto place = static_cast<std::size_t>(from - rest_.begin());
+            if (!has(place + 2)) return;
+            names_.nodes(rest_.subspan(place + 1), event_.to);
+            rest_ = rest_.first(place);
+        }
+        node_device();
     }
 
     /// The last word, by the function that reads its kind.

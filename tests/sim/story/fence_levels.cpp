@@ -10,7 +10,7 @@ namespace {
 
 FenceDevice device_of(const std::string& means, const std::string& node) {
     FenceDevice device{.name = means + "-" + node, .agent = "fence_" + means};
-    device.options.push_back({"ip", means == "san" ? device.name : node});
+    device.options.push_back({"ip", means == "bmc" ? node : device.name});
     if (means == "san") {
         device.proves = FenceProof::storage;
         device.covers = {san_storage};
@@ -27,7 +27,7 @@ void give_fences(ClusterConfig& cluster, const std::vector<std::string>& levels)
             auto level = parse_level(written);
             if (!level) continue;
             for (FencePart& part : *level) {
-                if (part.device != "bmc" && part.device != "san") continue;
+                if (part.device != "bmc" && part.device != "pdu" && part.device != "san") continue;
                 const FenceDevice device = device_of(part.device, member.name);
                 part.device = device.name;
                 if (std::find(devices.begin(), devices.end(), device) == devices.end())

@@ -27,6 +27,8 @@ constexpr std::array headers{
     HeaderEntry{"without", "NODE PATH", 2, Times::often},
     HeaderEntry{"vms", "COUNT", 1},
     HeaderEntry{"fence", "LEVEL...", 1},
+    HeaderEntry{"level", "N", 1},
+    HeaderEntry{"overtime", "DURATION", 1},
     HeaderEntry{"seed", "N", 1},
 };
 

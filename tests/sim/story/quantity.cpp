@@ -113,6 +113,10 @@ tl::expected<std::size_t, Mistake> parse_packet(std::string_view written) {
     return parse_count(written, packet_min, packet_max);
 }
 
+tl::expected<std::size_t, Mistake> parse_mib(std::string_view written) {
+    return parse_count(written, 0, 1U << 20);
+}
+
 std::string time_text(Duration time) { return decimal(time / 1s, (time % 1s).count(), 9) + "s"; }
 
 std::string length_text(Duration length) {

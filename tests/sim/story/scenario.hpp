@@ -11,6 +11,9 @@
 
 namespace inquest::sim {
 
+/// The oldest level at which a world can begin.
+inline constexpr Level oldest_level = 2;
+
 /// What a timeline says of guests, and a bare one of fence devices.
 struct Furniture {
     int vms = 0;
@@ -25,6 +28,9 @@ struct Scenario {
     std::uint64_t seed = 1;
     Events events;
     Duration length{};  ///< the instant of `end`
+    /// The run goes on past `end` while a wanted VM is down, for at most so long.
+    Duration overtime{};
+    Level level = level_read;  ///< of the ledger, and of each program until its `upgrade`
 };
 
 }  // namespace inquest::sim

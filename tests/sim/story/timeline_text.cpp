@@ -76,6 +76,7 @@ std::string arguments_text(const Event& event, const ClusterConfig& cluster) {
         case Shape::nodes_length:
         case Shape::nodes_step: return nodes() + " " + length_text(event.length);
         case Shape::nodes_rate: return fmt::format("{} {}", nodes(), event.millionths);
+        case Shape::nodes_mib: return fmt::format("{} {}", nodes(), event.bytes);
         case Shape::nodes_switch: return nodes() + " " + event.word;
         case Shape::nodes_paths: return nodes() + needed_paths_text(event, cluster);
         case Shape::link_or_all:
@@ -89,7 +90,10 @@ std::string arguments_text(const Event& event, const ClusterConfig& cluster) {
             return sides() + needed_paths_text(event, cluster) + " " + length_text(event.length);
         case Shape::link_bytes:
             return fmt::format("{}{} {}", sides(), needed_paths_text(event, cluster), event.bytes);
-        case Shape::node_device: return nodes() + (event.word.empty() ? "" : " " + event.word);
+        case Shape::node_device:
+        case Shape::node_device_askers:
+            return nodes() + (event.word.empty() ? "" : " " + event.word) +
+                   (event.to.empty() ? "" : " from" + nodes_text(event.to, cluster));
         case Shape::vms: return vms_text(event.vms);
         case Shape::vms_node: return vms_text(event.vms) + nodes();
         case Shape::vms_storage: return vms_text(event.vms) + " " + event.word;
@@ -185,6 +189,9 @@ std::string text(const Scenario& scenario) {
                          [](const auto& member) { return member.role == Role::witness; });
     text += votes_text(cluster) + outside_text(scenario) + places_text(cluster) +
             furniture_lines(scenario.furniture);
+    if (scenario.level != level_read) text += fmt::format("level {}\n", scenario.level);
+    if (scenario.overtime > Duration::zero())
+        text += fmt::format("overtime {}\n", length_text(scenario.overtime));
     text += fmt::format("seed {}\n\n", scenario.seed);
     Duration last{};
     for (const Event& event : scenario.events) {

@@ -47,6 +47,8 @@ class TopologyReader {
         if (understood_) read_roles(lines_, cluster());
         if (understood_) read_outside();
         read_furniture();
+        read_level();
+        read_overtime();
         read_seed();
         if (!understood_) return Understood::no;
         check_relations();
@@ -82,6 +84,21 @@ class TopologyReader {
         if (!found) return;
         constexpr std::uint64_t most = std::numeric_limits<std::uint64_t>::max();
         if (const auto seed = count(*found, 0, most)) scenario_.seed = *seed;
+    }
+
+    void read_level() {
+        const Line* found = lines_.find("level");
+        if (const auto level = found ? count(*found, oldest_level, level_read) : std::nullopt)
+            scenario_.level = static_cast<Level>(*level);
+    }
+
+    void read_overtime() {
+        const Line* found = lines_.find("overtime");
+        if (!found) return;
+        if (const auto length = parse_length(found->words[1]))
+            scenario_.overtime = *length;
+        else
+            lines_.note(*found, length.error().what, length.error().remedy);
     }
 
     // ---- Guests and fence devices ---------------------------------------------------------------
@@ -197,7 +214,7 @@ class TopologyReader {
     }
 
     void check_means(const Line& line, std::string_view means) {
-        const Names::List known{"bmc", "san", "self", "operator"};
+        const Names::List known{"bmc", "pdu", "san", "self", "operator"};
         if (std::find(known.begin(), known.end(), means) == known.end())
             lines_.note(line, "no means \"" + shown(means) + "\" to fence with",
                         config::suggestion(means, known));
@@ -241,13 +258,14 @@ void read_beginning(const std::vector<Line>& header, Understood cluster, Scenari
     std::vector<Line> said;
     for (const Line& line : header) {
         const std::string_view word = line.words.front();
-        if (word == "seed" || word == "outside" || word == "vms")
+        if (word == "seed" || word == "outside" || word == "vms" || word == "level")
             said.push_back(line);
         else
             margin.note(line.number, line.words.front(), "cluster.toml says it", "remove the line");
     }
     TopologyReader reader(HeaderLines(std::move(said), margin), {}, scenario);
     reader.read_seed();
+    reader.read_level();
     reader.read_furniture();
     if (cluster == Understood::yes) reader.read_outside();
 }

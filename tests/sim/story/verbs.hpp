@@ -16,17 +16,19 @@ enum class Shape : std::uint8_t {
     nodes_length,  ///< a length of time at the end
     nodes_step,    ///< a length of time that may be negative
     nodes_rate,    ///< millionths, which may be negative
+    nodes_mib,     ///< a number of MiB at the end
     nodes_paths,
-    link,          ///< two sides and, if not all, paths
-    link_or_all,   ///< the same, or `all` alone
-    link_share,    ///< two sides, paths, percent
-    link_length,   ///< two sides, paths, a length of time
-    link_bytes,    ///< two sides, paths, a number of bytes
-    nodes_switch,  ///< `on` or `off` at the end
-    node_device,   ///< one node and, if not all, the name of a fence device
-    vms,           ///< guarded VMs
-    vms_node,      ///< the same, and a node
-    vms_storage,   ///< the same, and `shared` or `local`
+    link,                ///< two sides and, if not all, paths
+    link_or_all,         ///< the same, or `all` alone
+    link_share,          ///< two sides, paths, percent
+    link_length,         ///< two sides, paths, a length of time
+    link_bytes,          ///< two sides, paths, a number of bytes
+    nodes_switch,        ///< `on` or `off` at the end
+    node_device,         ///< one node and, if not all, the name of a fence device
+    node_device_askers,  ///< the same and, if not all, `from` and the nodes that ask it
+    vms,                 ///< guarded VMs
+    vms_node,            ///< the same, and a node
+    vms_storage,         ///< the same, and `shared` or `local`
     fate,
     expect,
     never,

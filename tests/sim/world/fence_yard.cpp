@@ -13,16 +13,19 @@ constexpr Duration switching = 5ms;
 
 }  // namespace
 
-void FenceYard::be_faulty(std::size_t target, const std::string& device, Fault fault) {
-    faulty_.push_back({target, device, fault});
+void FenceYard::be_faulty(std::size_t target, const std::string& device, Fault fault,
+                          Nodes askers) {
+    faulty_.push_back({target, device, fault, std::move(askers)});
 }
 
 void FenceYard::be_slow(std::size_t target, Duration by) { slow_.push_back({target, by}); }
 
-bool FenceYard::is(std::size_t target, const std::string& device, Fault fault) const {
+bool FenceYard::is(std::size_t asker, std::size_t target, const std::string& device,
+                   Fault fault) const {
     return std::any_of(faulty_.begin(), faulty_.end(), [&](const Faulty& each) {
         return each.target == target && each.fault == fault &&
-               (each.device.empty() || each.device == device);
+               (each.device.empty() || each.device == device) &&
+               (each.askers.empty() || std::ranges::count(each.askers, asker) > 0);
     });
 }
 

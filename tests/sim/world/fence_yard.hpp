@@ -2,12 +2,13 @@
 // unless something is wrong with them.
 //
 // A device is known by the node that it switches off and by its name; what is wrong may be so of
-// one device or of all of a node.
+// one device or of all of a node, and for every asker or for some.
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
 #include "heartbeat/fencing/steps.hpp"
 #include "tests/sim/world/moment.hpp"
+#include "tests/sim/world/timeline.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -42,18 +43,18 @@ class FenceYard {
  public:
     enum class Fault : std::uint8_t { fails, lies, refuses };
 
-    /// From now on. An empty name: all devices of that machine.
-    void be_faulty(std::size_t target, const std::string& device, Fault fault);
+    /// From now on. An empty name: all devices of that machine. No askers: for all of them.
+    void be_faulty(std::size_t target, const std::string& device, Fault fault, Nodes askers = {});
     /// All devices of that machine take so much longer.
     void be_slow(std::size_t target, Duration by);
-    bool fails(std::size_t target, const std::string& device) const {
-        return is(target, device, Fault::fails);
+    bool fails(std::size_t asker, std::size_t target, const std::string& device) const {
+        return is(asker, target, device, Fault::fails);
     }
     bool lies(std::size_t target, const std::string& device) const {
-        return is(target, device, Fault::lies);
+        return is(target, target, device, Fault::lies);
     }
-    bool refuses(std::size_t target, const std::string& device) const {
-        return is(target, device, Fault::refuses);
+    bool refuses(std::size_t asker, std::size_t target, const std::string& device) const {
+        return is(asker, target, device, Fault::refuses);
     }
     Duration takes(std::size_t target) const;
 
@@ -68,12 +69,13 @@ class FenceYard {
         std::size_t target;
         std::string device;
         Fault fault;
+        Nodes askers;
     };
     struct Slow {
         std::size_t target;
         Duration by;
     };
-    bool is(std::size_t target, const std::string& device, Fault fault) const;
+    bool is(std::size_t asker, std::size_t target, const std::string& device, Fault fault) const;
 
     std::vector<Faulty> faulty_;
     std::vector<Slow> slow_;

@@ -31,6 +31,7 @@ class Guard {
     /// systemd stops the machine. The guard ends when it has handed its VMs over.
     void shut_down(Moment now);
     bool has_ended() const { return acts_at_ == end_of_time; }
+    bool runs() const { return reconciler_.has_value(); }
     /// Its mark says that no guest runs, and that none starts.
     bool is_idle() const { return idle_; }
 

@@ -35,6 +35,7 @@ class GuardLine {
     void hear(MemberId from, const wire::VmSight& sight, Instant now) {
         view_.take(from, sight, now);
     }
+    const guests::VmView& view() const { return view_; }
     /// Proposes the reports that the agreed state does not show yet.
     void press(const agreement::Agreement& agreement, Instant now);
 

@@ -34,6 +34,7 @@ Host::Host(Parts parts)
       onlooker_(parts.onlooker),
       random_(parts.seed),
       scheduler_(~parts.seed),
+      installed_(parts.program),
       machine_(parts.machine),
       first_boot_tag_(parts.first_boot_tag),
       ask_(std::move(parts.ask)),
@@ -68,10 +69,12 @@ void Host::power_off() {
     supervisor_ = {};
     end_vms();
     power_ = Power::off;
+    shutdown_ = Shutdown::none;
 }
 
 void Host::start_daemon(Moment now) {
     end_daemon();
+    program_ = installed_;
     // Its disk was lost since this boot began: the daemon finds no count, and begins one.
     if (stored_.incarnation == Incarnation{}) stored_.incarnation = Incarnation(1);
     stored_.session = Session(stored_.session.value + 1);

@@ -42,6 +42,9 @@ class Host {
  public:
     enum class Power : std::uint8_t { off, on, hung };
 
+    /// What follows when systemd has stopped the machine.
+    enum class Shutdown : std::uint8_t { none, power_off, reboot };
+
     struct Parts {
         std::size_t paths;  ///< how many there are
         std::uint64_t seed = 0;
@@ -56,6 +59,7 @@ class Host {
         std::uint32_t first_boot_tag = 0;  ///< the founded VMs name it as their owner's
         /// Proposes a report of its guard.
         std::function<RequestId(ClusterEntry::Body)> ask;
+        Level program = level_read;  ///< the newest level that its installed release reads
     };
     explicit Host(Parts parts);
     Host(Host&&) noexcept;  ///< Pre: it was never powered on
@@ -65,6 +69,8 @@ class Host {
     void power_on(Moment now);  ///< a new incarnation, with its daemon
     void power_off();
     void hang();
+    void shut_down(Shutdown then) { shutdown_ = then; }
+    void upgrade() { installed_ = level_read; }
     void pause(Moment until) { paused_until_ = std::max(paused_until_, until); }
     void start_daemon(Moment now);  ///< a new session. Pre: the power is on
     /// Without a word: sockets gone. In peace its writes are done first.
@@ -165,10 +171,14 @@ class Host {
     Moment agreement_due(Moment now) const;
     /// When its scheduler lets it, if it asks for that moment.
     Moment scheduled(Moment due);
+    Duration lag() const { return lag_; }
     bool lags() const { return lag_ > Duration{}; }
 
     // What it is.
     Power power() const { return power_; }
+    Shutdown shutdown() const { return shutdown_; }
+    /// The newest level that its daemon reads.
+    Level program() const { return program_; }
     /// Its kernel runs, with or without a daemon.
     bool is_up(Moment now) const { return power_ == Power::on && now >= paused_until_; }
     MachineId machine() const { return machine_; }
@@ -242,6 +252,9 @@ class Host {
     Random scheduler_;  ///< of the agreement's alarms
     HostClock clock_;
     Power power_ = Power::off;
+    Shutdown shutdown_ = Shutdown::none;
+    Level installed_;
+    Level program_ = installed_;
     Stored stored_;
     Stored life_;
     std::uint32_t boot_tag_ = 0;

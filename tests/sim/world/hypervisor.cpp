@@ -21,7 +21,7 @@ constexpr Duration pmxcfs_notices = 8s;
 constexpr const char* no_quorum = "corosync has no quorum";
 constexpr Duration block_job_time = 5s;
 /// More than all VMs of a world can take.
-constexpr std::uint32_t memory_mib = 1U << 20;
+constexpr std::uint32_t ample_mib = 1U << 20;
 constexpr std::uint16_t vcpus = 1024;
 
 void end_block_job(Hypervisor::Domain& domain) {
@@ -33,6 +33,7 @@ void end_block_job(Hypervisor::Domain& domain) {
 void end(Hypervisor::Domain& domain, Is as = Is::off) {
     domain.seen.is = as;
     domain.seen.handover.reset();
+    domain.has_migrated = false;
     end_block_job(domain);
 }
 
@@ -51,7 +52,8 @@ void Hypervisor::take(vmguard::Order order, Moment now) {
     const bool is_slow = order.deed == Deed::shut_down || order.deed == Deed::move;
     const Duration takes = is_slow ? slow_order_time : order_time;
     const vmguard::Outcome outcome{.deed = order.deed, .uuid = order.uuid};
-    jobs_.push_back({.order = std::move(order), .due = now + takes, .outcome = outcome});
+    jobs_.push_back(
+        {.order = std::move(order), .ordered = now, .due = now + takes, .outcome = outcome});
 }
 
 void Hypervisor::lose_client() {
@@ -78,6 +80,8 @@ std::vector<vmguard::Outcome> Hypervisor::work(Moment now, const Peers& peers) {
     }
     for (auto job = jobs_.begin(); job != jobs_.end();) {
         const auto trouble = now < job->due ? std::nullopt : advance(*job, now, peers);
+        if (trouble && !trouble->empty() && job->order.deed == Deed::move)
+            moves_failed_[job->order.uuid] = now;
         if (trouble && job->has_client) outcomes.emplace_back(job->outcome).trouble = *trouble;
         job = trouble ? jobs_.erase(job) : job + 1;
     }
@@ -105,6 +109,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         case Deed::destroy:
             if (now < stalls_until_ && domain.seen.is == Is::running)
                 late_writers_.insert(order.uuid);
+            note_harm(job, domain);
             end(domain);
             break;
         case Deed::secure: domain.seen.marked = true; break;
@@ -115,10 +120,13 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         case Deed::shut_down:
             if (domain.seen.is != Is::running) return "domain is not running";
             // A guest flushes its disks before it switches itself off.
-            if (now >= stalls_until_) end(domain);
+            if (now < stalls_until_) break;
+            note_harm(job, domain);
+            end(domain);
             break;
         case Deed::pause:
             if (!is_active(domain.seen.is)) return "domain is not running";
+            note_harm(job, domain);
             domain.seen.is = Is::paused;
             break;
         case Deed::resume:
@@ -127,6 +135,12 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             break;
     }
     return "";
+}
+
+/// An incomplete copy of a guest that runs elsewhere is no guest.
+void Hypervisor::note_harm(const Job& job, const Domain& domain) {
+    if (domain.seen.is == Is::running || domain.seen.is == Is::stuck || domain.has_migrated)
+        harms_.push_back({job.order.uuid, job.order.deed, job.ordered, domain.has_migrated});
 }
 
 /// As vmguard/libvirt/start.cpp: it overwrites no definition that the guard has not seen.
@@ -150,6 +164,7 @@ std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment
     domain = {.seen = {.uuid = uuid, .name = vm_name(uuid), .marked = true, .defined = xml},
               .images = images_of(xml)};
     std::string refusal = admit(Operation::prepare, domain, now);
+    if (refusal.empty()) refusal = lack(uuid);
     if (!refusal.empty()) return refusal;
     domain.seen.live = xml;
     run(domain);
@@ -171,6 +186,7 @@ std::string Hypervisor::admit(Operation operation, const Domain& domain, Moment 
 void Hypervisor::run(Domain& domain) const {
     const bool is_stuck = all_lie_on(cut_, domain.images);
     domain.seen.is = is_stuck ? Is::stuck : Is::running;
+    domain.has_migrated = false;
     domain.seen.storage = is_stuck ? "vda" : "";
 }
 
@@ -203,6 +219,7 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
         return "domain is not running";
     }
     end(domain, Is::migrated);
+    copy->second.has_migrated = true;
     copy->second.seen.handover->complete = job.has_client;
     return "";
 }
@@ -215,6 +232,7 @@ std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Momen
         if (std::string refusal = admit(operation, source, now, epoch); !refusal.empty())
             return refusal;
     }
+    if (std::string trouble = lack(source.seen.uuid); !trouble.empty()) return trouble;
     Domain& copy = domains_[source.seen.uuid] = source;
     copy.seen.is = Is::paused;
     copy.seen.handover = vmguard::Handover{epoch, false};
@@ -288,11 +306,32 @@ void Hypervisor::lose_quorum(Moment now, Duration length) {
 }
 
 vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
-    vmguard::Listing listing{
-        .asked = asked, .memory_mib = memory_mib, .memory_free_mib = memory_mib, .vcpus = vcpus};
+    vmguard::Listing listing{.asked = asked,
+                             .memory_mib = memory_mib_.value_or(ample_mib),
+                             .memory_free_mib = memory_free_mib(),
+                             .vcpus = vcpus};
     for (const auto& [uuid, domain] : domains_) listing.domains.push_back(domain.seen);
     if (now >= no_quorum_known_ && now < no_quorum_until_) listing.hold = no_quorum;
     return listing;
+}
+
+std::uint32_t Hypervisor::memory_free_mib() const {
+    if (!memory_mib_) return ample_mib;
+    std::uint32_t used = 0;
+    for (const auto& [uuid, domain] : domains_) used += is_active(domain.seen.is) ? vm_mib : 0;
+    return *memory_mib_ - std::min(used, *memory_mib_);
+}
+
+std::string Hypervisor::lack(const VmUuid& uuid) const {
+    const auto known = domains_.find(uuid);
+    if (known != domains_.end() && is_active(known->second.seen.is)) return "";
+    if (!has_bridge) return "Cannot get interface MTU on 'br0': No such device";
+    return memory_free_mib() < vm_mib ? "cannot set up guest memory: Cannot allocate memory" : "";
+}
+
+std::optional<Moment> Hypervisor::move_failed(const VmUuid& uuid) const {
+    const auto found = moves_failed_.find(uuid);
+    return found == moves_failed_.end() ? std::nullopt : std::optional(found->second);
 }
 
 bool Hypervisor::executes(const VmUuid& uuid) const {

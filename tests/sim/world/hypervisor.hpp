@@ -18,6 +18,14 @@
 
 namespace inquest::sim {
 
+/// An order of the guard has ended or paused a guest.
+struct Harm {
+    VmUuid vm{};
+    vmguard::Deed deed = vmguard::Deed::destroy;
+    Moment ordered{};
+    bool had_migrated = false;  ///< the guest had migrated in, and was not resumed yet
+};
+
 class Hypervisor {
  public:
     struct Domain {
@@ -25,6 +33,7 @@ class Hypervisor {
         Images images;
         std::string mirror;              ///< the target of a block job; empty: no job runs
         Moment pivots_at = end_of_time;  ///< the end of that job
+        bool has_migrated = false;       ///< it is paused, and is the guest's only copy
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::string(const vmguard::HookQuestion&, Moment)>;
@@ -57,6 +66,10 @@ class Hypervisor {
     void let_in() { cut_.clear(); }
     const std::vector<std::string>& cut() const { return cut_; }
 
+    /// So many MiB for guests. Until then every VM of a world fits.
+    void set_memory(std::size_t mib) { memory_mib_ = static_cast<std::uint32_t>(mib); }
+    bool has_bridge = true;
+
     // virsh. Each returns why it failed; empty: it is done.
     std::string start(const VmUuid& uuid, const std::string& xml, Moment now);
     /// The first disk goes on in an overlay of that name, beside its image.
@@ -72,10 +85,21 @@ class Hypervisor {
     /// The VMs that execute, or would if their storage answered.
     std::vector<VmUuid> guests() const;
     domain::Identity identify(const std::string& path) const;
+    bool reaches(const std::string& path) const;
+    /// Does it hang, lack its quorum, or hold writes?
+    bool is_blocked(Moment now) const {
+        return hangs(now) || now < no_quorum_until_ || now < stalls_until_;
+    }
+    /// Why it could not take that VM for want of memory or a bridge; empty: it could.
+    std::string lack(const VmUuid& uuid) const;
+    /// When a migration of that VM from here failed last.
+    std::optional<Moment> move_failed(const VmUuid& uuid) const;
+    std::vector<Harm> take_harms() { return std::exchange(harms_, {}); }
 
  private:
     struct Job {
         vmguard::Order order;
+        Moment ordered;
         Moment due;
         vmguard::Outcome outcome;
         bool is_copying = false;  ///< a migration has made its paused copy
@@ -89,7 +113,8 @@ class Hypervisor {
     std::string admit(vmguard::HookQuestion::Operation operation, const Domain& domain, Moment now,
                       std::uint64_t migration_epoch = 0);
     std::string why_busy(const VmUuid& uuid) const;
-    bool reaches(const std::string& path) const;
+    std::uint32_t memory_free_mib() const;
+    void note_harm(const Job& job, const Domain& domain);
     void run(Domain& domain) const;
 
     Hook hook_;
@@ -98,6 +123,9 @@ class Hypervisor {
     Images local_images_;
     std::vector<std::string> cut_;  ///< fence devices keep the machine from these storages
     std::set<VmUuid> late_writers_;
+    std::vector<Harm> harms_;
+    std::map<VmUuid, Moment> moves_failed_;
+    std::optional<std::uint32_t> memory_mib_;
     Moment stalls_until_{};
     Moment hangs_until_{};
     Moment no_quorum_known_{};

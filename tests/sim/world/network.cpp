@@ -48,6 +48,16 @@ bool Network::is_well(std::size_t from, std::size_t to, PathId path) const {
     return passes(from, to, path) && links_[link(from, to, path)] == Conditions{};
 }
 
+bool Network::is_usable(std::size_t from, std::size_t to, PathId path, Traffic traffic) const {
+    constexpr std::int64_t tolerable_ppm = 100'000;
+    constexpr std::size_t ample_mtu = 1280;
+    const Conditions& link_is = links_[link(from, to, path)];
+    return passes(from, to, path, traffic) &&
+           link_is.loss + link_is.corrupt + link_is.reorder <= tolerable_ppm &&
+           link_is.delay <= std::min<Duration>(interval_, 50ms) &&
+           (link_is.mtu == 0 || link_is.mtu >= ample_mtu);
+}
+
 std::optional<std::size_t> Network::most_bytes(std::size_t from, std::size_t to,
                                                PathId path) const {
     const std::size_t mtu = links_[link(from, to, path)].mtu;

@@ -49,6 +49,8 @@ class Network {
                 Traffic traffic = Traffic::beats) const;
     /// Has it no fault at all?
     bool is_well(std::size_t from, std::size_t to, PathId path) const;
+    /// Does it pass that traffic in time and at any size, with little loss?
+    bool is_usable(std::size_t from, std::size_t to, PathId path, Traffic traffic) const;
     /// The longest that a datagram can take on any link as things are.
     Duration delay_max() const;
 

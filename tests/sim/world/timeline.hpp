@@ -19,6 +19,10 @@ enum class Verb : std::uint8_t {
     crash,         ///< its daemon dies; the supervisor starts it again after a second
     stop,          ///< its daemon is told to stop, and says goodbye
     shutdown,      ///< systemd stops the machine: guard, daemon, power
+    reboot,        ///< the same, and the machine boots again
+    upgrade,       ///< its next daemon reads the newest level
+    memory,        ///< how much memory a machine has for guests
+    bridge,        ///< whether a machine has the bridge that guests need
     guard_crash,   ///< whoever knows of its guests dies, and is started again in a while
     corosync_cut,  ///< its hypervisor has no quorum for a while: guests run on and end, none starts
     libvirt_hang,  ///< its hypervisor answers nothing for a while: guests run on, none starts or
@@ -92,12 +96,12 @@ struct Event {
     int line = 0;     ///< of the file; 0 where it was drawn
     Verb verb = Verb::end;
     Nodes nodes;  ///< whom it concerns; of a link the sending side; empty with `heal all`
-    Nodes to;     ///< of a link: the receiving side
+    Nodes to;     ///< of a link: the receiving side; of a fence: the askers, empty: all
     Ways ways = Ways::one;
     std::vector<PathId> paths;  ///< empty: all
     std::string fate;           ///< a switch
     Duration length{};  ///< of pause, lag, delay, disk-stall, clock-step (which may be negative)
-    std::size_t bytes = 0;        ///< of mtu: the largest IP packet that passes
+    std::size_t bytes = 0;        ///< of mtu: the largest IP packet that passes; of memory: MiB
     std::int64_t millionths = 0;  ///< loss and the like: of all datagrams; drift: ppm
     std::vector<std::size_t>
         vms{};         ///< guarded VMs, counted from 1: of a question or a person's wish

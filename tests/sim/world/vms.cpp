@@ -33,7 +33,7 @@ GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const N
         GuardedVm vm;
         vm.uuid = vm_uuid(number);
         vm.name = vm_name(number);
-        vm.settings.memory_mib = 1024;
+        vm.settings.memory_mib = vm_mib;
         vm.settings.vcpus = 1;
         vm.settings.definition = VmDefinition(domain_text(vm.uuid, vm.name, first_images(number)));
         vm.settings.disks = agreed_disks(first_images(number));

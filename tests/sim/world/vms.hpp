@@ -1,5 +1,5 @@
 // The guarded VMs of a world. vm1 has its disk on the storage `san`, vm2 on `nas`, vm3 one on each,
-// and so on in turn. Every host has room for all of them.
+// and so on in turn. Every host has room for all of them, until a timeline says otherwise.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
@@ -10,6 +10,9 @@
 #include <string>
 
 namespace inquest::sim {
+
+/// The memory of each VM.
+inline constexpr std::uint32_t vm_mib = 1024;
 
 /// Counted from 1.
 VmUuid vm_uuid(std::size_t number);

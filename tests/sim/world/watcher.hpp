@@ -13,13 +13,20 @@ namespace inquest::sim {
 
 class World;
 struct FenceWork;
+struct Harm;
 struct LedgerStep;
 struct StorageWork;
+
+inline constexpr Duration sample_interval = std::chrono::milliseconds(100);
 
 class Watcher {
  public:
     virtual ~Watcher() = default;
 
+    /// Another sample_interval has passed.
+    virtual void sampled(const World&) {}
+    /// An event of the timeline is about to be carried out. A reset or a fence is not one.
+    virtual void planned(const World&, const Event&) {}
     /// An event of the timeline has just been carried out; or is asked, where it is a question.
     virtual void happened(const World&, const Event&) {}
     /// A beat was handed to the core of `host`; it reached the host at `arrived`.
@@ -30,6 +37,10 @@ class Watcher {
     virtual void woke(const World&, std::size_t /*host*/) {}
     /// The domains of `host` may have changed.
     virtual void hypervisor_worked(const World&, std::size_t /*host*/) {}
+    /// The guard of `host` has ended or paused a guest.
+    virtual void harmed(const World&, std::size_t /*host*/, const Harm&) {}
+    /// A fence device has answered a question about a machine's power.
+    virtual void power_reported(const World&, const FenceWork&, agreement::Power) {}
     /// An event of the timeline is about the coordinator, and there is none: nothing happens.
     virtual void left_out(const World&, const Event&) {}
     /// The ledger of `host` has made a step, and nothing of it has been carried out yet.

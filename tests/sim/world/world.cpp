@@ -60,6 +60,7 @@ void World::begin_hosts() {
     absent.insert(absent.end(), setup_.absent.begin(), setup_.absent.end());
     founded_ =
         founding(setup_.cluster, setup_.outside, key, founded_vms(vms(), setup_.cluster, absent));
+    founded_.level = setup_.level;
     const ClusterState& state = founded_;
     const Papers papers{.cluster = configuration(state), .keys = {key}, .keys_index = state.index};
     hosts_.reserve(eyes_.size());
@@ -78,9 +79,9 @@ void World::begin_hosts() {
             .has_guard = setup_.guests > 0 && setup_.cluster.members[place].role != Role::witness,
             .machine = MachineId(place + 1),
             .first_boot_tag = vms() > 0 ? first_boot_tag(place) : 0,
-            .ask = [this, place](ClusterEntry::Body body) {
-                return ask_for_guard(place, std::move(body));
-            }};
+            .ask = [this, place](
+                       ClusterEntry::Body body) { return ask_for_guard(place, std::move(body)); },
+            .program = setup_.level};
         if (const MemberId id = setup_.cluster.members[place].id; state.member(id) != nullptr) {
             parts.papers = papers;
             parts.papers.self = id;
@@ -113,12 +114,21 @@ void World::power_on_all() {
 
 void World::run(Moment until) {
     while (!queue_.empty() && queue_.next().moment <= until) {
+        sample_until(queue_.next().moment);
         const Due due = queue_.take();
         now_ = due.moment;
         ++counts_.steps;
         take(due);
     }
+    sample_until(until);
     now_ = std::max(now_, until);
+}
+
+void World::sample_until(Moment until) {
+    for (; next_sample_ <= until; next_sample_ += sample_interval) {
+        now_ = next_sample_;
+        for (Watcher* watcher : watchers_) watcher->sampled(*this);
+    }
 }
 
 void World::put(Due::Kind kind, Moment moment, std::size_t host, std::uint32_t what, PathId path) {
@@ -178,7 +188,7 @@ void World::take(const Due& due) {
             if (due.what == hosts_[due.host].boot_tag()) go_on_stopping(due.host);
             break;
         case Due::Kind::stopped:
-            if (due.what == hosts_[due.host].run()) befall(due.host, Verb::power_off);
+            if (due.what == hosts_[due.host].boot_tag()) finish_shutdown(due.host);
             break;
         case Due::Kind::farewell:
             if (due.what == hosts_[due.host].self().value && hosts_[due.host].awake(now_))
@@ -226,7 +236,10 @@ bool World::in_touch(std::size_t a, std::size_t b) const {
 // ---- The timeline -------------------------------------------------------------------------------
 
 void World::apply(const Event& event) {
-    if (const auto known = resolved(event)) return carry_out(*known);
+    if (const auto known = resolved(event)) {
+        for (Watcher* watcher : watchers_) watcher->planned(*this, *known);
+        return carry_out(*known);
+    }
     for (Watcher* watcher : watchers_) watcher->left_out(*this, event);
 }
 
@@ -267,7 +280,14 @@ void World::carry_out(const Event& event) {
 void World::apply_to(const Event& event, std::size_t place) {
     Host& host = hosts_[place];
     switch (event.verb) {
-        case Verb::start: start(place); break;
+        case Verb::start:
+            // systemd starts no unit while it stops the machine.
+            if (host.shutdown() != Host::Shutdown::none && host.power() == Host::Power::on &&
+                !host.runs())
+                host.shut_down(Host::Shutdown::reboot);
+            else
+                start(place);
+            break;
         case Verb::power_off: host.power_off(); break;
         case Verb::hang:
             if (host.power() == Host::Power::on) host.hang();  // without power nothing stands still
@@ -293,8 +313,18 @@ void World::apply_to(const Event& event, std::size_t place) {
             host.leave(now_, actions_);
             carry_out(place);
             break;
+        case Verb::upgrade: host.upgrade(); break;
+        case Verb::memory:
+            if (Guard* guard = host.guard()) guard->hypervisor().set_memory(event.bytes);
+            break;
+        case Verb::bridge:
+            if (Guard* guard = host.guard()) guard->hypervisor().has_bridge = event.word == "on";
+            break;
         case Verb::shutdown:
+        case Verb::reboot:
             if (!host.is_up(now_)) break;
+            host.shut_down(event.verb == Verb::reboot ? Host::Shutdown::reboot
+                                                      : Host::Shutdown::power_off);
             if (Guard* guard = host.guard()) guard->shut_down(now_);
             arm_guard(place);
             put(Due::Kind::stopping, now_, place, host.boot_tag());
@@ -315,12 +345,12 @@ void World::apply_to(const Event& event, std::size_t place) {
             if (Guard* guard = host.guard()) guard->hypervisor().hang(now_ + event.length);
             break;
         case Verb::fence_fails:
-            fences_.be_faulty(place, event.word, FenceYard::Fault::fails);
+            fences_.be_faulty(place, event.word, FenceYard::Fault::fails, event.to);
             break;
         case Verb::fence_lies: fences_.be_faulty(place, event.word, FenceYard::Fault::lies); break;
         case Verb::fence_slow: fences_.be_slow(place, event.length); break;
         case Verb::fence_refuses:
-            fences_.be_faulty(place, event.word, FenceYard::Fault::refuses);
+            fences_.be_faulty(place, event.word, FenceYard::Fault::refuses, event.to);
             break;
         case Verb::storage_cut: cut_storage_by_hand(place); break;
         case Verb::storage_restore: restore_storage(place); break;
@@ -434,6 +464,14 @@ void World::look_at_watchdog(std::size_t place) {
     for (Watcher* watcher : watchers_) watcher->resetting(*this, place);
     befall(place, Verb::power_off);
     put(Due::Kind::boot, now_ + boot_delay, place, host.run());
+}
+
+void World::finish_shutdown(std::size_t place) {
+    const Host::Shutdown then = hosts_[place].shutdown();
+    if (then == Host::Shutdown::none) return;
+    befall(place, Verb::power_off);
+    if (then == Host::Shutdown::reboot)
+        put(Due::Kind::boot, now_ + boot_delay, place, hosts_[place].run());
 }
 
 void World::update_links() {

@@ -38,7 +38,8 @@ class World {
         int guests = 0;         ///< guarded VMs (vms.hpp)
         std::uint64_t seed = 1;
         Authentication authentication = Authentication::every;
-        Nodes absent{};  ///< members that are off from the first instant on
+        Nodes absent{};            ///< members that are off from the first instant on
+        Level level = level_read;  ///< of the ledger, and of each program until its `upgrade`
     };
 
     struct Counts {
@@ -109,6 +110,7 @@ class World {
     };
 
     void begin_hosts();
+    void sample_until(Moment until);
     void take(const Due& due);
     void put(Due::Kind kind, Moment moment, std::size_t host = 0, std::uint32_t what = 0,
              PathId path = PathId(0));
@@ -121,6 +123,7 @@ class World {
     void watch(std::size_t host);
     void look_at_watchdog(std::size_t host);
     void befall(std::size_t host, Verb verb);
+    void finish_shutdown(std::size_t host);
     void update_links();
     void wake(std::size_t host);
     void look_at_shared_disks(std::size_t host);
@@ -175,7 +178,7 @@ class World {
     // Guarded VMs (world_vms.cpp).
     void tell_of_vms(std::size_t host);
     void tell_of_hypervisor(std::size_t host);
-    void spread_disk_news(std::size_t from);
+    void spread_report(std::size_t from);
     void go_on_stopping(std::size_t host);
     void arm_guard(std::size_t host);
     void turn_guard(std::size_t host);
@@ -233,6 +236,7 @@ class World {
     EventQueue queue_;
     const Events* events_ = nullptr;
     Moment now_ = dawn;
+    Moment next_sample_ = dawn + sample_interval;
     Actions actions_;
     Counts counts_;
 };

@@ -20,6 +20,14 @@ std::int64_t seconds_of(Duration realtime) {
     return std::chrono::duration_cast<std::chrono::seconds>(realtime).count();
 }
 
+/// A daemon announces its level only while that is above the cluster's. Without the announcement
+/// the coordinator treats it as an older release, and the ledger keeps its level.
+bool announces_level(const agreement::SendMessage& message) {
+    if (message.channel != agreement::Channel::request) return false;
+    const auto request = agreement::decode_request(message.body);
+    return request && std::holds_alternative<agreement::LevelTold>(*request);
+}
+
 }  // namespace
 
 std::optional<std::size_t> World::coordinator() const {
@@ -146,6 +154,7 @@ void World::carry_out(std::size_t from, const agreement::SendMessage& message) {
     const Host& host = hosts_[from];
     const auto to = this->place(message.to);
     if (!to || *to == from || !host.reaches(message.to)) return;
+    if (host.program() < level_read && announces_level(message)) return;
     const Bus::Parcel parcel =
         bus_.pack({host.self(), message.to, message.channel, host.signing(), message.body});
     bus_.send(parcel);

@@ -22,11 +22,11 @@ void World::carry_out(std::size_t by, const agreement::FenceRequest& order) {
     const Duration takes = fences_.takes(place);
     const std::uint32_t work = fences_.begin({by, hosts_[by].run(), place, order, takes});
     if (hosts_[by].storage() != nullptr) hosts_[by].storage()->take(order);
-    if (fences_.refuses(place, order.device.name)) {
+    if (fences_.refuses(by, place, order.device.name)) {
         fences_.work(work).refused = true;
         return put(Due::Kind::fence_answer, now_ + 1ms, by, work);
     }
-    const bool fails = fences_.fails(place, order.device.name);
+    const bool fails = fences_.fails(by, place, order.device.name);
     if (!fails) put(Due::Kind::fence, now_ + takes, place, work);
     const Duration answers = fails ? order.device.timeout : std::min(takes, order.device.timeout);
     put(Due::Kind::fence_answer, now_ + answers + 1ms, by, work);
@@ -61,7 +61,7 @@ void World::answer_fence(std::uint32_t number) {
         return put(Due::Kind::fence_answer, host.paused_until(), work.by, number);
     const std::string& device = work.order.device.name;
     const bool late = work.takes > work.order.device.timeout;
-    const bool done = !fences_.fails(work.target, device) && !late && !work.refused;
+    const bool done = !fences_.fails(work.by, work.target, device) && !late && !work.refused;
     const char* why = work.refused ? "the device refuses" : "the device does not answer";
     const agreement::FenceResult result{work.order.id,
                                         done ? FenceStatus::done : FenceStatus::failed,
@@ -74,11 +74,13 @@ void World::answer_fence(std::uint32_t number) {
 void World::carry_out(std::size_t by, const agreement::PowerQuery& query) {
     const auto target = place(query.target);
     if (!target) return;
-    const Duration takes =
-        fences_.fails(*target, query.device.name) ? query.device.timeout : fences_.takes(*target);
+    const bool is_refused = fences_.refuses(by, *target, query.device.name);
+    const bool fails = fences_.fails(by, *target, query.device.name);
+    const Duration takes = is_refused ? 1ms : fails ? query.device.timeout : fences_.takes(*target);
     const agreement::FenceRequest asked{
         .id = {}, .device = query.device, .target = query.target, .node = query.node};
     const std::uint32_t work = fences_.begin({by, hosts_[by].run(), *target, asked, takes});
+    fences_.work(work).refused = is_refused;
     put(Due::Kind::power_answer, now_ + std::min(takes, query.device.timeout), by, work);
 }
 
@@ -93,9 +95,10 @@ void World::answer_power(std::uint32_t number) {
     const FenceDevice& device = work.order.device;
     const bool is_off =
         hosts_[work.target].power() == Host::Power::off || fences_.lies(work.target, device.name);
-    const Power power = work.takes >= device.timeout ? Power::unknown
-                        : is_off                     ? Power::off
-                                                     : Power::on;
+    const Power power = work.refused || work.takes >= device.timeout ? Power::unknown
+                        : is_off                                     ? Power::off
+                                                                     : Power::on;
+    for (Watcher* watcher : watchers_) watcher->power_reported(*this, work, power);
     step_agreement(work.by, agreement::PowerResult{device.name, work.order.target, power});
     arm_agreement(work.by);
 }

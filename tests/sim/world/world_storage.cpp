@@ -99,9 +99,9 @@ void World::carry_out(std::size_t by, const fencing::DeviceOrder& order) {
     for (Watcher* watcher : watchers_) watcher->ordered(*this, storage_works_.back());
     const Duration takes = fences_.takes(*target);
     Duration answers = std::min(takes, order.device.timeout);
-    if (fences_.refuses(*target, order.device.name))
+    if (fences_.refuses(by, *target, order.device.name))
         answers = Duration::zero();
-    else if (fences_.fails(*target, order.device.name))
+    else if (fences_.fails(by, *target, order.device.name))
         answers = order.device.timeout;
     else
         put(Due::Kind::storage, now_ + takes, *target, number);

@@ -43,6 +43,9 @@ void World::turn_guard(std::size_t place) {
     if (hosts_[place].is_up(now_)) {
         const bool has_work = guard.hypervisor().due() <= now_;
         guard.turn(now_, [&](const std::string& address) { return connect(place, address); });
+        for (const Harm& harm : guard.hypervisor().take_harms()) {
+            for (Watcher* watcher : watchers_) watcher->harmed(*this, place, harm);
+        }
         if (has_work) tell_of_hypervisor(place);
     }
     arm_guard(place);
@@ -74,7 +77,7 @@ void World::tell_of_vms(std::size_t place) {
     if (line == nullptr) return;
     arm_guard(place);
     if (const auto news = line->take_news()) {
-        spread_disk_news(place);
+        spread_report(place);
         step_agreement(place, *news);
         if (!host.runs()) return;
         arm_agreement(place);
@@ -82,21 +85,22 @@ void World::tell_of_vms(std::size_t place) {
     line->press(host.scribe().agreement(), host.clock().since_boot(now_));
 }
 
-/// The news takes no time to reach the members that the bus reaches now.
-void World::spread_disk_news(std::size_t from) {
+/// A guard's report takes no time to reach the members that the bus reaches now.
+void World::spread_report(std::size_t from) {
     const auto& presence = hosts_[from].guard_line()->presence();
-    if (!presence || (presence->news == wire::DiskNews{} && !presence->shuts_down)) return;
+    const wire::VmSight sight = hosts_[from].guard_line()->sight();
     for (std::size_t to = 0; to < hosts_.size(); ++to) {
         Host& host = hosts_[to];
-        if (host.guard_line() == nullptr || !host.awake(now_) || !in_touch(from, to)) continue;
+        if (host.guard_line() == nullptr || !host.awake(now_)) continue;
+        if (to != from && !in_touch(from, to)) continue;
         const auto& paths = bus_.paths(from, to);
         const auto passes = [&](PathId path) {
             return network_.passes(from, to, path, Network::Traffic::bus);
         };
         if (to != from && std::none_of(paths.begin(), paths.end(), passes)) continue;
         const Instant there = host.clock().since_boot(now_);
-        host.guard_line()->hear(hosts_[from].self(), presence->news, there);
-        host.guard_line()->hear(hosts_[from].self(), hosts_[from].guard_line()->sight(), there);
+        if (presence) host.guard_line()->hear(hosts_[from].self(), presence->news, there);
+        host.guard_line()->hear(hosts_[from].self(), sight, there);
     }
 }
 
@@ -114,7 +118,8 @@ void World::go_on_stopping(std::size_t place) {
     if (host.power() != Host::Power::on) return;
     const bool is_its_turn =
         host.is_up(now_) && (host.guard() == nullptr || host.guard()->has_ended());
-    if (is_its_turn && !host.runs()) return put(Due::Kind::stopped, now_ + 15s, place, host.run());
+    if (is_its_turn && !host.runs())
+        return put(Due::Kind::stopped, now_ + 15s, place, host.boot_tag());
     if (is_its_turn && host.leaves_at() == end_of_time) befall(place, Verb::stop);
     put(Due::Kind::stopping, now_ + 200ms, place, host.boot_tag());
 }
