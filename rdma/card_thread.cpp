@@ -495,8 +495,10 @@ class CardThread {
                 return false;
             }
         }
-        for (ibv_wc done{}; ibv_poll_cq(reads_.get(), 1, &done) > 0;) see(done);
-        return true;
+        int count = 0;
+        for (ibv_wc done{}; (count = ibv_poll_cq(reads_.get(), 1, &done)) > 0;) see(done);
+        if (count < 0) give_up(CardTrouble::card_lost, EIO);
+        return count == 0;
     }
 
     void see(const ibv_wc& done) {

@@ -50,7 +50,7 @@ struct KnetBus::Parts {
     Problem open_handle(const wire::Keyring& keyring);
     Problem open_door();
     Problem begin(std::span<const Peer> peers);
-    void watch(int fd) const;
+    Problem watch(int fd) const;
 
     void receive_notices(Sink& sink);
     bool receive_one(Sink& sink);
@@ -81,20 +81,20 @@ KnetBus::Parts::~Parts() {
     close_if_open(epoll_fd);
 }
 
-void KnetBus::Parts::watch(int fd) const {
+Problem KnetBus::Parts::watch(int fd) const {
     epoll_event event{};
     event.events = EPOLLIN;
     event.data.fd = fd;
-    ::epoll_ctl(epoll_fd, EPOLL_CTL_ADD, fd, &event);
+    if (::epoll_ctl(epoll_fd, EPOLL_CTL_ADD, fd, &event) != 0) return internal("epoll", errno);
+    return std::nullopt;
 }
 
 Problem KnetBus::Parts::open_descriptors() {
     epoll_fd = ::epoll_create1(EPOLL_CLOEXEC);
     if (epoll_fd < 0 || !threshold.wake.is_open()) return internal("descriptors", errno);
     if (const int error = log.open(); error != 0) return internal("pipe for knet's log", error);
-    watch(threshold.wake.fd());
-    watch(log.read_fd());
-    return std::nullopt;
+    if (Problem problem = watch(threshold.wake.fd())) return problem;
+    return watch(log.read_fd());
 }
 
 /// Nothing is heard before clear text is refused, and nobody before the lists of addresses hold.
@@ -120,8 +120,7 @@ Problem KnetBus::Parts::open_door() {
         return internal("knet's sockets", errno);
     }
     data_fd = fd;
-    watch(data_fd);
-    return std::nullopt;
+    return watch(data_fd);
 }
 
 Problem KnetBus::Parts::begin(std::span<const Peer> peers) {

@@ -144,9 +144,8 @@ std::vector<LinkState> KnetLinks::states(knet_handle_t handle) const {
     for (const auto& [id, lanes] : hosts_) {
         for (const auto& [path, lane] : lanes) {
             knet_link_status status{};
-            if (::knet_link_get_status(handle, id.value, path.value, &status, sizeof status) != 0) {
-                continue;
-            }
+            if (::knet_link_get_status(handle, id.value, path.value, &status, sizeof status) != 0)
+                status = {};  // a link of which knet knows nothing carries nothing
             const Carrying carrying = status.connected != 0 ? Carrying::up : Carrying::down;
             // knet counts the beginning as a down.
             const std::uint32_t downs = std::max(status.stats.down_count, 1U) - 1;

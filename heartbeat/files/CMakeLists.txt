@@ -1,1 +1,1 @@
-inquest_module(inquest_files USES inquest_base)
+inquest_module(inquest_files USES inquest_base LIBS inquest_service)

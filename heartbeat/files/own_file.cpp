@@ -1,6 +1,7 @@
 #include "heartbeat/files/own_file.hpp"
 
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/service/log_line.hpp"
 
 #include <cerrno>
 #include <unistd.h>
@@ -40,8 +41,11 @@ tl::expected<std::optional<std::string>, std::string> read_own_file(
 }
 
 void remove_own_file(const std::filesystem::path& file) {
-    ::unlink(file.c_str());
-    sync_folder_of(file);
+    const bool is_gone = ::unlink(file.c_str()) == 0 || errno == ENOENT;
+    const Result<void> removed = is_gone ? sync_folder_of(file) : failed(errno);
+    if (!removed && removed.error() != std::errc::no_such_file_or_directory)
+        service::log_line(program_invocation_short_name,
+                          "cannot remove " + trouble(file, removed.error()));
 }
 
 FileText read_private(const std::filesystem::path& file) {

@@ -22,7 +22,7 @@ namespace inquest::files {
 tl::expected<std::optional<std::string>, std::string> read_own_file(
     const std::filesystem::path& file, std::size_t most);
 
-/// Where it is there; durable on return as far as the system lets us.
+/// Durable on return. A missing file is no error; any other is written to the log.
 void remove_own_file(const std::filesystem::path& file);
 
 using FileText = tl::expected<std::string, std::string>;

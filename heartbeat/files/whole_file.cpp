@@ -33,14 +33,15 @@ Result<void> write_whole(const std::filesystem::path& file, std::string_view tex
         ::unlink(fresh.c_str());
         return failed(error);
     }
-    sync_folder_of(file);
-    return {};
+    return sync_folder_of(file);
 }
 
-void sync_folder_of(const std::filesystem::path& file) {
+Result<void> sync_folder_of(const std::filesystem::path& file) {
     const std::filesystem::path folder = file.has_parent_path() ? file.parent_path() : ".";
     const Descriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (opened.is_open()) ::fsync(opened.get());
+    if (!opened.is_open()) return failed(errno);
+    if (::fsync(opened.get()) == 0 || errno == EINVAL || errno == EOPNOTSUPP) return {};
+    return failed(errno);
 }
 
 }  // namespace inquest::files

@@ -16,7 +16,8 @@ enum class Readers : std::uint8_t { owner, everybody };
 [[nodiscard]] Result<void> write_whole(const std::filesystem::path& file, std::string_view text,
                                        Readers readers);
 
-/// What happened in the folder of `file` is durable on return, as far as that can be had.
-void sync_folder_of(const std::filesystem::path& file);
+/// What happened in the folder of `file` is durable on return. A file system that cannot sync a
+/// folder, such as CIFS, is no error.
+[[nodiscard]] Result<void> sync_folder_of(const std::filesystem::path& file);
 
 }  // namespace inquest::files

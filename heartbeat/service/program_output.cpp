@@ -10,6 +10,7 @@
 #include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
+#include <thread>
 #include <unistd.h>
 
 namespace inquest::service {
@@ -19,6 +20,20 @@ using std::chrono::steady_clock;
 
 /// 256 neighbours of lldpd with all that they say of themselves are shorter.
 constexpr std::size_t answer_bytes_max = 1024 * 1024;
+
+/// A program closes its output a moment before it exits. It is killed at the deadline.
+bool ends_well(pid_t child, steady_clock::time_point deadline) {
+    int status = -1;
+    while (::waitpid(child, &status, WNOHANG) == 0) {
+        if (steady_clock::now() >= deadline) {
+            ::kill(child, SIGKILL);
+            ::waitpid(child, &status, 0);
+            break;
+        }
+        std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+    return status == 0;
+}
 
 }  // namespace
 
@@ -42,14 +57,14 @@ ProgramOutput output_of(std::vector<const char*> words, Duration patience, Error
                         const std::string& input) {
     const Descriptor given(input.empty() ? -1 : ::memfd_create("input", MFD_CLOEXEC));
     if (!input.empty() && ::pwrite(given.get(), input.data(), input.size(), 0) != std::ssize(input))
-        return {};
+        return {.has_failed = true};
     std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return {.has_failed = true};
     const Descriptor reads(ends[0]);
     Descriptor writes(ends[1]);
     const pid_t child = begin_program(std::move(words), writes.get(), errors, given.get());
     writes.close();
-    if (child == 0) return {};
+    if (child == 0) return {.has_failed = true};
     ProgramOutput answer;
     const auto deadline = steady_clock::now() + patience;
     std::array<char, 4096> buffer{};
@@ -64,10 +79,8 @@ ProgramOutput output_of(std::vector<const char*> words, Duration patience, Error
         if (got <= 0) break;
         answer.text.append(buffer.data(), static_cast<std::size_t>(got));
     }
-    // It has said all, or will not be listened to.
-    ::kill(child, SIGKILL);
-    ::waitpid(child, nullptr, 0);
     const bool is_whole = !answer.is_late && answer.text.size() <= answer_bytes_max;
+    answer.has_failed = !ends_well(child, is_whole ? deadline : steady_clock::now()) || !is_whole;
     if (!is_whole) answer.text.clear();
     return answer;
 }

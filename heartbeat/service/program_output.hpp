@@ -10,8 +10,9 @@
 namespace inquest::service {
 
 struct ProgramOutput {
-    std::string text;      ///< empty: the program is missing, or has nothing to say
-    bool is_late = false;  ///< it has not answered in time
+    std::string text;         ///< empty: the program is missing, or has nothing to say
+    bool is_late = false;     ///< it has not answered in time
+    bool has_failed = false;  ///< it has not started, not exited with 0, or said too much
 };
 
 enum class Errors : std::uint8_t { dropped, kept };

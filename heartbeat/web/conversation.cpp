@@ -50,9 +50,9 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
             const ssize_t length =
                 ::recv(socket_.native_handle(), nullptr, 0, MSG_PEEK | MSG_TRUNC | MSG_DONTWAIT);
             if (length < 0 && (errno == EAGAIN || errno == EINTR)) return wait();
-            if (length <= 0 ||
-                begun_.size() + static_cast<std::size_t>(length) > wire::reply_bytes_max)
-                return end(no_answer("it has ended"));
+            if (length <= 0) return end(no_answer("it has ended"));
+            if (begun_.size() + static_cast<std::size_t>(length) > wire::reply_bytes_max)
+                return end(no_answer("its reply is too long"));
             std::string piece(static_cast<std::size_t>(length), '\0');
             if (::recv(socket_.native_handle(), piece.data(), piece.size(), MSG_DONTWAIT) != length)
                 return end(no_answer("it has ended"));

@@ -26,6 +26,7 @@ std::map<std::string, PageFile, std::less<>> read_page(const std::filesystem::pa
         for (const Type& type : types) {
             if (entry.path().extension() != type.ending) continue;
             std::ifstream file(entry.path(), std::ios::binary);
+            if (!file) continue;  // 404 is true, an empty script is not
             files[entry.path().filename()] = {
                 type.type, std::string(std::istreambuf_iterator<char>(file), {})};
         }

@@ -60,7 +60,7 @@ def boot_script(record: Record, node: str) -> str:
         mount --bind {home}/vz /var/lib/vz
         ln -s {INSIDE}/qm {INSIDE}/qmeventd {INSIDE}/pmxcfs /usr/sbin
         ln -s {INSIDE}/QemuServer.pm /etc/perl/PVE
-        for tool in systemd-run pvecm ha-manager vzdump; do
+        for tool in systemd-run pvecm pvesm ha-manager vzdump; do
             ln -s {INSIDE}/tools /usr/sbin/$tool
         done
     """

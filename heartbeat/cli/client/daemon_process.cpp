@@ -90,17 +90,19 @@ bool has_ended(pid_t child) { return child > 0 && ::waitpid(child, nullptr, WNOH
 pid_t daemon_pid(const Folders& folders) {
     const fs::path file = folders.run / "inquestd.lock";
     const Descriptor lock(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!lock.is_open() || ::flock(lock.get(), LOCK_SH | LOCK_NB) == 0) return 0;
+    if (!lock.is_open()) return errno == ENOENT || errno == ENOTDIR ? 0 : unknown_pid;
+    if (::flock(lock.get(), LOCK_SH | LOCK_NB) == 0) return 0;
     std::array<char, 32> text{};
-    if (::pread(lock.get(), text.data(), text.size() - 1, 0) <= 0) return 0;
-    return static_cast<pid_t>(std::strtol(text.data(), nullptr, 10));
+    if (::pread(lock.get(), text.data(), text.size() - 1, 0) <= 0) return unknown_pid;
+    const auto pid = static_cast<pid_t>(std::strtol(text.data(), nullptr, 10));
+    return pid > 0 ? pid : unknown_pid;
 }
 
 Done start_daemon(const Folders& folders, Waiting& waiting) {
     pid_t child = 0;
     if (by_systemd(folders)) {
         if (auto done = systemctl("enable"); !done) return done;
-    } else if (daemon_pid(folders) == 0) {
+    } else if (daemon_pid(folders) <= 0) {
         const auto started = spawn(folders);
         if (!started) return tl::unexpected(started.error());
         child = *started;
@@ -123,6 +125,12 @@ Done stop_daemon(const Folders& folders, Waiting& waiting, AtBoot at_boot) {
             return done;
     }
     const pid_t pid = daemon_pid(folders);
+    if (pid == unknown_pid)
+        return tl::unexpected(wire::ErrorReply{
+            {"inquestd may run, and cannot be stopped",
+             (folders.run / "inquestd.lock").string() + " cannot be read, or names no process",
+             "run this as root, or stop inquestd yourself"},
+            ::geteuid() == 0 ? wire::Exit::failed : wire::Exit::not_permitted});
     if (pid <= 1) return {};
     if (::kill(pid, SIGTERM) != 0 && errno != ESRCH)
         return tl::unexpected(wire::ErrorReply{

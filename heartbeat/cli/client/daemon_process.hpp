@@ -20,7 +20,10 @@ enum class AtBoot : std::uint8_t { stays_off, starts };
 tl::expected<void, wire::ErrorReply> stop_daemon(const Folders& folders, Waiting& waiting,
                                                  AtBoot at_boot = AtBoot::stays_off);
 
-/// The pid in the lock of an inquestd that runs; 0 where none does.
+/// An inquestd may run: its lock cannot be read, or is held and names no process.
+inline constexpr pid_t unknown_pid = -1;
+
+/// The pid in the lock of an inquestd that runs; 0 where none does; else `unknown_pid`.
 pid_t daemon_pid(const Folders& folders);
 
 }  // namespace inquest::cli

@@ -40,18 +40,18 @@ std::vector<std::string> nodes_with_ha(const proxmox::Survey& cluster) {
     return names;
 }
 
-std::vector<std::string> inactive_storages() {
-    const auto answer = service::output_of({"pvesm", "status"}, std::chrono::seconds(20));
-    if (answer.is_late) return {"a storage that does not answer"};
+}  // namespace
+
+std::string storage_warning(const service::ProgramOutput& status) {
+    if (status.is_late) return "inactive here: a storage that does not answer";
     std::vector<std::string> names;
-    std::istringstream lines(answer.text);
+    std::istringstream lines(status.text);
     for (std::string name, type, state, rest; std::getline(lines >> name >> type >> state, rest);) {
         if (state == "inactive") names.push_back(name);
     }
-    return names;
+    if (!names.empty()) return "inactive here: " + listing(names);
+    return status.has_failed ? "pvesm has failed, so their state is not known" : "";
 }
-
-}  // namespace
 
 Json proxmox_checks() {
     Json checks = Json::array();
@@ -81,8 +81,9 @@ Json proxmox_checks() {
              "it resets " + listing(names) +
                  ", with all guarded VMs, after 60 s without corosync's quorum",
              "take every resource out with `ha-manager remove`, and wait ten minutes");
-    if (const auto names = inactive_storages(); !names.empty())
-        warn("storages", "inactive here: " + listing(names), "see `pvesm status`");
+    const auto status = service::output_of({"pvesm", "status"}, std::chrono::seconds(20));
+    if (const std::string what = storage_warning(status); !what.empty())
+        warn("storages", what, "see `pvesm status`");
     return checks;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/service/program_output.hpp"
 
 #include <string>
 
@@ -9,6 +10,9 @@ namespace inquest::cli {
 
 /// Checks for `inquest doctor`. The guard examines the VMs.
 Json proxmox_checks();
+
+/// What `doctor` says of the answer to `pvesm status`; empty: every storage is active.
+std::string storage_warning(const service::ProgramOutput& status);
 
 /// The ID of the one VM with that name; else `name` itself.
 std::string proxmox_id(const std::string& name);

@@ -132,7 +132,8 @@ wire::Exit measure(const wire::OpenWatchdog& order, const fs::path& file,
     // The next boot would read the unfinished record as a reset.
     std::error_code error;
     if (!earlier || !write_file({file, *earlier})) fs::remove(file, error);
-    files::sync_folder_of(file);
+    if (error || !files::sync_folder_of(file))
+        say("warning: " + file.string() + " is not restored; the next boot may report a reset\n");
     return refused({*cancelled, wire::Exit::failed});
 }
 

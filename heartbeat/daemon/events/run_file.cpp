@@ -2,6 +2,7 @@
 
 #include "heartbeat/endings/evidence.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/files/whole_file.hpp"
 #include "heartbeat/wire/last_will.hpp"
 
 #include <array>
@@ -85,8 +86,8 @@ Result<RunFile> RunFile::begin(const path& state, const endings::RunRecord& reco
     if (!fd) return tl::unexpected(fd.error());
     RunFile file;
     file.fd_ = std::move(*fd);
-    const Descriptor folder(::open(state.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (folder.is_open()) ::fsync(folder.get());
+    if (const auto synced = files::sync_folder_of(state / endings::run_file); !synced)
+        return tl::unexpected(synced.error());
     return file;
 }
 

@@ -2,6 +2,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/files/whole_file.hpp"
 
 #include <fmt/format.h>
 
@@ -51,9 +52,8 @@ int replace(const std::filesystem::path& file, const std::string& text) {
         ::unlink(fresh.c_str());
         return error;
     }
-    const Descriptor folder(::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (folder.is_open()) ::fsync(folder.get());
-    return 0;
+    const Result<void> synced = files::sync_folder_of(file);
+    return synced ? 0 : synced.error().value();
 }
 
 }  // namespace

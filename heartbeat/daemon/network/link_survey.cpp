@@ -10,8 +10,9 @@ namespace {
 Result<Surroundings> look_around(const std::vector<netmon::Destination>& destinations) {
     auto links = netmon::survey();
     if (!links) return tl::unexpected(links.error());
-    auto ways = netmon::find_ways(destinations).value_or(std::vector<netmon::Way>());
-    return Surroundings{std::move(*links), std::move(ways), netmon::hca_ports()};
+    auto ways = netmon::find_ways(destinations);
+    if (!ways) return tl::unexpected(ways.error());
+    return Surroundings{std::move(*links), std::move(*ways), netmon::hca_ports()};
 }
 
 }  // namespace

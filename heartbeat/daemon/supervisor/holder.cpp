@@ -56,11 +56,12 @@ class Holder {
         return false;
     }
 
-    /// `systemctl kill` comes from the first process too. Its last stage has another name.
+    /// `systemctl kill` comes from the first process too. Its last stage has another name. If the
+    /// name cannot be read the holder stays, because its end would reset a machine with VMs.
     static bool is_machine_stopping() {
         std::string name;
         std::ifstream("/proc/1/comm") >> name;
-        return name != "systemd";
+        return !name.empty() && name != "systemd";
     }
 
     void hear_daemon() {
