@@ -1,7 +1,6 @@
 #include "heartbeat/cli/run.hpp"
 
 #include "heartbeat/cli/client/asking.hpp"
-#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/client.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
@@ -30,7 +29,6 @@
 #include "heartbeat/service/program_output.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -143,6 +141,12 @@ void add_switches(const Command& command, Json& checks) {
         checks.push_back(doctor_check(
             "lldpd", "warning", "it does not answer: whether paths share a switch is not known",
             "systemctl restart lldpd"));
+    // Without lldpd the check does not apply; only a running one has this socket.
+    else if (::access("/run/lldpd.socket", F_OK) == 0 &&
+             (answer.has_failed || !parse_reply(answer.text)))
+        checks.push_back(doctor_check(
+            "lldpd", "warning", "lldpcli has failed: whether paths share a switch is not known",
+            "see `lldpcli show neighbors`"));
     if (answer.text.empty()) return;
     const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
     if (!paths) return;
@@ -173,15 +177,6 @@ wire::Exit run_doctor(const Command& command) {
         report["checks"].push_back(check);
     print(command.json ? line(report) + "\n" : doctor_text(screen_here(), report));
     return doctor_exit(report);
-}
-
-/// True for the commands that decide by the agreed state whether and how they change it.
-bool changes_cluster(Verb verb) {
-    constexpr std::array changing{
-        Verb::invite,   Verb::leave,       Verb::remove,    Verb::rekey,   Verb::maintenance,
-        Verb::arm,      Verb::confirm_off, Verb::readdress, Verb::release, Verb::fence_off,
-        Verb::vm_guard, Verb::vm_unguard,  Verb::vm_start,  Verb::vm_stop, Verb::vm_move};
-    return std::find(changing.begin(), changing.end(), verb) != changing.end();
 }
 
 wire::Exit dispatch(const Command& command) {
@@ -245,8 +240,7 @@ wire::Exit dispatch(const Command& command) {
 wire::Exit run(const Command& typed) {
     Command command = typed;
     command.vm.name = proxmox_id(typed.vm.name);
-    if (!changes_cluster(command.verb)) return dispatch(command);
-    return run_caught_up(command, [&] { return dispatch(command); });
+    return dispatch(command);
 }
 
 }  // namespace inquest::cli

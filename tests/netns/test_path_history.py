@@ -143,3 +143,5 @@ def test_switches_say_who_they_are(lab: Lab) -> None:
     text = doctor(lab, "n1")
     expect("lldpd" in text and "does not answer" in text, f"a hung one is named: {text}")
     expect("path lan-a" in text, f"and costs nothing else: {text}")
+    lab.must("n1", "sh", "-c", "kill -KILL $(pidof lldpd)")
+    eventually(lambda: "lldpcli has failed" in doctor(lab, "n1"), "so is one that has died")

@@ -66,7 +66,8 @@ Or<Agreed> agree(const Command& command, const wire::Change& change, const std::
             judged.state = Judgement::State::already;
         switch (judged.state) {
             case Judgement::State::agreed: return Agreed{Agreed::News::yes, std::move(*answer)};
-            case Judgement::State::already: return Agreed{Agreed::News::no, std::move(*answer)};
+            case Judgement::State::already:
+                return Agreed{Agreed::News::no, std::move(*answer), judged.refusal};
             case Judgement::State::failed:
                 judged.failure.what = what;
                 return tl::unexpected(wire::ErrorReply{judged.failure, wire::Exit::failed});

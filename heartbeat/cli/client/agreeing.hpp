@@ -13,7 +13,8 @@ namespace inquest::cli {
 
 struct Agreed {
     enum class News : std::uint8_t { yes, no } news = News::yes;  ///< no: it was so already
-    Json answer;  ///< to the request: an invitation's id and secret
+    Json answer;                                ///< to the request: an invitation's id and secret
+    EntryRefusal refusal = EntryRefusal::none;  ///< that has counted as "it was so already"
 };
 
 /// `what` says what was not done where it is refused: "n4 is not invited". A refusal among

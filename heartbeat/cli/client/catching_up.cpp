@@ -1,13 +1,21 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 
-#include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+
+#include <algorithm>
 
 namespace inquest::cli {
 namespace {
 
 Level level_in(const Json& ledger_reply) {
     return static_cast<Level>(number_of(ledger_reply, "level").value_or(0));
+}
+
+bool knows_member(const Command& command, const std::string& node) {
+    const Json here = ledger(command).value_or(Json::object());
+    const Json& members = list_of(here, "members");
+    return std::any_of(members.begin(), members.end(),
+                       [&](const Json& member) { return text_of(member, "name") == node; });
 }
 
 }  // namespace
@@ -24,20 +32,25 @@ std::optional<wire::ErrorReply> catch_up(const Command& command, const std::stri
     const Or<Agreed> passed = agree(command, wire::BarrierChange{}, what, waiting);
     if (passed) return std::nullopt;
     wire::ErrorReply refusal = passed.error();
-    refusal.error.remedy =
-        "nothing is changed, now or later; fix the cause and run the command again";
+    // The barrier may still commit, but the command's own change was never submitted.
+    if (waiting.left() == Duration::zero())
+        refusal.error.remedy =
+            "nothing is changed, now or later; fix the cause and run the command again";
     return refusal;
 }
 
-wire::Exit run_caught_up(const Command& command, const std::function<wire::Exit()>& run) {
+Or<Agreed> agree_about(const Command& command, const std::string& node, const wire::Change& change,
+                       const std::string& what, Waiting& waiting) {
     // Shorter than an election timeout: a node that has just gone deaf can still send its request.
     Waiting briefly("150ms");
-    const bool is_current = !catch_up(command, "", briefly);
-    const wire::Exit exit = run();
-    if (!is_current && exit == wire::Exit::failed)
-        say("inquest: no coordinator has confirmed this node's state, so that reason may be out of "
-            "date: see `inquest status`\n");
-    return exit;
+    if (!catch_up(command, what, briefly)) return agree(command, change, what, waiting);
+    if (knows_member(command, node)) {
+        // The node may have been removed and invited again, under another number.
+        Or<Agreed> agreed = agree(command, change, what, waiting, {EntryRefusal::no_member});
+        if (!agreed || agreed->refusal != EntryRefusal::no_member) return agreed;
+    }
+    if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
+    return agree(command, change, what, waiting);
 }
 
 }  // namespace inquest::cli

@@ -1,13 +1,14 @@
 // A command that changes the cluster judges its arguments by this node's state, which may be old.
-// So it first has the node catch up: then a refusal, or "nothing differs", was true at some moment
-// after the command began.
+// So it has the node catch up, after it has checked its syntax and before it reads that state. Then
+// a refusal, "nothing differs" and all that the change takes from the state were true at some
+// moment after the command began. Without a coordinator it ends as a change does without a quorum.
 #pragma once
 
+#include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 
-#include <functional>
 #include <optional>
 #include <string>
 
@@ -22,8 +23,10 @@ Level cluster_level(const Command& command);
 std::optional<wire::ErrorReply> catch_up(const Command& command, const std::string& what,
                                          Waiting& waiting);
 
-/// Runs a changing command after a short try to catch up. A node that cannot may still submit the
-/// change; if the command fails there, the user is told that its reason may be out of date.
-wire::Exit run_caught_up(const Command& command, const std::function<wire::Exit()>& run);
+/// As agree(), for a change that takes nothing from this node's state but the number of `node`.
+/// After a short try to catch up it is submitted anyway, so a node that can send but not receive
+/// still gets it through. A refusal of the name counts only after the node has caught up.
+Or<Agreed> agree_about(const Command& command, const std::string& node, const wire::Change& change,
+                       const std::string& what, Waiting& waiting);
 
 }  // namespace inquest::cli

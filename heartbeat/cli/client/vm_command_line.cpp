@@ -35,6 +35,11 @@ std::string day_problem(const std::string& typed) {
 
 const CLI::Validator fits_a_day(day_problem, "", "day");
 
+/// An unset variable of a script must not choose the default.
+std::string name_problem(const std::string& typed) { return typed.empty() ? "names no node" : ""; }
+
+const CLI::Validator is_named(name_problem, "", "node");
+
 void add_name(CLI::App* verb, VmOptions& typed) {
     verb->add_option("name", typed.name, "the VM's name; on Proxmox VE also its ID")->required();
 }
@@ -163,7 +168,8 @@ void describe_vms(CLI::App& app, Command& command) {
     unguard
         ->add_option("--keep-on", command.vm.keep_on,
                      "the node that keeps a stopped VM (default: this one)")
-        ->type_name("NODE");
+        ->type_name("NODE")
+        ->check(is_named);
     add_timeout(unguard, command.vm);
     describe_running(*vm, command);
     CLI::App* capacity =

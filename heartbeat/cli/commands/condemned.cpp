@@ -1,6 +1,7 @@
 // inquest confirm-off, release: a person's word on a node that the cluster has condemned.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/commands/life.hpp"
@@ -20,6 +21,8 @@ bool is_heard(const Json& peer) {
 /// The condemned peer of this name; else why there is none.
 Or<Json> condemned_peer(const Command& command, const std::string& what) {
     const std::string& name = command.life.name;
+    Waiting waiting(command.life.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
     const Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return tl::unexpected(status.error());
     const auto none = [&](std::string why, std::string remedy) {

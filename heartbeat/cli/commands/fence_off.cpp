@@ -9,6 +9,7 @@
 
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/last_events.hpp"
 #include "heartbeat/cli/commands/life.hpp"
@@ -73,11 +74,16 @@ Json steps_of(const Command& command, const std::string& name, Duration back) {
 }  // namespace
 
 Or<void> may_switch_off(const Command& command, const std::string& name) {
-    const Or<Json> status = ask(command, {.verb = wire::Verb::status});
+    Or<Json> status = ask(command, {.verb = wire::Verb::status});
     if (!status) return tl::unexpected(status.error());
     if (text_of(*status, "node") == name)
         return refusal(name, "it is this node, and no node switches itself off",
                        "run it on another node");
+    Waiting waiting(command.life.timeout);
+    if (const auto behind = catch_up(command, name + " is not switched off", waiting))
+        return tl::unexpected(*behind);
+    status = ask(command, {.verb = wire::Verb::status});
+    if (!status) return tl::unexpected(status.error());
     const Json* peer = peer_of(*status, name);
     if (peer == nullptr)
         return refusal(name, "there is no node " + name, "see `inquest status` for their names");

@@ -5,6 +5,7 @@
 // secret, as it does for whoever lost a token, or has one from before a change of keys.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
 #include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/commands/life.hpp"
@@ -150,13 +151,15 @@ wire::Exit run_invite(const Command& command) {
                        wire::Exit::usage);
     if (const auto why = output_trouble(typed))
         return refused("no node is invited", *why, "give another FILE", wire::Exit::usage);
+    const std::string what = typed.name + " is not invited";
+    Waiting waiting(typed.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     if (const auto why = typed.anyway ? std::nullopt : false_redundancy(command, change))
         say("warning: " + *why +
             ". They fail together; give each path its own subnet and card "
             "with `inquest readdress`.\n");
     warn_of_paths_left_out(command, change);
-    Waiting waiting(typed.timeout);
-    const Or<Agreed> agreed = agree(command, change, typed.name + " is not invited", waiting);
+    const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return refused(agreed.error());
     if (flag_of(agreed->answer, "anew"))
         say(typed.name +

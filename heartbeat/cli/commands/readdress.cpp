@@ -1,6 +1,7 @@
 // inquest readdress NODE PATH=ADDR: a member gets another address, and stays a member.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 
@@ -35,13 +36,15 @@ std::string peer_without_detour(const Json& reply, const std::string& node,
 
 wire::Exit run_readdress(const Command& command) {
     const std::string& node = command.life.name;
-    const std::string what = node + " keeps its address";
+    const std::string what = "the address of " + node + " is not changed";
     const auto typed = parse_addresses(command.life.addresses);
     if (!typed || !typed->front().fate.empty())
         return refused(
             what, typed ? "a path's fate is changed with `inquest config push`" : typed.error(),
             "see `inquest readdress --help`", wire::Exit::usage);
     const PlacedAddress& placed = typed->front();
+    Waiting waiting(command.life.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
     if (!paths) return refused(paths.error());
     if (const std::string peer = peer_without_detour(*paths, node, placed.path); !peer.empty())
@@ -50,7 +53,6 @@ wire::Exit run_readdress(const Command& command) {
             fmt::format("no network but {} reaches {} now, so the change could cut it off",
                         placed.path, peer),
             "repair or add a second network first: see `inquest paths`");
-    Waiting waiting(command.life.timeout);
     const Or<Agreed> agreed =
         agree(command, wire::AddressChange{node, placed.path, placed.address}, what, waiting);
     if (!agreed) return refused(agreed.error());

@@ -4,19 +4,21 @@
 // Steps: 1. the key is agreed on; 2. the coordinator lets it sign when all have it, whether this
 // command still waits or not. Given again in between it waits for that key.
 #include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/key_change.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 
 namespace inquest::cli {
 
 wire::Exit run_rekey(const Command& command) {
+    const std::string what = "there is no new key";
+    Waiting waiting(command.life.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const Or<Json> before = ledger(command);
     if (!before) return refused(before.error());
-    Waiting waiting(command.life.timeout);
     if (key_waits(*before)) {
         say("a new key is agreed on already\n");
-    } else if (const Or<Agreed> agreed =
-                   agree(command, wire::RekeyChange{}, "there is no new key", waiting);
+    } else if (const Or<Agreed> agreed = agree(command, wire::RekeyChange{}, what, waiting);
                !agreed) {
         return refused(agreed.error());
     }

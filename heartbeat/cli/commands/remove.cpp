@@ -5,6 +5,7 @@
 // still waits or not. Given again after a kill it finds the node gone, and waits for the key.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/key_change.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 
@@ -69,17 +70,18 @@ wire::Exit has_left(const Command& command) {
 
 wire::Exit run_remove(const Command& command) {
     const std::string& node = command.life.name;
+    const std::string what = node + " is not removed";
+    if (text_of(ledger(command).value_or(Json::object()), "node") == node)
+        return refused("a node does not remove itself", node + " is this node",
+                       "run `inquest leave` here, or `inquest remove " + node + "` on another");
+    Waiting waiting(command.life.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const Or<Json> before = ledger(command);
     if (!before) return refused(before.error());
-    Waiting waiting(command.life.timeout);
     if (!lists(*before, "members", node) && lists(*before, "tombstones", node)) {
         say(node + " was removed before; revoking its keys now\n");
         return wait_for_key_without(command, node, waiting);
     }
-    if (text_of(*before, "node") == node)
-        return refused("a node does not remove itself", node + " is this node",
-                       "run `inquest leave` here, or `inquest remove " + node + "` on another");
-    const std::string what = node + " is not removed";
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     if (!agreed) return refused(agreed.error());
@@ -94,6 +96,8 @@ wire::Exit run_leave(const Command& command) {
     }
     Waiting waiting(command.life.timeout);
     const std::string what = "this node has not left";
+    if (const auto behind = catch_up(command, what, waiting))
+        return was_removed(command) ? has_left(command) : refused(*behind);
     const std::string node = text_of(*before, "node");
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);

@@ -3,6 +3,7 @@
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
@@ -16,11 +17,11 @@
 namespace inquest::cli {
 namespace {
 
+std::string not_agreed(const std::string& state) { return "it is not agreed that " + state; }
+
 /// `state` is what shall be so; `meaning` is said when it is.
-wire::Exit set(const Command& command, const wire::Change& change, const std::string& state,
-               const std::string& meaning = "") {
-    Waiting waiting(command.life.timeout);
-    const Or<Agreed> agreed = agree(command, change, "it is not agreed that " + state, waiting);
+wire::Exit report(const Command& command, const Or<Agreed>& agreed, const std::string& state,
+                  const std::string& meaning = "") {
     if (!agreed) return refused(agreed.error());
     const bool news = agreed->news == Agreed::News::yes;
     print(command.json ? line({{"changed", news}}) + "\n"
@@ -56,7 +57,12 @@ std::optional<std::string> unfenceable(const Command& command, const Json& statu
 }  // namespace
 
 wire::Exit run_armed(const Command& command) {
+    const std::string state =
+        command.verb == Verb::arm ? "the cluster is armed" : "the cluster is not armed";
+    const std::string what = not_agreed(state);
+    Waiting waiting(command.life.timeout);
     if (command.verb == Verb::arm) {
+        if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
         const Or<Json> status = ask(command, {.verb = wire::Verb::status});
         if (!status) return refused(status.error());
         if (const auto why = unfenceable(command, *status); why && !command.life.anyway)
@@ -66,12 +72,13 @@ wire::Exit run_armed(const Command& command) {
         if (list_of(*status, "fence").empty())
             say("Note: there is no fence device, so only a trusted watchdog or a person proves a "
                 "lost node off.\n");
-        return set(command, wire::ArmChange{Armed::yes}, "the cluster is armed",
-                   ": a node that is lost for long enough is condemned; a watchdog that node.toml "
-                   "names is opened with the next lease (`inquest doctor` on that node says so)");
+        return report(
+            command, agree(command, wire::ArmChange{Armed::yes}, what, waiting), state,
+            ": a node that is lost for long enough is condemned; a watchdog that node.toml "
+            "names is opened with the next lease (`inquest doctor` on that node says so)");
     }
-    return set(command, wire::ArmChange{Armed::no}, "the cluster is not armed",
-               ": it observes and records, but takes no action");
+    return report(command, agree(command, wire::ArmChange{Armed::no}, what, waiting), state,
+                  ": it observes and records, but takes no action");
 }
 
 wire::Exit run_maintenance(const Command& command) {
@@ -82,9 +89,12 @@ wire::Exit run_maintenance(const Command& command) {
         node = text_of(*here, "node");
     }
     const Maintenance wanted = command.life.on ? Maintenance::on : Maintenance::off;
-    const wire::Exit exit =
-        set(command, wire::MaintenanceChange{node, wanted},
-            node + (command.life.on ? " is in maintenance" : " is not in maintenance"));
+    const std::string state =
+        node + (command.life.on ? " is in maintenance" : " is not in maintenance");
+    Waiting agreeing(command.life.timeout);
+    const Or<Agreed> agreed = agree_about(command, node, wire::MaintenanceChange{node, wanted},
+                                          not_agreed(state), agreeing);
+    const wire::Exit exit = report(command, agreed, state);
     // The administrator has taken over from an unfinished `inquest upgrade`.
     if (exit == wire::Exit::healthy && node == traces(folders(command)).node)
         files::remove_own_file(command.state / "upgrading");

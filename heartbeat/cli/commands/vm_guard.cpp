@@ -5,6 +5,7 @@
 // piece that is missing.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/vm_command_line.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
@@ -165,9 +166,10 @@ wire::Exit run_vm_guard(const Command& command) {
     const std::string what = name + " is not guarded";
     const Or<Json> here = ledger(command);
     if (!here) return refused(here.error());
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const Or<Json> before = ask(command, {.verb = wire::Verb::vms});
     if (!before) return refused(before.error());
-    Waiting waiting(command.vm.timeout);
     const Or<Json> found = domain(command, what, waiting);
     if (!found) return refused(found.error());
     if (const auto against = objection(name, what, *found)) return refused(*against);

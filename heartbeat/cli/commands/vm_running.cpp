@@ -1,6 +1,7 @@
 // inquest vm start, stop, move: what is wanted is agreed on, and then waited for.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
@@ -46,10 +47,9 @@ Or<Json> await(const Command& command, const Awaited& awaited, const std::string
 }
 
 wire::Exit have(const Command& command, const wire::VmWantChange& change, const Awaited& awaited,
-                const std::string& what) {
+                const std::string& what, Waiting& waiting) {
     const Or<Json> before = guarded_vm(command, what);
     if (!before) return refused(before.error());
-    Waiting waiting(command.vm.timeout);
     const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return refused(agreed.error());
     const Or<Json> vm = await(command, awaited, what, waiting);
@@ -126,25 +126,32 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
 wire::Exit run_vm_start(const Command& command) {
     const std::string& name = command.vm.name;
     const std::string what = name + " does not run";
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     if (command.vm.override_veto) {
         if (const auto ended = override_veto(command, what)) return *ended;
+        waiting = Waiting(command.vm.timeout);  // the time at the prompt does not count
     }
     const Or<std::string> node = command.vm.from_agreed ? "" : node_of_edit(command, what);
     if (!node) return refused(node.error());
     return have(command, {name, Wanted::running, *node, command.vm.from_agreed},
-                {Awaited::State::runs, ""}, what);
+                {Awaited::State::runs, ""}, what, waiting);
 }
 
 wire::Exit run_vm_stop(const Command& command) {
     const std::string& name = command.vm.name;
-    return have(command, {name, Wanted::stopped, ""}, {Awaited::State::stopped, ""},
-                name + " is not stopped");
+    const std::string what = name + " is not stopped";
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
+    return have(command, {name, Wanted::stopped, ""}, {Awaited::State::stopped, ""}, what, waiting);
 }
 
 wire::Exit run_vm_move(const Command& command) {
     const std::string& name = command.vm.name;
     const std::string& to = command.vm.to;
     const std::string what = name + " is not moved";
+    Waiting waiting(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const Or<Json> vm = guarded_vm(command, what);
     if (!vm) return refused(vm.error());
     // Else it would be shut down for nothing.
@@ -153,7 +160,7 @@ wire::Exit run_vm_move(const Command& command) {
                        "`inquest explain " + name + "` says why, for each node");
     if (const auto edited = node_of_edit(command, what); !edited) return refused(edited.error());
     return have(command, {name, Wanted::running, to}, {Awaited::State::runs, to},
-                name + " does not run on " + to);
+                name + " does not run on " + to, waiting);
 }
 
 }  // namespace inquest::cli

@@ -1,6 +1,7 @@
 // inquest vm unguard: gives a VM back to its hypervisor, and reports which node keeps it.
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
@@ -91,10 +92,13 @@ std::string hand_back_text(const std::string& name, const std::string& keeper,
 
 wire::Exit run_vm_unguard(const Command& command) {
     const std::string& name = command.vm.name;
+    const std::string what = name + " is not unguarded";
+    Waiting catching_up(command.vm.timeout);
+    if (const auto behind = catch_up(command, what, catching_up)) return refused(*behind);
     await_arrival(command);
     Waiting waiting(command.vm.timeout);
-    const Or<Agreed> agreed = agree(command, wire::VmUnguardChange{name, command.vm.keep_on},
-                                    name + " is still guarded", waiting);
+    const Or<Agreed> agreed =
+        agree(command, wire::VmUnguardChange{name, command.vm.keep_on}, what, waiting);
     if (!agreed) return refused(agreed.error());
     const std::string keeper = text_of(agreed->answer, "keeper");
     const auto pending = keeper.empty() ? PendingNodes{} : await_hand_back(command);

@@ -77,6 +77,11 @@ TEST_SUITE("cli vm") {
         }
     }
 
+    TEST_CASE("--keep-on needs a name") {
+        CHECK(parse_command({"vm", "unguard", "web", "--keep-on", "n2"}).has_value());
+        CHECK_FALSE(parse_command({"vm", "unguard", "web", "--keep-on", ""}).has_value());
+    }
+
     TEST_CASE("so many restarts in such a time") {
         struct Row {
             const char* typed;

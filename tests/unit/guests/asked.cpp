@@ -114,6 +114,19 @@ TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one
     CHECK_FALSE(sentence_of(wire::VmUnguardChange{"vm9"}, told.told.state, n1).has_value());
 }
 
+TEST_CASE("asked guests: a condemned node does not keep an unguarded VM") {
+    VmsTold told;
+    told.accept(guarded(1));
+    const auto kept_on = [&](const char* node) {
+        return sentence_of(wire::VmUnguardChange{"vm1", node}, told.told.state, n1);
+    };
+    REQUIRE(kept_on("n3").has_value());
+    condemn(told.told, 3);
+    REQUIRE_FALSE(kept_on("n3").has_value());
+    CHECK(kept_on("n3").error().why == "n3 is condemned, and cannot define the VM");
+    CHECK(kept_on("n2").has_value());
+}
+
 TEST_CASE("asked guests: what is wanted, and where") {
     VmsTold told;
     told.accept(guarded(1));
