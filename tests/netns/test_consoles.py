@@ -6,7 +6,7 @@ import shutil
 
 import ticker
 from check import eventually, expect, needs
-from chores import host_of, must, on_source, source_of
+from chores import host_of, must, on_source, shown, source_of
 from guests import await_boot
 from laboratory import Lab
 
@@ -33,6 +33,11 @@ def test_a_console_keeps_its_password_or_stays_shut(lab: Lab) -> None:
     expect("by a copy in /srv/.inquest" in said, f"beside a shared file: {said}")
     said = lab.must("n1", "inquest", "vm", "guard", "vm2").err
     expect("the console stays shut" in said, f"on a bare device: {said}")
+
+    eventually(
+        lambda: "console would stay shut" in str(shown(lab, "n2", "vm2")["findings"]),
+        "and every node has it as a finding of that VM",
+    )
 
     lab.write("n1", "console.xml", CONSOLE.format("n3wer"))
     must(lab, "n1", "update-device", "vm1", "/etc/inquest/console.xml", "--live", "--config")

@@ -140,3 +140,23 @@ def test_a_vm_with_thirty_disks_does_not_start_from_other_files(lab: Lab) -> Non
     expect(not shown(lab, "n3", "vm1")["findings"], "its disks are known")
     said = lab.run("n1", "inquest", "vm", "start", "vm1", "--timeout", "20s")
     expect(said.code != 0 and "another disk" in said.err, f"n2 refuses its own files: {said}")
+
+
+@needs(nodes=2, vms=1, members="ledger")
+def test_a_vm_with_256_disks_is_guarded_and_starts_elsewhere(lab: Lab) -> None:
+    files = [f"/srv/disk-{unit:03}-of-a-large-database.raw" for unit in range(255)]
+    disks = "<controller type='scsi' model='virtio-scsi'/>" + "".join(
+        f"<disk type='file'><driver name='qemu' type='raw' cache='none'/><source file='{file}'/>"
+        f"<target dev='sd{chr(97 + unit // 26)}{chr(97 + unit % 26)}' bus='scsi'/>"
+        f"<address type='drive' unit='{unit}'/></disk>"
+        for unit, file in enumerate(files)
+    )
+    definition = power.home(lab.record(), "n1") / "libvirt/etc/vm1.xml"
+    definition.write_text(definition.read_text().replace("</devices>", disks + "</devices>"))
+    lab.must("n1", "truncate", "-s", "4k", *files)
+    must(lab, "n1", "define", "/etc/libvirt/vm1.xml")
+    lab.must("n1", "inquest", "vm", "guard", "vm1", "--nodes", "n2")
+    lab.must("n1", "inquest", "vm", "start", "vm1")
+    listed = lab.must("n2", "virsh", "domblklist", "vm1").out
+    expect(all(file in listed for file in files), "libvirt has read the shortened XML")
+    stays(lab, 3, lambda: shown(lab, "n1", "vm1")["findings"], "and that counts as no edit")

@@ -35,6 +35,11 @@ ConsoleStore::ConsoleStore(const std::filesystem::path& state, std::string_view 
 }
 
 std::string ConsoleStore::save(const std::string& own) const {
+    if (copy_.empty() && has_console_password(xml_))
+        return fmt::format(
+            "its console would stay shut, as it has no disk on a shared file system: mount one at "
+            "{} on each node",
+            shared_.string());
     if (copy_.empty() || own.empty()) return "";
     const files::FileText copy = files::read_private(copy_);
     if (!copy) return copy.error();

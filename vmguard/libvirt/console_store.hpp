@@ -14,9 +14,10 @@ class ConsoleStore {
     ConsoleStore(const std::filesystem::path& state, std::string_view xml);
 
     /// `own` are the passwords that libvirt has on this node, as console_passwords() returns them.
-    /// Returns the error, if any. Without shared storage there is nothing to do.
+    /// Returns the error, if any. A password without shared storage is one.
     std::string save(const std::string& own) const;
     bool has_copy() const;
+    bool has_place() const { return !copy_.empty(); }
 
     /// The XML to define, with the newest passwords. A console whose password is not at hand is
     /// shut.

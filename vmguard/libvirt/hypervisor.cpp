@@ -120,7 +120,7 @@ std::string adopt_firmware(const FirmwareState& firmware, Guarded guarded) {
 
 std::string adopt_passwords(const ConsoleStore& store, const std::string& own, Guarded guarded) {
     const bool has_no_copy = guarded == Guarded::not_yet || !store.has_copy();
-    const std::string trouble = has_no_copy ? store.save(own) : "";
+    const std::string trouble = has_no_copy && store.has_place() ? store.save(own) : "";
     return trouble.empty() ? store.note()
                            : "Its console stays shut after a failover, as its password cannot be "
                              "saved: " +

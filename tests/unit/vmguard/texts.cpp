@@ -1,12 +1,14 @@
 // What the guard reads: notes, a domain's XML, the hook's questions, and packets from the network.
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "vmguard/hook_socket.hpp"
+#include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/life_packets.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/note.hpp"
 
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <span>
@@ -109,6 +111,32 @@ TEST_CASE("a domain is started only from XML that loses nothing when its node is
         CHECK(inquest::domain::disks_of(*xml).size() == inquest::domain::disks_of(row.xml).size());
         CHECK(cached_disks(inquest::domain::disks_of(*xml)).empty());
     }
+}
+
+TEST_CASE("a domain with 256 disks fits into the ledger, and a refusal names size and limit") {
+    std::string disks;
+    for (int i = 0; i < 256; ++i)
+        disks += fmt::format(
+            "    <disk type='file' device='disk'>\n"
+            "      <driver name='qemu' type='qcow2' cache='none'/>\n"
+            "      <source file='/var/lib/libvirt/images/database-{0}.qcow2'/>\n"
+            "      <target dev='sd{1:c}{2:c}' bus='scsi'/>\n"
+            "      <address type='drive' controller='0' bus='0' target='0' unit='{0}'/>\n"
+            "    </disk>\n",
+            i, 'a' + i / 26, 'a' + i % 26);
+    const std::string defined = domain(disks), agreed = as_guarded(defined);
+    REQUIRE(defined.size() > definition_bytes_max);
+    const wire::CandidateFound answer = found({.name = "web", .definition = defined}, 0);
+    CHECK(answer.problems.empty());
+    CHECK(answer.definition_bytes == agreed.size());
+    CHECK(inquest::domain::disks_of(agreed) == inquest::domain::disks_of(defined));
+    CHECK(libvirt_xml().is_same_definition(agreed, defined));
+    CHECK(startable(agreed, *parse_uuid(web)) == agreed);
+
+    const std::string larger = domain(disks + disks);
+    CHECK(found({.name = "web", .definition = larger}, 0).problems.at(0) ==
+          fmt::format("its XML has more than the 61440 bytes that the ledger takes (it has {})",
+                      as_guarded(larger).size()));
 }
 
 TEST_CASE("whoever would guard a domain is told all that hinders it") {

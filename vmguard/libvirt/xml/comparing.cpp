@@ -22,8 +22,10 @@ std::uint64_t fingerprint(const pugi::xml_node& node) {
     Digest digest(digest_of(name));
     digest.add(std::string_view(node.value()));
     std::uint64_t in_any_order = 0;
-    for (const pugi::xml_attribute& attribute : node.attributes())
-        in_any_order += digest_of(fmt::format("{}={}", attribute.name(), attribute.value()));
+    for (const pugi::xml_attribute& attribute : node.attributes()) {
+        if (!is_disk_default(node, attribute))
+            in_any_order += digest_of(fmt::format("{}={}", attribute.name(), attribute.value()));
+    }
     for (const pugi::xml_node& child : node.children()) {
         if (is_sorted)
             in_any_order += fingerprint(child);

@@ -84,10 +84,13 @@ void mark(pugi::xml_node domain) {
     guarded.append_attribute(fmt::format("xmlns:{}", mark_key).c_str()) = mark_uri;
 }
 
+std::string too_long(std::size_t bytes) {
+    return fmt::format("its XML has more than the {} bytes that the ledger takes (it has {})",
+                       definition_bytes_max, bytes);
+}
+
 /// Why the text is no domain; empty: it is one.
-std::string mistake_in(const XmlDocument& read, std::size_t bytes) {
-    if (bytes > definition_bytes_max)
-        return fmt::format("its XML has more than {} bytes", definition_bytes_max);
+std::string mistake_in(const XmlDocument& read) {
     if (!read.parsed)
         return fmt::format("its XML does not parse: {} at byte {}", read.parsed.description(),
                            read.parsed.offset);
@@ -111,8 +114,9 @@ std::optional<Handover> parse_handover(std::string_view element) {
 }
 
 tl::expected<std::string, std::string> startable(std::string_view xml, const VmUuid& uuid) {
+    if (xml.size() > definition_bytes_max) return tl::unexpected(too_long(xml.size()));
     const XmlDocument read(xml);
-    const std::string mistake = mistake_in(read, xml.size());
+    const std::string mistake = mistake_in(read);
     if (!mistake.empty()) return tl::unexpected(mistake);
     const std::string_view said = read.root.child_value("uuid");
     if (parse_uuid(said) != uuid)
@@ -166,7 +170,7 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
         return found;
     }
     const XmlDocument read(candidate.definition);
-    std::string mistake = mistake_in(read, candidate.definition.size());
+    std::string mistake = mistake_in(read);
     const auto uuid = parse_uuid(read.root.child_value("uuid"));
     if (mistake.empty() && !uuid) mistake = "its XML has no uuid";
     if (!mistake.empty()) {
@@ -181,8 +185,7 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
     mark(read.root);
     const std::string xml = with_masked_passwords(read.text());
     if (xml.size() > definition_bytes_max) {
-        found.problems.push_back(
-            fmt::format("its XML has more than {} bytes", definition_bytes_max));
+        found.problems.push_back(too_long(xml.size()));
         return found;
     }
     found.digest = wire::definition_digest(xml, {});
