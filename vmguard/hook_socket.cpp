@@ -12,20 +12,28 @@ namespace {
 
 namespace asio = boost::asio;
 
+/// A word that is left out counts as 0.
+std::optional<std::uint64_t> number_in(const std::string& digits) {
+    std::uint64_t number = 0;
+    const char* const end = digits.data() + digits.size();
+    const auto read = std::from_chars(digits.data(), end, number);
+    const bool is_number = digits.empty() || (read.ec == std::errc() && read.ptr == end);
+    return is_number ? std::optional(number) : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<HookQuestion> parse_question(std::string_view text) {
     std::istringstream words{std::string(text)};
-    std::string verb, id, said, digits, surplus;
-    words >> verb >> id >> said >> digits >> surplus;
+    std::string verb, id, said, epoch_digits, ticket_digits, surplus;
+    words >> verb >> id >> said >> epoch_digits >> ticket_digits >> surplus;
     const auto uuid = parse_uuid(id);
     const auto operation = from_word<HookQuestion::Operation>(verb);
     const bool is_known = said == "marked" || said == "listed" || said == "plain";
-    std::uint64_t epoch = 0;
-    const char* const end = digits.data() + digits.size();
-    const bool is_number = digits.empty() || std::from_chars(digits.data(), end, epoch).ptr == end;
-    if (!operation || !uuid || !is_known || !is_number || !surplus.empty()) return std::nullopt;
-    return HookQuestion{*operation, *uuid, said == "marked", said == "listed", epoch};
+    const auto epoch = number_in(epoch_digits), ticket = number_in(ticket_digits);
+    if (!operation || !uuid || !is_known || !epoch || !ticket || !surplus.empty())
+        return std::nullopt;
+    return HookQuestion{*operation, *uuid, said == "marked", said == "listed", *epoch, *ticket};
 }
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)

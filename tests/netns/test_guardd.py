@@ -387,6 +387,17 @@ def test_life_elsewhere_is_a_veto(lab: Lab) -> None:
         inquestd.await_state("vm1", "running")
 
 
+def expect_no_start_in_place_of_a_migration(lab: Lab, target: Guardd) -> None:
+    """libvirt announces a migration to the hook and breaks it off; a person starts that XML."""
+    mark = '<i:handover xmlns:i="urn:inquest:handover" epoch="3" complete="no"/>'
+    xml = hypervisor.domain_xml("vm1").replace("</uuid>", f"</uuid><metadata>{mark}</metadata>")
+    (target.libvirt / "moving.xml").write_text(xml)
+    announce = f"{hypervisor.HOOKS}/inquest vm1 migrate begin - </etc/libvirt/moving.xml"
+    lab.must("n2", "sh", "-c", announce)
+    code, said = target.virsh("create", "/etc/libvirt/moving.xml")
+    expect(code != 0 and "n1 owns it" in said, f"a copy of the XML is no migration: {said}")
+
+
 @needs(nodes=2, paths=1, bare=True, vms=1)
 def test_moves_as_it_runs(lab: Lab) -> None:
     plan = lab.record().plan
@@ -401,6 +412,7 @@ def test_moves_as_it_runs(lab: Lab) -> None:
         time.sleep(0.5)
         code, said = other_guardd.virsh("create", "/etc/libvirt/vm1.xml")
         expect(code != 0 and "n1 owns it" in said, f"a start by hand is no migration: {said}")
+        expect_no_start_in_place_of_a_migration(lab, other_guardd)
         here.say(Vm("vm1", LEAVE, epoch=3, to=there))
         here.await_state("vm1", "gone")
         other.await_state("vm1", "paused")

@@ -22,6 +22,7 @@
 #include <fcntl.h>
 #include <optional>
 #include <string>
+#include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/un.h>
@@ -132,7 +133,7 @@ int before_proxmox_start(const std::string& id) {
 std::string asked_of_any_release(const std::string& question, const std::string& xml) {
     const std::string answer = asked(question);
     if (!answer.empty() || inquest::vmguard::migration_epoch_in(xml).empty()) return answer;
-    return asked(question.substr(0, question.rfind(' ')));
+    return asked(question.substr(0, question.find_last_not_of(" 0123456789") + 1));
 }
 
 int before_libvirt_start(const char* name, const char* operation, const std::string& xml) {
@@ -160,6 +161,16 @@ int before_libvirt_start(const char* name, const char* operation, const std::str
     return 1;
 }
 
+/// Prints the XML that libvirt is to go on with. See with_ticket().
+int before_libvirt_migration(const char* name, const std::string& xml) {
+    std::uint64_t ticket = 0;
+    if (::getrandom(&ticket, sizeof ticket, 0) != sizeof ticket)
+        return refuse(name, "the kernel gives the hook no random number");
+    const std::string ticketed = inquest::vmguard::with_ticket(xml, ticket | 1);
+    if (before_libvirt_start(name, "migrate", ticketed) != 0) return 1;
+    return std::fputs(ticketed.c_str(), stdout) >= 0 && std::fflush(stdout) == 0 ? 0 : 1;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -176,5 +187,7 @@ int main(int argc, char** argv) {
         std::fprintf(stderr, "%s\n", trial_refusal);
         return 1;
     }
+    if (argv[2] == std::string_view("migrate") && !migration_epoch_in(xml).empty())
+        return before_libvirt_migration(argv[1], xml);
     return before_libvirt_start(argv[1], argv[2], xml);
 }

@@ -27,6 +27,16 @@ std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context
     return epochs;
 }
 
+bool is_start(const std::vector<std::string>& words, const std::string& id) {
+    for (std::size_t i = 0; i + 2 < words.size(); ++i) {
+        const std::string program = "/" + words[i];
+        if (program.ends_with("/qm") && words[i + 1] == "start" && words[i + 2] == id) return true;
+        if (program.ends_with("/pvesh") && words[i + 2].ends_with("/" + id + "/status/start"))
+            return true;
+    }
+    return false;
+}
+
 void revoke_arrival(const std::string& id) {
     if (permits.text(id) == incoming_start) permits.clear(id);
 }
@@ -39,12 +49,14 @@ bool permit_arrival(const std::string& id, std::uint64_t epoch) {
            permits.set(id, incoming_start);
 }
 
-bool is_incoming_start(const std::vector<std::string>& words, const std::string& id) {
-    for (std::size_t i = 0; i + 2 < words.size(); ++i) {
-        if (("/" + words[i]).ends_with("/qm") && words[i + 1] == "start" && words[i + 2] == id)
-            return std::count(words.begin(), words.end(), "--stateuri") > 0;
+bool is_arriving_alone(const CommandLines& processes, const std::string& id) {
+    bool is_arriving = false;
+    for (const auto& [pid, words] : processes) {
+        if (!is_start(words, id)) continue;
+        if (std::count(words.begin(), words.end(), "--stateuri") == 0) return false;
+        is_arriving = true;
     }
-    return false;
+    return is_arriving;
 }
 
 void watch_arrivals(const Context& context) {
@@ -56,11 +68,8 @@ void watch_arrivals(const Context& context) {
         }
         if (awaited.empty()) return;
         const auto processes = all_command_lines();
-        for (const auto& vm : awaited) {
-            const bool comes_in = std::any_of(
-                processes.begin(), processes.end(),
-                [&](const auto& process) { return is_incoming_start(process.second, vm.first); });
-            if (!comes_in || !permit_arrival(vm.first, vm.second)) revoke_arrival(vm.first);
+        for (const auto& [id, epoch] : awaited) {
+            if (!is_arriving_alone(processes, id) || !permit_arrival(id, epoch)) revoke_arrival(id);
         }
     }
 }

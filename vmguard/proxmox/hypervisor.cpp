@@ -116,6 +116,14 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         return why;
     }
 
+    /// Without the VM's file any device may be one of its disks.
+    std::vector<domain::Disk> host_disks(const VmUuid& uuid) const override {
+        const Survey cluster = context_->view(Instant(), Duration::zero()).cluster;
+        const std::string id = id_of(uuid);
+        if (!cluster.guest(id).settings.empty()) return assess(cluster, id).host_disks;
+        return {{.source = {.kind = domain::Source::Kind::block}}};
+    }
+
     void look() override {
         if (std::exchange(looks_, true)) {
             looks_again_ = true;
@@ -199,6 +207,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         const std::string id = id_of(question.uuid);
         const auto duty = context_->duty_of(id);
         question.migration_epoch = duty ? duty->epoch : 0;
+        question.ticket = 1;
         std::string why = rules(question);
         question.operation = vmguard::HookQuestion::Operation::prepare;
         if (why.empty()) why = rules(question);

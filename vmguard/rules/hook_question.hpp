@@ -1,7 +1,7 @@
 // What libvirt's hook asks the guard, and where: one packet there, one back.
 //
 //   prepare 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked        or listed, or plain
-//   migrate 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked 4      with the epoch of a hand-over mark
+//   migrate 2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 marked 4 817  with a hand-over's epoch and ticket
 //   yes
 //   no n2 owns it
 //
@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -58,25 +59,40 @@ inline bool is_listed(std::string_view xml, std::string_view list) {
     return !uuid.empty() && list.find(uuid) != std::string_view::npos;
 }
 
-/// The digits of the epoch in the mark of a migration that is under way; empty without one.
-inline std::string_view migration_epoch_in(std::string_view xml) {
+/// The digits of that attribute in the mark of a migration that is under way; empty without one.
+inline std::string_view migration_number_in(std::string_view xml, const std::string& attribute) {
     constexpr auto none = std::string_view::npos;
     const std::size_t uri = xml.find(handover_uri);
     const std::size_t begin = uri == none ? none : xml.rfind('<', uri);
     if (begin == none) return {};
     const std::string_view element = xml.substr(begin, xml.find('>', uri) - begin);
-    constexpr std::string_view before = " epoch=\"";
-    const std::size_t epoch = element.find(before);
-    if (epoch == none || element.find(" complete=\"no\"") == none) return {};
-    const std::string_view rest = element.substr(epoch + before.size());
+    const std::string before = " " + attribute + "=\"";
+    const std::size_t place = element.find(before);
+    if (place == none || element.find(" complete=\"no\"") == none) return {};
+    const std::string_view rest = element.substr(place + before.size());
     return rest.substr(0, rest.find_first_not_of("0123456789"));
+}
+
+inline std::string_view migration_epoch_in(std::string_view xml) {
+    return migration_number_in(xml, "epoch");
+}
+
+/// libvirt starts an incoming QEMU from the XML that the `migrate` hook has printed, and no other
+/// start passes through that hook. So a random ticket in that XML identifies the migration at
+/// `prepare`. The source's guard replaces the whole mark when the migration ends.
+/// Pre: the XML has a migration's epoch.
+inline std::string with_ticket(std::string xml, std::uint64_t ticket) {
+    const auto digits = migration_epoch_in(xml);
+    const auto behind_epoch = static_cast<std::size_t>(digits.data() - xml.data()) + digits.size();
+    return xml.insert(behind_epoch, "\" ticket=\"" + std::to_string(ticket));
 }
 
 inline std::string hook_question(std::string_view operation, std::string_view xml, bool listed) {
     const char* const sign = is_marked(xml) ? " marked" : listed ? " listed" : " plain";
     const std::string epoch(migration_epoch_in(xml));
+    const std::string ticket(epoch.empty() ? "" : migration_number_in(xml, "ticket"));
     return std::string(operation) + " " + std::string(uuid_in(xml)) + sign +
-           (epoch.empty() ? "" : " " + epoch);
+           (epoch.empty() ? "" : " " + epoch) + (ticket.empty() ? "" : " " + ticket);
 }
 
 /// The guard starts this domain to prove that libvirt asks the hook, which always refuses it.

@@ -8,6 +8,7 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/guard_line.hpp"
+#include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/rbd_image.hpp"
 
@@ -158,6 +159,8 @@ struct HookQuestion {
     bool listed = false;  ///< it was guarded when this node last knew
     /// The epoch under which its source has marked it for a migration; 0: it has no such mark.
     std::uint64_t migration_epoch = 0;
+    /// Drawn for one `migrate`, and repeated only by the `prepare` of that migration; 0: none.
+    std::uint64_t ticket = 0;
     /// The back end has not handed the guard's own start to the hypervisor yet.
     bool precedes_own_start = false;
 
@@ -196,6 +199,10 @@ class Hypervisor {
     virtual std::string answer(const HookQuestion& question, const Rules& rules) {
         return rules(question);
     }
+
+    /// The files and devices of this host behind the VM's disks, where its definition names none. A
+    /// device without a path is one whose name is not known. Does not wait for storage.
+    virtual std::vector<domain::Disk> host_disks(const VmUuid& /*uuid*/) const { return {}; }
 
     /// A Listing follows soon. One also comes each second, and when something has happened.
     virtual void look() = 0;

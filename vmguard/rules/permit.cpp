@@ -12,15 +12,17 @@ constexpr Duration migration_permit_lasts = std::chrono::seconds(30);
 
 }  // namespace
 
-Permit::Permit(Operation operation, std::uint64_t since, Instant now)
+Permit::Permit(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket)
     : operation_(operation),
       since_(since),
+      ticket_(ticket),
       expires_(after(
           now, operation == Operation::own_start ? start_permit_lasts : migration_permit_lasts)) {}
 
-bool Permit::use(Operation operation, std::uint64_t since, Instant now) {
+bool Permit::use(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket) {
     if (operation != operation_) return false;
     if (since != since_) return false;
+    if (ticket != ticket_) return false;
     if (now >= expires_) return false;
     operation_ = Operation::none;
     return true;

@@ -12,16 +12,17 @@ class Permit {
     enum class Operation : std::uint8_t { none, own_start, incoming_migration };
 
     Permit() = default;
-    /// `since`: the ownership that it is given under, as in VmDuty.
-    Permit(Operation operation, std::uint64_t since, Instant now);
+    /// `since`: the ownership that it is given under, as in VmDuty. `ticket`: as in HookQuestion.
+    Permit(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket = 0);
 
-    /// True at most once: for its own operation and ownership, and before it expires.
-    bool use(Operation operation, std::uint64_t since, Instant now);
+    /// True at most once: for its own operation, ownership and ticket, and before it expires.
+    bool use(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket = 0);
     bool is_unused() const { return operation_ != Operation::none; }
 
  private:
     Operation operation_ = Operation::none;
     std::uint64_t since_ = 0;
+    std::uint64_t ticket_ = 0;
     Instant expires_;
 };
 

@@ -5,9 +5,10 @@ namespace inquest::vmguard {
 namespace {
 
 /// The source marks the running VM with its epoch, and the mark migrates with it. A start from the
-/// target's own definition has none.
+/// target's own definition has none, and a copy of the source's XML has no ticket.
 bool is_awaited_migration(const HookQuestion& question, const wire::VmDuty& duty) {
-    return duty.part == wire::VmPart::arrive && question.migration_epoch == duty.epoch;
+    return duty.part == wire::VmPart::arrive && question.migration_epoch == duty.epoch &&
+           question.ticket != 0;
 }
 
 }  // namespace
@@ -25,8 +26,9 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
             if (!attended_) return "inquestd does not run here";
             if (!is_named || !is_awaited_migration(question, *found->second.guest.duty))
                 return "only inquest vm move migrates it";
-            found->second.permit = Permit(Permit::Operation::incoming_migration,
-                                          found->second.guest.duty->since, now.now);
+            found->second.permit =
+                Permit(Permit::Operation::incoming_migration, found->second.guest.duty->since,
+                       now.now, question.ticket);
             return "";
         case HookQuestion::Operation::restore:
             return "its disks have gone on since its memory was saved";
@@ -50,9 +52,9 @@ std::string Reconciler::admit(Care& care, const HookQuestion& question, const Cl
     if (!refusal.empty()) return refusal;
     const wire::VmDuty& duty = *care.guest.duty;
     if (duty.part == wire::VmPart::arrive) {
-        const bool is_admitted =
-            is_awaited_migration(question, duty) &&
-            care.permit.use(Permit::Operation::incoming_migration, duty.since, now.now);
+        const bool is_admitted = is_awaited_migration(question, duty) &&
+                                 care.permit.use(Permit::Operation::incoming_migration, duty.since,
+                                                 now.now, question.ticket);
         return is_admitted ? "" : duty.owner + " owns it";
     }
     const bool is_own_start = !question.precedes_own_start &&

@@ -4,6 +4,8 @@
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/shared_file.hpp"
 #include "vmguard/writes/image_locks.hpp"
+#include "vmguard/writes/send_queues.hpp"
+#include "vmguard/writes/smb_handles.hpp"
 #include "vmguard/writes/unsent_data.hpp"
 
 #include <algorithm>
@@ -59,8 +61,8 @@ class AsOwnerOf {
     AsOwnerOf& operator=(const AsOwnerOf&) = delete;
 };
 
-std::string check_lock(const std::string& path, const std::string& inode) {
-    switch (lock_state(inode)) {
+std::string check_lock(const std::string& path, LockState state) {
+    switch (state) {
         case LockState::released: break;
         case LockState::orphaned: return still_writing(path);
         case LockState::unreadable: return "/proc/locks cannot be read";
@@ -114,13 +116,15 @@ std::string check_shared_file(const OpenDisk& disk, dev_t device) {
     ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
     struct statfs system {};
     if (::fstatfs(file.get(), &system) != 0) return after_error(disk.path, errno);
+    if (system.f_type == CEPH_SUPER_MAGIC) return await_acknowledgements(osd_ports, check_limit);
     const bool hides_lock = system.f_type == FUSE_SUPER_MAGIC && disk.locked_inode.empty();
     return hides_lock ? check_fuse_lock(disk.path, file, device) : "";
 }
 
 std::string check_disk(const OpenDisk& disk) {
     const bool has_lock = !disk.locked_inode.empty();
-    std::string why = has_lock ? check_lock(disk.path, disk.locked_inode) : "";
+    std::string why = has_lock ? check_lock(disk.path, lock_state(disk.locked_inode)) : "";
+    if (why.empty()) why = unfinished_smb_writes(disk.path);
     if (!why.empty()) return why;
     std::optional<AsOwnerOf> owner;
     if (::access(disk.path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(disk.path);
@@ -130,7 +134,7 @@ std::string check_disk(const OpenDisk& disk) {
         why = check_shared_file(disk, found.st_dev);
     owner.reset();
     if (has_lock || !why.empty()) return why;
-    why = check_lock(disk.path, inode_name(found));
+    why = check_lock(disk.path, lock_state(inode_name(found)));
     return why.empty() && S_ISBLK(found.st_mode) ? check_device_queue(disk.path, found.st_rdev)
                                                  : why;
 }
@@ -140,7 +144,7 @@ std::string check_source(const domain::Source& named, const OpenDisks& recorded)
     const domain::Source source =
         named.kind == Kind::volume ? storage::behind_volume("/", named) : named;
     if (source.kind == Kind::network) return unsent_data(source);
-    if (source.kind != Kind::file && source.kind != Kind::block) return "";
+    if ((source.kind != Kind::file && source.kind != Kind::block) || source.path.empty()) return "";
     std::error_code ignored;
     const std::string path = std::filesystem::weakly_canonical(source.path, ignored);
     const auto is_it = [&](const OpenDisk& disk) {
@@ -148,6 +152,22 @@ std::string check_source(const domain::Source& named, const OpenDisks& recorded)
     };
     return std::any_of(recorded.begin(), recorded.end(), is_it) ? ""
                                                                 : check_disk({source.path, ""});
+}
+
+/// A device without a name is covered if the record has a device for each one of the definition.
+/// Otherwise the writes of every dead QEMU count as this VM's.
+std::string check_unnamed_devices(const OpenDisks& recorded,
+                                  const std::vector<domain::Disk>& defined) {
+    std::ptrdiff_t devices = 0, unnamed = 0;
+    for (const domain::Disk& disk : defined) {
+        if (!disk.is_written() || disk.source.kind != domain::Source::Kind::block) continue;
+        ++devices;
+        if (disk.source.path.empty()) ++unnamed;
+    }
+    const auto is_device = [](const OpenDisk& disk) { return disk.path.starts_with("/dev/"); };
+    if (unnamed == 0 || std::count_if(recorded.begin(), recorded.end(), is_device) >= devices)
+        return "";
+    return check_lock("a disk of an ended QEMU, which may be this VM's", state_of_all_locks());
 }
 
 std::string check_once(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
@@ -160,7 +180,7 @@ std::string check_once(const OpenDisks& recorded, const std::vector<domain::Disk
             if (std::string why = check_source(source, recorded); !why.empty()) return why;
         }
     }
-    return "";
+    return check_unnamed_devices(recorded, defined);
 }
 
 }  // namespace

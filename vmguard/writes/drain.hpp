@@ -10,9 +10,9 @@
 namespace inquest::writes {
 
 /// Returns why a write may still land; empty: none can. `recorded` has the stronger evidence; disks
-/// of the definition that it lacks are checked by their paths.
+/// of the definition that it lacks are checked by their paths. A device may have none.
 ///
-/// Blocks for as long as the storage hangs, and otherwise for at most a third of a second.
+/// Blocks for as long as the storage hangs, and otherwise for less than a second.
 std::string pending_writes(const OpenDisks& recorded, const std::vector<domain::Disk>& defined);
 
 }  // namespace inquest::writes

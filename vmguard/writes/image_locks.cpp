@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <set>
 #include <sstream>
 
 namespace inquest::writes {
@@ -19,18 +20,22 @@ std::optional<int> count_locks(const std::string& inode) {
     return table.eof() && !table.bad() ? std::optional(count) : std::nullopt;
 }
 
+/// A locked inode, once for each process that holds it.
+using Holders = std::multiset<std::string>;
+
 /// Another VM may write a shareable disk, and a new QEMU may get the inode number of an old one.
-int count_living_holders(const std::string& inode) {
-    int count = 0;
+Holders living_holders() {
+    Holders holders;
     std::error_code error;
     for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end;
          entry.increment(error)) {
         const int pid = std::atoi(entry->path().filename().c_str());
         const OpenDisks disks = pid > 0 ? open_disks_of(pid).value_or(OpenDisks()) : OpenDisks();
-        const auto is_it = [&](const OpenDisk& disk) { return disk.locked_inode == inode; };
-        count += std::any_of(disks.begin(), disks.end(), is_it) ? 1 : 0;
+        std::set<std::string> held;
+        for (const OpenDisk& disk : disks) held.insert(disk.locked_inode);
+        holders.insert(held.begin(), held.end());
     }
-    return count;
+    return holders;
 }
 
 }  // namespace
@@ -50,10 +55,24 @@ std::string locked_inode(std::string_view line) {
 /// pages when another lock ends.
 LockState lock_state(const std::string& inode) {
     const std::optional<int> before = count_locks(inode);
-    const int holders = before > 0 ? count_living_holders(inode) : 0;
+    const int holders = before > 0 ? static_cast<int>(living_holders().count(inode)) : 0;
     const std::optional<int> after = count_locks(inode);
     if (!before || !after) return LockState::unreadable;
     return std::max(*before, *after) > holders ? LockState::orphaned : LockState::released;
+}
+
+LockState state_of_all_locks() {
+    std::ifstream table("/proc/locks");
+    std::set<std::string> inodes;
+    for (std::string line; std::getline(table, line);) inodes.insert(locked_inode(line));
+    if (!table.eof() || table.bad()) return LockState::unreadable;
+    inodes.erase("");
+    const Holders holders = living_holders();
+    for (const std::string& inode : inodes) {
+        if (count_locks(inode) == static_cast<int>(holders.count(inode))) continue;
+        if (const LockState state = lock_state(inode); state != LockState::released) return state;
+    }
+    return LockState::released;
 }
 
 }  // namespace inquest::writes

@@ -20,5 +20,7 @@ enum class LockState { released, orphaned, unreadable };
 
 /// `orphaned`: the inode has a write lock that belongs to no living process.
 LockState lock_state(const std::string& inode);
+/// The same for all inodes of this machine, where the disk of a VM is not known.
+LockState state_of_all_locks();
 
 }  // namespace inquest::writes

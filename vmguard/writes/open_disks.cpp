@@ -15,12 +15,6 @@ namespace fs = std::filesystem;
 
 constexpr const char* no_lock = "-";
 
-/// A process gives up its executable before it closes its files.
-bool is_living(const fs::path& process) {
-    std::error_code error;
-    return !fs::read_symlink(process / "exe", error).empty();
-}
-
 std::optional<OpenDisk> disk_behind(const fs::path& process, const fs::path& descriptor) {
     std::error_code closed;
     OpenDisk disk{fs::read_symlink(process / "fd" / descriptor, closed), ""};
@@ -40,6 +34,12 @@ std::optional<OpenDisk> disk_behind(const fs::path& process, const fs::path& des
 
 }  // namespace
 
+/// A process gives up its executable before it closes its files.
+bool is_living(int pid) {
+    std::error_code error;
+    return !fs::read_symlink("/proc/" + std::to_string(pid) + "/exe", error).empty();
+}
+
 std::optional<OpenDisks> open_disks_of(int pid) {
     const fs::path process = "/proc/" + std::to_string(pid);
     OpenDisks disks;
@@ -48,7 +48,7 @@ std::optional<OpenDisks> open_disks_of(int pid) {
          entry.increment(error)) {
         if (const auto disk = disk_behind(process, entry->path().filename())) disks.insert(*disk);
     }
-    return !error && is_living(process) ? std::optional(disks) : std::nullopt;
+    return !error && is_living(pid) ? std::optional(disks) : std::nullopt;
 }
 
 std::vector<std::string> OpenDiskRecords::vms() const {

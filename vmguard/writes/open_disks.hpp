@@ -20,6 +20,9 @@ struct OpenDisk {
 };
 using OpenDisks = std::set<OpenDisk>;
 
+/// False once the process is exiting.
+bool is_living(int pid);
+
 /// Nothing if the process is exiting or cannot be inspected.
 std::optional<OpenDisks> open_disks_of(int pid);
 

@@ -1,6 +1,7 @@
 #include "vmguard/writes/unsent_data.hpp"
 
 #include "vmguard/domain/summary.hpp"
+#include "vmguard/writes/send_queues.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -16,10 +17,9 @@ unsigned long number_after_colon(const std::string& text, int base) {
 }
 
 bool is_served_at(const domain::Source& source, unsigned long port) {
-    constexpr unsigned long first_osd = 6800, last_osd = 7568, iscsi = 3260, nbd = 10809;
-    constexpr unsigned long nfs = 2049, ssh = 22;
+    constexpr unsigned long iscsi = 3260, nbd = 10809, nfs = 2049, ssh = 22;
     const std::string& protocol = source.protocol;
-    if (protocol == "rbd") return port >= first_osd && port <= last_osd;
+    if (protocol == "rbd") return osd_ports.has(port);
     const auto names_it = [&](const std::string& host) {
         return host.find(':') != std::string::npos && !host.ends_with(']') &&
                number_after_colon(host, 10) == port;
@@ -27,8 +27,12 @@ bool is_served_at(const domain::Source& source, unsigned long port) {
     if (std::any_of(source.hosts.begin(), source.hosts.end(), names_it)) return true;
     // Proxmox VE's `iscsidirect` and `zfs` storages use QEMU's own initiator.
     if (protocol == "iscsi" || protocol == domain::shared_volume) return port == iscsi;
-    return (protocol == "nbd" && port == nbd) || (protocol == "nfs" && port == nfs) ||
-           (protocol == "ssh" && port == ssh);
+    if (protocol == "nbd") return port == nbd;
+    if (protocol == "nfs") return port == nfs;
+    if (protocol == "ssh") return port == ssh;
+    // Gluster's bricks listen where glusterd puts them, and the XML names only glusterd. So any
+    // port counts, as it does for a protocol that is not known here.
+    return protocol != domain::local_volume;
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Storage clients inside QEMU (librbd, iSCSI, NBD) die with it. The kernel still delivers what they
-// have written to their sockets, and retransmits it for about 100 s.
+// Storage clients inside QEMU (librbd, Gluster, iSCSI, NBD) die with it. The kernel still delivers
+// what they have written to their sockets, and retransmits it for about 100 s.
 #pragma once
 
 #include "vmguard/domain/disks.hpp"

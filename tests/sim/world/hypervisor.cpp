@@ -179,7 +179,8 @@ std::string Hypervisor::admit(Operation operation, const Domain& domain, Moment 
     return hook_({.operation = operation,
                   .uuid = domain.seen.uuid,
                   .marked = domain.seen.marked,
-                  .migration_epoch = migration_epoch},
+                  .migration_epoch = migration_epoch,
+                  .ticket = migration_epoch},
                  now);
 }
 

@@ -136,8 +136,8 @@ TEST_CASE("last writes: a target admits no migration beside them") {
     node.say(Part::arrive, 4, 1h);
     node.settle();
     using Operation = HookQuestion::Operation;
-    node.reconciler.answer({Operation::migrate, web, true, false, 4}, node.now());
-    CHECK(node.reconciler.answer({Operation::prepare, web, true, false, 4}, node.now())
+    node.reconciler.answer({Operation::migrate, web, true, false, 4, 7}, node.now());
+    CHECK(node.reconciler.answer({Operation::prepare, web, true, false, 4, 7}, node.now())
               .ends_with(held));
 }
 

@@ -1,5 +1,6 @@
 // The hook admits one start for each permit, and no other.
 #include "tests/unit/vmguard/worlds.hpp"
+#include "vmguard/hook_socket.hpp"
 
 #include <doctest/doctest.h>
 
@@ -9,9 +10,10 @@ namespace {
 using Operation = HookQuestion::Operation;
 using Part = wire::VmPart;
 
-bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch = 0) {
-    return node.reconciler.answer({operation, web, true, false, migration_epoch}, node.now())
-        .empty();
+bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch = 0,
+            std::uint64_t ticket = 817) {
+    const HookQuestion question{operation, web, true, false, migration_epoch, ticket};
+    return node.reconciler.answer(question, node.now()).empty();
 }
 
 GuardWorld starting() {
@@ -36,6 +38,15 @@ TEST_CASE("permit: a target admits the announced migration, once") {
         CHECK(admits(node, Operation::prepare, 4));
         CHECK_FALSE(admits(node, Operation::prepare, 4));
     }
+    SUBCASE("a copy of the migrating XML lacks the ticket") {
+        CHECK_FALSE(admits(node, Operation::prepare, 4, 0));
+        CHECK_FALSE(admits(node, Operation::prepare, 4, 816));
+        CHECK(admits(node, Operation::prepare, 4));
+    }
+    SUBCASE("the ticket of an earlier attempt is void") {
+        REQUIRE(admits(node, Operation::migrate, 4, 23));
+        CHECK_FALSE(admits(node, Operation::prepare, 4));
+    }
     SUBCASE("it expires") {
         node.clock += 31s;
         CHECK_FALSE(admits(node, Operation::prepare, 4));
@@ -56,6 +67,7 @@ TEST_CASE("permit: a migration that the owner's guard has not marked is refused"
     node.say(Part::arrive, 4, 1h);
     CHECK_FALSE(admits(node, Operation::migrate));
     CHECK_FALSE(admits(node, Operation::migrate, 3));
+    CHECK_FALSE(admits(node, Operation::migrate, 4, 0));
 }
 
 TEST_CASE("permit: the guard's own start passes once") {
@@ -88,6 +100,12 @@ TEST_CASE("permit: the hook reads the epoch of a migration that is under way") {
     CHECK(migration_epoch_in(marked("no")) == "12");
     CHECK(migration_epoch_in(marked("yes")).empty());
     CHECK(migration_epoch_in(xml_of(web)).empty());
+
+    const std::string xml = "<uuid>" + uuid_text(web) + "</uuid>" + marked("no");
+    CHECK(parse_question(hook_question("prepare", xml, true)) ==
+          HookQuestion{Operation::prepare, web, true, false, 12});
+    CHECK(parse_question(hook_question("prepare", with_ticket(xml, UINT64_MAX), true)) ==
+          HookQuestion{Operation::prepare, web, true, false, 12, UINT64_MAX});
 }
 
 }  // namespace inquest::vmguard::permits_test

@@ -1,5 +1,6 @@
 // The files of Proxmox VE, and the ways past a lost quorum.
 #include "vmguard/domain/identity.hpp"
+#include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
@@ -16,6 +17,8 @@ Assessment assessed(const std::string& file) {
     Survey cluster;
     cluster.storages = parse_sections(
         "dir: local\n\tpath /var/lib/vz\n\nzfspool: tank\n\nlvm: san\n\tshared 1\n\n"
+        "nfs: nas\n\tpath /mnt/pve/nas\n\nlvm: lun\n\tvgname vg0\n\n"
+        "dir: odd\n\tpath /odd\n\tcontent-dirs iso=cd,images=vm/disks\n\n"
         "rbd: ceph\n\tpool vms\n\tkrbd 0\n\nrbd: mapped\n\tkrbd\n");
     cluster.guests["100"].settings = parse_vm_file(file);
     return assess(cluster, "100");
@@ -52,6 +55,30 @@ TEST_CASE("proxmox: local disks and media tie a VM to its node, and a cloud-init
     CHECK(assessed("scsi0: mapped:a,cache=writeback").problems.size() == 1);
     CHECK_FALSE(
         domain::network_identity(assessed("scsi0: tank:a").summary.disks.at(0).source).is_known());
+}
+
+TEST_CASE("proxmox: the disks of a QEMU that the guard never saw are found by their volumes") {
+    const auto on_host = [](const std::string& volume) {
+        return domain::text_of(assessed("scsi0: " + volume).host_disks.at(0).source);
+    };
+    CHECK(on_host("nas:100/a.qcow2") == "file /mnt/pve/nas/images/100/a.qcow2");
+    CHECK(on_host("nas:9/base.qcow2/100/a.qcow2") == "file /mnt/pve/nas/images/100/a.qcow2");
+    CHECK(on_host("odd:100/a.raw") == "file /odd/vm/disks/100/a.raw");
+    CHECK(on_host("lun:vm-100-disk-0") == "dev /dev/vg0/vm-100-disk-0");
+    CHECK(on_host("mapped:vm-100-disk-0") == "dev ");
+    CHECK(on_host("gone:vm-100-disk-0") == "dev ");
+    CHECK(on_host("ceph:vm-100-disk-0") == "");
+}
+
+TEST_CASE("proxmox: a migration past a foreign hook script has no permit beside another start") {
+    const std::vector<std::string> incoming{"perl", "/usr/sbin/qm", "start", "100", "--stateuri"};
+    const std::vector<std::string> by_hand{"qm", "start", "100", "--migratedfrom", "n1"};
+    CHECK(is_arriving_alone({{7, incoming}, {8, {"qm", "start", "101"}}}, "100"));
+    CHECK_FALSE(is_arriving_alone({{7, incoming}}, "101"));
+    CHECK_FALSE(is_arriving_alone({{8, by_hand}}, "100"));
+    CHECK_FALSE(is_arriving_alone({{7, incoming}, {8, by_hand}}, "100"));
+    CHECK_FALSE(is_arriving_alone(
+        {{7, incoming}, {8, {"pvesh", "create", "/nodes/n2/qemu/100/status/start"}}}, "100"));
 }
 
 TEST_CASE("proxmox: an RBD image is asked for with the key of its storage") {

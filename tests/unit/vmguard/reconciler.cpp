@@ -331,7 +331,7 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
         world.say(Part::arrive, 4, 1h);
         for (const auto asked :
              {HookQuestion::Operation::migrate, HookQuestion::Operation::prepare})
-            CHECK(world.reconciler.answer({asked, web, true, false, 4}, world.now()) == "");
+            CHECK(world.reconciler.answer({asked, web, true, false, 4, 7}, world.now()) == "");
         world.is = Is::paused;
         world.handover = row.handover;
         world.settle();

@@ -3,13 +3,18 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "vmguard/writes/drain.hpp"
 #include "vmguard/writes/image_locks.hpp"
+#include "vmguard/writes/send_queues.hpp"
+#include "vmguard/writes/smb_handles.hpp"
 #include "vmguard/writes/unsent_data.hpp"
 
 #include <doctest/doctest.h>
 
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <sstream>
 #include <sys/mman.h>
+#include <sys/socket.h>
+#include <thread>
 #include <unistd.h>
 
 namespace inquest::writes::writes_test {
@@ -48,6 +53,10 @@ TEST_CASE("writes: a file that the kernel keeps open without a descriptor is fou
     REQUIRE(mapping != MAP_FAILED);
     image.close();
     CHECK(pending_writes(recorded, {}) == "the kernel still has writes for " + path);
+    // The guard has never seen that QEMU, and the definition does not name the device.
+    const domain::Disk unnamed{.source = {.kind = domain::Source::Kind::block}};
+    CHECK(pending_writes({}, {unnamed}).ends_with("which may be this VM's"));
+    CHECK(pending_writes({{"/dev/null", "00:00:0"}}, {unnamed}) == "");
     ::munmap(mapping, 1);
     CHECK(pending_writes(recorded, {}) == "");
 
@@ -71,6 +80,57 @@ TEST_CASE("writes: a closed connection counts while it has data for the disk's s
     CHECK_FALSE(sends(rbd, "1A91 01 00001000:00000000 01:00000190 00000003     0        0 7710"));
     CHECK_FALSE(sends(rbd, "1E3D 04 00001001:00000000 01:00000190 00000003     0        0 0"));
     CHECK(sends(nbd, "1E3D 04 00001001:00000000 01:00000190 00000003     0        0 0"));
+    const domain::Source gluster{.protocol = "gluster", .hosts = {"192.0.2.9:24007"}};
+    CHECK(sends(gluster, "C001 04 00001001:00000000 01:00000190 00000003     0        0 0"));
+    CHECK_FALSE(sends(nbd, "C001 04 00001001:00000000 01:00000190 00000003     0        0 0"));
+}
+
+TEST_CASE("writes: an SMB handle counts when it is open for writing and its process is gone") {
+    const auto counts = [](const std::string& handle) {
+        std::istringstream table(
+            "# Version:1\n# Format:\n# <tree id> <ses id> <persistent fid> <flags> <count> <pid> "
+            "<uid> <filename>\n" +
+            handle + "\n");
+        return has_orphaned_handle(table, "web 1.img");
+    };
+    const std::string gone = "4194305", living = std::to_string(::getpid());
+    CHECK(counts("0x5 0x1c04 0x2f1 0xc002 2 " + gone + " 0 web 1.img"));
+    CHECK(counts("0x5 0x2f1 0xc002 2 " + gone + " 0 web 1.img"));
+    CHECK(counts("0x5 0x1c04 0x2f1 0xc002 2 " + gone + " 0 web 1.img RHW"));
+    CHECK_FALSE(counts("0x5 0x1c04 0x2f1 0xc002 2 " + living + " 0 web 1.img"));
+    CHECK_FALSE(counts("0x5 0x1c04 0x2f1 0x8000 1 " + gone + " 0 web 1.img"));
+    CHECK_FALSE(counts("0x5 0x1c04 0x2f1 0xc002 2 " + gone + " 0 web 1.img.old"));
+}
+
+TEST_CASE("writes: an open connection counts until the bytes queued before are acknowledged") {
+    using namespace std::chrono_literals;
+    const Descriptor listener(::socket(AF_INET, SOCK_STREAM, 0));
+    const Descriptor client(::socket(AF_INET, SOCK_STREAM, 0));
+    sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
+    auto* const named = reinterpret_cast<sockaddr*>(&address);
+    socklen_t length = sizeof address;
+    REQUIRE(::bind(listener.get(), named, length) == 0);
+    REQUIRE(::listen(listener.get(), 1) == 0);
+    REQUIRE(::getsockname(listener.get(), named, &length) == 0);
+    REQUIRE(::connect(client.get(), named, length) == 0);
+    const Descriptor server(::accept(listener.get(), nullptr, nullptr));
+    const Ports port{ntohs(address.sin_port), ntohs(address.sin_port)};
+    CHECK(await_acknowledgements(port, 0ms) == "");
+
+    std::string block(64 * 1024, 'x');
+    const auto fill = [&] {
+        while (::send(client.get(), block.data(), block.size(), MSG_DONTWAIT) > 0) continue;
+    };
+    fill();
+    CHECK(await_acknowledgements(port, 20ms).ends_with("has not acknowledged all data"));
+    // Other VMs keep the connection busy, so its queue is never empty.
+    const std::jthread traffic([&](const std::stop_token& stop) {
+        while (!stop.stop_requested()) {
+            ::recv(server.get(), block.data(), block.size(), MSG_DONTWAIT);
+            fill();
+        }
+    });
+    CHECK(await_acknowledgements(port, 30s) == "");
 }
 
 }  // namespace inquest::writes::writes_test

@@ -33,6 +33,25 @@ Source source_on(const Keys& storage, const std::string& name, const std::string
             .name = pool + "/" + volume.substr(volume.rfind('/') + 1)};
 }
 
+/// Where the kernel has the volume. None for the storage clients inside QEMU.
+Source host_source(const Keys& storage, const std::string& volume) {
+    const std::string type = value_of(storage, "type");
+    if (type == "iscsidirect" || type == "zfs" || (type == "rbd" && !is_on(storage, "krbd")))
+        return {};
+    // A linked clone has its template in front.
+    const std::size_t name = volume.rfind('/');
+    if (storage.contains("vgname"))
+        return {.kind = Source::Kind::block,
+                .path = "/dev/" + storage.at("vgname") + "/" + volume.substr(name + 1)};
+    if (!storage.contains("path") || name == std::string::npos || name == 0)
+        return {.kind = Source::Kind::block};
+    const Keys folders = parse_options(value_of(storage, "content-dirs"), "");
+    const std::string images = folders.contains("images") ? folders.at("images") : "images";
+    return {.kind = Source::Kind::file,
+            .path = storage.at("path") + "/" + images + "/" +
+                    volume.substr(volume.rfind('/', name - 1) + 1)};
+}
+
 /// A storage without `monhost` lies on the nodes' own Ceph.
 domain::CephLogin ceph_login(const Keys& storage, const std::string& name) {
     const std::string own_files = "/etc/pve/priv/ceph/" + name;
@@ -67,6 +86,10 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
         vm.images.push_back({.name = disk.source.name,
                              .login = ceph_login(storage, name),
                              .is_mapped = is_on(storage, "krbd") || drive.starts_with("tpmstate")});
+    // swtpm writes the TPM state, not QEMU.
+    if (!is_path && !drive.starts_with("tpmstate"))
+        vm.host_disks.push_back(
+            {.target = drive, .source = host_source(storage, file.substr(file.find(':') + 1))});
     // librbd's cache ends with QEMU.
     if (disk.cache.empty() || (disk.source.protocol == "rbd" && !is_on(storage, "krbd")))
         disk.cache = "none";
@@ -103,8 +126,8 @@ Assessment assess(const Survey& cluster, const std::string& id) {
         vm.problems.emplace_back("it is a template; guard a clone of it");
     if (settings.contains("hookscript") && settings.at("hookscript") != our_hook_script)
         vm.notes.emplace_back(
-            "it has its own hook script, so only systemd refuses other starts; let the script run "
-            "/var/lib/vz/snippets/inquest");
+            "it has its own hook script, so a start by root through the API can pass as its "
+            "migration; let the script run /var/lib/vz/snippets/inquest");
     return vm;
 }
 

@@ -23,6 +23,7 @@ struct Assessment {
     std::set<std::string> storages{};
     std::vector<std::string> devices{};  ///< passed through
     std::vector<domain::RbdImage> images{};
+    std::vector<domain::Disk> host_disks{};  ///< as Hypervisor::host_disks returns them
 };
 
 Assessment assess(const Survey& cluster, const std::string& id);
