@@ -223,6 +223,30 @@ def test_nobody_takes_the_place_of_a_holder(lab: Lab) -> None:
         eventually(lambda: mux.cut_at is not None, "the machine is reset", bound=60)
 
 
+# Stands in for systemd: rt_sigqueueinfo(2) sends a SIGTERM in the name of the first process.
+SIGTERM_OF_INIT = """
+import ctypes, platform, struct, sys
+call = {"x86_64": 129, "aarch64": 138}[platform.machine()]
+info = struct.pack("iiiii108x", 15, 0, -1, 0, 1)
+sys.exit(ctypes.CDLL(None).syscall(call, int(sys.argv[1]), 15, info))
+"""
+
+
+@needs(**MEMBERS)
+def test_a_holder_that_cannot_tell_a_shutdown_stays(lab: Lab) -> None:
+    def holders() -> list[int]:
+        return power.program_ids(lab.record(), "n3", "inquest-holder")
+
+    with enforcing(lab, "n3"):
+        holder = lab.must("n3", "pgrep", "-x", "inquest-holder").out.strip()
+        lab.must("n3", "mount", "--bind", "/dev/null", "/proc/1/comm")
+        lab.must("n3", "python3", "-c", SIGTERM_OF_INIT, holder)
+        stays(lab, 1, lambda: not holders(), "it stays while /proc/1/comm says nothing")
+        lab.must("n3", "umount", "/proc/1/comm")
+        lab.must("n3", "python3", "-c", SIGTERM_OF_INIT, holder)
+        eventually(lambda: not holders(), "it ends when the first process is not systemd")
+
+
 @needs(**MEMBERS)
 def test_a_damaged_mark_does_not_make_a_node_idle(lab: Lab) -> None:
     with enforcing(lab, "n3") as muxes:

@@ -1,11 +1,15 @@
 // The status page's server without its sockets: addresses, metrics, and what is counted.
 #include "heartbeat/web/address.hpp"
 #include "heartbeat/web/metrics.hpp"
+#include "heartbeat/web/page_files.hpp"
 #include "heartbeat/web/tallies.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <optional>
 #include <prometheus/text_serializer.h>
 #include <string>
@@ -53,6 +57,17 @@ incidents::Event fencing(Duration after, const std::string& facts) {
 }  // namespace
 
 TEST_SUITE("web") {
+    TEST_CASE("a file of the page that cannot be read is missing, not empty") {
+        std::string folder = std::filesystem::temp_directory_path() / "inquest-page-XXXXXX";
+        REQUIRE(::mkdtemp(folder.data()) != nullptr);
+        std::ofstream(folder + "/index.html") << "<p>";
+        std::filesystem::create_symlink("gone.js", folder + "/page.js");
+        const auto files = read_page(folder);
+        CHECK(files.at("index.html").bytes == "<p>");
+        CHECK_FALSE(files.contains("page.js"));
+        std::filesystem::remove_all(folder);
+    }
+
     TEST_CASE("a picture as metrics") {
         const std::string text = served(metrics_of(small_cluster()));
         const std::string lines[] = {
