@@ -80,7 +80,7 @@ bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const Gua
                now - began < (own > Duration::zero() ? own : usual_shutdown_timeout);
     }
     stopping_since_.erase(vm.uuid);
-    if (!owned) return view.stray(vm.uuid, now) != nobody;
+    if (!owned) seen = view.guest(view.stray(vm.uuid, now), vm.uuid, now);
     return seen != nullptr && seen->state == wire::VmState::running;
 }
 

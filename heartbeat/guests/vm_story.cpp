@@ -44,7 +44,9 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
                     member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
                 ""};
     const wire::VmSeen* seen = picture.view.guest(id, vm.uuid, picture.now);
-    if (seen != nullptr && seen->epoch == vm.epoch) return as_told(*seen);
+    // An owner whose ledger lags may have the guest under another epoch, or under none.
+    if (seen != nullptr && (seen->epoch == vm.epoch || wire::may_run(seen->state)))
+        return as_told(*seen);
     const VmView::Room* room = picture.view.room(id, picture.now);
     if (room == nullptr) return {"unknown", owner + " owns it, and says nothing of its guests", ""};
     // The owner has its lease, so only its own release or a receipt frees the VM.
@@ -56,6 +58,8 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
                 ""};
     if (!room->ready)
         return {"unknown", fmt::format("{} owns it, and {}", owner, room->trouble), ""};
+    if (room->incarnation != vm.owner->incarnation)
+        return {"unknown", owner + " owns it under an earlier boot, which may still run it", ""};
     return {"starting", owner + " has just been given it", ""};
 }
 
@@ -93,6 +97,17 @@ VmStanding waiting_standing(const VmPicture& picture, const GuardedVm& vm) {
         case VmHoldup::starts_first: break;
     }
     return {"waiting", why, ""};
+}
+
+VmStanding standing_by_ledger(const VmPicture& picture, const GuardedVm& vm) {
+    if (is_owned(picture.state, vm)) return owned_standing(picture, vm);
+    if (const MemberId where = picture.view.stray(vm.uuid, picture.now); where != nobody)
+        return {
+            as_told(*picture.view.guest(where, vm.uuid, picture.now)).state,
+            fmt::format("on {}, to which nobody has given it yet", name_of(picture.state, where)),
+            ""};
+    if (vm.wanted == Wanted::stopped) return {"stopped", "", ""};
+    return waiting_standing(picture, vm);
 }
 
 std::string refusal_text(EntryRefusal refusal, const AgreedMember& member) {
@@ -155,15 +170,17 @@ VmPicture picture_of(const ClusterState& state, const VmView& view, std::vector<
     return {state, view, std::move(hosts), std::move(plan.waiting), now};
 }
 
+/// The other members may have started the VM since this node last heard a coordinator.
 VmStanding standing_of(const VmPicture& picture, const GuardedVm& vm) {
-    if (is_owned(picture.state, vm)) return owned_standing(picture, vm);
-    if (const MemberId where = picture.view.stray(vm.uuid, picture.now); where != nobody)
-        return {
-            "running",
-            fmt::format("on {}, to which nobody has given it yet", name_of(picture.state, where)),
-            ""};
-    if (vm.wanted == Wanted::stopped) return {"stopped", "", ""};
-    return waiting_standing(picture, vm);
+    VmStanding standing = standing_by_ledger(picture, vm);
+    constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
+    if (picture.has_coordinator || std::ranges::count(holds_anyway, standing.state) > 0)
+        return standing;
+    standing.why =
+        fmt::format("this node has no coordinator; its last known state is {}{}", standing.state,
+                    standing.why.empty() ? "" : " (" + standing.why + ")");
+    standing.state = "unknown";
+    return standing;
 }
 
 std::vector<MemberId> fitting_members(const VmPicture& picture, const GuardedVm& vm) {

@@ -22,8 +22,11 @@ const ClusterState* agreed(const Knowledge& k) {
 }
 
 guests::VmPicture picture(const VmKnowledge& known) {
-    return guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
-                              known.clocks.realtime / std::chrono::seconds(1));
+    guests::VmPicture seen =
+        guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
+                           known.clocks.realtime / std::chrono::seconds(1));
+    seen.has_coordinator = known.has_coordinator;
+    return seen;
 }
 
 ordered_json name_of(const ClusterState& state, MemberId member) {
@@ -182,7 +185,8 @@ VmKnowledge vm_knowledge(const Knowledge& k) {
     const ClusterState* state = agreed(k);
     if (state == nullptr) return {{}, {}, {}, k.clocks};
     const AgreementRunner& runner = *k.membership.runner();
-    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks};
+    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks,
+            runner.agreement().coordinator() != nobody};
 }
 
 std::string vms_of_status(const VmKnowledge& known) {

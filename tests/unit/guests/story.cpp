@@ -127,6 +127,22 @@ TEST_CASE("guest story: one word and one reason") {
              condemn(scene.told.told, 3);
          },
          "unknown", "n3 is lost: vm1 starts elsewhere"},
+        {"it has migrated in, and has no owner yet",
+         [](Scene& scene) { scene.tell(2, {seen(State::paused, "", 0)}); }, "paused", "on n2"},
+        {"its owner runs it, and does not know yet that it owns it",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 1));
+             scene.tell(1, {seen(State::running, "", 0)});
+         },
+         "running", ""},
+        {"a clone reports in the place of its owner",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 1));
+             scene.view.take(
+                 id(1), {.incarnation = Incarnation(5), .ready = true, .trouble = "", .vms = {}},
+                 start);
+         },
+         "unknown", "earlier boot"},
         {"somebody has started it by hand",
          [](Scene& scene) { scene.tell(2, {seen(State::running, "", 0)}); }, "running", "on n2"},
     };
@@ -142,6 +158,22 @@ TEST_CASE("guest story: one word and one reason") {
         const Explanation told = explain_vm(picture, scene.told.vm(1));
         CHECK(told.claim.find(row.state) != std::string::npos);
     }
+}
+
+TEST_CASE("guest story: without a coordinator only a guest that is seen has a state") {
+    Scene scene;
+    const auto shown = [&] {
+        VmPicture picture = scene.picture(0s);
+        picture.has_coordinator = false;
+        return standing_of(picture, *picture.state.vms.vm(uuid(1)));
+    };
+    scene.told.accept(given(1, 1));
+    scene.tell(1, {seen(wire::VmState::absent, "there is no lease")});
+    CHECK(shown().state == "unknown");
+    CHECK(shown().why ==
+          "this node has no coordinator; its last known state is starting (there is no lease)");
+    scene.tell(1, {seen(wire::VmState::running)});
+    CHECK(shown().state == "running");
 }
 
 TEST_CASE("guest view: a member's words count for five seconds, and for one boot") {
