@@ -8,6 +8,12 @@
 namespace inquest::ledger {
 namespace {
 
+/// No election tells a learner that its leader is out of reach, so it forgets a silent one then.
+Instant leader_expires(const Membership& membership, const Settings& settings, Instant heard) {
+    if (!contains(membership.now.learners, settings.self)) return never;
+    return after(heard, 3 * settings.learner_interval + settings.election_max);
+}
+
 /// Can every number in it be counted on from, and is no entry of a later term than its sender's?
 bool counts_soundly(const Message& message) {
     if (message.term.value > number_max) return false;
@@ -78,12 +84,15 @@ Instant Ledger::next_deadline() const {
         return std::min(
             {append_due_, learners_due_, after(majority_heard_at(), settings_.election_max)});
     }
-    return may_campaign() ? election_due_ : never;
+    if (may_campaign()) return election_due_;
+    return leader_ == nobody ? never : leader_expires(log_.membership(), settings_, heard_leader_);
 }
 
 void Ledger::on(const Wake&) {
     if (role_ != Role::leader) {
         if (now_ >= election_due_ && may_campaign()) canvass();
+        if (!may_campaign() && now_ >= leader_expires(log_.membership(), settings_, heard_leader_))
+            become(Role::follower, nobody);
         return;
     }
     // Check-quorum (6.2): who hears no majority may have been replaced, and must say so.
