@@ -1,5 +1,7 @@
 #include "tests/sim/command.hpp"
 
+#include "tests/sim/story/scenario.hpp"
+
 #include <CLI/CLI.hpp>
 
 #include <algorithm>
@@ -34,6 +36,8 @@ void describe_seeds(CLI::App& verb, SeedsOrder& seeds) {
     verb.add_option("--minutes", seeds.minutes,
                     "duration of fault injection in each run, before all faults clear")
         ->capture_default_str();
+    verb.add_option("--level", seeds.level, "keep the ledger of every world at this level")
+        ->check(CLI::Range(unsigned{oldest_level}, unsigned{level_read}));
 }
 
 void describe_swarm(CLI::App& app, Command& command) {
@@ -48,6 +52,9 @@ void describe_swarm(CLI::App& app, Command& command) {
     swarm->add_flag("--trace", command.seeds.trace, "print every log, and nothing else, on stdout");
     swarm->add_option("--keep", command.seeds.keep, "directory for the timelines of failed seeds")
         ->capture_default_str();
+    swarm->add_option("--shrink", command.seeds.shrink, "number of failed seeds to shrink and keep")
+        ->check(CLI::Range(0, 1000))
+        ->capture_default_str();
     swarm->callback([&command] { command.verb = Command::Verb::swarm; });
 
     CLI::App* draw =
@@ -55,6 +62,8 @@ void describe_swarm(CLI::App& app, Command& command) {
     draw->add_option("seed", command.seeds.from, "the seed")->required();
     draw->add_option("--nodes", command.seeds.nodes, "as for swarm")->capture_default_str();
     draw->add_option("--minutes", command.seeds.minutes, "as for swarm")->capture_default_str();
+    draw->add_option("--level", command.seeds.level, "as for swarm")
+        ->check(CLI::Range(unsigned{oldest_level}, unsigned{level_read}));
     draw->callback([&command] { command.verb = Command::Verb::draw; });
 }
 

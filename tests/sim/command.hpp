@@ -1,6 +1,7 @@
 // The command line as data.
 #pragma once
 
+#include "heartbeat/core/settings/level.hpp"
 #include "tests/sim/world/post.hpp"
 
 #include <tl/expected.hpp>
@@ -28,8 +29,10 @@ struct SeedsOrder {
     std::uint64_t from = 1;
     std::string nodes = "3..7";
     double minutes = 1;
+    unsigned level = level_read;
     unsigned jobs = 1;
     bool trace = false;
+    int shrink = 5;          ///< so many failed seeds are shrunk and kept
     std::string keep = ".";  ///< folder for the timelines of seeds that failed
 };
 

@@ -1,4 +1,5 @@
 // `inquest-sim swarm` and `draw`.
+#include "tests/sim/availability_text.hpp"
 #include "tests/sim/orders.hpp"
 #include "tests/sim/run_text.hpp"
 #include "tests/sim/story/timeline_text.hpp"
@@ -11,6 +12,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <optional>
 
 namespace inquest::sim {
@@ -22,7 +24,7 @@ constexpr double minutes_max = 600;
 
 /// `5` or `3..7`.
 std::optional<Drawing> drawing_of(const SeedsOrder& order) {
-    Drawing drawing;
+    Drawing drawing{.level = static_cast<Level>(order.level)};
     const char* const end = order.nodes.data() + order.nodes.size();
     auto read = std::from_chars(order.nodes.data(), end, drawing.nodes_min);
     drawing.nodes_max = drawing.nodes_min;
@@ -80,17 +82,27 @@ class Tally {
         if (order_.trace) {
             fmt::print("{}", trace(scenario, outcome));
         }
+        availability_.add(outcome.availability);
+        for (const OpenFault& open : outcome.open_faults)
+            open_faults_[open.kind].push_back(scenario.seed);
+        for (const Violation& violation : outcome.violations) ++worlds_by_rule_[violation.rule];
         if (outcome.violations.empty()) return;
         ++broken_;
         fmt::print(stderr, "FAILED {} (commit {})\n{}", scenario.name, INQUEST_COMMIT,
                    violations_text(outcome));
         // The first few are worth a person's time, and shrinking takes some.
-        if (broken_ <= kept_max) keep(order_, scenario, outcome);
+        if (broken_ <= order_.shrink) keep(order_, scenario, outcome);
     }
 
     int end(double wall_s) const {
         fmt::print(stderr, "{}", figures(simulated_s_, wall_s, steps_, datagrams_, authenticated_));
         if (!order_.trace) {
+            fmt::print("{}", availability_text(availability_));
+            for (const auto& [kind, seeds] : open_faults_)
+                fmt::print("open fault {}: {} worlds, first seed {}\n", kind, seeds.size(),
+                           seeds.front());
+            for (const auto& [rule, worlds] : worlds_by_rule_)
+                fmt::print("broken {}: {} worlds\n", rule, worlds);
             fmt::print("{}{} seeds from {}: {} broke an invariant\n", vacuous_text(), order_.seeds,
                        order_.from, broken_);
         }
@@ -104,13 +116,14 @@ class Tally {
                            outcome.log);
     }
 
-    static constexpr int kept_max = 5;
-
     const SeedsOrder& order_;
     double simulated_s_ = 0;
     std::uint64_t steps_ = 0;
     std::uint64_t datagrams_ = 0;
     std::uint64_t authenticated_ = 0;
+    Availability availability_;
+    std::map<std::string, std::vector<std::uint64_t>> open_faults_;  ///< the seeds of each kind
+    std::map<std::string, int> worlds_by_rule_;
     int broken_ = 0;
 };
 

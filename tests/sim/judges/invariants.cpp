@@ -19,10 +19,6 @@ const std::vector<Invariant> list{
      "a node heard within condemn_after by the observer, or by a member that the observer hears, "
      "is not condemned for silence",
      ""},
-    {"guests-run-again",
-     "some time after all faults have ended, a quorate rest runs every VM that shall run, unless "
-     "its owner is gone and nothing has proven it",
-     ""},
     {"ownership-ends-by-proof", "no ownership ends but by release or receipt", ""},
     {"no-false-loss",
      "nobody says `lost` of a node heard within path_limit by itself, or within two intervals by a "
@@ -75,8 +71,17 @@ const std::vector<Invariant> list{
     {"unfencing-undoes-no-cut", "no node lifts a storage cut on which the cluster counts", ""},
     {"acquitted-knows-its-losses",
      "a node that a storage cut has hit hears of it before its acquittal", ""},
-    {"reset-needs-a-guest",
-     "no watchdog resets a machine of which it is known that it has no guest", ""},
+    {"runs",
+     "a wanted VM runs within a bound that follows from the settings, or there is no quorum, no "
+     "level can fence, no node fits, the cluster is disarmed, or it is a person's turn",
+     ""},
+    {"no-harm",
+     "a guest is ended or paused, and a host is reset or switched off, only for a listed reason",
+     ""},
+    {"truth",
+     "`vm list` agrees with the hypervisors within 10 s or says `unknown`, and a VM that stays "
+     "down raises an alert",
+     ""},
     {"leased-is-not-reset", "no watchdog resets a machine that holds its lease and wakes in time",
      ""},
     {"boots-have-time", "nobody is condemned who has booted less than condemn_after ago", ""},
@@ -177,14 +182,6 @@ void Oracle::told(const World& world, std::size_t host, const Transition& transi
         case Transition::Kind::flapping:
         case Transition::Kind::agreed: break;
     }
-}
-
-/// Each entry as the first member tells of it.
-void Oracle::agreed(const World& world, std::size_t, const agreement::Action& action) {
-    const auto* applied = std::get_if<agreement::Applied>(&action);
-    if (applied == nullptr || applied->index <= memory_->agreed_index) return;
-    memory_->agreed_index = applied->index;
-    if (!Clients::made(applied->entry.request)) memory_->agreed_last = world.now();
 }
 
 void Oracle::followed(const World& world, std::size_t host) {

@@ -1,13 +1,10 @@
 // What is owed at the end, where all faults have been over for long enough: the running are well to
 // each other, and of the gone all say the same.
-#include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/judges/oracle_facts.hpp"
 #include "tests/sim/judges/oracle_memory.hpp"
-#include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <fmt/format.h>
@@ -27,12 +24,6 @@ using namespace std::chrono_literals;
 Duration settling(const Timing& timing) {
     return 4 * timing.path_limit + 12 * timing.beat_interval + 50ms;
 }
-
-/// Until a guest runs again: who asks for something of its own asks anew after half a minute, and
-/// nothing that a VM needs waits for longer.
-constexpr Duration vms_within = 32s;
-/// From what is agreed until the guest runs; a guard may have to come first.
-constexpr Duration vm_starts_within = 8s;
 
 bool is_well(const World& world, const Facts& facts) {
     for (std::size_t a = 0; a < world.size(); ++a) {
@@ -76,7 +67,6 @@ void Oracle::Memory::judge_end(const World& world) {
     }
     if (!has_quorum(together, world.host(*best).node().roster().voters())) return;
     const ClusterState& state = world.host(*best).scribe().agreement().state();
-    if (calm >= settling(timing) + vms_within) judge_vms(world, state, running);
     for (std::size_t peer = 0; peer < world.size(); ++peer) {
         const AgreedMember* member = state.member(name(peer));
         const bool here = std::find(running.begin(), running.end(), peer) != running.end();
@@ -128,38 +118,6 @@ void Oracle::Memory::judge_lease(const World& world, std::size_t host,
         broken(world, Rule::lease_returns,
                fmt::format("{} holds no lease though {} of {} voters grant it", name(host),
                            granting, known.voters.size()));
-}
-
-/// A VM that shall run waits only for a proof that its owner, which is gone, does not run it any
-/// more, or for a node that may own it.
-void Oracle::Memory::judge_vms(const World& world, const ClusterState& state,
-                               const std::vector<std::size_t>& running) {
-    if (state.armed == Armed::no || world.now() - agreed_last < vm_starts_within) return;
-    const auto sees_to_its_own = [&](MemberId member) {
-        const auto place = world.place(member);
-        const AgreedMember* owner = state.member(member);
-        // Whom a device may be switching off now runs nothing, and nobody else may.
-        const bool may_be_going = owner != nullptr && owner->condemnation &&
-                                  owner->condemnation->attempt &&
-                                  awaits_device(*owner->condemnation->attempt);
-        return place && !may_be_going &&
-               std::find(running.begin(), running.end(), *place) != running.end();
-    };
-    const auto could_own = [&](const GuardedVm& vm, std::size_t host) {
-        const Host& machine = world.host(host);
-        return check_owner(state, vm, machine.self()) == EntryRefusal::none &&
-               machine.lease_remaining(world.now()) > Duration::zero();
-    };
-    for (const GuardedVm& vm : state.vms.list) {
-        if (vm.wanted != Wanted::running || !world.executing(vm.uuid).empty()) continue;
-        if (is_owned(state, vm) && !sees_to_its_own(vm.owner->member)) continue;
-        // It has ended during a block job, and may wait for a person.
-        if (vm.drift.what == VmDrift::What::changing) continue;
-        const bool has_a_place = std::any_of(running.begin(), running.end(),
-                                             [&](std::size_t host) { return could_own(vm, host); });
-        if (has_a_place)
-            broken(world, Rule::vms_run_again, fmt::format("{} runs nowhere, and could", vm.name));
-    }
 }
 
 /// Whoever heard that it had come back may all be gone or have booted since. What the ledger has of

@@ -16,7 +16,6 @@ enum class Rule : std::uint8_t {
     no_fence_without_condemnation,
     no_vms_without_lease,
     heard_is_not_condemned,
-    vms_run_again,
     ownership_ends_by_proof,
     no_false_loss,
     quorum,
@@ -34,7 +33,7 @@ enum class Rule : std::uint8_t {
     lost_is_recorded,
     lease_returns,
 };
-inline constexpr std::size_t rule_count = 22;
+inline constexpr std::size_t rule_count = 21;
 
 struct Oracle::Memory {
     explicit Memory(const ClusterConfig& config);
@@ -70,8 +69,6 @@ struct Oracle::Memory {
     void judge_running(const World& world, std::size_t host,
                        const std::vector<std::size_t>& running);
     void judge_lease(const World& world, std::size_t host, const std::vector<std::size_t>& running);
-    void judge_vms(const World& world, const ClusterState& state,
-                   const std::vector<std::size_t>& running);
     bool newest_word_is_goodbye(const World& world, std::size_t peer,
                                 const std::vector<std::size_t>& running) const;
     void judge_gone(const World& world, std::size_t peer, const std::vector<std::size_t>& running);
@@ -79,8 +76,6 @@ struct Oracle::Memory {
     ClusterConfig cluster;
     Timing timing;
     Facts facts;
-    std::uint64_t agreed_index = 0;  ///< of the newest entry
-    Moment agreed_last{};            ///< when; what clients try out left aside
     std::vector<Violation> violations;
     std::vector<bool> seen;  ///< [rule]
 };

@@ -71,7 +71,9 @@ void OrderOracle::ordered(const World& world, const StorageWork& work) {
     if (work.order.action == Action::off)
         judge_reason(world, work.by, storages_cut(state_.member(target)) > 0,
                      cut_stood_until_[target], "cuts " + work.order.node + " off");
-    if (work.order.action == Action::on)
+    // Below level 3 the ledger has no entry for it.
+    const Level level = world.host(work.by).scribe().agreement().state().level;
+    if (work.order.action == Action::on && level >= 3)
         judge_reason(world, work.by, false, unfencing_begun_[target], "unfences itself");
 }
 

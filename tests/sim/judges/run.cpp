@@ -4,17 +4,21 @@
 #include "tests/sim/judges/disk_oracle.hpp"
 #include "tests/sim/judges/expectations.hpp"
 #include "tests/sim/judges/fence_oracle.hpp"
+#include "tests/sim/judges/harm_judge.hpp"
 #include "tests/sim/judges/invariants.hpp"
 #include "tests/sim/judges/lease_oracle.hpp"
 #include "tests/sim/judges/ledger_oracle.hpp"
 #include "tests/sim/judges/log.hpp"
 #include "tests/sim/judges/order_oracle.hpp"
 #include "tests/sim/judges/owner_oracle.hpp"
+#include "tests/sim/judges/runs_judge.hpp"
+#include "tests/sim/judges/truth_judge.hpp"
 #include "tests/sim/judges/vm_oracle.hpp"
 #include "tests/sim/judges/vm_state.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::sim {
 namespace {
@@ -45,6 +49,12 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     Expectations expectations;
     std::vector<Watcher*> watchers{&log,    &oracle, &ledgers, &leases, &guests,      &fences,
                                    &orders, &owners, &disks,   &causes, &expectations};
+    Circumstances circumstances;
+    Findings findings;
+    RunsJudge runs(circumstances, findings);
+    HarmJudge harm(circumstances, findings);
+    TruthJudge truth(circumstances, findings);
+    watchers.insert(watchers.end(), {&circumstances, &runs, &harm, &truth});
     watchers.insert(watchers.end(), more.begin(), more.end());
 
     World world({scenario.cluster, scenario.outside, scenario.furniture.vms, scenario.seed,
@@ -54,9 +64,14 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     world.plan(scenario.events);
     world.power_on_all();
     world.run(dawn + scenario.length);
+    while (runs.is_any_down() && world.now() < dawn + scenario.length + scenario.overtime)
+        world.run(world.now() + std::chrono::seconds(1));
+    runs.conclude();
 
     Outcome outcome{.violations = oracle.violations(),
                     .breaches = fences.breaches(),
+                    .open_faults = findings.open_faults,
+                    .availability = findings.availability,
                     .told = log.told(),
                     .log = log.text(),
                     .counts = world.counts(),
@@ -65,7 +80,7 @@ Outcome run(const Scenario& scenario, Authentication authentication,
     for (const auto* more_of_them :
          {&ledgers.violations(), &leases.violations(), &guests.violations(), &fences.violations(),
           &orders.violations(), &owners.violations(), &disks.violations(), &causes.violations(),
-          &expectations.violations()}) {
+          &expectations.violations(), &std::as_const(findings).violations}) {
         outcome.violations.insert(outcome.violations.end(), more_of_them->begin(),
                                   more_of_them->end());
     }

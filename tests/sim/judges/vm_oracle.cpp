@@ -67,7 +67,6 @@ void VmOracle::judge_receipt(const World& world, MemberId member, std::uint64_t 
 
 void VmOracle::resetting(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
-    // Where no daemon and no guard talk to each other nobody knows that there is none.
     const auto known = std::find_if(leased_.begin(), leased_.end(),
                                     [&](const Leased& each) { return each.host == host; });
     const Duration enough = machine.runs() && machine.oneself().watchdog
@@ -78,10 +77,6 @@ void VmOracle::resetting(const World& world, std::size_t host) {
         broken(world, "leased-is-not-reset",
                fmt::format("{} is reset by its watchdog, and holds its lease",
                            host_name(world, host)));
-    const bool is_known = machine.awake(world.now()) && machine.node().guests() == RunningVms::none;
-    if (!is_known) return;
-    broken(world, "reset-needs-a-guest",
-           fmt::format("{} is reset by its watchdog, and has no guest", host_name(world, host)));
 }
 
 void VmOracle::broken(const World& world, std::string rule, std::string what) {

@@ -1,5 +1,5 @@
 // The judge of guests, from what truly runs: no guest outlives its node's lease by more than the
-// watchdog allows, no receipt is accepted while one runs, and nobody is reset without one.
+// watchdog allows, no receipt is accepted while one runs, and no leased host is reset.
 #pragma once
 
 #include "tests/sim/judges/outcome.hpp"
@@ -17,8 +17,8 @@ class VmOracle : public Watcher {
     void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
     void resetting(const World& world, std::size_t host) override;
 
-    /// The first break of each of `no-guests-without-lease`, `receipt-is-true`,
-    /// `reset-needs-a-guest` and `leased-is-not-reset`.
+    /// The first break of each of `no-guests-without-lease`, `receipt-is-true` and
+    /// `leased-is-not-reset`.
     const std::vector<Violation>& violations() const { return violations_; }
 
  private:

@@ -1,11 +1,14 @@
 #include "tests/sim/swarm/draw.hpp"
 
 #include "tests/sim/swarm/dice.hpp"
+#include "tests/sim/swarm/draw_administrator.hpp"
 #include "tests/sim/swarm/draw_bypasses.hpp"
 #include "tests/sim/swarm/draw_cluster.hpp"
 #include "tests/sim/swarm/draw_disk.hpp"
+#include "tests/sim/swarm/draw_equipment.hpp"
 #include "tests/sim/swarm/draw_faults.hpp"
 #include "tests/sim/swarm/draw_fences.hpp"
+#include "tests/sim/swarm/draw_incidents.hpp"
 #include "tests/sim/swarm/draw_life.hpp"
 #include "tests/sim/swarm/draw_vms.hpp"
 #include "tests/sim/swarm/draw_wanted.hpp"
@@ -22,34 +25,69 @@ constexpr std::uint64_t wishes_salt = 0x7769736865732121;
 constexpr std::uint64_t wanted_salt = 0x77616e7465642121;
 constexpr std::uint64_t bypasses_salt = 0x6279706173732121;
 constexpr std::uint64_t disk_salt = 0x6469736b21212121;
+constexpr std::uint64_t kind_salt = 0x6b696e6421212121;
+constexpr std::uint64_t administrator_salt = 0x61646d696e212121;
+constexpr std::uint64_t equipment_salt = 0x6571756970212121;
+
+/// Each part has dice of its own, so that the others stay the same whatever it draws.
+using Part = void (*)(Dice&, Scenario&, Duration);
+void draw_part(Part part, std::uint64_t salt, Scenario& scenario, Duration length) {
+    Dice dice(scenario.seed ^ salt);
+    part(dice, scenario, length);
+}
+
+enum class WorldKind : std::uint8_t { incidents, dense_faults, drawn_settings };
+
+WorldKind draw_kind_of_world(Dice& dice) {
+    const auto kind = dice.below(100);
+    if (kind < 50) return WorldKind::incidents;
+    return kind < 70 ? WorldKind::dense_faults : WorldKind::drawn_settings;
+}
 
 }  // namespace
 
 Scenario draw(std::uint64_t seed, const Drawing& drawing) {
+    using namespace std::chrono_literals;
+    Dice kinds(seed ^ kind_salt);
+    const WorldKind kind = draw_kind_of_world(kinds);
+    const Duration length = drawing.length;
     Dice dice(seed);
     Scenario scenario{.name = fmt::format("seed-{}", seed),
-                      .cluster = draw_cluster(dice, drawing),
+                      .cluster = kind == WorldKind::drawn_settings
+                                     ? draw_cluster(dice, drawing)
+                                     : draw_cluster_as_set_up(dice, drawing),
                       .outside = {},
                       .furniture = {},
                       .seed = seed,
-                      .events = {}};
-    scenario.events = draw_events(dice, scenario.cluster, drawing.length);
-    // By dice of its own, so that faults are the same whether members come and go or not.
-    Dice life(seed ^ life_salt);
-    draw_life(life, scenario, drawing.length);
-    Dice guests(seed ^ vms_salt);
-    draw_vms(guests, scenario, drawing.length);
-    Dice fences(seed ^ fences_salt);
-    draw_fences(fences, scenario, drawing.length);
-    Dice wishes(seed ^ wishes_salt);
-    draw_wishes(wishes, scenario, drawing.length);
-    Dice wanted(seed ^ wanted_salt);
-    draw_wanted(wanted, scenario, drawing.length);
-    Dice disk(seed ^ disk_salt);
-    draw_disk(disk, scenario, drawing.length);
-    Dice bypasses(seed ^ bypasses_salt);
-    draw_bypasses(bypasses, scenario, drawing.length);
+                      .events = {},
+                      .level = drawing.level};
+    const auto draw_faults = kind == WorldKind::incidents ? draw_incidents : draw_events;
+    scenario.events = draw_faults(dice, scenario.cluster, length);
+    if (kind != WorldKind::incidents) draw_part(draw_life, life_salt, scenario, length);
+    if (kind == WorldKind::drawn_settings) {
+        draw_part(draw_vms, vms_salt, scenario, length);
+        draw_part(draw_fences, fences_salt, scenario, length);
+    } else {
+        const auto nodes = static_cast<std::int64_t>(scenario.cluster.members.size());
+        scenario.furniture.vms = static_cast<int>(kinds.between(nodes - 1, nodes + 1));
+        draw_part(draw_fences_as_set_up, fences_salt, scenario, length);
+    }
+    if (kind != WorldKind::incidents) {
+        draw_part(draw_wishes, wishes_salt, scenario, length);
+        draw_part(draw_wanted, wanted_salt, scenario, length);
+        draw_part(draw_disk, disk_salt, scenario, length);
+        draw_part(draw_bypasses, bypasses_salt, scenario, length);
+    }
+    draw_part(draw_administrator, administrator_salt, scenario, length);
+    draw_part(draw_equipment, equipment_salt, scenario, length);
+    if (drawing.level < level_read)
+        std::erase_if(scenario.events,
+                      [](const Event& each) { return each.verb == Verb::upgrade; });
+    else if (kind == WorldKind::incidents && kinds.chance(10))
+        begin_with_upgrade(scenario);
     scenario.length = scenario.events.back().when;
+    // Most bounds are over within the shorter one; an alert needs the longer one.
+    if (scenario.furniture.vms > 0) scenario.overtime = kinds.chance(25) ? 6min : 2min;
     return scenario;
 }
 

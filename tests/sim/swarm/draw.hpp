@@ -1,4 +1,5 @@
-// A scenario from a seed: a cluster, a spell of faults, then calm.
+// A scenario from a seed. Most worlds have VMs and the settings that `inquest setup` writes; they
+// get a few incidents or a dense spell of faults. The others have drawn settings and such a spell.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -13,6 +14,7 @@ struct Drawing {
     int nodes_min = 3;
     int nodes_max = 7;
     Duration length = std::chrono::seconds(60);  ///< of faults; then all heals, and must be well
+    Level level = level_read;  ///< below that, no node is upgraded and the ledger stays there
 };
 
 /// The scenario of a seed. The same seed and drawing give the same scenario, on every machine.

@@ -62,10 +62,7 @@ void draw_absence(Dice& dice, ClusterConfig& cluster) {
     if (can_agree) paths = std::move(left);
 }
 
-}  // namespace
-
-ClusterConfig draw_cluster(Dice& dice, const Drawing& drawing) {
-    ClusterConfig cluster{.name = "sim", .timing = draw_timing(dice), .paths = draw_paths(dice)};
+void draw_members(Dice& dice, const Drawing& drawing, ClusterConfig& cluster) {
     std::vector<PathId> all;
     for (std::size_t i = 0; i < cluster.paths.size(); ++i)
         all.push_back(PathId(static_cast<std::uint8_t>(i)));
@@ -75,8 +72,28 @@ ClusterConfig draw_cluster(Dice& dice, const Drawing& drawing) {
                                    .name = "n" + std::to_string(i),
                                    .paths = all});
     }
+}
+
+}  // namespace
+
+ClusterConfig draw_cluster(Dice& dice, const Drawing& drawing) {
+    ClusterConfig cluster{.name = "sim", .timing = draw_timing(dice), .paths = draw_paths(dice)};
+    draw_members(dice, drawing, cluster);
     draw_votes(dice, cluster.members);
     draw_absence(dice, cluster);
+    return cluster;
+}
+
+ClusterConfig draw_cluster_as_set_up(Dice& dice, const Drawing& drawing) {
+    ClusterConfig cluster{.name = "sim", .timing = Timing::founding()};
+    const int paths = dice.pick(std::vector{1, 1, 2, 2, 2, 2, 2, 3});
+    for (char letter = 'a'; letter < 'a' + paths; ++letter)
+        cluster.paths.push_back(
+            {std::string("lan-") + letter, PathKind::udp, std::string("sw-") + letter});
+    draw_members(dice, drawing, cluster);
+    for (std::size_t i = 0; i < cluster.members.size(); ++i)
+        cluster.members[i].votes = i < voters_max;
+    if (cluster.members.size() == 3 && dice.chance(25)) cluster.members.back().role = Role::witness;
     return cluster;
 }
 

@@ -9,5 +9,7 @@ namespace inquest::sim {
 
 /// One that a bare timeline can describe, and in which every two nodes share a path.
 ClusterConfig draw_cluster(Dice& dice, const Drawing& drawing);
+/// With the timings and votes that `inquest setup` leaves, on one to three UDP paths.
+ClusterConfig draw_cluster_as_set_up(Dice& dice, const Drawing& drawing);
 
 }  // namespace inquest::sim

@@ -47,6 +47,17 @@ void draw_fences(Dice& dice, Scenario& scenario, Duration length) {
                      [](const Event& a, const Event& b) { return a.when < b.when; });
 }
 
+void draw_fences_as_set_up(Dice& dice, Scenario& scenario, Duration length) {
+    const std::vector<Levels> recommended{
+        {}, {"bmc", "self"}, {"bmc", "self"}, {"san", "self"}, {"bmc+san", "bmc", "san", "self"}};
+    const std::vector<Levels> by_hand{{"bmc"}, {"bmc"}, {"bmc", "pdu"}, {"bmc", "operator"}};
+    scenario.furniture.fence = dice.pick(dice.chance(70) ? recommended : by_hand);
+    give_fences(scenario.cluster, scenario.furniture.fence);
+    if (scenario.furniture.fence.empty() || !dice.chance(25)) return;
+    draw_trouble(dice, scenario, length);
+    std::ranges::stable_sort(scenario.events, {}, &Event::when);
+}
+
 void draw_wishes(Dice& dice, Scenario& scenario, Duration length) {
     if (scenario.furniture.fence.empty() || !dice.chance(25)) return;
     Event event;

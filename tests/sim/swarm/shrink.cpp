@@ -260,6 +260,7 @@ Scenario shrink(const Scenario& broken, const Outcome& outcome, int runs) {
         if (event.when < start.length && event.verb != Verb::end) before.push_back(event);
     }
     start.events = std::move(before);
+    start.overtime = {};
     start.events.push_back({.when = start.length, .verb = Verb::end});
     if (!breaks(start)) start = broken;
     return shrink(start, breaks, runs);

@@ -52,6 +52,19 @@ void GuardLine::hear(MemberId from, const wire::DiskNews& news, Instant now) {
     if (view_.take_news(from, news, now)) duty_due_ = {};
 }
 
+void GuardLine::watch_outages(const agreement::Agreement& agreement, Instant now,
+                              Duration realtime) {
+    if (now < outages_due_) return;
+    outages_due_ = now + 1s;
+    for (const guests::OutageWatch::Change& change :
+         outages_.follow(agreement.state(), view_, agreement.vm_hosts(), now, realtime / 1s)) {
+        if (change.kind == guests::OutageWatch::Change::Kind::down)
+            alerted_.insert(change.uuid);
+        else
+            alerted_.erase(change.uuid);
+    }
+}
+
 void GuardLine::guard_left() {
     presence_.reset();
     reports_.take(presence_);

@@ -4,12 +4,14 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/guests/vm_reports.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 #include "tests/sim/world/guard.hpp"
 
 #include <cstdint>
 #include <optional>
+#include <set>
 
 namespace inquest::sim {
 
@@ -36,6 +38,10 @@ class GuardLine {
         view_.take(from, sight, now);
     }
     const guests::VmView& view() const { return view_; }
+    /// Lets the outage watch look, once a second.
+    void watch_outages(const agreement::Agreement& agreement, Instant now, Duration realtime);
+    /// Has this daemon raised an alert for the VM, and not cleared it?
+    bool has_alerted(const VmUuid& vm) const { return alerted_.contains(vm); }
     /// Proposes the reports that the agreed state does not show yet.
     void press(const agreement::Agreement& agreement, Instant now);
 
@@ -46,6 +52,9 @@ class GuardLine {
     guests::ThisBoot here_;
     guests::VmReports reports_;
     guests::VmView view_;
+    guests::OutageWatch outages_;
+    Instant outages_due_{};
+    std::set<VmUuid> alerted_;
     guests::DefinitionDigests digests_;
     std::optional<wire::Presence> presence_;
     std::optional<HypervisorSeen> news_;

@@ -82,6 +82,8 @@ void World::tell_of_vms(std::size_t place) {
         if (!host.runs()) return;
         arm_agreement(place);
     }
+    line->watch_outages(host.scribe().agreement(), host.clock().since_boot(now_),
+                        host.clock().realtime(now_));
     line->press(host.scribe().agreement(), host.clock().since_boot(now_));
 }
 

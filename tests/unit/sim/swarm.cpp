@@ -55,9 +55,8 @@ TEST_CASE("drawn clusters are sound, and every verb of the world comes up") {
     }
     CHECK(sizes == std::set<std::size_t>{3, 4, 5, 6, 7});
     // All but the two questions, and devices that lie: nothing can be kept with those.
-    // Drawn worlds have no corosync to cut. Their storage does not stall, their devices do not
-    // refuse, and nobody cuts or restores a storage by hand.
-    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 12);
+    // Drawn worlds have no corosync to cut.
+    CHECK(verbs.size() == static_cast<std::size_t>(Verb::end) + 1 - 4);
 }
 
 TEST_CASE("a seed is drawn the same each time, and another one differs") {

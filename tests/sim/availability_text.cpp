@@ -1,0 +1,26 @@
+#include "tests/sim/availability_text.hpp"
+
+#include <fmt/format.h>
+
+#include <numeric>
+
+namespace inquest::sim {
+
+std::string availability_text(const Availability& all) {
+    using std::chrono::seconds;
+    std::string text =
+        fmt::format("runs: {} outages in {} s of wanted VMs; {} within their bound at the end\n",
+                    all.outages, all.wanted / seconds(1), all.undecided);
+    for (const Downtime kind : values_of<Downtime>())
+        text += fmt::format("  {:>9} s  {}\n",
+                            all.downtime[static_cast<std::size_t>(kind)] / seconds(1), word(kind));
+    text += fmt::format("no-harm: {} guests ended, hosts reset or hosts fenced\n",
+                        std::accumulate(all.harms.begin(), all.harms.end(), std::uint64_t{0}));
+    for (const HarmReason reason : values_of<HarmReason>())
+        text += fmt::format("  {:>9}    {}\n", all.harms[static_cast<std::size_t>(reason)],
+                            word(reason));
+    return text + fmt::format("truth: {} states compared, {} unknown or stopping; {} alerts due\n",
+                              all.claims, all.unknown, all.alerts);
+}
+
+}  // namespace inquest::sim

@@ -1,0 +1,12 @@
+// The tables that a swarm ends with: downtime by cause, and how often each judge has judged.
+#pragma once
+
+#include "tests/sim/judges/availability.hpp"
+
+#include <string>
+
+namespace inquest::sim {
+
+std::string availability_text(const Availability& all);
+
+}  // namespace inquest::sim

@@ -1,0 +1,90 @@
+// What the judges Runs, No harm and Truth have measured, in one run or in many.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/base/words.hpp"
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace inquest::sim {
+
+/// What a second of downtime is booked as. The middle five are the closed list of causes.
+enum class Downtime : std::uint8_t {
+    within_bound,
+    no_quorum,
+    no_level,
+    no_node_fits,
+    disarmed,
+    persons_turn,
+    open_fault,
+    no_cause,
+};
+
+constexpr std::string_view word(Downtime downtime) {
+    switch (downtime) {
+        case Downtime::within_bound: return "recovery within the bound";
+        case Downtime::no_quorum: return "no quorum";
+        case Downtime::no_level: return "no level can fence";
+        case Downtime::no_node_fits: return "no node fits";
+        case Downtime::disarmed: return "disarmed";
+        case Downtime::persons_turn: return "a person's turn";
+        case Downtime::open_fault: return "an open fault";
+        case Downtime::no_cause: return "NO CAUSE";
+    }
+    return "?";
+}
+
+/// The closed list of reasons to end a guest, or to reset or switch off a host.
+enum class HarmReason : std::uint8_t {
+    lease_ended,
+    condemned,
+    person_asked,
+    shutdown,
+    misplaced,
+    host_stood_still,
+    open_fault,
+    no_reason,
+};
+
+constexpr std::string_view word(HarmReason reason) {
+    switch (reason) {
+        case HarmReason::lease_ended: return "the lease has ended";
+        case HarmReason::condemned: return "a condemned owner is fenced";
+        case HarmReason::person_asked: return "a person has asked";
+        case HarmReason::shutdown: return "the machine shuts down";
+        case HarmReason::misplaced: return "it runs where it must not";
+        case HarmReason::host_stood_still: return "the host has stood still";
+        case HarmReason::open_fault: return "an open fault";
+        case HarmReason::no_reason: return "NO REASON";
+    }
+    return "?";
+}
+
+struct Availability {
+    Duration wanted{};  ///< summed over all VMs
+    std::array<Duration, word_count<Downtime>()> downtime{};
+    std::uint64_t outages = 0;
+    std::uint64_t undecided = 0;  ///< outages that were within their bound when the run ended
+    std::array<std::uint64_t, word_count<HarmReason>()> harms{};
+    std::uint64_t claims = 0;   ///< states of `vm list` that were compared with a hypervisor
+    std::uint64_t unknown = 0;  ///< states that claimed nothing
+    std::uint64_t alerts = 0;   ///< alerts that were due on a node, one for each outage
+
+    Duration& of(Downtime kind) { return downtime[static_cast<std::size_t>(kind)]; }
+    std::uint64_t& of(HarmReason reason) { return harms[static_cast<std::size_t>(reason)]; }
+
+    void add(const Availability& other) {
+        wanted += other.wanted;
+        for (std::size_t i = 0; i < downtime.size(); ++i) downtime[i] += other.downtime[i];
+        outages += other.outages;
+        undecided += other.undecided;
+        for (std::size_t i = 0; i < harms.size(); ++i) harms[i] += other.harms[i];
+        claims += other.claims;
+        unknown += other.unknown;
+        alerts += other.alerts;
+    }
+};
+
+}  // namespace inquest::sim

@@ -1,0 +1,287 @@
+#include "tests/sim/judges/circumstances.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <algorithm>
+#include <bit>
+
+namespace inquest::sim {
+namespace {
+
+using namespace std::chrono_literals;
+using Traffic = Network::Traffic;
+
+/// A node in the quorum has acted on `disarm` by then.
+constexpr Duration disarming_takes = 5s;
+
+bool share_path(const ClusterConfig& cluster, std::size_t a, std::size_t b, PathId path) {
+    return cluster.paths[path.value].admin == Switched::on &&
+           std::ranges::count(cluster.members[a].paths, path) > 0 &&
+           std::ranges::count(cluster.members[b].paths, path) > 0;
+}
+
+/// A shared disk carries no grants.
+bool carries(const World& world, std::size_t from, std::size_t to, Traffic traffic) {
+    const ClusterConfig& cluster = world.cluster();
+    return std::ranges::any_of(cluster.members[from].paths, [&](PathId path) {
+        const PathKind kind = cluster.paths[path.value].kind;
+        const bool suits = traffic == Traffic::bus ? is_ip(kind) : kind != PathKind::disk;
+        return suits && share_path(cluster, from, to, path) &&
+               world.network().is_usable(from, to, path, traffic);
+    });
+}
+
+bool may_hear(const World& world, std::size_t from, std::size_t to) {
+    return std::ranges::any_of(world.cluster().members[from].paths, [&](PathId path) {
+        return share_path(world.cluster(), from, to, path) &&
+               world.network().passes(from, to, path);
+    });
+}
+
+bool keeps_ledger(const World& world, std::size_t host) {
+    const Disk& disk = world.host(host).scribe().disk();
+    return world.now() >= disk.stalled_until() && !disk.content().lost;
+}
+
+/// A voter withholds its grant from the moment that it has appended a condemnation.
+bool would_grant(const Host& voter, const Host& to) {
+    return !voter.scribe().disk().content().lost && voter.told().voters == to.told().voters &&
+           std::ranges::none_of(voter.told().condemned, [&](const KnownCondemnation& known) {
+               return known.member == to.self() && known.incarnation >= to.life().incarnation;
+           });
+}
+
+}  // namespace
+
+bool device_works(const World& world, std::size_t asker, std::size_t target,
+                  const FenceDevice& device) {
+    const FenceYard& yard = world.fences();
+    return asker != target && yard.takes(target) < device.timeout &&
+           (device.run_by.empty() ||
+            std::ranges::count(device.run_by, world.host(asker).self()) > 0) &&
+           !yard.fails(asker, target, device.name) && !yard.refuses(asker, target, device.name);
+}
+
+std::optional<std::size_t> owner_of(const World& world, const ClusterState& state,
+                                    const GuardedVm& vm) {
+    return is_owned(state, vm) ? world.place(vm.owner->member) : std::nullopt;
+}
+
+// ---- What happens -------------------------------------------------------------------------------
+
+void Circumstances::begin(const World& world) {
+    if (!hosts_.empty()) return;
+    hosts_.resize(world.size());
+    state_ = world.founded();
+    survey_links(world);
+}
+
+void Circumstances::happened(const World& world, const Event& event) {
+    if (world.vms() == 0) return;
+    begin(world);
+    survey_links(world);
+    for (const std::size_t host : event.nodes) {
+        follow_boot(world, host);
+        if (event.verb == Verb::stop && world.host(host).leaves_at() != end_of_time)
+            hosts_[host].has_left = true;
+    }
+}
+
+void Circumstances::applied(const World& world, std::size_t host) {
+    if (world.vms() == 0) return;
+    begin(world);
+    const ClusterState& theirs = world.host(host).scribe().agreement().state();
+    if (theirs.index <= state_.index) return;
+    if (theirs.armed != state_.armed) disarmed_at_ = world.now();
+    state_ = theirs;
+}
+
+void Circumstances::agreed(const World& world, std::size_t, const agreement::Action& action) {
+    const auto* applied = std::get_if<agreement::Applied>(&action);
+    if (applied == nullptr || applied->index <= entry_seen_ || hosts_.empty()) return;
+    entry_seen_ = applied->index;
+    if (applied->outcome != EntryRefusal::none) return;
+    if (const auto* release = std::get_if<VmReleased>(&applied->entry.body))
+        released_.emplace(release->uuid, release->epoch);
+    if (const auto* begun = std::get_if<FenceBegun>(&applied->entry.body))
+        hosts_[world.place(begun->member).value()].is_unfenced = false;
+    const auto* maintenance = std::get_if<MaintenanceSet>(&applied->entry.body);
+    if (maintenance != nullptr && Clients::made(applied->entry.request))
+        toggled_by_clients_.insert(maintenance->member);
+}
+
+void Circumstances::power_reported(const World& world, const FenceWork& work,
+                                   agreement::Power power) {
+    if (world.vms() == 0 || power != agreement::Power::on) return;
+    begin(world);
+    follow_boot(world, work.target);
+    if (is_in_quorum(work.target)) hosts_[work.target].said_on.insert(work.order.device.name);
+}
+
+void Circumstances::unfencing(const World& world, const StorageWork& work) {
+    follow_boot(world, work.target);
+    hosts_[work.target].is_unfenced = world.fences().takes(work.target) < work.order.device.timeout;
+}
+
+void Circumstances::sampled(const World& world) {
+    if (world.vms() == 0) return;
+    begin(world);
+    voters_.clear();
+    for (std::size_t host = 0; host < hosts_.size(); ++host) {
+        follow_boot(world, host);
+        const AgreedMember* member = state_.member(world.host(host).self());
+        if (member != nullptr && member->votes == Vote::yes) voters_.push_back(host);
+    }
+    find_quorum(world);
+    for (std::size_t host = 0; host < hosts_.size(); ++host) follow_lease(world, host);
+}
+
+void Circumstances::follow_boot(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    OfHost& known = hosts_[host];
+    if (machine.boot_tag() != known.boot_tag) {
+        known = {};
+        known.boot_tag = machine.boot_tag();
+        known.lease_lapsed = world.now();
+    }
+    if (!machine.runs() || machine.run() == known.run) return;
+    known.run = machine.run();
+    known.daemon_started = world.now();
+    known.has_left = false;
+}
+
+// ---- The quorum ---------------------------------------------------------------------------------
+
+void Circumstances::survey_links(const World& world) {
+    const auto both_ways = [&](std::size_t a, std::size_t b, Traffic traffic) {
+        return a == b || (carries(world, a, b, traffic) && carries(world, b, a, traffic));
+    };
+    links_.clear();
+    for (std::size_t a = 0; a < hosts_.size(); ++a) {
+        for (std::size_t b = 0; b < hosts_.size(); ++b)
+            links_.push_back({both_ways(a, b, Traffic::beats), both_ways(a, b, Traffic::bus)});
+    }
+}
+
+bool Circumstances::is_working(const World& world, std::size_t host) const {
+    const Host& machine = world.host(host);
+    const AgreedMember* member = state_.member(machine.self());
+    return machine.is_member() && machine.awake(world.now()) && member != nullptr &&
+           member->standing == AgreedMember::Standing::joined && machine.told().speaks &&
+           machine.leaves_at() == end_of_time && machine.lag() < state_.timing.stall_limit();
+}
+
+bool Circumstances::cooperate(const World& world, std::size_t a, std::size_t b) const {
+    const Link& link = links_[a * hosts_.size() + b];
+    return a == b || (link.beats && link.bus && world.in_touch(a, b));
+}
+
+void Circumstances::find_quorum(const World& world) {
+    Nodes able;
+    for (const std::size_t voter : voters_) {
+        if (is_working(world, voter) && keeps_ledger(world, voter)) able.push_back(voter);
+    }
+    std::vector<unsigned> partners(hosts_.size());  // [host]: a bit for each of `able`
+    for (std::size_t host = 0; host < hosts_.size(); ++host) {
+        if (!is_working(world, host) || !keeps_ledger(world, host)) continue;
+        for (std::size_t i = 0; i < able.size(); ++i)
+            partners[host] |= cooperate(world, host, able[i]) ? 1U << i : 0;
+    }
+    // The largest group of which every two cooperate.
+    unsigned group = 0;
+    for (unsigned tried = (1U << able.size()) - 1; tried > 0; --tried) {
+        bool is_whole = std::popcount(tried) > std::popcount(group);
+        for (std::size_t i = 0; i < able.size() && is_whole; ++i)
+            is_whole = (tried >> i & 1) == 0 || (partners[able[i]] & tried) == tried;
+        if (is_whole) group = tried;
+    }
+    has_quorum_ = 2 * static_cast<std::size_t>(std::popcount(group)) > state_.votes();
+    for (std::size_t host = 0; host < hosts_.size(); ++host) {
+        std::optional<Moment>& since = hosts_[host].in_quorum;
+        if (!has_quorum_ || (partners[host] & group) != group)
+            since.reset();
+        else if (!since)
+            since = world.now();
+    }
+}
+
+bool Circumstances::is_heard(const World& world, std::size_t host) const {
+    if (!world.host(host).is_member() || !world.host(host).awake(world.now())) return false;
+    for (std::size_t other = 0; other < hosts_.size(); ++other) {
+        if (is_in_quorum(other) && may_hear(world, host, other)) return true;
+    }
+    return false;
+}
+
+// ---- Leases -------------------------------------------------------------------------------------
+
+bool Circumstances::reaches_grantors(const World& world, std::size_t host) const {
+    const auto reached = std::ranges::count_if(voters_, [&](std::size_t voter) {
+        return voter == host || (world.host(voter).runs() && may_hear(world, host, voter) &&
+                                 may_hear(world, voter, host));
+    });
+    return 2 * static_cast<std::size_t>(reached) >= state_.votes();
+}
+
+/// A lease is certain once enough voters could grant it for a while. A quarter of its length is
+/// left to clocks that drift, and to the guard, which hears of it only now and then.
+void Circumstances::follow_lease(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    const Timing& timing = state_.timing;
+    const Moment now = world.now();
+    OfHost& known = hosts_[host];
+    const AgreedMember* member = state_.member(machine.self());
+    const bool is_condemned = member == nullptr || member->condemnation.has_value();
+    const auto grants = [&](std::size_t voter) {
+        return is_working(world, voter) && links_[host * hosts_.size() + voter].beats &&
+               (voter == host || world.in_touch(host, voter)) &&
+               would_grant(world.host(voter), machine);
+    };
+    const bool is_granted =
+        !is_condemned && is_working(world, host) && member->boot_tag == machine.boot_tag() &&
+        2 * static_cast<std::size_t>(std::ranges::count_if(voters_, grants)) >= state_.votes();
+    if (!is_granted)
+        known.granted_since.reset();
+    else if (!known.granted_since)
+        known.granted_since = now;
+    const Duration settling = timing.path_limit + 4 * timing.beat_interval + 1s;
+    if (is_granted && now - *known.granted_since >= settling)
+        known.lease_certain_until = now - settling + timing.lease * 3 / 4;
+    if (is_condemned || (machine.runs() && !would_grant(machine, machine)))
+        known.lease_certain_until = {};
+    if (now >= known.lease_certain_until) known.lease_lapsed = now;
+
+    const bool has_heard = known.in_quorum && !is_condemned &&
+                           now - std::max(*known.in_quorum, disarmed_at_) >= disarming_takes;
+    known.is_disarmed = state_.armed == Armed::no && (known.is_disarmed || has_heard);
+}
+
+// ---- What the ledger and the devices say --------------------------------------------------------
+
+bool Circumstances::is_seen_off(const World& world, const AgreedMember& member) const {
+    const auto host = world.place(member.id);
+    if (!host || world.host(*host).power() != Host::Power::off) return false;
+    const auto says_off = [&](const FenceDevice& device) {
+        for (std::size_t asker = 0; asker < hosts_.size(); ++asker) {
+            if (is_in_quorum(asker) && device_works(world, asker, *host, device))
+                return at(*host).said_on.contains(device.name);
+        }
+        return false;
+    };
+    return std::ranges::any_of(member.fence.levels, [&](const FenceLevel& level) {
+        std::size_t saying = 0;
+        for (const FencePart& part : level) {
+            const FenceDevice* device = state_.device(part.device);
+            if (device == nullptr || device->proves != FenceProof::power) continue;
+            if (!says_off(*device)) return false;
+            ++saying;
+        }
+        return saying > 0;
+    });
+}
+
+bool Circumstances::is_in_maintenance(const AgreedMember& member) const {
+    return member.maintenance == Maintenance::on && !toggled_by_clients_.contains(member.id);
+}
+
+}  // namespace inquest::sim

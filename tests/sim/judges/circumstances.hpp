@@ -1,0 +1,103 @@
+// The true situation of a world, as the judges Runs, No harm and Truth need it: which hosts could
+// form a quorum, which could hold a lease, and what the ledger has committed.
+//
+// It follows from power, wires, disks and devices. No verdict of a daemon enters it.
+#pragma once
+
+#include "tests/sim/world/watcher.hpp"
+#include "tests/sim/world/world.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::sim {
+
+/// It must come before the judges among the watchers.
+class Circumstances : public Watcher {
+ public:
+    void sampled(const World& world) override;
+    void happened(const World& world, const Event& event) override;
+    void applied(const World& world, std::size_t host) override;
+    void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
+    void power_reported(const World& world, const FenceWork& work, agreement::Power power) override;
+    void unfencing(const World& world, const StorageWork& work) override;
+
+    /// The newest state that any member has applied.
+    const ClusterState& state() const { return state_; }
+    /// Does a majority of the voters run, write its disks, and reach each other?
+    bool has_quorum() const { return has_quorum_; }
+    /// Since when the host has worked with such a majority; nothing: it does not.
+    std::optional<Moment> in_quorum_since(std::size_t host) const { return at(host).in_quorum; }
+    bool is_in_quorum(std::size_t host) const { return at(host).in_quorum.has_value(); }
+    /// Can any of its heartbeats reach a host of that majority?
+    bool is_heard(const World& world, std::size_t host) const;
+    /// Can heartbeats go to and from so many voters that the others cannot condemn it?
+    bool reaches_grantors(const World& world, std::size_t host) const;
+    /// The last moment at which its lease may rightly have been over.
+    Moment lease_lapsed(std::size_t host) const { return at(host).lease_lapsed; }
+    /// Has it had the time to stop enforcing its lease, in a cluster that is still disarmed?
+    bool is_disarmed(std::size_t host) const { return at(host).is_disarmed; }
+    /// Has its daemon said goodbye, and no other one started?
+    bool has_left(std::size_t host) const { return at(host).has_left; }
+    Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
+    /// Has a device restored its storage access since its boot, and since the last attempt on it?
+    bool is_unfenced(std::size_t host) const { return at(host).is_unfenced; }
+    /// Is it off, and would all power devices of one level say so, having said "on" in this boot?
+    bool is_seen_off(const World& world, const AgreedMember& member) const;
+    /// The maintenance that the world's clients toggle all the time does not count.
+    bool is_in_maintenance(const AgreedMember& member) const;
+    /// Has its last ownership ended by a release?
+    bool was_released(const GuardedVm& vm) const { return released_.contains({vm.uuid, vm.epoch}); }
+
+ private:
+    struct OfHost {
+        std::optional<Moment> in_quorum;
+        std::optional<Moment> granted_since;
+        Moment lease_certain_until{};
+        Moment lease_lapsed{};
+        Moment daemon_started{};
+        std::uint32_t run = 0;
+        std::uint32_t boot_tag = 0;
+        bool is_disarmed = false;
+        bool has_left = false;
+        bool is_unfenced = false;
+        std::set<std::string> said_on;  ///< devices, in this boot
+    };
+    /// What two hosts can exchange in both directions, on some path.
+    struct Link {
+        bool beats = false;
+        bool bus = false;
+    };
+
+    const OfHost& at(std::size_t host) const { return hosts_[host]; }
+    void begin(const World& world);
+    void survey_links(const World& world);
+    void follow_boot(const World& world, std::size_t host);
+    void find_quorum(const World& world);
+    void follow_lease(const World& world, std::size_t host);
+    bool is_working(const World& world, std::size_t host) const;
+    bool cooperate(const World& world, std::size_t a, std::size_t b) const;
+
+    ClusterState state_;
+    std::vector<OfHost> hosts_;
+    std::vector<Link> links_;  ///< [a][b]
+    Nodes voters_;             ///< those whose machines are still these members
+    bool has_quorum_ = false;
+    Moment disarmed_at_{};
+    std::uint64_t entry_seen_ = 0;
+    std::set<MemberId> toggled_by_clients_;
+    std::set<std::pair<VmUuid, std::uint64_t>> released_;  ///< with the epoch
+};
+
+/// Would that device do its work within its timeout, if `asker` asked it about `target`?
+bool device_works(const World& world, std::size_t asker, std::size_t target,
+                  const FenceDevice& device);
+
+/// The host that owns the VM by that state; nothing: none does.
+std::optional<std::size_t> owner_of(const World& world, const ClusterState& state,
+                                    const GuardedVm& vm);
+
+}  // namespace inquest::sim

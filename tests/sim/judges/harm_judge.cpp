@@ -1,0 +1,146 @@
+#include "tests/sim/judges/harm_judge.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/vms.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// From the daemon's knowledge to the guard's order.
+constexpr Duration ordering_takes = 1500ms;
+/// A booted node that works with the quorum has shown its new boot by then.
+constexpr Duration introduction_takes = 5s;
+
+bool is_leaving(const World& world, std::size_t host, const VmUuid& vm) {
+    const Host& machine = world.host(host);
+    return machine.runs() && machine.scribe().agreement().state().vms.vm(vm)->at != nobody;
+}
+
+}  // namespace
+
+void HarmJudge::sampled(const World& world) {
+    if (world.vms() == 0) return;
+    for (std::size_t host = 0; host < world.size(); ++host) {
+        const Host& machine = world.host(host);
+        OfHost& known = hosts_[host];
+        if (machine.runs_vms() || owns_any(truth_.state(), machine.self()))
+            known.had_vm = world.now();
+        if (truth_.lease_lapsed(host) == world.now() && !truth_.is_disarmed(host))
+            known.lease_enforced = world.now();
+        if (machine.runs()) applied(world, host);
+    }
+}
+
+/// By the host's own ledger: a committed wish remains a reason until the host hears of the next.
+void HarmJudge::applied(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    const ClusterState& state = machine.scribe().agreement().state();
+    for (const GuardedVm& vm : state.vms.list) {
+        if (vm.wanted == Wanted::stopped) guests_[{host, vm.uuid}].stop_wanted = world.now();
+    }
+}
+
+void HarmJudge::book(const World& world, HarmReason reason, const std::string& fault,
+                     const std::string& kind) {
+    const bool is_open = reason == HarmReason::no_reason && !kind.empty();
+    ++findings_.availability.of(is_open ? HarmReason::open_fault : reason);
+    if (reason == HarmReason::no_reason) findings_.note({world.now(), "no-harm", fault}, kind);
+}
+
+// ---- Guests -------------------------------------------------------------------------------------
+
+HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Harm& harm) {
+    const Host& machine = world.host(host);
+    const auto was_true = [&](Moment last) {
+        return last != Moment{} && last >= harm.ordered - ordering_takes;
+    };
+    if (was_true(guests_[{host, harm.vm}].stop_wanted)) return HarmReason::person_asked;
+    if (machine.shutdown() != Host::Shutdown::none) return HarmReason::shutdown;
+    const ClusterState& state = truth_.state();
+    const AgreedMember* member = state.member(machine.self());
+    if (member != nullptr && member->condemnation)
+        return member->condemnation->wished_by.empty() ? HarmReason::condemned
+                                                       : HarmReason::person_asked;
+    if (was_true(hosts_[host].lease_enforced)) return HarmReason::lease_ended;
+    // A guest that has migrated in is in the right place, whichever node the planner prefers.
+    const GuardedVm& vm = *state.vms.vm(harm.vm);
+    const bool is_its_own = is_owned(state, vm) && vm.owner->member == machine.self() &&
+                            vm.owner->incarnation == machine.life().incarnation;
+    const bool is_superseded = !world.executing(harm.vm).empty();
+    if (harm.had_migrated ? is_superseded : !is_its_own) return HarmReason::misplaced;
+    return HarmReason::no_reason;
+}
+
+void HarmJudge::harmed(const World& world, std::size_t host, const Harm& harm) {
+    const auto move_failed = world.host(host).guard()->hypervisor().move_failed(harm.vm);
+    // The guard presses the power button at once, and cuts the power if the guest stays.
+    const Duration patience =
+        harm.deed == vmguard::Deed::destroy && is_leaving(world, host, harm.vm)
+            ? vmguard::shutdown_grace_default
+            : Duration::zero();
+    const bool follows_failed_move =
+        move_failed && harm.ordered - *move_failed <= patience + ordering_takes;
+    const std::string kind = harm.had_migrated     ? "migrated-guest-is-destroyed"
+                             : follows_failed_move ? "failed-move-restarts-the-guest"
+                                                   : "";
+    book(world, reason_for(world, host, harm),
+         fmt::format("the guard of {} orders `{}` for {} without a reason", host_name(world, host),
+                     word(harm.deed), vm_name(harm.vm)),
+         kind);
+}
+
+// ---- Hosts --------------------------------------------------------------------------------------
+
+void HarmJudge::resetting(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    const Moment starved_from = world.now() - truth_.state().timing.watchdog;
+    const std::string& name = host_name(world, host);
+    const OfHost& known = hosts_[host];
+    // No software can feed or close the watchdog of a machine that does not execute.
+    if (machine.power() == Host::Power::hung || machine.paused_until() > starved_from)
+        return book(world, HarmReason::host_stood_still, "");
+    if (known.had_vm < starved_from)
+        return book(world, HarmReason::no_reason,
+                    name + " is reset by its watchdog, and neither owns nor runs a VM");
+    book(world,
+         known.lease_enforced >= starved_from ? HarmReason::lease_ended : HarmReason::no_reason,
+         name + " is reset by its watchdog, and its lease did not have to end");
+}
+
+void HarmJudge::agreed(const World& world, std::size_t host, const agreement::Action& action) {
+    const auto* order = std::get_if<agreement::FenceRequest>(&action);
+    if (order != nullptr && world.vms() > 0) orders_[order->id] = judge_order(world, host, *order);
+}
+
+/// By the asker's ledger; `orders-are-current` judges whether that is recent enough.
+HarmJudge::Order HarmJudge::judge_order(const World& world, std::size_t by,
+                                        const agreement::FenceRequest& order) const {
+    const ClusterState& state = world.host(by).scribe().agreement().state();
+    const AgreedMember* member = state.member(order.target);
+    if (member == nullptr || !member->condemnation)
+        return {.fault = order.node + " is fenced, and is not condemned"};
+    if (!member->condemnation->wished_by.empty()) return {HarmReason::person_asked, ""};
+    const std::size_t target = world.place(order.target).value();
+    const Host& machine = world.host(target);
+    const bool has_booted =
+        machine.power() == Host::Power::on && machine.boot_tag() != member->boot_tag;
+    const auto there_since = truth_.in_quorum_since(target);
+    if (has_booted && there_since && world.now() - *there_since > introduction_takes)
+        return {.fault = order.node + " has booted and is back, and is fenced for its old boot"};
+    return {HarmReason::condemned, ""};
+}
+
+void HarmJudge::fencing(const World& world, const FenceWork& work) {
+    const auto order = orders_.find(work.order.id);
+    if (order == orders_.end() || world.host(work.target).power() == Host::Power::off) return;
+    book(world, order->second.reason, order->second.fault);
+}
+
+}  // namespace inquest::sim

@@ -1,0 +1,57 @@
+// The judge `no-harm`: Inquest ends or pauses a guest, and resets or switches off a host, only for
+// a reason of the closed list (HarmReason).
+//
+// The reason must have been true when the order was given. A lease counts as ended only if the
+// wires and the voters could not have kept it, whatever the daemon or the guard believes.
+#pragma once
+
+#include "tests/sim/judges/circumstances.hpp"
+#include "tests/sim/judges/findings.hpp"
+
+#include <map>
+#include <string>
+#include <utility>
+
+namespace inquest::sim {
+
+class HarmJudge : public Watcher {
+ public:
+    /// Both must outlive it.
+    HarmJudge(const Circumstances& circumstances, Findings& findings)
+        : truth_(circumstances), findings_(findings) {}
+
+    void sampled(const World& world) override;
+    void applied(const World& world, std::size_t host) override;
+    void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
+    void harmed(const World& world, std::size_t host, const Harm& harm) override;
+    void resetting(const World& world, std::size_t host) override;
+    void fencing(const World& world, const FenceWork& work) override;
+
+ private:
+    /// The last moments at which these were true.
+    struct OfHost {
+        Moment had_vm{};          ///< it owned one, or ran one
+        Moment lease_enforced{};  ///< its lease may have been over, and was in force
+    };
+    struct OfGuest {
+        Moment stop_wanted{};
+    };
+    struct Order {
+        HarmReason reason = HarmReason::no_reason;
+        std::string fault;
+    };
+
+    HarmReason reason_for(const World& world, std::size_t host, const Harm& harm);
+    Order judge_order(const World& world, std::size_t by,
+                      const agreement::FenceRequest& order) const;
+    void book(const World& world, HarmReason reason, const std::string& fault,
+              const std::string& kind = "");
+
+    const Circumstances& truth_;
+    Findings& findings_;
+    std::map<std::size_t, OfHost> hosts_;
+    std::map<std::pair<std::size_t, VmUuid>, OfGuest> guests_;
+    std::map<agreement::FenceRequestId, Order> orders_;
+};
+
+}  // namespace inquest::sim

@@ -1,0 +1,297 @@
+#include "tests/sim/judges/outage_causes.hpp"
+
+#include "tests/sim/world/guard.hpp"
+
+#include <algorithm>
+
+namespace inquest::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// An election, a guard's restart, two rounds of reports, and the start itself.
+constexpr Duration starting_takes = 15s;
+/// The manual grants this beyond a device's timeout, and to a node that reports on itself.
+constexpr Duration answering_takes = 5s;
+
+/// The pause after so many rounds through all levels, as the manual states it.
+Duration pause_after(int rounds) {
+    return rounds > 5 ? Duration(5min) : Duration(10s) * (1 << std::max(rounds - 1, 0));
+}
+
+Images agreed_images(const GuardedVm& vm) { return images_of(vm.settings.definition.text()); }
+
+}  // namespace
+
+// ---- Causes -------------------------------------------------------------------------------------
+
+std::optional<Downtime> OutageCauses::cause(const GuardedVm& vm) const {
+    if (!truth_.has_quorum()) return Downtime::no_quorum;
+    // Only a person can tell which disks are whole after an interrupted block job.
+    if (vm.drift.what == VmDrift::What::changing) return Downtime::persons_turn;
+    const auto owner = owner_of(world_, state_, vm);
+    if (!owner) return cause_without_owner(vm);
+    if (truth_.is_in_quorum(*owner)) return cause_at_owner(vm, *owner);
+    // Enough voters grant it a lease, so none can condemn it; but it cannot follow the ledger.
+    const Host& machine = world_.host(*owner);
+    if (machine.is_member() && machine.awake(world_.now()) &&
+        truth_.reaches_grantors(world_, *owner) &&
+        machine.lease_remaining(world_.now()) > Duration::zero())
+        return Downtime::persons_turn;
+    if (const auto waits = cause_of_proof(vm, *owner)) return waits;
+    return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)
+                                                             : std::nullopt;
+}
+
+/// Only a release or a receipt takes a VM from an owner that has its lease.
+std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::size_t owner) const {
+    const Guard& guard = *world_.host(owner).guard();
+    if (guard.hypervisor().is_blocked(world_.now())) return Downtime::persons_turn;
+    const bool is_condemned = state_.member(vm.owner->member)->condemnation.has_value();
+    if (!is_condemned && stays_cut_off(owner)) return Downtime::persons_turn;
+    if (state_.armed == Armed::no && world_.host(owner).resets_at() == end_of_time)
+        return Downtime::disarmed;
+    if (fits(vm, owner)) return std::nullopt;
+    return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)
+                                                             : std::nullopt;
+}
+
+std::optional<Downtime> OutageCauses::cause_without_owner(const GuardedVm& vm) const {
+    const bool is_disarmed = state_.armed == Armed::no;
+    bool has_place = false;
+    bool has_watchdog = false;
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        if (!fits(vm, host)) continue;
+        has_place = true;
+        has_watchdog = has_watchdog || world_.host(host).resets_at() != end_of_time;
+    }
+    if (!has_place)
+        return vm.drift.what == VmDrift::What::none ? Downtime::no_node_fits
+                                                    : Downtime::persons_turn;
+    // A node that boots in a disarmed cluster opens no watchdog, and so takes no VM.
+    if (is_disarmed && (!truth_.was_released(vm) || !has_watchdog)) return Downtime::disarmed;
+    return std::nullopt;
+}
+
+std::optional<Downtime> OutageCauses::cause_of_proof(const GuardedVm& vm, std::size_t owner) const {
+    if (state_.armed == Armed::no) return Downtime::disarmed;
+    const AgreedMember& member = *state_.member(vm.owner->member);
+    if (own_reset_time(member)) return std::nullopt;
+    if (devices_time(vm, owner, world_.now()))
+        return is_rightly_held(member) ? std::optional(Downtime::persons_turn) : std::nullopt;
+    const bool awaits_person = std::ranges::any_of(member.fence.levels, [&](const auto& level) {
+        const LevelOutlook seen = outlook(vm, owner, level);
+        return seen.can_prove && seen.needs_person;
+    });
+    return awaits_person ? Downtime::persons_turn : Downtime::no_level;
+}
+
+bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
+    const Host& machine = world_.host(host);
+    if (!truth_.is_in_quorum(host) || machine.guard() == nullptr) return false;
+    const AgreedMember* member = state_.member(machine.self());
+    const Hypervisor& hypervisor = machine.guard()->hypervisor();
+    if (member == nullptr || truth_.is_in_maintenance(*member)) return false;
+    if (member->condemnation && !member->condemnation->wished_by.empty() &&
+        member->condemnation->attempt)
+        return false;
+    // A fenced node stays condemned until it boots.
+    if (member->condemnation && !hypervisor.cut().empty()) return false;
+    return machine.shutdown() == Host::Shutdown::none && !hypervisor.is_blocked(world_.now()) &&
+           hypervisor.lack(vm.uuid).empty() && !stays_cut_off(host) &&
+           (vm.drift.what == VmDrift::What::none || vm.drift.member == member->id);
+}
+
+/// A SCSI reservation needs a registration after every boot, so a new boot counts as cut off.
+bool OutageCauses::needs_unfencing(std::size_t host) const {
+    const Guard* guard = world_.host(host).guard();
+    const bool has_device =
+        std::ranges::count(state_.devices, FenceProof::storage, &FenceDevice::proves) > 0;
+    return guard != nullptr && has_device &&
+           (!guard->hypervisor().cut().empty() || !truth_.is_unfenced(host));
+}
+
+/// A cut that the host could lift with a working device is no excuse.
+bool OutageCauses::stays_cut_off(std::size_t host) const {
+    if (!needs_unfencing(host)) return false;
+    const FenceYard& yard = world_.fences();
+    for (const FenceLevel& level : world_.cluster().members[host].fence.levels) {
+        for (const FencePart& part : level) {
+            const FenceDevice* device = state_.device(part.device);
+            if (device == nullptr || device->proves != FenceProof::storage) continue;
+            if (yard.fails(host, host, device->name) || yard.refuses(host, host, device->name) ||
+                yard.takes(host) >= device->timeout)
+                return true;
+        }
+    }
+    return false;
+}
+
+// ---- Holds --------------------------------------------------------------------------------------
+
+bool OutageCauses::is_missing(const AgreedMember& member) const {
+    const auto host = world_.place(member.id);
+    const bool is_accounted_for =
+        member.condemnation &&
+        (member.condemnation->receipt != Receipt::none || !member.condemnation->wished_by.empty());
+    return host && member.standing == AgreedMember::Standing::joined &&
+           !truth_.is_in_quorum(*host) && !is_accounted_for && !truth_.has_left(*host) &&
+           !truth_.is_in_maintenance(member) && !truth_.is_seen_off(world_, member);
+}
+
+/// `inquest release` ends a hold, so it is a person's turn while its reason is true.
+bool OutageCauses::is_rightly_held(const AgreedMember& member) const {
+    if (!member.condemnation || member.condemnation->hold_lifted) return false;
+    if (truth_.is_seen_off(world_, member)) return false;
+    const auto lately = std::ranges::count_if(fences_, [&](const auto& fence) {
+        return fence.first != member.condemnation->index &&
+               world_.now() - fence.second <= state_.storm.window;
+    });
+    if (lately >= state_.storm.limit) return true;
+    if (member.condemnation->hold == Hold::none) return false;
+    std::size_t missing = 1;
+    for (const AgreedMember& other : state_.members) {
+        if (other.id == member.id || !is_missing(other)) continue;
+        if (!member.fence.fate.empty() && other.fence.fate == member.fence.fate) return true;
+        ++missing;
+    }
+    return missing > state_.storm.limit;
+}
+
+// ---- The bound ----------------------------------------------------------------------------------
+
+OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_t owner,
+                                                 const FenceLevel& level) const {
+    const AgreedMember& member = *state_.member(vm.owner->member);
+    LevelOutlook seen;
+    std::vector<std::string> cut;
+    if (member.condemnation && !member.condemnation->cut.empty())
+        cut = world_.host(owner).guard()->hypervisor().cut();
+    bool switches_power = false;
+    for (const FencePart& part : level) {
+        seen.needs_person = seen.needs_person || part.kind == FencePart::Kind::operators_word;
+        if (part.kind == FencePart::Kind::itself) {
+            seen.can_prove = seen.can_prove && proves_itself(member);
+            seen.own_reset = state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
+        }
+        const FenceDevice* device = state_.device(part.device);
+        if (device == nullptr) continue;
+        switches_power = switches_power || device->proves == FenceProof::power;
+        cut.insert(cut.end(), device->covers.begin(), device->covers.end());
+        int working = 0;
+        int failing = 0;
+        for (std::size_t asker = 0; asker < world_.size(); ++asker) {
+            if (asker == owner) continue;
+            const bool works = device_works(world_, asker, owner, *device);
+            const bool is_there = truth_.is_in_quorum(asker);
+            working += works && is_there ? 1 : 0;
+            // A member that is heard may be chosen, although it cannot follow the ledger.
+            failing += (is_there ? !works : truth_.is_heard(world_, asker)) ? 1 : 0;
+        }
+        seen.can_prove = seen.can_prove && working > 0;
+        seen.failing_askers += failing;
+        seen.attempt = std::max(seen.attempt, failing > 0 ? device->timeout + answering_takes
+                                                          : world_.fences().takes(owner) + 1s);
+    }
+    if (has_device(level) && !switches_power)
+        seen.can_prove = seen.can_prove && vm.drift.what == VmDrift::What::none &&
+                         all_lie_on(cut, agreed_images(vm));
+    return seen;
+}
+
+/// Where the owner's watchdog alone is a proof. No hold delays it.
+std::optional<Duration> OutageCauses::own_reset_time(const AgreedMember& member) const {
+    const auto& levels = member.fence.levels;
+    const bool is_enough = levels.empty() || std::ranges::any_of(levels, [](const auto& level) {
+                               return level.size() == 1 && has_itself(level);
+                           });
+    if (!is_enough || !proves_itself(member)) return std::nullopt;
+    return state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
+}
+
+/// The levels in turn, and another round for each asker that may fail before one succeeds.
+std::optional<Duration> OutageCauses::devices_time(const GuardedVm& vm, std::size_t owner,
+                                                   Moment since) const {
+    const AgreedMember& member = *state_.member(vm.owner->member);
+    std::vector<LevelOutlook> levels;
+    Duration round{};
+    for (const FenceLevel& level : member.fence.levels) {
+        if (!has_device(level)) continue;
+        levels.push_back(outlook(vm, owner, level));
+        round += std::max(levels.back().attempt, levels.back().own_reset);
+    }
+    const int attempts = member.condemnation ? member.condemnation->attempts : 0;
+    const int rounds_done = attempts / std::max(static_cast<int>(levels.size()), 1);
+    // An attempt from before `since` may still run into its timeout, and be followed by a pause.
+    const Duration inherited =
+        longest_timeout() + answering_takes + round + pause_after(rounds_done);
+    std::optional<Duration> least;
+    Duration so_far = member.fence.delay;
+    for (const LevelOutlook& level : levels) {
+        so_far += std::max(level.attempt, level.own_reset);
+        if (!level.can_prove || level.needs_person) continue;
+        Duration all = so_far;
+        for (int i = 1; i <= level.failing_askers; ++i) all += round + pause_after(i);
+        if (attempts > 0 && world_.now() - since <= sample_interval) all += inherited;
+        least = std::min(least.value_or(all), all);
+    }
+    return least;
+}
+
+/// An owner that is heard, or has said goodbye, is condemned only when its lease must be over.
+Duration OutageCauses::detection_time(std::size_t owner, Moment since) const {
+    const Timing& timing = state_.timing;
+    Duration time = timing.condemn_after + timing.restart_grace;
+    if (truth_.has_left(owner) || truth_.is_heard(world_, owner))
+        time += timing.lease + timing.watchdog + answering_takes;
+    Duration grace{};
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        const Moment started = truth_.daemon_started(host);
+        if (truth_.is_in_quorum(host)) grace = std::max(grace, started + timing.boot_grace - since);
+    }
+    return time + grace;
+}
+
+/// A node that an earlier order may still hit takes no VM until that order has expired.
+Duration OutageCauses::open_orders_time() const {
+    const bool is_any_open = std::ranges::any_of(state_.members, [&](const AgreedMember& member) {
+        const auto host = world_.place(member.id);
+        const bool is_target = member.condemnation && member.condemnation->attempt;
+        return host && truth_.is_in_quorum(*host) &&
+               (member.open_off || !member.unfencings.empty() || is_target);
+    });
+    return is_any_open ? longest_timeout() + 2 * answering_takes : Duration::zero();
+}
+
+/// A node checks its storage access once a minute, asks its device twice, and resumes its guests.
+Duration OutageCauses::unfencing_time() const {
+    Duration longest{};
+    for (std::size_t host = 0; host < world_.size(); ++host) {
+        if (!truth_.is_in_quorum(host) || !needs_unfencing(host)) continue;
+        const bool is_cut = !world_.host(host).guard()->hypervisor().cut().empty();
+        const Duration takes = std::min(world_.fences().takes(host), longest_timeout());
+        longest = std::max(longest, (is_cut ? 70s : 0s) + 3 * takes);
+    }
+    return longest;
+}
+
+Duration OutageCauses::longest_timeout() const {
+    Duration longest{};
+    for (const FenceDevice& device : state_.devices) longest = std::max(longest, device.timeout);
+    return longest;
+}
+
+Duration OutageCauses::bound(const GuardedVm& vm, Moment since) const {
+    const Duration starting = starting_takes + open_orders_time() + unfencing_time();
+    const auto owner = owner_of(world_, state_, vm);
+    if (!owner) return starting;
+    const AgreedMember& member = *state_.member(vm.owner->member);
+    if (truth_.is_in_quorum(*owner) && !member.condemnation) return starting;
+    const auto own = own_reset_time(member);
+    const auto devices = is_rightly_held(member) ? std::nullopt : devices_time(vm, *owner, since);
+    const Duration proof = own && devices ? std::min(*own, *devices)
+                                          : own.value_or(devices.value_or(Duration::zero()));
+    return detection_time(*owner, since) + proof + starting;
+}
+
+}  // namespace inquest::sim

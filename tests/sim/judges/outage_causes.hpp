@@ -1,0 +1,62 @@
+// Why a wanted VM may be down now, and how long its recovery may take where nothing is in its way.
+//
+// The bound is computed here from the settings and the true state of the devices. It shares no code
+// with the product's own bound (heartbeat/guests/outage_watch.hpp).
+#pragma once
+
+#include "tests/sim/judges/availability.hpp"
+#include "tests/sim/judges/circumstances.hpp"
+
+#include <map>
+#include <optional>
+
+namespace inquest::sim {
+
+/// When a device was first asked, for each condemnation that counts towards `fence.limit`.
+using FencesBegun = std::map<std::uint64_t, Moment>;
+
+class OutageCauses {
+ public:
+    /// All of them must outlive it. It answers for the present moment.
+    OutageCauses(const World& world, const Circumstances& circumstances, const FencesBegun& fences)
+        : world_(world), truth_(circumstances), state_(circumstances.state()), fences_(fences) {}
+
+    /// A cause of the closed list that is true now. Pre: the VM is wanted, and down.
+    std::optional<Downtime> cause(const GuardedVm& vm) const;
+    /// From `since` until the VM must run, if no cause and no further fault comes up.
+    Duration bound(const GuardedVm& vm, Moment since) const;
+
+ private:
+    /// What one level of a plan can do for a VM.
+    struct LevelOutlook {
+        bool can_prove = true;
+        bool needs_person = false;
+        int failing_askers = 0;
+        Duration attempt{};    ///< the longest that one attempt takes
+        Duration own_reset{};  ///< of a level with `self`
+    };
+
+    std::optional<Downtime> cause_at_owner(const GuardedVm& vm, std::size_t owner) const;
+    std::optional<Downtime> cause_without_owner(const GuardedVm& vm) const;
+    std::optional<Downtime> cause_of_proof(const GuardedVm& vm, std::size_t owner) const;
+    bool fits(const GuardedVm& vm, std::size_t host) const;
+    bool needs_unfencing(std::size_t host) const;
+    bool stays_cut_off(std::size_t host) const;
+    bool is_rightly_held(const AgreedMember& member) const;
+    bool is_missing(const AgreedMember& member) const;
+    LevelOutlook outlook(const GuardedVm& vm, std::size_t owner, const FenceLevel& level) const;
+    std::optional<Duration> own_reset_time(const AgreedMember& member) const;
+    std::optional<Duration> devices_time(const GuardedVm& vm, std::size_t owner,
+                                         Moment since) const;
+    Duration detection_time(std::size_t owner, Moment since) const;
+    Duration open_orders_time() const;
+    Duration unfencing_time() const;
+    Duration longest_timeout() const;
+
+    const World& world_;
+    const Circumstances& truth_;
+    const ClusterState& state_;
+    const FencesBegun& fences_;
+};
+
+}  // namespace inquest::sim

@@ -1,0 +1,140 @@
+#include "tests/sim/judges/runs_judge.hpp"
+
+#include "tests/sim/world/guard.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::sim {
+namespace {
+
+/// Does a person's command give the cluster new work for that VM?
+bool concerns(const ClusterEntry& entry, const VmUuid& vm) {
+    if (Clients::made(entry.request)) return false;
+    if (const auto* wanted = std::get_if<VmWanted>(&entry.body)) return wanted->uuid == vm;
+    if (const auto* condemned = std::get_if<Condemned>(&entry.body))
+        return !condemned->person.empty();
+    return std::holds_alternative<MaintenanceSet>(entry.body) ||
+           std::holds_alternative<WordWithdrawn>(entry.body) ||
+           std::holds_alternative<Removed>(entry.body);
+}
+
+/// A world begins with VMs that belong to boots which the ledger has yet to hear of. No real
+/// cluster is in that state, and no rule can condemn such a boot.
+bool has_fictitious_owner(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
+    return owner != nullptr && owner->incarnation < vm.owner->incarnation;
+}
+
+}  // namespace
+
+void RunsJudge::planned(const World&, const Event& event) {
+    was_disturbed_ = was_disturbed_ || is_fault(event.verb);
+}
+
+void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action& action) {
+    const auto* applied = std::get_if<agreement::Applied>(&action);
+    if (applied == nullptr || applied->index <= entry_seen_ || world.vms() == 0) return;
+    entry_seen_ = applied->index;
+    if (applied->outcome != EntryRefusal::none) return;
+    for (auto& [uuid, outage] : outages_) {
+        if (concerns(applied->entry, uuid)) outage = {.counts_from = world.now()};
+    }
+    const auto* begun = std::get_if<FenceBegun>(&applied->entry.body);
+    const AgreedMember* target = begun == nullptr ? nullptr : truth_.state().member(begun->member);
+    if (target == nullptr || begun->number != 1 || truth_.is_seen_off(world, *target)) return;
+    if (target->condemnation && target->condemnation->wished_by.empty())
+        fences_.emplace(begun->condemnation, world.now());
+}
+
+void RunsJudge::sampled(const World& world) {
+    for (const GuardedVm& vm : truth_.state().vms.list) {
+        if (has_fictitious_owner(truth_.state(), vm)) continue;
+        if (vm.wanted == Wanted::running) findings_.availability.wanted += sample_interval;
+        if (vm.wanted != Wanted::running || !world.executing(vm.uuid).empty()) {
+            outages_.erase(vm.uuid);
+            have_run_.insert(vm.uuid);
+            continue;
+        }
+        const auto [outage, is_new] = outages_.try_emplace(vm.uuid, Outage{world.now()});
+        // The first start of a world's VMs is judged, but it is no outage.
+        if (is_new && have_run_.contains(vm.uuid)) ++findings_.availability.outages;
+        judge(world, vm, outage->second);
+        findings_.availability.of(outage->second.booked) += sample_interval;
+    }
+    was_disturbed_ = false;
+}
+
+void RunsJudge::judge(const World& world, const GuardedVm& vm, Outage& outage) {
+    const OutageCauses causes(world, truth_, fences_);
+    if (const auto cause = causes.cause(vm)) {
+        outage = {.counts_from = world.now(), .booked = *cause};
+        return;
+    }
+    std::vector<std::uint32_t> situation = situation_of(world, vm);
+    if (was_disturbed_ && situation != outage.situation) outage = {.counts_from = world.now()};
+    outage.situation = std::move(situation);
+    if (outage.booked == Downtime::no_cause || outage.booked == Downtime::open_fault) return;
+    outage.bound = std::max(outage.bound, causes.bound(vm, outage.counts_from));
+    outage.booked = Downtime::within_bound;
+    if (world.now() - outage.counts_from <= outage.bound) return;
+    const std::string kind = open_fault(world, vm);
+    outage.booked = kind.empty() ? Downtime::no_cause : Downtime::open_fault;
+    findings_.note({world.now(), "runs",
+                    fmt::format("{} has been down for {} s without a cause: {}", vm.name,
+                                outage.bound / std::chrono::seconds(1), describe(world, vm))},
+                   kind);
+}
+
+/// A fault that changes none of this is no reason for a recovery to begin anew.
+std::vector<std::uint32_t> RunsJudge::situation_of(const World& world, const GuardedVm& vm) const {
+    const auto owner = owner_of(world, truth_.state(), vm);
+    std::vector<std::uint32_t> facts;
+    for (std::size_t host = 0; host < world.size(); ++host) {
+        const Host& machine = world.host(host);
+        facts.push_back(truth_.is_in_quorum(host));
+        if (!truth_.is_in_quorum(host) && host != owner) continue;
+        facts.push_back(machine.run());
+        facts.push_back(machine.shutdown() != Host::Shutdown::none);
+        if (const Guard* guard = machine.guard()) {
+            facts.push_back(guard->runs());
+            facts.push_back(guard->hypervisor().is_blocked(world.now()));
+            facts.push_back(guard->hypervisor().cut().empty());
+            facts.push_back(guard->hypervisor().lack(vm.uuid).empty());
+        }
+    }
+    if (owner) {
+        facts.push_back(truth_.is_heard(world, *owner));
+        facts.push_back(truth_.reaches_grantors(world, *owner));
+    }
+    return facts;
+}
+
+std::string RunsJudge::open_fault(const World& world, const GuardedVm& vm) const {
+    const bool has_failed_to_start = !vm.failures.empty() &&
+                                     vm.failures.back().what == VmFailure::What::start_failed &&
+                                     !owner_of(world, truth_.state(), vm);
+    return has_failed_to_start && vm.failures.size() > 1 ? "failed-starts-use-up-restarts" : "";
+}
+
+std::string RunsJudge::describe(const World& world, const GuardedVm& vm) const {
+    const auto owner = owner_of(world, truth_.state(), vm);
+    if (!owner) return "it has no owner, and a node fits";
+    const AgreedMember& member = *truth_.state().member(vm.owner->member);
+    const std::optional<Condemnation>& condemnation = member.condemnation;
+    const std::string standing =
+        !condemnation ? "is not condemned"
+        : condemnation->hold != Hold::none
+            ? "is held"
+            : fmt::format("has had {} fence attempts", condemnation->attempts);
+    return fmt::format("its owner {} is {} the quorum, and {}", member.name,
+                       truth_.is_in_quorum(*owner) ? "in" : "outside", standing);
+}
+
+void RunsJudge::conclude() {
+    for (const auto& [uuid, outage] : outages_)
+        findings_.availability.undecided += outage.booked == Downtime::within_bound ? 1 : 0;
+}
+
+}  // namespace inquest::sim

@@ -1,0 +1,54 @@
+// The judge `runs`: a wanted VM runs within its bound, or a cause of the closed list is true.
+//
+// The bound counts from the latest of: the start of the outage, the end of a cause, a person's
+// command, and a fault of the timeline that changes the quorum or the VM's owner. What Inquest does
+// itself never restarts it, so a loop of resets or of failed starts is found.
+#pragma once
+
+#include "tests/sim/judges/findings.hpp"
+#include "tests/sim/judges/outage_causes.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::sim {
+
+class RunsJudge : public Watcher {
+ public:
+    /// Both must outlive it.
+    RunsJudge(const Circumstances& circumstances, Findings& findings)
+        : truth_(circumstances), findings_(findings) {}
+
+    void sampled(const World& world) override;
+    void planned(const World&, const Event& event) override;
+    void agreed(const World& world, std::size_t host, const agreement::Action& action) override;
+
+    bool is_any_down() const { return !outages_.empty(); }
+    /// Counts the outages that the end of the run leaves without a verdict.
+    void conclude();
+
+ private:
+    struct Outage {
+        Moment counts_from{};
+        Duration bound{};  ///< the longest since then
+        std::vector<std::uint32_t> situation{};
+        Downtime booked = Downtime::within_bound;
+    };
+
+    void judge(const World& world, const GuardedVm& vm, Outage& outage);
+    std::vector<std::uint32_t> situation_of(const World& world, const GuardedVm& vm) const;
+    std::string open_fault(const World& world, const GuardedVm& vm) const;
+    std::string describe(const World& world, const GuardedVm& vm) const;
+
+    const Circumstances& truth_;
+    Findings& findings_;
+    std::map<VmUuid, Outage> outages_;
+    std::set<VmUuid> have_run_;
+    FencesBegun fences_;
+    bool was_disturbed_ = false;  ///< since the last sample
+    std::uint64_t entry_seen_ = 0;
+};
+
+}  // namespace inquest::sim

@@ -1,0 +1,132 @@
+#include "tests/sim/judges/truth_judge.hpp"
+
+#include "heartbeat/guests/vm_story.hpp"
+#include "tests/sim/world/guard_line.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration asked_every = 1s;
+/// A listing counts for 3 s and a member's report for 5 s; each is made once a second.
+constexpr Duration may_lag = 10s;
+
+bool is_paused(const Host& host, const VmUuid& vm) {
+    if (host.guard() == nullptr) return false;
+    const auto& domains = host.guard()->hypervisor().domains();
+    const auto found = domains.find(vm);
+    return found != domains.end() && is_active(found->second.seen.is) &&
+           found->second.seen.is != vmguard::ListedVm::Is::running;
+}
+
+/// The slowest failover: the longest detection, every level until its timeout, and a minute for the
+/// start. Then the time in which the node learns of the outage, and a little for its clock.
+Duration alert_bound(const ClusterState& state) {
+    const Timing& timing = state.timing;
+    const Duration own_reset = timing.lease + timing.watchdog + timing.margin;
+    Duration slowest = own_reset;
+    for (const AgreedMember& member : state.members) {
+        Duration all = member.fence.delay;
+        for (const FenceLevel& level : member.fence.levels) {
+            Duration longest = has_itself(level) ? own_reset : Duration::zero();
+            for (const FencePart& part : level) {
+                if (const FenceDevice* device = state.device(part.device))
+                    longest = std::max(longest, device->timeout + 5s);
+            }
+            all += longest;
+        }
+        slowest = std::max(slowest, all);
+    }
+    const Duration detection =
+        timing.condemn_after + std::max(timing.boot_grace, timing.lease + 5s);
+    return detection + slowest + 1min + may_lag + 5s;
+}
+
+}  // namespace
+
+void TruthJudge::hypervisor_worked(const World& world, std::size_t host) {
+    const Guard* guard = world.host(host).guard();
+    for (const VmUuid& uuid : guard->hypervisor().guests()) {
+        if (world.host(host).executes(uuid, world.now()))
+            vms_[uuid].executed[host] = vms_[uuid].was_fine = world.now();
+    }
+}
+
+void TruthJudge::sampled(const World& world) {
+    if (world.vms() == 0) return;
+    for (const GuardedVm& vm : truth_.state().vms.list) {
+        History& history = vms_[vm.uuid];
+        const Nodes where = world.executing(vm.uuid);
+        for (const std::size_t host : where) history.executed[host] = world.now();
+        for (std::size_t host = 0; host < world.size(); ++host) {
+            if (is_paused(world.host(host), vm.uuid)) history.paused[host] = world.now();
+        }
+        if (where.empty()) history.was_down = world.now();
+        if (where.empty() && vm.wanted == Wanted::running) continue;
+        history.was_fine = world.now();
+        history.alert_due.clear();
+    }
+    if ((world.now() - dawn) % asked_every != Duration::zero()) return;
+    for (std::size_t host = 0; host < world.size(); ++host) {
+        const Host& machine = world.host(host);
+        if (!machine.is_member() || !machine.awake(world.now()) || !machine.guard_line()) continue;
+        judge_list(world, host);
+        judge_alerts(world, host);
+    }
+}
+
+void TruthJudge::judge_list(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    const agreement::Agreement& agreement = machine.scribe().agreement();
+    guests::VmPicture picture = guests::picture_of(
+        agreement.state(), machine.guard_line()->view(), agreement.vm_hosts(),
+        machine.clock().since_boot(world.now()), machine.clock().realtime(world.now()) / 1s);
+    picture.has_coordinator = agreement.coordinator() != nobody;
+    for (const GuardedVm& vm : picture.state.vms.list) {
+        const guests::VmStanding shown = guests::standing_of(picture, vm);
+        // A guest that is stopping may or may not execute.
+        if (shown.state == "unknown" || shown.state == "stopping") {
+            ++findings_.availability.unknown;
+            continue;
+        }
+        ++findings_.availability.claims;
+        History& history = vms_[vm.uuid];
+        Moment was_so = history.was_down;
+        if (shown.state == "running" || shown.state == "paused") {
+            const auto owner = owner_of(world, picture.state, vm);
+            const auto at = owner ? owner : world.place(picture.view.stray(vm.uuid, picture.now));
+            was_so = (shown.state == "running" ? history.executed : history.paused)[at.value()];
+        }
+        if (world.now() - was_so <= may_lag) continue;
+        findings_.note(
+            {world.now(), "truth",
+             fmt::format("{} has shown {} as {} ({}) for over {} s, and it is not",
+                         host_name(world, host), vm.name, shown.state, shown.why, may_lag / 1s)});
+    }
+}
+
+/// A daemon measures from its own start, and goes by its own ledger.
+void TruthJudge::judge_alerts(const World& world, std::size_t host) {
+    const Host& machine = world.host(host);
+    const ClusterState& state = machine.scribe().agreement().state();
+    const Duration bound = alert_bound(state);
+    for (const GuardedVm& vm : state.vms.list) {
+        History& history = vms_[vm.uuid];
+        if (vm.wanted != Wanted::running) history.unwanted[host] = world.now();
+        const Moment since = std::max({history.was_fine, history.unwanted[host],
+                                       truth_.daemon_started(host), machine.paused_until()});
+        if (world.now() - since <= bound || !history.alert_due.insert(host).second) continue;
+        ++findings_.availability.alerts;
+        if (machine.guard_line()->has_alerted(vm.uuid)) continue;
+        findings_.note({world.now(), "truth",
+                        fmt::format("{} has been down for {} s, and {} has raised no alert",
+                                    vm.name, bound / 1s, host_name(world, host))});
+    }
+}
+
+}  // namespace inquest::sim

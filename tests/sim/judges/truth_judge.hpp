@@ -1,0 +1,44 @@
+// The judge `truth`: the state that `inquest vm list` shows on each node agrees with the
+// hypervisors within a bound, or is `unknown`; and each node raises an alert for a VM that stays
+// down.
+#pragma once
+
+#include "tests/sim/judges/circumstances.hpp"
+#include "tests/sim/judges/findings.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::sim {
+
+class TruthJudge : public Watcher {
+ public:
+    /// Both must outlive it.
+    TruthJudge(const Circumstances& circumstances, Findings& findings)
+        : truth_(circumstances), findings_(findings) {}
+
+    void sampled(const World& world) override;
+    void hypervisor_worked(const World& world, std::size_t host) override;
+
+ private:
+    /// The last moments at which these were true of one VM.
+    struct History {
+        std::map<std::size_t, Moment> executed;  ///< by host
+        std::map<std::size_t, Moment> paused;    ///< by host
+        Moment was_down{};
+        Moment was_fine{};                       ///< it ran, or was not wanted
+        std::map<std::size_t, Moment> unwanted;  ///< by the ledger of each host
+        std::set<std::size_t> alert_due;         ///< on these hosts, in this outage
+    };
+
+    void judge_list(const World& world, std::size_t host);
+    void judge_alerts(const World& world, std::size_t host);
+
+    const Circumstances& truth_;
+    Findings& findings_;
+    std::map<VmUuid, History> vms_;
+};
+
+}  // namespace inquest::sim
