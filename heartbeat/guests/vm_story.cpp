@@ -44,9 +44,9 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
                     member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
                 ""};
     const wire::VmSeen* seen = picture.view.guest(id, vm.uuid, picture.now);
-    // An owner whose ledger lags may have the guest under another epoch, or under none.
-    if (seen != nullptr && (seen->epoch == vm.epoch || wire::may_run(seen->state)))
-        return as_told(*seen);
+    // An owner whose ledger lags may have the guest without knowing that it owns it.
+    const bool is_unclaimed = seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state);
+    if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_told(*seen);
     const VmView::Room* room = picture.view.room(id, picture.now);
     if (room == nullptr) return {"unknown", owner + " owns it, and says nothing of its guests", ""};
     // The owner has its lease, so only its own release or a receipt frees the VM.

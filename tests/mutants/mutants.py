@@ -27,7 +27,8 @@ import hunt
 import program
 
 HERE = Path(__file__).resolve().parent
-LISTS = ("core.mutants", "ledger.mutants", "agreement.mutants", "guests.mutants")
+LISTS = ("core.mutants", "ledger.mutants", "agreement.mutants", "guests.mutants",
+         "availability.mutants")
 NOTED = HERE / "killers.txt"
 COMPARED_SEEDS = 3
 SENTENCE_COLUMNS = 100

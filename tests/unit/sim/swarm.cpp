@@ -3,6 +3,7 @@
 #include "tests/sim/swarm/swarm.hpp"
 
 #include "heartbeat/core/settings/config.hpp"
+#include "tests/sim/judges/run.hpp"
 #include "tests/sim/story/scenario_reader.hpp"
 #include "tests/sim/story/timeline_text.hpp"
 
@@ -106,6 +107,34 @@ TEST_CASE("drawn worlds break no rule") {
                   CHECK(false);
               }
           });
+}
+
+TEST_CASE("the judges book each second of downtime under its true cause") {
+    struct Row {
+        const char* story;
+        Downtime booked;
+    };
+    const Row rows[] = {
+        {"fence bmc\n5s power-off n3\n", Downtime::within_bound},
+        {"fence bmc\n5s power-off n2 n3\n", Downtime::no_quorum},
+        {"fence bmc\n4s fence-refuses n3\n5s hang n3\n", Downtime::no_level},
+        {"fence bmc\n4s memory n1 n2 1024\n5s power-off n3\n", Downtime::no_node_fits},
+        {"fence bmc\n4s disarm\n5s power-off n3\n", Downtime::disarmed},
+        {"fence operator\n5s power-off n3\n", Downtime::persons_turn},
+    };
+    for (const Row& row : rows) {
+        const std::string story = row.story;
+        CAPTURE(story);
+        const auto scenario =
+            read_bare_timeline("topology 3 lan-a:udp:sw-a\nvms 3\n" + story + "30s end\n", "story");
+        REQUIRE(scenario.has_value());
+        const Outcome outcome = run(*scenario, Authentication::sampled);
+        const auto& downtime = outcome.availability.downtime;
+        CHECK(outcome.violations.empty());
+        CHECK(outcome.availability.outages > 0);
+        CHECK(std::ranges::max_element(downtime) - downtime.begin() ==
+              static_cast<int>(row.booked));
+    }
 }
 
 TEST_CASE("shrinking keeps what breaks the rule and little else") {

@@ -104,6 +104,13 @@ class Drawing {
                 link(event);
                 event.bytes = 68 + random_.next() % 65'000;
                 break;
+            case Shape::nodes_mib:
+                event.nodes = nodes();
+                event.bytes = random_.next() % 65'000;
+                break;
+            case Shape::node_device_askers:
+                if (chance(2)) event.to = nodes();
+                [[fallthrough]];
             case Shape::node_device:
                 event.nodes = {random_.next() % cluster_.members.size()};
                 if (chance(2)) event.word = "bmc-n1";
