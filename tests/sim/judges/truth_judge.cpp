@@ -51,6 +51,7 @@ Duration alert_bound(const ClusterState& state) {
 
 void TruthJudge::hypervisor_worked(const World& world, std::size_t host) {
     const Guard* guard = world.host(host).guard();
+    if (guard == nullptr) return;
     for (const VmUuid& uuid : guard->hypervisor().guests()) {
         if (world.host(host).executes(uuid, world.now()))
             vms_[uuid].executed[host] = vms_[uuid].was_fine = world.now();
