@@ -142,7 +142,8 @@ void Circumstances::follow_boot(const World& world, std::size_t host) {
     if (machine.boot_tag() != known.boot_tag) {
         known = {};
         known.boot_tag = machine.boot_tag();
-        known.lease_lapsed = world.now();
+        known.lease_lapsed = known.booted = world.now();
+        known.index_at_boot = state_.index;
     }
     if (!machine.runs() || machine.run() == known.run) return;
     known.run = machine.run();

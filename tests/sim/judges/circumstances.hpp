@@ -43,6 +43,11 @@ class Circumstances : public Watcher {
     /// Has its daemon said goodbye, and no other one started?
     bool has_left(std::size_t host) const { return at(host).has_left; }
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
+    /// Has it booted after that entry was committed, and less than boot_grace ago?
+    bool is_in_boot_grace(const World& world, std::size_t host, std::uint64_t index) const {
+        return at(host).index_at_boot >= index &&
+               world.now() - at(host).booted < state_.timing.boot_grace * 9 / 10;
+    }
     /// Has a device restored its storage access since its boot, and since the last attempt on it?
     bool is_unfenced(std::size_t host) const { return at(host).is_unfenced; }
     /// Is it off, and would all power devices of one level say so, having said "on" in this boot?
@@ -59,6 +64,8 @@ class Circumstances : public Watcher {
         Moment lease_certain_until{};
         Moment lease_lapsed{};
         Moment daemon_started{};
+        Moment booted{};
+        std::uint64_t index_at_boot = 0;
         std::uint32_t run = 0;
         std::uint32_t boot_tag = 0;
         bool is_disarmed = false;

@@ -134,6 +134,8 @@ HarmJudge::Order HarmJudge::judge_order(const World& world, std::size_t by,
     const auto there_since = truth_.in_quorum_since(target);
     if (has_booted && there_since && world.now() - *there_since > introduction_takes)
         return {.fault = order.node + " has booted and is back, and is fenced for its old boot"};
+    if (has_booted && truth_.is_in_boot_grace(world, by, member->condemnation->index))
+        return {.fault = order.node + " boots with the others, and is fenced for its old boot"};
     return {HarmReason::condemned, ""};
 }
 
