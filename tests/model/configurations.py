@@ -35,6 +35,7 @@ CLUSTER = Model("inquest.pml", "guest.pml", "copy = RUNNING; check_former_owner(
 CUTS = Model("orders.pml", "orders.pml", "goal of cuts")
 TAKEOVER = Model("orders.pml", "orders.pml", "goal of takeover")
 REQUESTS = Model("requests.pml", "requests.pml", "goal of requests")
+DISARMING = Model("disarming.pml", "disarming.pml", "goal of disarming")
 
 
 @dataclass(frozen=True)
@@ -72,6 +73,12 @@ CONFIGURATIONS = (
         "an attempt is replaced while its order `off` is under way, and the next one fails",
         ("TAKEOVER",),
         model=TAKEOVER,
+    ),
+    Configuration(
+        "disarming",
+        "disarm and arm, twice; X's requests come late, and its daemon crashes twice",
+        (),
+        model=DISARMING,
     ),
     Configuration(
         "requests",
@@ -349,6 +356,22 @@ DROPPED = (
             "takeover", "DROP_ACQUIT_AFTER_ORDER", "condemned_first"),
     Dropped("wait-has-confirmation", "that wait has only the device's timeout",
             "takeover", "DROP_WAIT_HAS_CONFIRMATION", "condemned_first"),
+    Dropped("commit-before-waiving", "X stops enforcing its lease before it has committed that",
+            "disarming", "DROP_COMMIT_BEFORE_WAIVING", ONE_GUEST),
+    Dropped("wait-needs-enforcement", "the self-fence wait frees the VM of a node that does not enforce",
+            "disarming", "DROP_WAIT_NEEDS_ENFORCEMENT", ONE_GUEST),
+    Dropped("enforce-before-commit", "X commits that it enforces before it does",
+            "disarming", "DROP_ENFORCE_BEFORE_COMMIT", ONE_GUEST),
+    Dropped("enforcement-is-noted", "a restarted daemon does not know that X enforces again",
+            "disarming", "DROP_ENFORCEMENT_IS_NOTED", ONE_GUEST),
+    Dropped("names-its-arming", "X's entry counts after a later `arm` or `disarm`",
+            "disarming", "DROP_NAMES_ITS_ARMING", ONE_GUEST),
+    Dropped("enforcement-frozen", "a condemned X may commit that it enforces",
+            "disarming", "DROP_ENFORCEMENT_FROZEN", ONE_GUEST),
+    Dropped("waive-when-caught-up", "a restarted daemon stops enforcing during its replay",
+            "disarming", "DROP_WAIVE_WHEN_CAUGHT_UP", ONE_GUEST),
+    Dropped("arm-is-durable", "X commits that it enforces before its disk has the `arm`",
+            "disarming", "DROP_ARM_IS_DURABLE", ONE_GUEST),
     Dropped("too-old", "a copy counts although its request may be forgotten",
             "requests", "DROP_TOO_OLD", "at_most_once"),
     Dropped("snapshot-ends-request", "the asker repeats a request that a snapshot may have skipped",
