@@ -102,16 +102,18 @@ void Guard::leave() {
 void Guard::mark_idle() {
     if (reconciler_.is_idle())
         notebook_.mark_idle(true);
-    else if (told_ && told_->guests == RunningVms::some)
+    else if (reconciler_.is_busy())
         notebook_.mark_idle(false);
 }
 
 void Guard::hear(const wire::GuardOrder& order) {
     if (const auto* duty = std::get_if<wire::Duty>(&order)) {
-        if (!notebook_.mark_idle(false))
+        if (admits_vms(*duty) && !notebook_.mark_idle(false))
             return log_("duty=ignored why=\"guard.idle cannot be removed\"");
         hypervisor_->follow(*duty);
         reconciler_.hear(*duty, read_clocks());
+    } else if (const auto* lease = std::get_if<wire::LeaseTold>(&order)) {
+        reconciler_.hear(*lease, read_clocks());
     } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&order)) {
         reconciler_.hear(*piece, read_clocks());
     } else if (const auto* wanted = std::get_if<wire::CandidateWanted>(&order)) {

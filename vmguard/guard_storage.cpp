@@ -83,6 +83,7 @@ void Guard::answer_inquiries() {
         if (!offer) continue;
         inquiry.candidate.reset();
         reconciler_.note_offer(offer->candidate, read_clocks());
+        mark_idle();
         const auto job = hypervisor_->firmware_adopter(
             offer->candidate.definition, offer->agreed ? Guarded::already : Guarded::not_yet);
         lanes_.take("domain " + name,

@@ -77,7 +77,9 @@ Agreement::Agreement(const Settings& settings, ledger::Restored restored, Cluste
       begun_before_(now),
       opened_(now) {
     remember_hash();
-    time_fences();
+    holds_.follow(state_, now);
+    note_own_boot();
+    if (own_boot_index_) own_boot_index_ = 0;
     durable_ = {state_.index, state_.hash};
     search_log();
 }
@@ -125,6 +127,7 @@ Instant Agreement::next_deadline() const {
 void Agreement::on(const Wake& wake, Instant now, Actions& out) {
     wall_seconds_ = wake.wall_seconds;
     wall_read_at_ = now;
+    if (const auto ahead = seconds_ahead()) holds_.date_fences(state_, now, wall_seconds_ - *ahead);
     const bool waits = yields() && now < yielding(ledger_.next_deadline(), settings_);
     if (!frozen() && !waits) step_ledger(now, ledger::Wake{}, out);
     try_open_requests(now, out);
@@ -284,7 +287,8 @@ void Agreement::applied(const ledger::Entry& entry, Actions& out) {
     if (coordinates() && std::holds_alternative<FenceBegun>(read->body)) has_new_orders_ = true;
     if (const auto* begun = std::get_if<IncarnationBegun>(&read->body))
         if (told.outcome == EntryRefusal::none) begun_[begun->member] = now_;
-    if (std::holds_alternative<FenceBegun>(read->body)) time_fences();
+    if (std::holds_alternative<FenceBegun>(read->body)) holds_.follow(state_, now_);
+    note_own_boot();
     // A VM may be free by now, and nobody waits for the next round.
     if (!state_.vms.list.empty()) coordinate_due_ = now_;
     if (may_take_vms_away(*read)) vms_changed_at_ = state_.index;
@@ -313,6 +317,10 @@ void Agreement::forget_strangers() {
     std::erase_if(reads_, is_stranger);
     std::erase_if(begun_, is_stranger);
     std::erase_if(rooms_, is_stranger);
+    std::erase_if(probes_, [&](const DeviceProbe& probe) {
+        return state_.member(probe.by) == nullptr || state_.member(probe.target) == nullptr ||
+               state_.device(probe.device) == nullptr;
+    });
 }
 
 void Agreement::replaced(const ledger::Snapshot& snapshot, Actions& out) {
@@ -325,7 +333,8 @@ void Agreement::replaced(const ledger::Snapshot& snapshot, Actions& out) {
     vms_changed_at_ = state_.index;
     begun_.clear();
     begun_before_ = now_;
-    time_fences();
+    holds_.follow(state_, now_);
+    note_own_boot();
     forget_strangers();
     remember_hash();
     out.emplace_back(StateReplaced{});

@@ -14,6 +14,7 @@
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
+#include "heartbeat/agreement/holds.hpp"
 #include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/agreement/power_witness.hpp"
 #include "heartbeat/agreement/request.hpp"
@@ -72,7 +73,7 @@ struct SpaceTold {
 /// every change and each second: what is older than room_age_max counts as none, and nobody is
 /// given a VM.
 using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, SpaceTold, Proposals, FenceResult,
-                           HypervisorSeen, Contacts, PowerResult>;
+                           HypervisorSeen, Contacts, PowerResult, DeviceProbe>;
 
 // ---- What goes out ------------------------------------------------------------------------------
 
@@ -211,9 +212,10 @@ class Agreement {
     /// with who is condemned.
     LedgerTold told() const;
     const Contacts& contacts() const { return contacts_; }
-    /// For FenceBegun and HoldLifted: the age of the limiting_fence() since this node applied it,
-    /// or since it started. Nothing at level 0, and where no fence limits.
-    std::optional<Duration> last_fence_age(std::uint64_t condemnation, Instant now) const;
+    /// For FenceBegun and HoldLifted.
+    std::optional<Duration> last_fence_age(std::uint64_t condemnation, Instant now) const {
+        return holds_.last_fence_age(state_, condemnation, now);
+    }
     const Refusals& refusals() const { return refusals_; }
     /// What a device has answered to this node, as long as the state does not show it: to be asked
     /// for like anything else.
@@ -253,6 +255,7 @@ class Agreement {
     void on(const Proposals& proposals, Instant now, Actions& out);
     void on(const FenceResult& reply, Instant now, Actions& out);
     void on(const HypervisorSeen& seen, Instant now, Actions& out);
+    void on(const DeviceProbe& probe, Instant now, Actions& out);
 
     // Heartbeats (agreement_contacts.cpp).
     void on(const Contacts& contacts, Instant now, Actions& out);
@@ -324,7 +327,11 @@ class Agreement {
     ClusterEntry acquittal(const AcquitProposal& proposal, Instant now);
     bool waits_for_acquittal(MemberId member, const Proposals& proposals, const FenceWaits& waits,
                              Instant now);
-    Hold hold_for(const AgreedMember& member, const Proposals& proposals, Instant now) const;
+    std::optional<std::size_t> level_off(const AgreedMember& member, Instant now) const;
+    bool is_off(const AgreedMember& member, Instant now) const {
+        return level_off(member, now).has_value();
+    }
+    Holds::Context hold_context(const Proposals& proposals, Instant now) const;
 
     // Fencing.
     enum class FenceMoment : std::uint8_t { begun, ended };
@@ -335,7 +342,8 @@ class Agreement {
                                               Instant now) const;
     bool has_a_wish_to_fulfil(MemberId member, const Proposals& proposals, Instant now);
     void fence(const Proposals& proposals, Instant now, Actions& out);
-    void time_fences();
+    bool is_in_boot_grace(const Condemnation& condemnation) const;
+    void note_own_boot();
     void order_devices(Actions& out);
     std::map<FenceRequestId, FenceRequest> wanted_orders() const;
     bool has_applied_own_term() const;
@@ -445,7 +453,10 @@ class Agreement {
     Instant coordinator_since_ = now_;  ///< or since when there is none
     MemberId last_resort_;              ///< followed though it is lost
     PowerWitness witness_{settings_.ledger.self};
-    std::map<std::uint64_t, Instant> fenced_at_;  ///< by the condemnation's index
+    Holds holds_;
+    std::vector<DeviceProbe> probes_;  ///< the newest of each member, node and device
+    /// The state has known this boot since that index; 0: since before this daemon's start.
+    std::optional<std::uint64_t> own_boot_index_;
     ledger::Index searched_;
     ledger::Term searched_term_;
 

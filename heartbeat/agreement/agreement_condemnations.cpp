@@ -18,29 +18,6 @@ KnownCondemnation::Stage stage_of(const Condemnation& condemnation) {
     return condemnation.hold == Hold::none ? Stage::committed : Stage::held;
 }
 
-/// Is the node proven off, or does a person have it switched off?
-bool is_accounted_for(const Condemnation& condemnation) {
-    return condemnation.receipt != Receipt::none || !condemnation.wished_by.empty();
-}
-
-/// Does that member's absence suggest a common cause? A node without VMs that went missing alone
-/// stays condemned without a receipt, perhaps for weeks, and must not hold every later failover.
-bool is_missed_too(const ClusterState& state, const AgreedMember& other,
-                   const Proposals& proposals) {
-    if (other.condemnation) {
-        const Hold hold = other.condemnation->hold;
-        const auto& levels = other.fence.levels;
-        const bool is_spared = std::any_of(levels.begin(), levels.end(), has_device) &&
-                               !is_proof_awaited(state, other);
-        const bool went_alone = hold == Hold::none || hold == Hold::storm;
-        return !is_accounted_for(*other.condemnation) && !(went_alone && is_spared);
-    }
-    const auto is_it = [&](const CondemnProposal& proposal) { return proposal.member == other.id; };
-    return ledger::contains(proposals.lost, other.id) ||
-           (std::any_of(proposals.if_owner.begin(), proposals.if_owner.end(), is_it) &&
-            state.level >= 1 && other.maintenance == Maintenance::off && owns_any(state, other.id));
-}
-
 KnownCondemnation known(const AgreedMember& member, Duration margin) {
     const Condemnation& condemnation = *member.condemnation;
     KnownCondemnation known{.member = member.id,
@@ -215,7 +192,9 @@ bool Agreement::has_evidence(const AgreedMember& member, const CondemnProposal& 
                              Cause cause, Instant now) const {
     switch (cause) {
         case Cause::silence: return has_had_its_time(member.id, now);
-        case Cause::power_off: return witness_.is_off(state_, member, now - proposal.silence);
+        case Cause::power_off:
+            return owns_any(state_, member.id) &&
+                   witness_.level_off(state_, member, now - proposal.silence).has_value();
         case Cause::no_lease: break;
     }
     // Without a coordinator the member could neither report a new boot nor follow the voters.
@@ -231,33 +210,32 @@ void Agreement::condemn(const CondemnProposal& proposal, Cause cause, const Prop
         [&](const KnownCondemnation& known) { return known.member == proposal.member; });
     if (member == nullptr || is_asked || !has_evidence(*member, proposal, cause, now)) return;
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
-    entry.body = Condemned{.member = proposal.member,
-                           .incarnation = member->incarnation,
-                           .hold = hold_for(*member, all, now),
-                           .silence = proposal.silence,
-                           .witnesses = proposal.witnesses,
-                           .wall_seconds = wall_seconds(now),
-                           .cause = cause};
+    entry.body =
+        Condemned{.member = proposal.member,
+                  .incarnation = member->incarnation,
+                  .hold = is_off(*member, now) ? Hold::none
+                                               : holds_.hold_for(hold_context(all, now), *member),
+                  .silence = proposal.silence,
+                  .witnesses = proposal.witnesses,
+                  .wall_seconds = wall_seconds(now),
+                  .cause = cause};
     if (check(state_, entry) != EntryRefusal::none) return;
     propose(entry, now, out);
     search_log();
 }
 
-/// The guard against fence storms.
-Hold Agreement::hold_for(const AgreedMember& member, const Proposals& proposals,
-                         Instant now) const {
-    std::size_t missed = 1;
-    bool same_fate = false;
-    for (const AgreedMember& other : state_.members) {
-        if (other.id == member.id || !is_missed_too(state_, other, proposals)) continue;
-        ++missed;
-        same_fate =
-            same_fate || (!member.fence.fate.empty() && other.fence.fate == member.fence.fate);
-    }
-    if (missed > state_.storm.limit) return Hold::too_many;
-    if (same_fate) return Hold::same_fate;
-    return storm_rages(state_, 0, wall_seconds(now), last_fence_age(0, now)) ? Hold::storm
-                                                                             : Hold::none;
+/// Below level 3 no entry can say that an attempt rests on it.
+std::optional<std::size_t> Agreement::level_off(const AgreedMember& member, Instant now) const {
+    if (state_.level < 3 || ledger::contains(contacts_.heard, member.id)) return std::nullopt;
+    return witness_.level_off(state_, member, now - PowerWitness::answer_lasts);
+}
+
+Holds::Context Agreement::hold_context(const Proposals& proposals, Instant now) const {
+    return {.state = state_,
+            .proposals = proposals,
+            .is_off = [this, now](const AgreedMember& member) { return is_off(member, now); },
+            .now = now,
+            .wall_seconds = wall_seconds(now)};
 }
 
 }  // namespace inquest::agreement

@@ -56,19 +56,28 @@ FenceWaits Agreement::waits_for(const Condemnation& condemnation, Instant now) {
     return waits;
 }
 
-/// Starts a stopwatch for each fence of the state that has none.
-void Agreement::time_fences() {
-    std::map<std::uint64_t, Instant> timed;
-    for (const RecentFence& recent : state_.fences)
-        timed[recent.condemnation] =
-            fenced_at_.try_emplace(recent.condemnation, now_).first->second;
-    fenced_at_ = std::move(timed);
+void Agreement::on(const DeviceProbe& probe, Instant, Actions&) {
+    if (state_.member(probe.by) == nullptr || state_.member(probe.target) == nullptr ||
+        state_.device(probe.device) == nullptr)
+        return;
+    std::erase_if(probes_, [&](const DeviceProbe& known) {
+        return known.by == probe.by && known.target == probe.target && known.device == probe.device;
+    });
+    probes_.push_back(probe);
 }
 
-std::optional<Duration> Agreement::last_fence_age(std::uint64_t condemnation, Instant now) const {
-    const RecentFence* limiting = limiting_fence(state_, condemnation);
-    if (state_.level < 1 || limiting == nullptr) return std::nullopt;
-    return now - fenced_at_.at(limiting->condemnation);
+void Agreement::note_own_boot() {
+    if (own_boot_index_) return;
+    const AgreedMember* self = state_.member(settings_.ledger.self);
+    if (!settings_.boot || (self != nullptr && self->incarnation >= settings_.boot->incarnation))
+        own_boot_index_ = state_.index;
+}
+
+/// After a power cut of the whole site the condemned node may be booting too. So a node that has
+/// just booted leaves older condemnations alone for boot_grace.
+bool Agreement::is_in_boot_grace(const Condemnation& condemnation) const {
+    const bool is_older = !own_boot_index_ || condemnation.index <= *own_boot_index_;
+    return is_older && now_ < after(opened_, state_.timing.boot_grace);
 }
 
 /// The entry that would be accepted now, if there is any.
@@ -77,13 +86,16 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
                                                      const FenceWaits& waits, Instant now) const {
     const Condemnation& condemnation = *target.condemnation;
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
-    if (condemnation.hold == Hold::storm) {
-        entry.body = HoldLifted{target.id, condemnation.index, HoldLifted::Because::storm_over,
-                                entry.wall_seconds, last_fence_age(condemnation.index, now)};
-    } else if (auto begun = next_fence(state_, target, proposals.fit, waits)) {
+    const FenceMeans means{proposals.fit, probes_, level_off(target, now)};
+    auto begun =
+        is_in_boot_grace(condemnation) ? std::nullopt : next_fence(state_, target, means, waits);
+    if (begun) {
         begun->wall_seconds = entry.wall_seconds;
         begun->last_fence_age = last_fence_age(condemnation.index, now);
         entry.body = std::move(*begun);
+    } else if (condemnation.hold == Hold::storm) {
+        entry.body = HoldLifted{target.id, condemnation.index, HoldLifted::Because::storm_over,
+                                entry.wall_seconds, last_fence_age(condemnation.index, now)};
     } else {
         return std::nullopt;
     }
@@ -113,7 +125,15 @@ void Agreement::fence(const Proposals& proposals, Instant now, Actions& out) {
         if (condemnation.attempt) current.insert(condemnation.attempt->index);
         if (condemnation.abandoned) current.insert(condemnation.abandoned->index);
         const FenceWaits waits = waits_for(condemnation, now);
+        const auto hold = holds_.review(hold_context(proposals, now), *target);
         if (ledger_.committed() != ledger_.log().last()) continue;
+        if (hold) {
+            propose({.asked_by = settings_.ledger.self,
+                     .wall_seconds = wall_seconds(now),
+                     .body = *hold},
+                    now, out);
+            continue;
+        }
         const auto entry = next_of_fence(*target, proposals, waits, now);
         if (!entry) continue;
         if (condemnation.wished_by.empty() &&
@@ -176,6 +196,7 @@ std::map<FenceRequestId, FenceRequest> Agreement::wanted_orders() const {
     for (const AgreedMember& target : state_.members) {
         if (!target.condemnation || !target.condemnation->attempt) continue;
         if (target.condemnation->receipt != Receipt::none) continue;
+        if (is_in_boot_grace(*target.condemnation)) continue;
         const auto& tasks = target.condemnation->attempt->tasks;
         for (std::size_t task = 0; task < tasks.size(); ++task) {
             const FenceDevice* device = state_.device(tasks[task].part.device);

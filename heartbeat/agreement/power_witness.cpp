@@ -1,6 +1,7 @@
 #include "heartbeat/agreement/power_witness.hpp"
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/ledger/membership.hpp"
 
@@ -20,11 +21,15 @@ PowerDevices power_devices(const ClusterState& state, const FenceLevel& level) {
     return all;
 }
 
-/// Would an earlier condemnation start a VM sooner?
-bool is_worth_asking(const ClusterState& state, const AgreedMember& member) {
-    return state.level >= 1 && state.armed == Armed::yes && !member.fence.levels.empty() &&
-           !member.condemnation && member.maintenance == Maintenance::off &&
-           owns_any(state, member.id);
+bool is_in_use(const ClusterState& state) { return state.level >= 1 && state.armed == Armed::yes; }
+
+/// Does a VM wait for what becomes of this member?
+bool is_awaited(const ClusterState& state, const AgreedMember& member, const Contacts& contacts) {
+    if (!ledger::contains(contacts.missed, member.id) || is_spared(state, member)) return false;
+    // An attempt that the guard against storms has let pass needs no witness any more.
+    if (member.condemnation && (state.level < 3 || is_counted(state, *member.condemnation)))
+        return false;
+    return owns_any(state, member.id);
 }
 
 }  // namespace
@@ -37,19 +42,24 @@ PowerWitness::Notes& PowerWitness::notes_of(const AgreedMember& member, const Fe
     return notes;
 }
 
-/// Every member learns that the device says "on". About a missed node only the first one asks.
-Instant PowerWitness::next_question(const Notes& notes, MemberId target,
+/// Every member learns that the device says "on". About a missed node the first member asks at
+/// once. Each further one stands in a second later, unless it has a report by then.
+Instant PowerWitness::next_question(const Notes& notes, const AgreedMember& target,
                                     const Contacts& contacts) const {
     if (notes.awaited || !may_ask(notes.device, self_)) return never;
     const auto paced = [&](Duration pause) {
         return notes.asked ? after(*notes.asked, pause) : Instant{};
     };
     if (!notes.said_on)
-        return ledger::contains(contacts.heard, target) ? paced(retried_every) : never;
-    const bool is_first =
-        std::none_of(contacts.heard.begin(), contacts.heard.end(),
-                     [&](MemberId other) { return other < self_ && may_ask(notes.device, other); });
-    return is_first && ledger::contains(contacts.missed, target) ? paced(asked_every) : never;
+        return ledger::contains(contacts.heard, target.id) ? paced(notes.retry_pause) : never;
+    if (!notes.missed_since) return never;
+    const auto rank = std::count_if(
+        contacts.heard.begin(), contacts.heard.end(),
+        [&](MemberId other) { return other < self_ && may_ask(notes.device, other); });
+    if (rank == 0) return paced(target.condemnation ? asked_seldom : asked_every);
+    const Instant reported = notes.seen_off ? after(*notes.seen_off, 2 * asked_seldom) : Instant{};
+    return std::max(
+        {after(*notes.missed_since, rank * asked_every), paced(rank * asked_seldom), reported});
 }
 
 std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Contacts& contacts,
@@ -60,18 +70,32 @@ std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Conta
     });
     next_ = never;
     std::vector<PowerQuery> queries;
+    if (!is_in_use(state)) return queries;
+    // A missed node without VMs is asked about too, since it could hold the fencing of another.
+    const bool is_any_awaited = std::any_of(
+        state.members.begin(), state.members.end(),
+        [&](const AgreedMember& member) { return is_awaited(state, member, contacts); });
     const auto consider = [&](const AgreedMember& member, const FenceDevice& device) {
         Notes& notes = notes_of(member, device);
-        if (const Instant at = next_question(notes, member.id, contacts); at > now) {
+        const bool is_proven = member.condemnation && member.condemnation->receipt != Receipt::none;
+        if (ledger::contains(contacts.heard, member.id)) notes.seen_off.reset();
+        if (is_any_awaited && !is_proven && !is_spared(state, member) &&
+            ledger::contains(contacts.missed, member.id))
+            notes.missed_since = notes.missed_since.value_or(now);
+        else
+            notes.missed_since.reset();
+        if (const Instant at = next_question(notes, member, contacts); at > now) {
             next_ = std::min(next_, at);
             return;
         }
+        if (!notes.said_on && notes.asked)
+            notes.retry_pause = std::min(2 * notes.retry_pause, retried_every);
         notes.asked = now;
         notes.awaited = true;
         queries.push_back({device, member.id, member.name});
     };
     for (const AgreedMember& member : state.members) {
-        if (member.id == self_ || !is_worth_asking(state, member)) continue;
+        if (member.id == self_) continue;
         for (const FenceLevel& level : member.fence.levels) {
             for (const FenceDevice* device : power_devices(state, level)) consider(member, *device);
         }
@@ -88,8 +112,8 @@ std::optional<SeenOff> PowerWitness::take(const PowerResult& result, const Clust
     notes.awaited = false;
     if (result.power == Power::unknown) return std::nullopt;
     if (ledger::contains(contacts.heard, member->id)) notes.said_on = result.power == Power::on;
-    if (result.power == Power::on || !notes.said_on || !is_worth_asking(state, *member))
-        return std::nullopt;
+    if (result.power == Power::on) notes.seen_off.reset();
+    if (result.power == Power::on || !notes.said_on || !is_in_use(state)) return std::nullopt;
     return SeenOff{member->id, member->incarnation, device->name};
 }
 
@@ -100,18 +124,19 @@ void PowerWitness::take(const SeenOff& seen, const ClusterState& state, Instant 
         notes_of(*member, *device).seen_off = now;
 }
 
-bool PowerWitness::is_off(const ClusterState& state, const AgreedMember& member,
-                          Instant since) const {
+std::optional<std::size_t> PowerWitness::level_off(const ClusterState& state,
+                                                   const AgreedMember& member,
+                                                   Instant since) const {
     const auto says_off = [&](const FenceDevice* device) {
         const auto found = notes_.find({member.id, device->name});
         return found != notes_.end() && found->second.incarnation == member.incarnation &&
                found->second.seen_off >= since;
     };
-    const auto& levels = member.fence.levels;
-    return std::any_of(levels.begin(), levels.end(), [&](const FenceLevel& level) {
-        const PowerDevices devices = power_devices(state, level);
-        return !devices.empty() && std::all_of(devices.begin(), devices.end(), says_off);
-    });
+    for (std::size_t level = 0; level < member.fence.levels.size(); ++level) {
+        const PowerDevices devices = power_devices(state, member.fence.levels[level]);
+        if (!devices.empty() && std::all_of(devices.begin(), devices.end(), says_off)) return level;
+    }
+    return std::nullopt;
 }
 
 }  // namespace inquest::agreement

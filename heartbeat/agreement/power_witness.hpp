@@ -2,7 +2,8 @@
 //
 // A device's "off" counts only if it said "on" while the same boot was heard: a device that is
 // wired to another machine, or that always says "off", testifies nothing. The evidence replaces
-// condemn_after and nothing else. The proof is still the receipt of an ordinary `off`.
+// condemn_after and the guard against fence storms. The proof is still the receipt of an ordinary
+// `off`.
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
@@ -19,8 +20,13 @@ class PowerWitness {
  public:
     /// Between two questions about a missed node.
     static constexpr Duration asked_every = std::chrono::seconds(1);
-    /// Between two questions about a heard node, until its device has said "on".
+    /// The same for a member that stands in, and about a node that is condemned.
+    static constexpr Duration asked_seldom = std::chrono::seconds(5);
+    /// Between two questions about a heard node, until its device has said "on". The pause doubles
+    /// from asked_every up to this.
     static constexpr Duration retried_every = std::chrono::seconds(60);
+    /// An "off" excuses a node from the guard against fence storms for this long.
+    static constexpr Duration answer_lasts = std::chrono::seconds(15);
 
     explicit PowerWitness(MemberId self) : self_(self) {}
 
@@ -33,8 +39,9 @@ class PowerWitness {
                                 const Contacts& contacts);
     void take(const SeenOff& seen, const ClusterState& state, Instant now);
 
-    /// Have all power devices of one of its levels reported "off" since that instant?
-    bool is_off(const ClusterState& state, const AgreedMember& member, Instant since) const;
+    /// The first level whose power devices have all reported "off" since that instant.
+    std::optional<std::size_t> level_off(const ClusterState& state, const AgreedMember& member,
+                                         Instant since) const;
 
  private:
     struct Notes {
@@ -44,10 +51,13 @@ class PowerWitness {
         bool awaited = false;
         std::optional<Instant> asked{};
         std::optional<Instant> seen_off{};
+        std::optional<Instant> missed_since{};
+        Duration retry_pause = asked_every;
     };
 
     Notes& notes_of(const AgreedMember& member, const FenceDevice& device);
-    Instant next_question(const Notes& notes, MemberId target, const Contacts& contacts) const;
+    Instant next_question(const Notes& notes, const AgreedMember& target,
+                          const Contacts& contacts) const;
 
     MemberId self_;
     std::map<std::pair<MemberId, std::string>, Notes> notes_;

@@ -181,6 +181,8 @@ int Deciding::run() {
     wait_for_timer();
     wait_for_supervisor();
     tell_supervisor();
+    membership_->show_enforcement(enforcing_.lease_file().is_enforced(),
+                                  config_.watchdog.has_value());
     membership_->begin(node_.roster().name(node_.roster().self()));
     vms_told();
     arm();
@@ -206,6 +208,7 @@ void Deciding::wait_for_timer() {
 void Deciding::wake() {
     if (silent_) return;
     take_watchdog();
+    follow_arming();
     const Clocks clocks = read_clocks();
     links_->tend(clocks.now);
     traffic_.reopen(clocks.now, node_, actions_);

@@ -85,12 +85,14 @@ class Deciding {
     void leave_watchdog();
     void hand_lease_on();
     void vms_told();
+    void follow_arming();
     std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
     void tell_findings(const AgreementRunner& runner, const Clocks& clocks);
     void tell_storage(const Clocks& clocks);
     std::string guard_said(const std::optional<wire::Presence>& presence);
     bool has_lease() const;
     wire::LeaseTold lease_told() const;
+    wire::LeaseTold bare_lease() const;
     void ledger_told(const LedgerTold& told);
     Membership::Hooks hooks();
     Knowledge knowledge() const;
@@ -123,6 +125,7 @@ class Deciding {
     std::unique_ptr<Guarding> guarding_;
     Armed armed_ = Armed::no;         ///< as the ledger told last
     bool vms_outlive_lease_ = false;  ///< as the guard told last
+    bool has_offer_ = false;          ///< the same
     guests::FindingWatch findings_;
     guests::StorageWatch storage_;
     Instant storage_due_{};  ///< looked at again then

@@ -67,10 +67,28 @@ void Deciding::hand_lease_on() {
 
 /// What runs here, and what watches it, as far as it is known.
 void Deciding::vms_told() {
-    node_.step(read_clocks().now, VmsTold{enforcing_.guests(), vms_outlive_lease_}, actions_);
+    const bool is_enforced = enforcing_.lease_file().is_enforced();
+    const bool may_own_one = has_offer_ && enforcing_.guests() == RunningVms::none;
+    const RunningVms guests = may_own_one ? RunningVms::unknown : enforcing_.guests();
+    node_.step(read_clocks().now, VmsTold{guests, vms_outlive_lease_ || !is_enforced}, actions_);
     if (enforcing_.watchdog()) hand_lease_on();
-    membership_->show(enforcing_.watchdog(), enforcing_.guests());
+    membership_->show_enforcement(is_enforced, config_.watchdog.has_value());
+    membership_->show(enforcing_.watchdog(), guests);
     arm();
+}
+
+/// The file changes first, then the watchdog and the guard follow. The members hear of it last.
+void Deciding::follow_arming() {
+    const AgreementRunner* runner = membership_->runner();
+    if (runner == nullptr || !runner->agreement().is_caught_up()) return;
+    LeaseFile& file = enforcing_.lease_file();
+    membership_->show_enforcement(file.is_enforced(), config_.watchdog.has_value());
+    const bool shall =
+        agreement::shall_enforce_lease(runner->agreement().state(), runner->oneself(), has_lease());
+    if (shall == file.is_enforced()) return;
+    file.set_enforced(shall);
+    vms_told();
+    guarding_->agreed();
 }
 
 void Deciding::tell_findings(const AgreementRunner& runner, const Clocks& clocks) {
@@ -128,6 +146,7 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
                 return agreement.is_caught_up() ? &agreement.state() : nullptr;
             },
             .lease = [this] { return lease_told(); },
+            .bare_lease = [this] { return bare_lease(); },
             .failures_heard =
                 [this] {
                     const AgreementRunner* runner = membership_->runner();
@@ -160,7 +179,10 @@ std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) 
         presence && runner != nullptr &&
         guests::all_outlive_lease(runner->agreement().state(), *presence,
                                   {identity_.self, identity_.incarnation, identity_.boot_tag});
-    const bool is_news = enforcing_.guests() != before || outlive != vms_outlive_lease_;
+    const bool has_offer = presence && presence->has_offer;
+    const bool is_news =
+        enforcing_.guests() != before || outlive != vms_outlive_lease_ || has_offer != has_offer_;
+    has_offer_ = has_offer;
     vms_outlive_lease_ = outlive;
     if (is_news) vms_told();
     membership_->take(problem ? std::nullopt : presence,
@@ -176,12 +198,22 @@ bool Deciding::has_lease() const {
 /// within reach. That it is condemned takes no time from it: it is heard, and acquitted, or its
 /// lease runs out.
 wire::LeaseTold Deciding::lease_told() const {
-    wire::LeaseTold told{.read = read_clocks().reading()};
+    wire::LeaseTold told = bare_lease();
     const AgreementRunner* runner = membership_->runner();
-    if (runner == nullptr || membership_->removed() || runner->awaits_storage()) return told;
-    const AgreedMember* self = runner->agreement().state().member(identity_.self);
-    if (self != nullptr && enforces(*self, identity_.incarnation, enforcing_.watchdog()))
-        told.left = std::min(node_.lease().remaining(told.read), wire::lease_told_max);
+    const AgreedMember* self =
+        runner == nullptr ? nullptr : runner->agreement().state().member(identity_.self);
+    if (self == nullptr || runner->awaits_storage() ||
+        !may_run_vms(*self, identity_.incarnation, enforcing_.watchdog()))
+        told.left = {};
+    return told;
+}
+
+/// The lease by the heartbeats alone, whatever the ledger says.
+wire::LeaseTold Deciding::bare_lease() const {
+    wire::LeaseTold told{.read = read_clocks().reading()};
+    if (membership_->removed()) return told;
+    told.left = std::min(node_.lease().remaining(told.read), wire::lease_told_max);
+    told.is_enforced = enforcing_.lease_file().is_enforced();
     return told;
 }
 

@@ -31,9 +31,11 @@ Json written(const ArmChange& change) {
     return {{"kind", "arm"}, {"armed", change.armed == Armed::yes}};
 }
 Json written(const MaintenanceChange& change) {
-    return {{"kind", "maintenance"},
-            {"node", change.node},
-            {"on", change.maintenance == Maintenance::on}};
+    Json fields = {{"kind", "maintenance"},
+                   {"node", change.node},
+                   {"on", change.maintenance == Maintenance::on}};
+    if (change.keeps_vms) fields["keeps_vms"] = true;
+    return fields;
 }
 Json written(const RekeyChange&) { return {{"kind", "rekey"}}; }
 Json written(const TimingChange& change) {
@@ -170,6 +172,7 @@ void read(Fields& fields, ArmChange& change) {
 void read(Fields& fields, MaintenanceChange& change) {
     change.node = fields.text("node", name_bytes_max);
     change.maintenance = fields.flag("on") ? Maintenance::on : Maintenance::off;
+    change.keeps_vms = fields.flag_if_any("keeps_vms");
 }
 void read(Fields&, RekeyChange&) {}
 void read(Fields& fields, TimingChange& change) {

@@ -65,6 +65,7 @@ struct ArmChange {
 struct MaintenanceChange {
     std::string node;
     Maintenance maintenance = Maintenance::off;
+    bool keeps_vms = false;
 
     friend bool operator==(const MaintenanceChange&, const MaintenanceChange&) = default;
 };

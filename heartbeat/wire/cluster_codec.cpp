@@ -106,6 +106,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceAttempt>& attempt) {
         if (pack.level() >= 3) pack.word(task.races_unfencing, two);
     });
     pack.number(attempt.wall_seconds);
+    if (pack.level() >= 3) pack.word(attempt.seen_off, two);
 }
 
 template <typename Pack>
@@ -135,6 +136,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.word(condemnation.cause, word_count<Cause>());
     if (pack.level() < 3) return;
     pack.optional(condemnation.abandoned, [&](auto& order) { fields(pack, order); });
+    for (auto& tries : condemnation.tries) pack.number(tries);
 }
 
 template <typename Pack>
@@ -172,6 +174,8 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     });
     pack.optional(member.open_off, [&](auto& order) { fields(pack, order); });
     pack.number(member.loss_index);
+    pack.word(member.enforcement, enforcements);
+    pack.word(member.keeps_vms, two);
 }
 
 template <typename Pack>
@@ -223,6 +227,7 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     });
     fields(pack, state.vms);
     if (pack.level() >= 1) pack.number(state.level);
+    if (pack.level() >= 3) pack.number(state.armed_index);
 }
 
 // What the rules keep, and bytes from outside may not.
@@ -347,6 +352,7 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<MaintenanceSet>& set) {
     pack.number(set.member);
     pack.word(set.maintenance, two);
+    if (pack.level() >= 3) pack.word(set.keeps_vms, two);
 }
 
 template <typename Pack>
@@ -385,6 +391,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemned>& condemned) {
     pack.number(condemned.wall_seconds);
     pack.text(condemned.person, name_bytes_max);
     if (pack.level() >= 1) pack.word(condemned.cause, word_count<Cause>());
+    if (pack.level() >= 3) pack.word(condemned.is_confirmed_off, two);
 }
 
 template <typename Pack>
@@ -463,6 +470,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceBegun>& begun) {
     pack.number(begun.wall_seconds);
     if (pack.level() >= 1)
         pack.optional(begun.last_fence_age, [&](auto& age) { pack.length(age); });
+    if (pack.level() >= 3) pack.word(begun.seen_off, two);
 }
 
 template <typename Pack>
@@ -514,6 +522,21 @@ void fields(Pack& pack, typename Pack::template Of<OrderEnded>& ended) {
     pack.number(ended.member);
     pack.number(ended.begun);
     pack.length(ended.waited);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<HoldSet>& set) {
+    pack.number(set.member);
+    pack.number(set.condemnation);
+    pack.word(set.hold, holds);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<EnforcementSet>& set) {
+    pack.number(set.member);
+    pack.number(set.incarnation);
+    pack.number(set.armed_index);
+    pack.word(set.enforcement, enforcements);
 }
 
 constexpr std::size_t sentences = std::variant_size_v<Sentence>;

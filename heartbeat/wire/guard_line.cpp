@@ -22,7 +22,8 @@ enum class Tag : std::uint8_t {
     piece_wanted,
     found,
     fitness,
-    proposal
+    proposal,
+    lease
 };
 constexpr std::uint8_t tags_of_a_level = 16;
 
@@ -32,6 +33,7 @@ constexpr std::size_t vetoes = 2;
 constexpr Tag tag_of(const Duty*) { return Tag::duty; }
 constexpr Tag tag_of(const DefinitionPiece*) { return Tag::piece; }
 constexpr Tag tag_of(const CandidateWanted*) { return Tag::wanted; }
+constexpr Tag tag_of(const LeaseTold*) { return Tag::lease; }
 constexpr Tag tag_of(const Presence*) { return Tag::presence; }
 constexpr Tag tag_of(const PieceWanted*) { return Tag::piece_wanted; }
 constexpr Tag tag_of(const CandidateFound*) { return Tag::found; }
@@ -69,6 +71,7 @@ void fields(Pack& pack, typename Pack::template Of<LeaseTold>& lease) {
     instant(pack, lease.read.now);
     pack.length(lease.read.raw);
     pack.length(lease.left);
+    if (pack.level() >= 2) pack.word(lease.is_enforced, truth_values);
     pack.must(lease.read.now >= Instant() && lease.read.raw >= Duration::zero());
     pack.must(lease.left >= Duration::zero() && lease.left <= lease_told_max);
 }
@@ -166,6 +169,7 @@ void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
     pack.word(presence.shuts_down, truth_values);
     if (pack.level() < 2) return;
     pack.list(presence.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
+    pack.word(presence.has_offer, truth_values);
 }
 
 template <typename Pack>
@@ -360,7 +364,8 @@ std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes) {
     if (bytes.size() > guard_message_bytes_max) return order;
     reads_as<GuardOrder, Duty>(bytes, order) ||
         reads_as<GuardOrder, DefinitionPiece>(bytes, order) ||
-        reads_as<GuardOrder, CandidateWanted>(bytes, order);
+        reads_as<GuardOrder, CandidateWanted>(bytes, order) ||
+        reads_as<GuardOrder, LeaseTold>(bytes, order);
     return order;
 }
 

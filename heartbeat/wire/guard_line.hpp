@@ -3,6 +3,7 @@
 // /run/inquest/guard.sock, where inquestd listens; one message a packet.
 //
 //   inquestd -> guard   Duty          what shall be: on every change, and at least each second
+//                       LeaseTold     the lease alone, while inquestd's ledger is not current
 //                       DefinitionPiece   a piece of what a VM is started from
 //                       CandidateWanted  is there a domain of that name, and can it be guarded?
 //   guard -> inquestd   Presence      what is: on every change, and at least each second
@@ -51,8 +52,8 @@ inline constexpr std::size_t vm_failures_told_max = 32;
 /// A Duty names so many unguarded VMs at a time, and carries the definition of one of them.
 inline constexpr std::size_t hand_backs_max = 64;
 /// A file beside the socket. While it exists no guarded VM runs on this node, and none starts: the
-/// guard makes it when it is without guests and without inquestd, and removes it before it heeds
-/// the next Duty.
+/// guard makes it when it has no VM and may start none, and removes it before it heeds a Duty that
+/// gives it one.
 inline constexpr const char* guard_idle_file = "guard.idle";
 
 /// The `trouble` of a Presence while the guard tests the hook. After a failed test the reason
@@ -110,11 +111,13 @@ struct VmDuty {
 /// A lease as it was when both clocks were read: each program reads the same clocks of the kernel,
 /// so the end is the same instant to both.
 struct LeaseTold {
-    Reading read;     ///< CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW
-    Duration left{};  ///< zero: there is none
+    Reading read;             ///< CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW
+    Duration left{};          ///< zero: there is none
+    bool is_enforced = true;  ///< false: the cluster is disarmed, and running VMs outlive the lease
 
     friend bool operator==(const LeaseTold& a, const LeaseTold& b) {
-        return a.read.now == b.read.now && a.read.raw == b.read.raw && a.left == b.left;
+        return a.read.now == b.read.now && a.read.raw == b.read.raw && a.left == b.left &&
+               a.is_enforced == b.is_enforced;
     }
 };
 
@@ -171,7 +174,7 @@ struct CandidateWanted {
     friend bool operator==(const CandidateWanted&, const CandidateWanted&) = default;
 };
 
-using GuardOrder = std::variant<Duty, DefinitionPiece, CandidateWanted>;
+using GuardOrder = std::variant<Duty, DefinitionPiece, CandidateWanted, LeaseTold>;
 
 enum class VmState : std::uint8_t {
     absent,    ///< it does not run here, and nothing hinders it yet
@@ -240,6 +243,9 @@ struct Presence {
     DiskNews news{};
     bool shuts_down = false;  ///< systemd stops the machine: the guard hands its VMs over
     std::vector<std::uint64_t> handed_back{};  ///< HandBack::index of those that are done here
+    /// `inquest vm guard` has asked for a running VM. The cluster may have made this node its owner
+    /// before a Duty says so.
+    bool has_offer = false;
 
     friend bool operator==(const Presence&, const Presence&) = default;
 };

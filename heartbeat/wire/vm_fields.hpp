@@ -114,6 +114,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         pack.text(option.name, vm_option_name_bytes_max);
         pack.text(option.value, vm_option_value_bytes_max);
     });
+    pack.word(vm.is_released, two);
 }
 
 template <typename Pack>

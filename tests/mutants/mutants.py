@@ -28,7 +28,7 @@ import program
 
 HERE = Path(__file__).resolve().parent
 LISTS = ("core.mutants", "ledger.mutants", "agreement.mutants", "guests.mutants",
-         "availability.mutants")
+         "availability.mutants", "outages.mutants")
 NOTED = HERE / "killers.txt"
 COMPARED_SEEDS = 3
 SENTENCE_COLUMNS = 100

@@ -30,7 +30,7 @@ UNITS = (
     "agreement/power_witness",
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
     "agreement/answers", "core/cluster/open_orders", "core/cluster/vm_level_3",
-    "fencing/unfencing", "vmguard/hand_back",
+    "fencing/unfencing", "vmguard/hand_back", "core/cluster/holds", "core/cluster/enforcement",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"

@@ -92,10 +92,9 @@ trusted_because = "a process beside the lab's nodes, which ends them surely"
 
 
 def agreed_toml(shown: str, level: str = "strip") -> str:
-    """What `inquest config show` prints, with the power strip for every node; time enough for
-    watchdogs on a machine that is busy with a whole cluster; and no guard against fence storms,
-    since who tries things out kills one node after the other."""
-    others = {"watchdog": f'"{WATCHDOG_RESET}s"', "limit": "32", "window": '"10s"'}
+    """What `inquest config show` prints, with the power strip for every node. Only `watchdog`
+    differs from what `inquest setup` writes: a machine that runs a whole cluster may feed late."""
+    others = {"watchdog": f'"{WATCHDOG_RESET}s"'}
     head, *nodes = shown.split("\n[[node]]\n")
     lines = []
     for line in head.splitlines():

@@ -67,10 +67,7 @@ def test_a_firewall_drops_the_heartbeats_of_the_coordinator(cluster):
 def test_the_bmc_witnesses_a_power_cut(cluster):
     node = cluster.owner("vm1")
     other = cluster.other_than(node)
-    other.must("inquest config show | sed 's/^limit.*/limit = 3/' >wanted")
-    other.must("inquest config push wanted")
     boot = await_tick("vm1").boot
-    time.sleep(20)  # the nodes ask a new owner's BMC once
     node.power_off()
     await_restart("vm1", boot)
     (peer,) = (peer for peer in other.ask("status")["peers"] if peer["name"] == node.name)

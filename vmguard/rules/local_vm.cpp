@@ -217,7 +217,7 @@ Judgement shut_down(const LocalVm& guest, const Ground& ground) {
 
 Judgement stopped(const LocalVm& guest, const Ground& ground) {
     const bool keeps = guest.duty->when_isolated == WhenIsolated::keep_running;
-    if (!ground.leased && !keeps && (guest.is_active() || guest.is_in_hand(Deed::start)))
+    if (ground.is_isolated() && !keeps && (guest.is_active() || guest.is_in_hand(Deed::start)))
         return destroyed("there is no lease");
     if (guest.is_active()) return shut_down(guest, ground);
     if (guest.may_run()) return unknown(guest, ground);
@@ -230,7 +230,8 @@ bool has_left(const LocalVm& guest) {
 }
 
 Judgement run(const LocalVm& guest, const Ground& ground) {
-    if (!ground.leased && guest.may_run()) return isolated(guest);
+    if (!ground.leased && guest.may_run())
+        return ground.is_tolerated ? as_it_is(guest, "") : isolated(guest);
     if (guest.is_in_hand(Deed::move)) return as_it_is(guest, "it moves");
     if (guest.is_active()) return kept_running(guest, ground);
     if (guest.may_run()) return unknown(guest, ground);
@@ -254,6 +255,8 @@ bool awaits_resume(const LocalVm& guest) {
 /// As it runs, if that can be: else like one that is to stop. It is not to be resumed here in
 /// between, whatever libvirt says of the move: only where it is gone here does it go on there.
 Judgement left(const LocalVm& guest, const Ground& ground) {
+    if (!ground.leased && ground.is_tolerated && guest.may_run())
+        return as_it_is(guest, "its move waits for a lease");
     const bool can_move = guest.is_active() && guest.domain->is == Is::running && !guest.stays;
     if (ground.leased && guest.is_in_hand(Deed::move)) return as_it_is(guest, "it moves");
     // After a move that failed libvirt may still show it as paused, as it was for a moment.
@@ -285,6 +288,8 @@ Judgement foreign(const LocalVm& guest) {
 /// A guest that migrates in carries the mark of its hand-over. Any other was started here by hand.
 Judgement arriving(const LocalVm& guest, const Ground& ground) {
     if (!guest.is_active()) return as_it_is(guest, "");
+    // The copy counts as running, so the watchdog would reset the host for it.
+    if (ground.is_isolated()) return destroyed("there is no lease");
     const ListedVm& domain = *guest.domain;
     const bool is_stray = domain.is == Is::running && !domain.handover && !domain.live.empty() &&
                           !ground.format.was_handed_over(domain.live);
@@ -293,13 +298,13 @@ Judgement arriving(const LocalVm& guest, const Ground& ground) {
 
 Judgement unowned(const LocalVm& guest, const Ground& ground) {
     if (!guest.is_active()) return as_it_is(guest, "");
-    if (!ground.leased) return isolated(guest);
+    if (ground.is_isolated()) return isolated(guest);
     return as_it_is(guest, "it runs here, and nobody owns it");
 }
 
 /// Nothing follows from whom an old ledger names. What runs ends with the lease all the same.
 Judgement left_alone(const LocalVm& guest, const Ground& ground) {
-    if (!ground.leased && guest.may_run()) return isolated(guest);
+    if (ground.is_isolated() && guest.may_run()) return isolated(guest);
     return as_it_is(guest, "this node's ledger lags behind what is noted here");
 }
 

@@ -53,6 +53,11 @@ struct Ground {
     bool attended = true;  ///< false: inquestd has gone since its last Duty, so nothing starts
     HookState::Is hook = HookState::Is::proven;
     bool is_held = false;  ///< the hypervisor starts nothing now
+    /// Running VMs may run on without `leased`: inquestd has renewed the lease without a Duty, or
+    /// the cluster is disarmed. No VM starts, resumes or moves on this ground.
+    bool is_tolerated = false;
+
+    bool is_isolated() const { return !leased && !is_tolerated; }
 };
 
 /// What a VM is started from, as far as it has come.

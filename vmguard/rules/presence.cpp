@@ -51,6 +51,7 @@ wire::Presence Reconciler::presence(const Clocks& now) const {
     }
     // Before the first Duty nobody knows which domains are guarded.
     if (!ground.in_touch || !duty_) presence.guests = RunningVms::unknown;
+    presence.has_offer = !offered_.empty();
     if (!ground.in_touch && presence.trouble.empty()) presence.trouble = domain::not_answered_yet;
     if (ground.in_touch && ground.hook != HookState::Is::proven)
         presence.trouble =

@@ -87,7 +87,10 @@ Reconciler::Care& Reconciler::care(const VmUuid& uuid) {
 }
 
 Ground Reconciler::ground(const Clocks& now) const {
-    const bool leased = duty_ && wire::remaining(duty_->lease, now.reading()) > Duration::zero();
+    const auto lasts = [&](const wire::LeaseTold& lease) {
+        return wire::remaining(lease, now.reading()) > Duration::zero();
+    };
+    const bool leased = duty_ && lasts(duty_->lease) && lasts(lease_);
     return {.format = *format_,
             .now = now.now,
             .leased = leased,
@@ -97,13 +100,15 @@ Ground Reconciler::ground(const Clocks& now) const {
             .shutdown_grace = shutdown_grace_,
             .attended = attended_,
             .hook = listing_.hook.is,
-            .is_held = !listing_.hold.empty()};
+            .is_held = !listing_.hold.empty(),
+            .is_tolerated = lasts(lease_) || !lease_.is_enforced};
 }
 
 // ---- What is heard ------------------------------------------------------------------------------
 
 void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
     duty_ = duty;
+    lease_ = duty.lease;
     attended_ = true;
     forget_offers(now.now);
     for (auto& [uuid, care] : cares_) {
@@ -118,6 +123,11 @@ void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
     std::erase_if(failures_, [&](const wire::VmFailureSeen& failure) {
         return failure.number <= duty.failures_heard;
     });
+    next_ = now.now;
+}
+
+void Reconciler::hear(const wire::LeaseTold& lease, const Clocks& now) {
+    lease_ = lease;
     next_ = now.now;
 }
 
@@ -316,8 +326,8 @@ Tasks Reconciler::step(const Clocks& now) {
     Tasks tasks;
     const Ground ground = this->ground(now);
     next_ = after(now.now, step_at_least_each);
-    if (ground.leased)
-        next_ = std::min(next_, after(now.now, wire::remaining(duty_->lease, now.reading())));
+    if (const Duration left = wire::remaining(lease_, now.reading()); left > Duration::zero())
+        next_ = std::min(next_, after(now.now, left));
     if (handing_over_ && is_handing_over(ground)) handing_over_ = now.now;
     hand_back(now, tasks);
     follow_disks(now.now, tasks);

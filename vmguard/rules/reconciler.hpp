@@ -21,6 +21,9 @@
 
 namespace inquest::vmguard {
 
+/// Does the Duty let a VM run on this node, or come in?
+bool admits_vms(const wire::Duty& duty);
+
 class Reconciler {
  public:
     /// `before`: what this node's guard had noted in this boot. `definitions`: in any boot.
@@ -30,6 +33,7 @@ class Reconciler {
                const Definitions& definitions = {}, const std::vector<VmUuid>& writers = {});
 
     void hear(const wire::Duty& duty, const Clocks& now);
+    void hear(const wire::LeaseTold& lease, const Clocks& now);
     void hear(const wire::DefinitionPiece& piece, const Clocks& now);
     void see(const Listing& listing, const Clocks& now);
     void done(const Outcome& outcome, const Clocks& now);
@@ -49,6 +53,8 @@ class Reconciler {
     void lose_daemon() { attended_ = false; }
     /// Is it certain that no guarded VM runs here, and that none starts before the next Duty?
     bool is_idle() const;
+    /// The opposite is certain. A guard that has just started is neither idle nor busy.
+    bool is_busy() const;
     /// By the ledger, or by its own mark.
     bool is_guarded(const VmUuid& uuid) const;
     /// The ledger may guard this domain, as it runs, before a Duty says so.
@@ -119,6 +125,7 @@ class Reconciler {
     Duration shutdown_grace_;
     std::map<VmUuid, Care> cares_;
     std::optional<wire::Duty> duty_;
+    wire::LeaseTold lease_;  ///< the newest, of a Duty or alone
     Listing listing_;
     bool attended_ = true;
     std::map<std::string, Instant> offered_;  ///< running domains that no Duty has named yet

@@ -25,11 +25,25 @@ bool is_on_its_way(const LocalVm& guest, const Ground& ground) {
 
 }  // namespace
 
+bool admits_vms(const wire::Duty& duty) {
+    return std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::VmDuty& vm) {
+        return is_ours(vm) || vm.part == wire::VmPart::arrive;
+    });
+}
+
 /// A silent hypervisor changes nothing: no guest begins without the answer to its hook.
 bool Reconciler::is_idle() const {
-    if (attended_ || !duty_ || !in_touch_ || !offered_.empty()) return false;
+    if (!duty_ || !in_touch_ || !offered_.empty()) return false;
+    if (attended_ && admits_vms(*duty_)) return false;
     return std::none_of(cares_.begin(), cares_.end(), [](const auto& one) {
         return one.second.guest.is_guarded() && one.second.guest.may_run();
+    });
+}
+
+bool Reconciler::is_busy() const {
+    return !offered_.empty() || std::any_of(cares_.begin(), cares_.end(), [](const auto& one) {
+        const LocalVm& guest = one.second.guest;
+        return guest.is_guarded() && (guest.is_active() || guest.is_draining());
     });
 }
 

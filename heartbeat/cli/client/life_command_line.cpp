@@ -218,9 +218,14 @@ void describe_settings(CLI::App& app, Command& command) {
     arm->add_flag("--force,--anyway", command.life.anyway,
                   "arm even if a fence device is not ready");
     add_timeout(arm, typed);
-    add_timeout(add_verb(app, command, "disarm", Verb::disarm,
-                         "disable fencing and automatic failover; keep monitoring", ""),
-                typed);
+    add_timeout(
+        add_verb(
+            app, command, "disarm", Verb::disarm,
+            "disable fencing and automatic failover; keep monitoring",
+            "The nodes also stop enforcing their leases, so running VMs outlive a loss of all "
+            "networks.\n"
+            "The command waits up to 5 s for that, and warns of each node that still enforces."),
+        typed);
     CLI::App* maintenance = add_verb(
         app, command, "maintenance", Verb::maintenance,
         "put a node into maintenance mode, or end it",
@@ -228,8 +233,9 @@ void describe_settings(CLI::App& app, Command& command) {
         "  inquest maintenance on n2\n"
         "Moves the node's guarded VMs to other nodes and places no new ones on it; `off` moves "
         "them\n"
-        "back. The node may be powered off at any time: VMs left on it are not recovered.");
-    maintenance->add_flag("--keep-vms", typed.keep_vms, "leave guarded VMs where they are");
+        "back. Once its VMs have left, the node may be powered off at any time.");
+    maintenance->add_flag("--keep-vms", typed.keep_vms,
+                          "leave guarded VMs where they are; they are not recovered");
     maintenance
         ->add_option_function<std::string>(
             "state", [&typed](const std::string& word) { typed.on = word == "on"; }, "on or off")
@@ -243,7 +249,7 @@ void describe_condemned(CLI::App& app, Command& command) {
     LifeOptions& typed = command.life;
     CLI::App* confirm = add_verb(
         app, command, "confirm-off", Verb::confirm_off,
-        "confirm manually that a condemned node is powered off",
+        "confirm that a condemned node, or one in maintenance mode, is off",
         "Use this if nothing else can confirm that a lost node is off. Check the machine first:\n"
         "if it is still running, its VMs run twice and corrupt their disks. The confirmation\n"
         "applies to this condemnation only and lapses as soon as the node is heard.\n"

@@ -19,7 +19,8 @@ bool is_heard(const Json& peer) {
 }
 
 /// The condemned peer of this name; else why there is none.
-Or<Json> condemned_peer(const Command& command, const std::string& what) {
+Or<Json> condemned_peer(const Command& command, const std::string& what,
+                        bool or_in_maintenance = false) {
     const std::string& name = command.life.name;
     Waiting waiting(command.life.timeout);
     if (const auto behind = catch_up(command, what, waiting)) return tl::unexpected(*behind);
@@ -33,6 +34,7 @@ Or<Json> condemned_peer(const Command& command, const std::string& what) {
         if (text_of(peer, "name") != name) continue;
         const auto condemned = peer.find("condemned");
         if (condemned != peer.end() && condemned->is_object()) return peer;
+        if (or_in_maintenance && flag_of(peer, "maintenance")) return peer;
         return none(
             name + " is not condemned",
             "only an armed cluster condemns a lost node: see `inquest explain " + name + "`");
@@ -67,12 +69,13 @@ wire::Exit run_confirm_off(const Command& command) {
     if (command.life.revoke) return revoke_word(command);
     const std::string& name = command.life.name;
     const std::string what = "nothing is confirmed";
-    const Or<Json> peer = condemned_peer(command, what);
+    const Or<Json> peer = condemned_peer(command, what, /*or_in_maintenance=*/true);
     if (!peer) return refused(peer.error());
     if (is_heard(*peer))
         return refused(what, name + " is heard: it is not off",
                        "check which machine you are at; see `inquest explain " + name + "`");
     const std::string prompt =
+        (flag_of(*peer, "maintenance") ? name + " is in maintenance mode.\n" : "") +
         "The cluster will assume that the machine " + name +
         " is off and stays off, and may start its VMs on other nodes.\n"
         "If it is still running, their disks will be corrupted. Check its power LEDs and cables.\n"

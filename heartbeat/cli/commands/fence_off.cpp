@@ -92,9 +92,10 @@ Or<void> may_switch_off(const Command& command, const std::string& name) {
         return refusal(name, "it is condemned already, and the cluster is handling it",
                        "see `inquest explain " + name + "`");
     const std::string prompt = fmt::format(
-        "{0} is {1}. It will lose power: everything on it stops without a shutdown.\n"
+        "{0} is {1}{2}. It will lose power: everything on it stops without a shutdown.\n"
         "Type the node's name ({0}) to power it off: ",
-        name, text_of(*peer, "verdict"));
+        name, text_of(*peer, "verdict"),
+        flag_of(*peer, "maintenance") ? ", and in maintenance mode" : "");
     if (command.life.yes || is_typed(prompt, name)) return {};
     return refusal(name, "another name was typed", "type the node's name, or give --yes");
 }

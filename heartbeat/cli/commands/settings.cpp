@@ -11,6 +11,8 @@
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/files/own_file.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 
@@ -54,6 +56,44 @@ std::optional<std::string> unfenceable(const Command& command, const Json& statu
     return std::nullopt;
 }
 
+/// The nodes that would still stop their VMs without a lease, by this node's state.
+std::vector<std::string> enforcing_nodes(const Json& ledger_reply) {
+    std::vector<std::string> names;
+    for (const Json& member : list_of(ledger_reply, "members")) {
+        const std::string enforcement = text_of(member, "enforcement");
+        if (enforcement != "off" && enforcement != "none") names.push_back(text_of(member, "name"));
+    }
+    return names;
+}
+
+/// A node that is away does not fail the command: the cluster is disarmed all the same.
+wire::Exit report_disarmed(const Command& command, const Agreed& agreed) {
+    const bool can_stop = cluster_level(command) >= 3;
+    Waiting patience("5s");
+    std::vector<std::string> enforcing;
+    do {
+        const Or<Json> here = ledger(command);
+        enforcing = here ? enforcing_nodes(*here) : std::vector<std::string>{"unknown nodes"};
+    } while (can_stop && !enforcing.empty() &&
+             patience.goes_on("the nodes to stop enforcing their leases"));
+    const bool news = agreed.news == Agreed::News::yes;
+    print(command.json
+              ? line({{"changed", news}, {"enforcing", enforcing}}) + "\n"
+              : std::string(
+                    "the cluster is not armed: it observes and records, but takes no action") +
+                    (news ? "\n" : ", as it was already\n"));
+    if (!enforcing.empty())
+        say(
+            fmt::format("warning: the lease is still enforced on {}, so VMs there stop when the "
+                        "networks go away; {}\n",
+                        fmt::join(enforcing, ", "),
+                        can_stop ? "run `inquest disarm` again when every node is reachable"
+                                 : "upgrade all nodes first"));
+    else if (!command.json)
+        print("No node enforces its lease: running VMs outlive a loss of all networks.\n");
+    return wire::Exit::healthy;
+}
+
 }  // namespace
 
 wire::Exit run_armed(const Command& command) {
@@ -77,8 +117,8 @@ wire::Exit run_armed(const Command& command) {
             ": a node that is lost for long enough is condemned; a watchdog that node.toml "
             "names is opened with the next lease (`inquest doctor` on that node says so)");
     }
-    return report(command, agree(command, wire::ArmChange{Armed::no}, what, waiting), state,
-                  ": it observes and records, but takes no action");
+    const Or<Agreed> agreed = agree(command, wire::ArmChange{Armed::no}, what, waiting);
+    return agreed ? report_disarmed(command, *agreed) : refused(agreed.error());
 }
 
 wire::Exit run_maintenance(const Command& command) {
@@ -91,9 +131,11 @@ wire::Exit run_maintenance(const Command& command) {
     const Maintenance wanted = command.life.on ? Maintenance::on : Maintenance::off;
     const std::string state =
         node + (command.life.on ? " is in maintenance" : " is not in maintenance");
+    const bool keeps_vms = command.life.on && command.life.keep_vms && cluster_level(command) >= 3;
     Waiting agreeing(command.life.timeout);
-    const Or<Agreed> agreed = agree_about(command, node, wire::MaintenanceChange{node, wanted},
-                                          not_agreed(state), agreeing);
+    const Or<Agreed> agreed =
+        agree_about(command, node, wire::MaintenanceChange{node, wanted, keeps_vms},
+                    not_agreed(state), agreeing);
     const wire::Exit exit = report(command, agreed, state);
     // The administrator has taken over from an unfinished `inquest upgrade`.
     if (exit == wire::Exit::healthy && node == traces(folders(command)).node)

@@ -5,6 +5,7 @@
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
 #include "heartbeat/cli/text/versions.hpp"
@@ -83,8 +84,10 @@ class Upgrade {
     }
 
     wire::Exit set_maintenance(Maintenance wanted) const {
+        const bool keeps_vms =
+            wanted == Maintenance::on && command_.life.keep_vms && cluster_level(command_) >= 3;
         Waiting waiting(command_.life.timeout);
-        const Or<Agreed> agreed = agree(command_, wire::MaintenanceChange{node_, wanted},
+        const Or<Agreed> agreed = agree(command_, wire::MaintenanceChange{node_, wanted, keeps_vms},
                                         "maintenance mode is not changed", waiting);
         return agreed ? wire::Exit::healthy : refused(agreed.error());
     }

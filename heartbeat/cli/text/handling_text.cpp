@@ -170,6 +170,8 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::withdrawn: return {"", "the request was withdrawn", again};
         case EntryRefusal::loss_not_applied:
             return {"", "that node may still run a VM that it has lost", "see `inquest vm list`"};
+        case EntryRefusal::old_arming:
+            return {"", "the cluster was armed or disarmed meanwhile", "see `inquest status`"};
         case EntryRefusal::too_many_disks:
             return {"",
                     "a VM may write " + std::to_string(written_disks_max) +

@@ -55,6 +55,11 @@ bool needs_level_3(const NoChange&) { return true; }
 bool needs_level_3(const UnfencingBegun&) { return true; }
 bool needs_level_3(const OrderEnded&) { return true; }
 bool needs_level_3(const VmHandedBack&) { return true; }
+bool needs_level_3(const HoldSet&) { return true; }
+bool needs_level_3(const EnforcementSet&) { return true; }
+bool needs_level_3(const MaintenanceSet& said) { return said.keeps_vms; }
+bool needs_level_3(const Condemned& said) { return said.is_confirmed_off; }
+bool needs_level_3(const FenceBegun& said) { return said.seen_off; }
 bool needs_level_3(const Acquitted& said) { return said.waited != Duration::zero(); }
 bool needs_level_3(const FencePlanSet& said) { return said.plan.any_outlet_suffices; }
 bool needs_level_3(const VmGuarded& said) { return said.annex.has_value(); }
@@ -72,7 +77,7 @@ bool is_one_of(const ClusterEntry& entry) {
 bool is_node_report(const ClusterEntry& entry) {
     return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
                      UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmFollowed, VmDrifted,
-                     VmHandedBack>(entry);
+                     VmHandedBack, EnforcementSet>(entry);
 }
 
 Level level_of(const ClusterEntry& entry) {

@@ -92,6 +92,7 @@ struct ArmedSet {
 struct MaintenanceSet {
     MemberId member;
     Maintenance maintenance = Maintenance::off;
+    bool keeps_vms = false;  ///< its VMs stay there, and are not recovered if it fails
 
     friend bool operator==(const MaintenanceSet&, const MaintenanceSet&) = default;
 };
@@ -144,6 +145,8 @@ struct Condemned {
     std::int64_t wall_seconds = 0;
     std::string person{};  ///< who wants it switched off; empty: it was silent
     Cause cause = Cause::silence;
+    /// The person confirms that a node in maintenance is off, and wants no device asked.
+    bool is_confirmed_off = false;
 
     friend bool operator==(const Condemned&, const Condemned&) = default;
 };
@@ -258,6 +261,9 @@ struct FenceBegun {
     std::int64_t wall_seconds = 0;
     /// Of the limiting_fence(), by the coordinator's stopwatch; from level 1 on.
     std::optional<Duration> last_fence_age{};
+    /// All power devices of the level report the node off. The guard against fence storms has
+    /// nothing to protect, so it neither holds nor counts this attempt.
+    bool seen_off = false;
 
     friend bool operator==(const FenceBegun&, const FenceBegun&) = default;
 };
@@ -321,6 +327,25 @@ struct OrderEnded {
     friend bool operator==(const OrderEnded&, const OrderEnded&) = default;
 };
 
+/// The coordinator has judged a condemnation's hold anew.
+struct HoldSet {
+    MemberId member;
+    std::uint64_t condemnation = 0;  ///< its index
+    Hold hold = Hold::none;
+
+    friend bool operator==(const HoldSet&, const HoldSet&) = default;
+};
+
+/// A boot follows the `arm` or `disarm` of entry `armed_index`.
+struct EnforcementSet {
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t armed_index = 0;
+    Enforcement enforcement = Enforcement::on;
+
+    friend bool operator==(const EnforcementSet&, const EnforcementSet&) = default;
+};
+
 using Sentence =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
@@ -328,7 +353,8 @@ using Sentence =
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
                  FenceBegun, FenceResultRecorded, WordWithdrawn, DefinitionPart, VmGuarded,
                  VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
-                 VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmHandedBack>;
+                 VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmHandedBack, HoldSet,
+                 EnforcementSet>;
 
 struct ClusterEntry {
     /// One sentence. How one of so many kinds is copied, compared and destroyed is compiled once,

@@ -128,7 +128,7 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
     if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
         member.machine != MachineId{} || !member.unfencings.empty() || member.open_off ||
-        member.loss_index != 0)
+        member.loss_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms)
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
         refusal != Refusal::none)
@@ -233,14 +233,18 @@ Refusal make(ClusterState& state, const KeyTakesOver& taking) {
 Refusal make(ClusterState& state, const ArmedSet& set) {
     if (state.armed == set.armed) return Refusal::already;
     state.armed = set.armed;
+    if (state.level >= 3) follow_arming(state);
     return Refusal::none;
 }
 
 Refusal make(ClusterState& state, const MaintenanceSet& set) {
     AgreedMember* member = state.member(set.member);
     if (member == nullptr) return Refusal::no_member;
-    if (member->maintenance == set.maintenance) return Refusal::already;
+    if (set.keeps_vms && set.maintenance == Maintenance::off) return Refusal::malformed;
+    if (member->maintenance == set.maintenance && member->keeps_vms == set.keeps_vms)
+        return Refusal::already;
     member->maintenance = set.maintenance;
+    member->keeps_vms = set.keeps_vms;
     return Refusal::none;
 }
 
@@ -276,6 +280,7 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     if (state.level >= 3) keep_open_orders(state, *member);
     member->condemnation.reset();
     member->self_fencing.reset();
+    member->enforcement = Enforcement::on;
     member->incarnation = begun.incarnation;
     member->boot_tag = begun.boot_tag;
     member->machine = begun.machine;
@@ -289,6 +294,7 @@ Refusal make(ClusterState& state, const Acquitted& said) { return acquit(state, 
 Refusal make(ClusterState& state, const ConfirmedOff& said) { return confirm_off(state, said); }
 Refusal make(ClusterState& state, const WordWithdrawn& said) { return withdraw_word(state, said); }
 Refusal make(ClusterState& state, const HoldLifted& said) { return lift_hold(state, said); }
+Refusal make(ClusterState& state, const HoldSet& said) { return set_hold(state, said); }
 Refusal make(ClusterState& state, const SelfFenceElapsed& said) {
     return self_fence_elapsed(state, said);
 }
@@ -315,6 +321,9 @@ Refusal make(ClusterState& state, const OrderEnded& said) { return end_order(sta
 Refusal make(ClusterState& state, const SelfFencingSet& said) {
     return set_self_fencing(state, said);
 }
+Refusal make(ClusterState& state, const EnforcementSet& said) {
+    return set_enforcement(state, said);
+}
 // vm_rules.hpp has those about guarded VMs.
 Refusal make(ClusterState& state, const DefinitionPart& said) {
     return take_definition(state, said);
@@ -333,6 +342,11 @@ Refusal make(ClusterState& state, const VmDrifted& said) { return note_drift(sta
 Refusal make(ClusterState& state, const LevelSet& set) {
     if (set.release.empty() || set.release.size() > release_bytes_max) return Refusal::malformed;
     if (set.level <= state.level || set.level > level_read) return Refusal::old_level;
+    // Earlier levels spare every node in maintenance, and an administrator may rely on that.
+    for (AgreedMember& member : state.members) {
+        if (state.level < 3 && set.level >= 3)
+            member.keeps_vms = member.maintenance == Maintenance::on;
+    }
     state.level = set.level;
     return Refusal::none;
 }
@@ -387,6 +401,8 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
 /// Does it speak of somebody else where only a member itself can know?
 bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* set = std::get_if<SelfFencingSet>(&entry.body))
+        return set->member != entry.asked_by;
+    if (const auto* set = std::get_if<EnforcementSet>(&entry.body))
         return set->member != entry.asked_by;
     if (const auto* said = std::get_if<NoVmsDeclared>(&entry.body))
         return said->member != entry.asked_by;

@@ -88,6 +88,7 @@ std::uint32_t configuration_hash(const ClusterState& state) {
 }  // namespace
 
 bool proves_itself(const AgreedMember& member) {
+    if (member.enforcement != Enforcement::on) return false;
     const bool trusted =
         member.self_fencing && member.self_fencing->watchdog.trusted == Trusted::yes;
     return trusted &&

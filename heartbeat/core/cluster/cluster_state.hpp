@@ -60,6 +60,14 @@ enum class Vote : std::uint8_t { no, yes };
 enum class Maintenance : std::uint8_t { off, on };
 enum class Armed : std::uint8_t { no, yes };
 
+/// What a boot has committed about the end of its lease (docs/internals/safety.md).
+enum class Enforcement : std::uint8_t {
+    on,      ///< it stops its VMs without a lease, and its watchdog sees to that
+    unsure,  ///< it may have stopped enforcing, or may not have begun again
+    off,     ///< it has stopped enforcing, since the last `disarm`
+};
+inline constexpr std::size_t enforcements = 3;
+
 /// A path's agreed part; its PathId is its place in the list, for ever.
 struct AgreedPath {
     std::string name;
@@ -112,6 +120,8 @@ struct Condemnation {
     Cause cause = Cause::silence;
     /// An earlier attempt was replaced before all its devices had answered.
     std::optional<OpenOrder> abandoned{};
+    /// Attempts that have begun at each level, modulo 256. They decide which member asks next.
+    std::array<std::uint8_t, fence_levels_max> tries{};
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
 };
@@ -140,12 +150,14 @@ struct AgreedMember {
     std::optional<OpenOrder> open_off{};
     /// The newest entry that acquitted it after a storage cut, which may have cost it VMs.
     std::uint64_t loss_index = 0;
+    Enforcement enforcement = Enforcement::on;  ///< of `incarnation`
+    bool keeps_vms = false;  ///< in maintenance: a person has left its VMs there on purpose
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };
 
-/// Does its own reset count as a proof that it runs nothing any more? Where a plan says how it is
-/// switched off, only if the plan says that too.
+/// Does its own reset count as a proof that it runs nothing any more? Only while it enforces its
+/// lease; and where a plan says how it is switched off, only if the plan says that too.
 bool proves_itself(const AgreedMember& member);
 
 /// A member that was: its id never comes back.
@@ -208,6 +220,7 @@ struct ClusterState {
     StormGuard storm;
     std::vector<RecentFence> fences;  ///< oldest first
     GuardedVms vms;
+    std::uint64_t armed_index = 0;  ///< of the last `arm` or `disarm`, from level 3 on
 
     bool founded() const { return generation > 0; }
     const AgreedMember* member(MemberId id) const;

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <utility>
 
 namespace inquest {
 namespace {
@@ -34,14 +35,32 @@ EntryRefusal check_silence(const ClusterState& state, const Condemned& condemned
     return are_a_majority(state, condemned.witnesses) ? Refusal::none : Refusal::unsound;
 }
 
+bool is_by_person_alone(const Condemned& condemned) {
+    return condemned.silence == Duration::zero() && condemned.witnesses.empty() &&
+           condemned.hold == Hold::none && condemned.cause == Cause::silence &&
+           condemned.person.size() <= name_bytes_max;
+}
+
 /// A person needs neither; but there must be something that can do what they want.
 EntryRefusal check_wish(const AgreedMember& member, const Condemned& condemned) {
-    const bool says_more = condemned.silence != Duration::zero() || !condemned.witnesses.empty() ||
-                           condemned.hold != Hold::none || condemned.cause != Cause::silence;
-    if (says_more || condemned.person.size() > name_bytes_max) return Refusal::malformed;
+    if (!is_by_person_alone(condemned)) return Refusal::malformed;
     const auto& levels = member.fence.levels;
     return std::any_of(levels.begin(), levels.end(), has_device) ? Refusal::none
                                                                  : Refusal::no_switch;
+}
+
+/// The cluster condemns no node that maintenance spares, so a person's word must do both.
+EntryRefusal check_confirmation(const AgreedMember& member, const Condemned& condemned) {
+    if (condemned.person.empty() || !is_by_person_alone(condemned)) return Refusal::malformed;
+    if (member.condemnation) return Refusal::condemned;
+    return member.maintenance == Maintenance::on ? Refusal::none : Refusal::no_condemnation;
+}
+
+EntryRefusal check_reason(const ClusterState& state, const AgreedMember& member,
+                          const Condemned& condemned) {
+    if (condemned.is_confirmed_off) return check_confirmation(member, condemned);
+    return condemned.person.empty() ? check_silence(state, condemned)
+                                    : check_wish(member, condemned);
 }
 
 /// `inquest fence off` also reaches a condemned node for which the cluster has asked no device.
@@ -81,13 +100,13 @@ bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation
 EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
     AgreedMember* member = state.member(condemned.member);
     if (member == nullptr) return Refusal::no_member;
-    if (member->maintenance == Maintenance::on) return Refusal::in_maintenance;
+    const bool overrides = state.level >= 3 && !condemned.person.empty();
+    if (is_spared(state, *member) && !overrides) return Refusal::in_maintenance;
     if (member->boot_tag == 0 || member->incarnation != condemned.incarnation)
         return Refusal::old_incarnation;
     if (member->condemnation && !replaces(state, condemned, *member->condemnation))
         return condemned.person.empty() ? Refusal::already : Refusal::condemned;
-    const Refusal refusal =
-        condemned.person.empty() ? check_silence(state, condemned) : check_wish(*member, condemned);
+    const Refusal refusal = check_reason(state, *member, condemned);
     if (refusal != Refusal::none) return refusal;
     if (member->condemnation) keep_proof(state, member->id);
     member->condemnation = Condemnation{.index = state.index,
@@ -98,6 +117,10 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
                                         .wall_seconds = condemned.wall_seconds,
                                         .wished_by = condemned.person,
                                         .cause = condemned.cause};
+    if (condemned.is_confirmed_off) {
+        member->condemnation->receipt = Receipt::operators_word;
+        member->condemnation->person = std::exchange(member->condemnation->wished_by, "");
+    }
     // Who wanted a VM to run there wants it to run, above all: it goes on where it is.
     for (GuardedVm& vm : state.vms.list) {
         if (vm.at == member->id) vm.at = nobody;
@@ -153,6 +176,15 @@ EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
     if (!by_person && !is_over) return Refusal::storm;
     stands->hold = Hold::none;
     stands->hold_lifted = by_person;
+    return Refusal::none;
+}
+
+EntryRefusal set_hold(ClusterState& state, const HoldSet& set) {
+    Condemnation* stands = standing(state.member(set.member), set.condemnation);
+    if (stands == nullptr) return Refusal::no_condemnation;
+    if (stands->hold == set.hold || stands->receipt != Receipt::none) return Refusal::already;
+    if (stands->hold_lifted || !stands->wished_by.empty()) return Refusal::being_fenced;
+    stands->hold = set.hold;
     return Refusal::none;
 }
 

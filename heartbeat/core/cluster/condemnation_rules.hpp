@@ -18,6 +18,8 @@ EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed);
 /// Until something was done because of it: nothing is yet that could not wait for another proof.
 EntryRefusal withdraw_word(ClusterState& state, const WordWithdrawn& withdrawn);
 EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted);
+/// Not against a person who has released the node, or wants it off.
+EntryRefusal set_hold(ClusterState& state, const HoldSet& set);
 /// Only where the incarnation's self-fencing times say when it resets itself, and that this can be
 /// trusted; a hold keeps nobody from it, since nothing is switched off by it.
 EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& elapsed);

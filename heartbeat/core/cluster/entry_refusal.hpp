@@ -68,6 +68,7 @@ enum class EntryRefusal : std::uint8_t {
     withdrawn,         ///< its asker took it back before it took effect
     loss_not_applied,  ///< the node has lost a VM to a storage cut, and may still run it
     too_many_disks,    ///< of one VM, or of all together
+    old_arming,        ///< the cluster was armed or disarmed once more meanwhile
 };
 
 constexpr std::string_view word(EntryRefusal refusal) {
@@ -130,6 +131,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::withdrawn: return "withdrawn";
         case EntryRefusal::loss_not_applied: return "loss-not-applied";
         case EntryRefusal::too_many_disks: return "too-many-disks";
+        case EntryRefusal::old_arming: return "old-arming";
     }
     return "?";
 }

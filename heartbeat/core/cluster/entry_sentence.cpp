@@ -68,8 +68,9 @@ class Teller {
         return set.armed == Armed::yes ? "armed" : "disarmed";
     }
     std::string operator()(const MaintenanceSet& set) const {
-        return fmt::format("maintenance of {} {}", name(set.member),
-                           set.maintenance == Maintenance::on ? "on" : "off");
+        return fmt::format("maintenance of {} {}{}", name(set.member),
+                           set.maintenance == Maintenance::on ? "on" : "off",
+                           set.keeps_vms ? ", with its VMs left there" : "");
     }
     std::string operator()(const IncarnationBegun& begun) const {
         const AgreedMember* member = before_.member(begun.member);
@@ -92,6 +93,8 @@ class Teller {
     }
 
     std::string operator()(const Condemned& condemned) const {
+        if (condemned.is_confirmed_off)
+            return (*this)(ConfirmedOff{.member = condemned.member, .person = condemned.person});
         if (!condemned.person.empty())
             return fmt::format("condemned {}, incarnation {}: {} wants it switched off",
                                name(condemned.member), condemned.incarnation.value,
@@ -124,6 +127,18 @@ class Teller {
             return fmt::format("{} is held no more: nobody else was switched off lately",
                                name(lifted.member));
         return fmt::format("released the condemnation of {} from its hold", name(lifted.member));
+    }
+    std::string operator()(const HoldSet& set) const {
+        if (set.hold == Hold::none)
+            return fmt::format("{} is held no more: the cause has ended", name(set.member));
+        return fmt::format("judged the condemnation of {} anew{}", name(set.member),
+                           why_held(set.hold));
+    }
+    std::string operator()(const EnforcementSet& set) const {
+        const char* what = set.enforcement == Enforcement::on    ? "enforces its lease again"
+                           : set.enforcement == Enforcement::off ? "has stopped enforcing its lease"
+                                                                 : "will stop enforcing its lease";
+        return fmt::format("{} {}", name(set.member), what);
     }
     std::string operator()(const SelfFencingSet& set) const {
         return fmt::format("{} resets itself within {} of its last lease ({} watchdog{})",

@@ -53,6 +53,7 @@ struct FenceAttempt {
     std::uint8_t level = 0;   ///< its place in the plan
     std::vector<FenceTask> tasks;
     std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for people
+    bool seen_off = false;          ///< as in FenceBegun
 
     friend bool operator==(const FenceAttempt&, const FenceAttempt&) = default;
 };

@@ -9,45 +9,70 @@ namespace {
 
 using Kind = FencePart::Kind;
 
-/// The one whose turn it is among those that may: with each attempt another one, since what failed
-/// from one place may work from another.
-MemberId hand_for(const FenceDevice& device, const AgreedMember& target, const FenceHands& hands) {
-    const std::uint16_t turn = target.condemnation->attempts;
-    std::vector<MemberId> fit;
-    for (const MemberId hand : hands) {
-        if (hand != target.id && may_ask(device, hand)) fit.push_back(hand);
+/// 0: the member's last probe of the device succeeded. 1: there is none. 2: it failed.
+int probe_rank(const FenceMeans& means, MemberId by, MemberId target, const FenceDevice& device) {
+    for (const DeviceProbe& probe : means.probes) {
+        if (probe.by == by && probe.target == target && probe.device == device.name)
+            return probe.ready ? 0 : 2;
     }
+    return 1;
+}
+
+/// How often that level has been tried. Below level 3 the state counts only all attempts together.
+std::size_t tries_of(const ClusterState& state, const AgreedMember& target, std::size_t level) {
+    if (state.level >= 3) return target.condemnation->tries[level];
+    return target.condemnation->attempts / target.fence.levels.size();
+}
+
+/// Each try of a level goes to the next member, since a device that fails from one place may work
+/// from another. Members with a good probe come first.
+MemberId hand_for(const FenceDevice& device, MemberId target, const FenceMeans& means,
+                  std::size_t turn) {
+    std::vector<MemberId> fit;
+    for (const MemberId hand : means.hands) {
+        if (hand != target && may_ask(device, hand)) fit.push_back(hand);
+    }
+    std::stable_sort(fit.begin(), fit.end(), [&](MemberId a, MemberId b) {
+        return probe_rank(means, a, target, device) < probe_rank(means, b, target, device);
+    });
     return fit.empty() ? nobody : fit[turn % fit.size()];
 }
 
-/// Nothing where one of its devices can be asked by nobody now, or where it has none.
-std::optional<std::vector<MemberId>> hands_for(const ClusterState& state, const FenceLevel& level,
-                                               const AgreedMember& target,
-                                               const FenceHands& hands) {
-    std::vector<MemberId> by;
-    for (const FencePart& part : level) {
-        if (part.kind != Kind::device) continue;
-        const FenceDevice* device = state.device(part.device);
-        const MemberId hand = device == nullptr ? nobody : hand_for(*device, target, hands);
-        if (hand == nobody) return std::nullopt;
-        by.push_back(hand);
-    }
-    if (by.empty()) return std::nullopt;
-    return by;
+/// Only a power-off frees the VMs of a node that does not enforce its lease. Any other level would
+/// harm them for nothing, or wait for ever.
+bool is_futile(const ClusterState& state, const AgreedMember& target, const FenceLevel& level) {
+    if (target.enforcement == Enforcement::on || !target.condemnation->wished_by.empty())
+        return false;
+    return has_itself(level) || !is_confirmed_by_power(state, {.levels = {level}});
 }
 
-/// The first level from this one on that can be begun now.
+/// Nothing where no member can ask one of the level's devices now, or where it has none.
+std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& target,
+                                const FenceMeans& means, std::size_t level) {
+    if (is_futile(state, target, target.fence.levels[level])) return std::nullopt;
+    FenceBegun begun{.member = target.id,
+                     .condemnation = target.condemnation->index,
+                     .number = static_cast<std::uint16_t>(target.condemnation->attempts + 1),
+                     .level = static_cast<std::uint8_t>(level),
+                     .seen_off = means.level_off == level};
+    for (const FencePart& part : target.fence.levels[level]) {
+        if (part.kind != Kind::device) continue;
+        const FenceDevice* device = state.device(part.device);
+        if (device == nullptr) return std::nullopt;
+        begun.by.push_back(hand_for(*device, target.id, means, tries_of(state, target, level)));
+        if (begun.by.back() == nobody) return std::nullopt;
+    }
+    if (begun.by.empty()) return std::nullopt;
+    return begun;
+}
+
+/// The first level from this one on that can be begun now. A hold leaves only the one that is off.
 std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember& target,
-                                   const FenceHands& hands, std::size_t first) {
-    const auto& levels = target.fence.levels;
-    for (std::size_t level = first; level < levels.size(); ++level) {
-        auto by = hands_for(state, levels[level], target, hands);
-        if (!by) continue;
-        return FenceBegun{.member = target.id,
-                          .condemnation = target.condemnation->index,
-                          .number = static_cast<std::uint16_t>(target.condemnation->attempts + 1),
-                          .level = static_cast<std::uint8_t>(level),
-                          .by = std::move(*by)};
+                                   const FenceMeans& means, std::size_t first) {
+    const bool is_held = target.condemnation->hold != Hold::none;
+    for (std::size_t level = first; level < target.fence.levels.size(); ++level) {
+        if (is_held && means.level_off != level) continue;
+        if (auto begun = begin(state, target, means, level)) return begun;
     }
     return std::nullopt;
 }
@@ -110,30 +135,29 @@ Duration fence_pause(int rounds) {
 }
 
 std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMember& target,
-                                     const FenceHands& hands, const FenceWaits& waits) {
+                                     const FenceMeans& means, const FenceWaits& waits) {
     if (!target.condemnation) return std::nullopt;
     const Condemnation& condemnation = *target.condemnation;
-    if (condemnation.receipt != Receipt::none || condemnation.hold != Hold::none)
+    if (condemnation.receipt != Receipt::none || !is_proof_awaited(state, target))
         return std::nullopt;
-    if (!is_proof_awaited(state, target)) return std::nullopt;
     if (!condemnation.attempt) {
         if (condemnation.cause == Cause::no_lease && waits.condemned < own_report_time)
             return std::nullopt;
         // The delay is for nodes that miss each other; a person misses nobody.
         const bool waits_longer = waits.condemned < target.fence.delay;
         if (waits_longer && condemnation.wished_by.empty()) return std::nullopt;
-        return begin_at(state, target, hands, 0);
+        return begin_at(state, target, means, means.level_off.value_or(0));
     }
     const FenceAttempt& attempt = *condemnation.attempt;
     if (has_failed(attempt) || is_complete(attempt)) {
-        if (auto next = begin_at(state, target, hands, attempt.level + std::size_t{1})) return next;
+        if (auto next = begin_at(state, target, means, attempt.level + std::size_t{1})) return next;
         if (waits.ended < fence_pause(rounds_of(target))) return std::nullopt;
-        return begin_at(state, target, hands, 0);
+        return begin_at(state, target, means, 0);
     }
-    if (!is_stuck(state, attempt, hands, waits.begun)) return std::nullopt;
+    if (!is_stuck(state, attempt, means.hands, waits.begun)) return std::nullopt;
     // By the same level, or where nobody can ask that any more, by whatever there is.
-    if (auto again = begin_at(state, target, hands, attempt.level)) return again;
-    return begin_at(state, target, hands, 0);
+    if (auto again = begin_at(state, target, means, attempt.level)) return again;
+    return begin_at(state, target, means, 0);
 }
 
 }  // namespace inquest

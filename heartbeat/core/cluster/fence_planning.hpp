@@ -4,7 +4,7 @@
 // An attempt is one level. It ends when one of its devices has failed; then the next level follows
 // at once, and behind the last one the first again, after a pause. It is taken over when a member
 // that asks a device is lost itself or has not answered in time: then somebody else asks, and looks
-// first whether the work is done.
+// first whether the work is done. A level that reports the node off goes first, past any hold.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -15,12 +15,30 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
+#include <string>
 #include <vector>
 
 namespace inquest {
 
 /// Who can be asked to ask a device; the coordinator first, then the others as it would have them.
 using FenceHands = FixedVector<MemberId, members_max>;
+
+/// What a member's last probe of a device said, for one node.
+struct DeviceProbe {
+    MemberId by;
+    MemberId target;
+    std::string device;
+    bool ready = false;
+};
+
+/// What the coordinator knows beside the agreed state.
+struct FenceMeans {
+    const FenceHands& hands;
+    std::span<const DeviceProbe> probes{};
+    /// A level whose power devices all report the node off.
+    std::optional<std::size_t> level_off{};
+};
 
 /// How long the coordinator has known, by its own clock; one that is new knows nothing for longer
 /// than it coordinates.
@@ -68,6 +86,6 @@ Duration fence_pause(int rounds);
 /// What a fence would begin with now; nothing: not yet, or there is nothing that could be asked.
 /// Whether it is accepted is for the rules (fence_rules.hpp).
 std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMember& target,
-                                     const FenceHands& hands, const FenceWaits& waits);
+                                     const FenceMeans& means, const FenceWaits& waits);
 
 }  // namespace inquest

@@ -45,19 +45,23 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state, const 
     return tasks;
 }
 
+bool switches_power(const std::vector<FenceTask>& tasks) {
+    return std::any_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
+        return task.part.kind == Kind::device && task.proves == FenceProof::power;
+    });
+}
+
 /// What a level proves when all of it is done. Power off is more than a cut, and also where both
 /// were asked for.
 Receipt proven_by(const FenceAttempt& attempt) {
-    const bool off =
-        std::any_of(attempt.tasks.begin(), attempt.tasks.end(), [](const FenceTask& task) {
-            return task.part.kind == Kind::device && task.proves == FenceProof::power;
-        });
-    return off ? Receipt::power_off : Receipt::storage_cut;
+    return switches_power(attempt.tasks) ? Receipt::power_off : Receipt::storage_cut;
 }
 
 /// Ascending, with all that the attempt's devices keep a node from.
 void add_cut(const ClusterState& state, MemberId member, const FenceAttempt& attempt,
              std::vector<std::uint64_t>& cut) {
+    // Such a node runs its VMs on without a lease, and would write again when the cut is lifted.
+    if (state.member(member)->enforcement != Enforcement::on) return;
     for (const FenceTask& task : attempt.tasks) {
         const FenceDevice* device = state.device(task.part.device);
         if (device == nullptr || task.proves != FenceProof::storage) continue;
@@ -180,6 +184,15 @@ const RecentFence* limiting_fence(const ClusterState& state, std::uint64_t conde
     return nullptr;
 }
 
+bool is_counted(const ClusterState& state, const Condemnation& condemnation) {
+    if (!condemnation.attempt) return false;
+    const auto is_it = [&](const RecentFence& fence) {
+        return fence.condemnation == condemnation.index;
+    };
+    return !condemnation.attempt->seen_off ||
+           std::any_of(state.fences.begin(), state.fences.end(), is_it);
+}
+
 bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds,
                  std::optional<Duration> age) {
     if (age) return limiting_fence(state, condemnation) != nullptr && *age <= state.storm.window;
@@ -198,28 +211,32 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     // A person's wish waits for no leave to act, and says nothing of a common cause.
     const bool is_wished = !stands->wished_by.empty();
     if (state.armed == Armed::no && !is_wished) return Refusal::not_armed;
-    if (state.member(begun.member)->maintenance == Maintenance::on) return Refusal::in_maintenance;
+    if (is_spared(state, *state.member(begun.member)) && !(is_wished && state.level >= 3))
+        return Refusal::in_maintenance;
     if (stands->receipt != Receipt::none) return Refusal::already;
-    if (stands->hold != Hold::none) return Refusal::storm;
+    if (stands->hold != Hold::none && !begun.seen_off) return Refusal::storm;
     if (begun.number != stands->attempts + 1) return Refusal::no_attempt;
     if (stands->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
-    if (!stands->hold_lifted && !is_wished &&
+    if (!stands->hold_lifted && !is_wished && !begun.seen_off &&
         storm_rages(state, stands->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
     const FencePlan& plan = state.member(begun.member)->fence;
     if (begun.level >= plan.levels.size()) return Refusal::malformed;
     auto tasks = tasks_of(state, plan.levels[begun.level], begun);
     if (!tasks) return Refusal::not_fit;
-    if (stands->attempts == 0 && !is_wished) {
+    if (begun.seen_off && !switches_power(*tasks)) return Refusal::malformed;
+    if (!is_wished && !begun.seen_off && !is_counted(state, *stands)) {
         state.fences.push_back({stands->index, begun.member, begun.wall_seconds});
         keep_newest(state.fences, recent_fences_max);
     }
+    if (state.level >= 3) ++stands->tries[begun.level];
     if (state.level >= 3 && stands->attempt) abandon_orders(state, *stands);
     ++stands->attempts;
     stands->attempt = FenceAttempt{.index = state.index,
                                    .level = begun.level,
                                    .tasks = std::move(*tasks),
-                                   .wall_seconds = begun.wall_seconds};
+                                   .wall_seconds = begun.wall_seconds,
+                                   .seen_off = begun.seen_off};
     return Refusal::none;
 }
 

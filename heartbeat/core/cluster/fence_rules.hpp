@@ -27,6 +27,9 @@ void forget_in_devices(ClusterState& state, MemberId gone);
 /// that of this condemnation. nullptr: there have been fewer.
 const RecentFence* limiting_fence(const ClusterState& state, std::uint64_t condemnation);
 
+/// Has the guard against storms let an attempt of this condemnation pass, and counted it?
+bool is_counted(const ClusterState& state, const Condemnation& condemnation);
+
 /// Were as many others switched off lately as the guard allows? `age` is that of limiting_fence().
 /// Entries of level 0 carry none, and are judged by the clock of day.
 bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds,

@@ -1,6 +1,7 @@
 #include "heartbeat/core/cluster/fence_story.hpp"
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 
@@ -70,11 +71,13 @@ std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
     const bool is_wished = !member.condemnation->wished_by.empty();
     if (state.armed == Armed::no && !is_wished)
         return "no device is asked: the cluster is not armed";
-    if (member.maintenance == Maintenance::on) return "no device is asked: it is in maintenance";
+    if (is_spared(state, member) && !is_wished) return "no device is asked: it is in maintenance";
     if (!is_proof_awaited(state, member))
         return fmt::format(
             "no device is asked: it owns no guarded VM (`inquest fence off {}` asks one)",
             member.name);
+    if (member.enforcement != Enforcement::on && !is_wished)
+        return "it does not enforce its lease, so only a power-off or a person frees its VMs";
     return "a device is about to be asked";
 }
 

@@ -21,10 +21,37 @@ EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set) {
     return Refusal::none;
 }
 
-bool enforces(const AgreedMember& member, Incarnation incarnation,
-              const std::optional<Watchdog>& open) {
-    return member.incarnation == incarnation && open && member.self_fencing &&
-           member.self_fencing->watchdog == *open;
+EntryRefusal set_enforcement(ClusterState& state, const EnforcementSet& set) {
+    using Refusal = EntryRefusal;
+    AgreedMember* member = state.member(set.member);
+    if (member == nullptr) return Refusal::no_member;
+    if (member->boot_tag == 0 || member->incarnation != set.incarnation)
+        return Refusal::old_incarnation;
+    if (member->condemnation) return Refusal::condemned;
+    if (set.armed_index != state.armed_index) return Refusal::old_arming;
+    if ((set.enforcement == Enforcement::on) != (state.armed == Armed::yes))
+        return Refusal::malformed;
+    if (set.enforcement == Enforcement::on && !member->self_fencing)
+        return Refusal::no_self_fencing;
+    const bool is_late =
+        member->enforcement == Enforcement::off && set.enforcement == Enforcement::unsure;
+    if (member->enforcement == set.enforcement || is_late) return Refusal::already;
+    member->enforcement = set.enforcement;
+    return Refusal::none;
+}
+
+void follow_arming(ClusterState& state) {
+    state.armed_index = state.index;
+    for (AgreedMember& member : state.members) {
+        if (member.enforcement == Enforcement::off) member.enforcement = Enforcement::unsure;
+    }
+}
+
+bool may_run_vms(const AgreedMember& member, Incarnation incarnation,
+                 const std::optional<Watchdog>& open) {
+    if (member.incarnation != incarnation) return false;
+    if (member.enforcement != Enforcement::on) return true;
+    return open && member.self_fencing && member.self_fencing->watchdog == *open;
 }
 
 void lengthen_self_fencing(ClusterState& state) {

@@ -18,10 +18,18 @@ EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set);
 /// on.
 void lengthen_self_fencing(ClusterState& state);
 
+/// Of a member's newest boot, for the last `arm` or `disarm`, and not while it is condemned: the
+/// coordinator may be waiting for its reset.
+EntryRefusal set_enforcement(ClusterState& state, const EnforcementSet& set);
+
+/// The entry in hand arms or disarms the cluster. A node may begin to enforce before it commits
+/// that, so no earlier report of having stopped is valid any more.
+void follow_arming(ClusterState& state);
+
 /// May a guest start on this boot of the member, as far as self-fencing times go: has it committed
 /// what it goes by, with the very watchdog that is open? Self-fencing times alone say nothing: that
-/// watchdog may be closed.
-bool enforces(const AgreedMember& member, Incarnation incarnation,
-              const std::optional<Watchdog>& open);
+/// watchdog may be closed. A boot that has committed not to enforce its lease needs no watchdog.
+bool may_run_vms(const AgreedMember& member, Incarnation incarnation,
+                 const std::optional<Watchdog>& open);
 
 }  // namespace inquest

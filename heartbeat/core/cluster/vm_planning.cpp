@@ -138,7 +138,7 @@ std::vector<VmWanted> rehoused(const ClusterState& state, std::vector<Place> lef
 std::optional<VmHoldup> holdup_of_itself(const ClusterState& state, const GuardedVm& vm,
                                          std::int64_t wall_seconds) {
     if (is_owned(state, vm)) return VmHoldup::not_proven;
-    if (state.armed == Armed::no) return VmHoldup::observing;
+    if (!may_be_placed(state, vm)) return VmHoldup::observing;
     if (has_given_up(vm)) return VmHoldup::given_up;
     if (vm.failures.empty()) return std::nullopt;
     // A clock that was set back makes nobody wait for longer.
@@ -195,6 +195,22 @@ VmPlan plan_vms(const ClusterState& state, const std::vector<VmHost>& hosts,
 
 namespace {
 
+std::string_view reason_for(Hold hold) {
+    if (hold == Hold::storm) return "another node was fenced within fence.window";
+    return hold == Hold::same_fate ? "a node that shares its fate is missing too"
+                                   : "other nodes are missing too";
+}
+
+std::string why_not_proven(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
+    if (owner != nullptr && owner->condemnation && owner->condemnation->hold != Hold::none)
+        return fmt::format(
+            "waits: the fencing of {0} is held, as {1}; `inquest release {0}` ends the hold",
+            owner->name, reason_for(owner->condemnation->hold));
+    return fmt::format("waits: nothing has proven yet that {} does not run it any more",
+                       owner == nullptr ? "its owner" : owner->name);
+}
+
 std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* where = state.member(vm.drift.member);
     const std::string node = where == nullptr ? "its last node" : where->name;
@@ -215,11 +231,7 @@ std::string describe(const ClusterState& state, const WaitingVm& waiting) {
     const auto why = [&]() -> std::string {
         switch (waiting.holdup) {
             case VmHoldup::observing: return "waits: the cluster only observes (`inquest arm`)";
-            case VmHoldup::not_proven: {
-                const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
-                return fmt::format("waits: nothing has proven yet that {} does not run it any more",
-                                   owner == nullptr ? "its owner" : owner->name);
-            }
+            case VmHoldup::not_proven: return why_not_proven(state, vm);
             case VmHoldup::given_up:
                 return fmt::format(
                     "has failed more than {} times, and waits for `inquest vm start {}`",

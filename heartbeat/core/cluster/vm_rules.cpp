@@ -112,7 +112,7 @@ Refusal unpack(GuardedVms& vms, const VmDefinition& named, VmSettings& settings)
 // ---- Owners -------------------------------------------------------------------------------------
 
 Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarnation) {
-    if (state.armed == Armed::no) return Refusal::not_armed;
+    if (!may_be_placed(state, vm)) return Refusal::not_armed;
     const Refusal refusal = check_owner(state, vm, id);
     if (refusal != Refusal::none) return refusal;
     const AgreedMember* member = state.member(id);
@@ -120,6 +120,7 @@ Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarna
     if (vm.owner) vm.last_stop.clear();
     vm.owner = VmOwner{id, incarnation, member->boot_tag, state.index};
     ++vm.epoch;
+    vm.is_released = false;
     vm.at = nobody;
     if (vm.home == id) vm.home = nobody;
     return Refusal::none;
@@ -185,6 +186,15 @@ bool owns_any(const ClusterState& state, MemberId member) {
     });
 }
 
+bool is_spared(const ClusterState& state, const AgreedMember& member) {
+    if (member.maintenance == Maintenance::off) return false;
+    return state.level < 3 || member.keeps_vms || !owns_any(state, member.id);
+}
+
+bool may_be_placed(const ClusterState& state, const GuardedVm& vm) {
+    return state.armed == Armed::yes || vm.is_released;
+}
+
 void keep_proof(ClusterState& state, MemberId member) {
     for (GuardedVm& vm : state.vms.list) {
         const bool is_its = vm.owner && vm.owner->member == member;
@@ -228,7 +238,9 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
     const bool listed =
         allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), member->id);
     if (member->role == Role::witness || !listed) return Refusal::not_allowed;
-    if (!member->self_fencing) return Refusal::no_self_fencing;
+    // A boot opens no watchdog in a disarmed cluster.
+    const bool is_excused = state.armed == Armed::no && member->enforcement != Enforcement::on;
+    if (!member->self_fencing && !is_excused) return Refusal::no_self_fencing;
     if (vm.settings.on_isolation == OnIsolation::keep_running &&
         !is_confirmed_by_devices(member->fence))
         return Refusal::unconfirmed;
@@ -341,6 +353,7 @@ EntryRefusal release(ClusterState& state, const VmReleased& said) {
     if (said.how.size() > last_stop_bytes_max) return Refusal::malformed;
     vm->owner.reset();
     vm->last_stop = said.how;
+    vm->is_released = state.level >= 3;
     return Refusal::none;
 }
 

@@ -26,6 +26,13 @@ bool is_owned(const ClusterState& state, const GuardedVm& vm);
 /// Such a member is not removed: its VMs are to be moved or stopped first.
 bool owns_any(const ClusterState& state, MemberId member);
 
+/// Does maintenance keep the cluster from condemning and fencing this member by itself? A node that
+/// fails before its VMs have left is recovered, unless a person has left them there on purpose.
+bool is_spared(const ClusterState& state, const AgreedMember& member);
+
+/// A disarmed cluster recovers no VM, but it finishes a move or a hand-over.
+bool may_be_placed(const ClusterState& state, const GuardedVm& vm);
+
 /// To be called before the condemnation of `member`, or the member itself, goes from the state:
 /// with it the proof would be forgotten.
 void keep_proof(ClusterState& state, MemberId member);

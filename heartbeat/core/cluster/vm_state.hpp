@@ -196,6 +196,7 @@ struct GuardedVm {
     VmDrift drift{};
     /// For people: its last owner cut its power, or could not move it live. Empty: neither.
     std::string last_stop{};
+    bool is_released = false;  ///< its last owner gave it up itself; from level 3 on
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };

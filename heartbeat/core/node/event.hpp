@@ -83,7 +83,8 @@ struct ConnectionClosed {
 /// Whether guarded VMs run here, from whoever knows; until then it is unknown.
 struct VmsTold {
     RunningVms guests = RunningVms::unknown;
-    /// Every one of them may go on without a lease: only a device's word proves this node off.
+    /// Every one of them may go on without a lease: only a device's word proves this node off. Also
+    /// while the node does not enforce its lease.
     bool outlive_lease = false;
 };
 

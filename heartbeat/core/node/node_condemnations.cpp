@@ -133,6 +133,7 @@ void Node::move_proposals(Instant now, Actions& out) const {
         if (may_condemn && now > unreached_due(peer))
             proposals.if_owner.push_back(
                 {roster_.id(place), now - peer.reach.last(), peer.reach.missing()});
+        if (peer.finding.verdict == Verdict::left) proposals.left.push_back(roster_.id(place));
         if (peer.finding.verdict != Verdict::lost) continue;
         proposals.lost.push_back(roster_.id(place));
         if (may_condemn) propose_condemnation(place, now, proposals);

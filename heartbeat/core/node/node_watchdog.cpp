@@ -16,7 +16,7 @@ void Node::on(const WatchdogOpened& opened, Instant now, Actions&) {
 
 void Node::on(const VmsTold& told, Instant now, Actions&) {
     guests_ = told.guests;
-    vms_outlive_lease_ = told.guests == RunningVms::some && told.outlive_lease;
+    vms_outlive_lease_ = told.outlive_lease;
     promised_ = std::min(promised_, now);
 }
 

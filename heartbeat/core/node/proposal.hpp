@@ -57,6 +57,8 @@ struct Proposals {
     FixedVector<CondemnProposal, members_max> if_off{};
     /// Out of the witnesses' reach for lease + watchdog: condemned only if they own VMs.
     FixedVector<CondemnProposal, members_max> if_owner{};
+    /// Members that have said goodbye. Their absence suggests no common cause.
+    FixedVector<MemberId, members_max> left{};
 
     bool empty() const {
         return condemn.empty() && acquit.empty() && elapsed.empty() && !awaits_proof &&

@@ -16,6 +16,9 @@ using namespace std::chrono_literals;
 /// The guard says it each 10 s.
 constexpr Duration fitness_counts_for = 30s;
 
+/// Short enough for the shortest lease.
+constexpr Duration interval_without_ledger = 200ms;
+
 /// A guard hears of a renewed lease well before the one that it knows of ends.
 Duration telling_interval(const ClusterState& state) {
     return std::clamp<Duration>(state.timing.lease / 8, 100ms, 1s);
@@ -117,15 +120,25 @@ bool Guarding::may_tell(const wire::LeaseTold& lease) {
     return lease.read.now >= silent_until_;
 }
 
+/// A daemon that has not met a coordinator since its start cannot say which VMs it owns. Its lease
+/// is valid nevertheless. A guard of release 0.3 does not read this message.
+void Guarding::tell_lease() {
+    const wire::LeaseTold lease = hooks_.bare_lease();
+    const bool is_known =
+        lease.left > Duration::zero() || !lease.is_enforced || lease.read.now >= silent_until_;
+    if (is_known && socket_.level() >= 2) socket_.say(lease);
+}
+
 /// Nothing before the guard has spoken: from then on it is known that guests may run here.
 void Guarding::tell_duty() {
     if (!socket_.has_guard()) return;
     const ClusterState* state = hooks_.agreed();
     const Instant now = read_clocks().now;
-    timer_.set(now + (state == nullptr ? 1s : telling_interval(*state)));
+    timer_.set(now + (state == nullptr ? interval_without_ledger : telling_interval(*state)));
     if (const auto wanted = inquiry_.due(now)) socket_.say(*wanted);
     const wire::LeaseTold lease = hooks_.lease();
-    if (state == nullptr || !presence_ || !may_tell(lease)) return;
+    if (!presence_) return;
+    if (state == nullptr || !may_tell(lease)) return tell_lease();
     wire::Duty duty = guests::duty_of(*state, here_, digests_);
     duty.lease = lease;
     duty.heard = hooks_.heard();

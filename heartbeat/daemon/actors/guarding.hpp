@@ -33,6 +33,8 @@ class Guarding {
         std::function<const ClusterState*()> agreed;
         /// This node's right to run guests; zero where it has none, or does not enforce.
         std::function<wire::LeaseTold()> lease;
+        /// The lease alone: it keeps running VMs alive while no Duty can be sent.
+        std::function<wire::LeaseTold()> bare_lease;
         /// The highest number of a failure that is dealt with.
         std::function<std::uint32_t()> failures_heard;
         /// The guard says what is; nothing: it has gone. Result: why it is not relied on, and told
@@ -83,6 +85,7 @@ class Guarding {
     void take(const wire::Fitness& fitness);
     void take(const wire::DefinitionProposal& proposal) { hooks_.proposed(proposal); }
     void tell_duty();
+    void tell_lease();
     bool may_tell(const wire::LeaseTold& lease);
 
     Journal& journal_;

@@ -216,7 +216,13 @@ void check_takeover(const Knowledge& k, ordered_json& checks) {
     const ClusterState& state = k.membership.runner()->agreement().state();
     std::vector<std::string> waits;
     for (const AgreedMember& member : state.members) {
-        if (!member.self_fencing) continue;
+        if (state.armed == Armed::yes && member.enforcement != Enforcement::on)
+            checks.push_back(
+                check("failover of " + member.name, "warning",
+                      "it has not enforced its lease since `inquest disarm`, so only a power-off, "
+                      "a reboot or a person frees its VMs",
+                      "it needs a lease and an open watchdog: see `inquest doctor` there"));
+        if (!member.self_fencing || member.enforcement != Enforcement::on) continue;
         if (!proves_itself(member)) {
             const auto& levels = member.fence.levels;
             if (std::none_of(levels.begin(), levels.end(), has_device))
@@ -252,7 +258,7 @@ void check_fences(const Knowledge& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || runner->fenceability().empty()) return;
     std::size_t ready = 0;
-    for (const Fenceability& one : runner->fenceability()) {
+    for (const fencing::Fenceability& one : runner->fenceability()) {
         ready += one.ready.value_or(false) ? 1 : 0;
         if (!one.ready || *one.ready) continue;
         checks.push_back(

@@ -15,7 +15,7 @@ ordered_json fence_seen_here(const Knowledge& k) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return all;
     const std::string& here = k.node.roster().name(k.node.roster().self());
-    for (const Fenceability& one : runner->fenceability()) {
+    for (const fencing::Fenceability& one : runner->fenceability()) {
         ordered_json entry{{"node", one.node}, {"device", one.device.name}, {"from", here}};
         entry["ready"] = one.ready ? ordered_json(*one.ready) : ordered_json();
         entry["why"] = one.why;
@@ -26,9 +26,9 @@ ordered_json fence_seen_here(const Knowledge& k) {
     return all;
 }
 
-void add_fence_of_others(ordered_json& all, const std::vector<FenceView::Told>& told,
+void add_fence_of_others(ordered_json& all, const std::vector<fencing::FenceView::Told>& told,
                          const ClusterState& state, const Clocks& clocks) {
-    for (const FenceView::Told& one : told) {
+    for (const fencing::FenceView::Told& one : told) {
         const AgreedMember* target = state.member(one.target);
         const AgreedMember* by = state.member(one.by);
         if (target == nullptr || by == nullptr) continue;

@@ -13,7 +13,8 @@ namespace inquest::daemon {
 nlohmann::ordered_json fence_seen_here(const Knowledge& k);
 
 /// The same as the other members have told it.
-void add_fence_of_others(nlohmann::ordered_json& all, const std::vector<FenceView::Told>& told,
+void add_fence_of_others(nlohmann::ordered_json& all,
+                         const std::vector<fencing::FenceView::Told>& told,
                          const ClusterState& state, const Clocks& clocks);
 
 /// Of each node: would its levels switch it off, by what all members have lately seen?

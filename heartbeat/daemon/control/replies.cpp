@@ -378,7 +378,7 @@ LongReply status_reply(const Knowledge& k) {
     const AgreementRunner* runner = k.membership.runner();
     return [status = std::move(brief), seen = std::move(report), cluster = k.config.cluster,
             known = vm_knowledge(k),
-            told = runner == nullptr ? std::vector<FenceView::Told>()
+            told = runner == nullptr ? std::vector<fencing::FenceView::Told>()
                                      : runner->fence_view().told()]() mutable {
         add_fence_of_others(status["fence"], told, known.state, known.clocks);
         JsonText all = JsonText::object();

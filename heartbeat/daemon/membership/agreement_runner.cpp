@@ -145,8 +145,7 @@ AgreementRunner::AgreementRunner(Parts parts)
                    tell_fence();
                    storage_.step();
                }),
-      probes_(parts.io, fencing_, parts.journal, parts.identity.self, drawn(),
-              [this](const Fenceability& seen) { pass_on(seen); }),
+      probes_(parts.identity.self, drawn()),
       reports_(
           {parts.identity.self, parts.identity.incarnation, parts.identity.boot_tag},
           {.ask =
@@ -277,6 +276,7 @@ void AgreementRunner::wake() {
     show_oneself();
     tell_fence();
     tell_version();
+    run_probes();
 }
 
 void AgreementRunner::step(const agreement::Event& event) {
@@ -302,7 +302,9 @@ void AgreementRunner::carry_out() {
         std::visit([this](auto& asked) { carry(asked); }, action);
 }
 
-void AgreementRunner::arm() { timer_.set(agreement_.next_deadline()); }
+void AgreementRunner::arm() {
+    timer_.set(std::min(agreement_.next_deadline(), probes_.next_deadline()));
+}
 
 void AgreementRunner::heard(const bus::Message& message) {
     if (message.kind == bus::Kind::probe) return;
@@ -490,6 +492,19 @@ void AgreementRunner::carry(const agreement::Outdated& outdated) {
     journal_.say(Level::error, trouble_);
 }
 
+agreement::Oneself AgreementRunner::oneself() const {
+    return {.self = identity_.self,
+            .incarnation = identity_.incarnation,
+            .boot_tag = identity_.boot_tag,
+            .invitation = secret_ ? std::optional(wire::digest(*secret_)) : std::nullopt,
+            .watchdog = watchdog_,
+            .guests = guests_,
+            .durable = agreement_.is_durable(),
+            .machine = MachineId(identity_.machine),
+            .enforces_lease = enforces_lease_,
+            .may_have_watchdog = may_have_watchdog_};
+}
+
 /// What this node owes to the others as soon as they can hear it: the secret of its invitation, and
 /// which boot this is.
 void AgreementRunner::show_oneself() {
@@ -502,16 +517,7 @@ void AgreementRunner::show_oneself() {
     }
     std::optional<RequestId>& open = joined ? counting_ : showing_;
     if (open || (joined && read_clocks().now < count_again_)) return;
-    agreement::Oneself oneself{.self = identity_.self,
-                               .incarnation = identity_.incarnation,
-                               .boot_tag = identity_.boot_tag,
-                               .invitation = std::nullopt,
-                               .watchdog = watchdog_,
-                               .guests = guests_,
-                               .durable = agreement_.is_durable(),
-                               .machine = MachineId(identity_.machine)};
-    if (secret_) oneself.invitation = wire::digest(*secret_);
-    if (auto owed = agreement::introduction(agreement_.state(), oneself))
+    if (auto owed = agreement::introduction(agreement_.state(), oneself()))
         ask_and_note(open, std::move(*owed), own_request_time);
 }
 

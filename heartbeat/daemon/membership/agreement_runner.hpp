@@ -11,18 +11,19 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/agreement/bus_peers.hpp"
+#include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/base/time_histogram.hpp"
 #include "heartbeat/bus/knet.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/daemon/actors/fence_probes.hpp"
-#include "heartbeat/daemon/actors/fence_view.hpp"
 #include "heartbeat/daemon/actors/fencing.hpp"
 #include "heartbeat/daemon/actors/storage_devices.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/log_limit.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/fencing/fence_view.hpp"
+#include "heartbeat/fencing/probes.hpp"
 #include "heartbeat/guests/vm_reports.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 #include "heartbeat/store/ledger_writer.hpp"
@@ -108,6 +109,11 @@ class AgreementRunner final : private bus::Sink {
         guests_ = guests;
         storage_.step();
     }
+    void show_enforcement(bool enforces_lease, bool may_have_watchdog) {
+        enforces_lease_ = enforces_lease;
+        may_have_watchdog_ = may_have_watchdog;
+    }
+    agreement::Oneself oneself() const;
     /// No guarded VM may start here: fence devices may keep this node from the disks.
     bool awaits_storage() const { return storage_.own_access().holds_starts(); }
 
@@ -125,9 +131,9 @@ class AgreementRunner final : private bus::Sink {
     const agreement::Agreement& agreement() const { return agreement_; }
     std::vector<bus::LinkState> links() const { return bus_->links(); }
     /// Whether each fence device that this node may ask would do its work.
-    const std::vector<Fenceability>& fenceability() const { return probes_.all(); }
+    const std::vector<fencing::Fenceability>& fenceability() const { return probes_.all(); }
     /// And what the other members have told of theirs.
-    const FenceView& fence_view() const { return view_; }
+    const fencing::FenceView& fence_view() const { return view_; }
     /// How the guarded VMs fare, as every member tells it.
     const guests::VmView& vm_view() const { return vm_view_; }
     /// The version that a member has reported lately; empty: none.
@@ -178,7 +184,8 @@ class AgreementRunner final : private bus::Sink {
     void show_oneself();
     void tell_fence();
     void followed();
-    void pass_on(const Fenceability& seen);
+    void run_probes();
+    void pass_on(const fencing::Fenceability& seen);
     void tell_version();
     void take_sight(const bus::Message& message);
     void judge_fencing(MemberId only = nobody);
@@ -208,13 +215,15 @@ class AgreementRunner final : private bus::Sink {
     std::string name_;
     std::optional<Watchdog> watchdog_;
     RunningVms guests_ = RunningVms::unknown;
+    bool enforces_lease_ = true;
+    bool may_have_watchdog_ = false;
     std::optional<RequestId> showing_;        ///< the request by which this node joins
     std::optional<RequestId> counting_;       ///< the request that tells of its boot
     std::optional<RequestId> telling_fence_;  ///< the request that tells of a fence device
     LogLimit bus_log_;
     Fencing fencing_;
-    FenceProbes probes_;
-    FenceView view_;
+    fencing::Probes probes_;
+    fencing::FenceView view_;
     guests::VmReports reports_;
     guests::VmView vm_view_;
     std::map<MemberId, std::pair<std::string, Instant>> versions_;

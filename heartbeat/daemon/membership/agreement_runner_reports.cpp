@@ -9,13 +9,34 @@ namespace inquest::daemon {
 
 // ---- Would fencing work? ------------------------------------------------------------------------
 
+void AgreementRunner::run_probes() {
+    for (const agreement::PowerQuery& query : probes_.due(read_clocks().now)) {
+        fencing_.probe(query.device, query.target, query.node,
+                       [this, device = query.device.name, target = query.target](
+                           bool answers, const std::string& said) {
+                           if (const auto seen =
+                                   probes_.take(device, target, answers, said, read_clocks().now))
+                               pass_on(*seen);
+                       });
+    }
+    arm();
+}
+
 /// The others hear of it once, and again after the next probe: what is lost on the way is not sent
 /// again.
-void AgreementRunner::pass_on(const Fenceability& seen) {
+void AgreementRunner::pass_on(const fencing::Fenceability& seen) {
+    const bool ready = seen.ready.value_or(false);
+    const bool is_news = seen.since == seen.seen;
+    if (is_news && ready)
+        journal_.say(Level::notice,
+                     fmt::format("fence: {} is ready to fence {}", seen.device.name, seen.node));
+    if (is_news && !ready)
+        journal_.say(Level::warning, fmt::format("fence: {} is not ready to fence {}: {}",
+                                                 seen.device.name, seen.node, seen.why));
     const Instant now = read_clocks().now;
     const wire::Bytes body = wire::encode(wire::FenceSight{.device = seen.device.name,
                                                            .target = seen.target,
-                                                           .ready = seen.ready.value_or(false),
+                                                           .ready = ready,
                                                            .age = now - seen.seen,
                                                            .held = now - seen.since,
                                                            .why = seen.why});
@@ -23,16 +44,17 @@ void AgreementRunner::pass_on(const Fenceability& seen) {
         if (member.id != identity_.self) bus_->send(member.id, bus::Kind::sight, body);
     }
     judge_fencing();
-    step(agreement::PowerResult{seen.device.name, seen.target,
-                                power_of(seen.ready.value_or(false), seen.why)});
+    step(DeviceProbe{identity_.self, seen.target, seen.device.name, ready});
+    step(agreement::PowerResult{seen.device.name, seen.target, fencing::power_of(ready, seen.why)});
 }
 
 void AgreementRunner::carry(const agreement::PowerQuery& query) {
-    fencing_.probe(query.device, query.target, query.node,
-                   [this, device = query.device.name, target = query.target](
-                       bool answers, const std::string& said) {
-                       step(agreement::PowerResult{device, target, power_of(answers, said)});
-                   });
+    fencing_.probe(
+        query.device, query.target, query.node,
+        [this, device = query.device.name, target = query.target](bool answers,
+                                                                  const std::string& said) {
+            step(agreement::PowerResult{device, target, fencing::power_of(answers, said)});
+        });
 }
 
 void AgreementRunner::tell_cut(const fencing::CutAlert& alert) {
@@ -51,11 +73,12 @@ void AgreementRunner::take_sight(const bus::Message& message) {
     if (!sight) return;
     view_.take(message.sender, *sight, agreement_.state(), read_clocks().now);
     judge_fencing(sight->target);
+    step(DeviceProbe{message.sender, sight->target, sight->device, sight->ready});
 }
 
 void AgreementRunner::judge_fencing(MemberId only) {
     const auto changes = view_.judge(agreement_.state(), probes_.all(), read_clocks().now, only);
-    for (const FenceView::Change& change : changes) {
+    for (const fencing::FenceView::Change& change : changes) {
         Transition told = transition(Transition::Kind::fencing);
         told.peer = change.node;
         told.from = word(change.from);

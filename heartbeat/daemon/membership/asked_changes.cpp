@@ -65,10 +65,21 @@ class Translator {
     Answer operator()(const wire::MaintenanceChange& change) const {
         const auto member = member_of(change.node);
         if (!member) return tl::unexpected(member.error());
-        return AskedChange{MaintenanceSet{*member, change.maintenance}, {}};
+        // Below level 3 maintenance spares every node.
+        const bool keeps_vms = change.keeps_vms && state_.level >= 3;
+        return AskedChange{MaintenanceSet{*member, change.maintenance, keeps_vms}, {}};
     }
 
     Answer operator()(const wire::ConfirmOffChange& change) const {
+        const AgreedMember* node = state_.member(change.node);
+        if (node != nullptr && !node->condemnation && node->maintenance == Maintenance::on &&
+            state_.level >= 3)
+            return AskedChange{Condemned{.member = node->id,
+                                         .incarnation = node->incarnation,
+                                         .wall_seconds = std::time(nullptr),
+                                         .person = change.person,
+                                         .is_confirmed_off = true},
+                               {}};
         const auto member = condemned(change.node);
         if (!member) return tl::unexpected(member.error());
         return AskedChange{

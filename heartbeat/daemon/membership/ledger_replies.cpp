@@ -43,6 +43,11 @@ std::string standing_of(const Knowledge& k) {
     return self == nullptr ? "none" : std::string(word(self->standing));
 }
 
+std::string_view enforcement_of(const AgreedMember& member) {
+    if (member.enforcement == Enforcement::on) return member.self_fencing ? "on" : "none";
+    return member.enforcement == Enforcement::off ? "off" : "unsure";
+}
+
 ordered_json member(const AgreedMember& member, const Knowledge& k) {
     ordered_json addresses = ordered_json::object();
     const ClusterState& state = k.runner->agreement().state();
@@ -57,6 +62,8 @@ ordered_json member(const AgreedMember& member, const Knowledge& k) {
             {"votes", member.votes == Vote::yes},
             {"standing", word(member.standing)},
             {"maintenance", member.maintenance == Maintenance::on},
+            {"keeps_vms", member.keeps_vms},
+            {"enforcement", enforcement_of(member)},
             {"incarnation", member.incarnation.value},
             {"applied", applied ? ordered_json(*applied) : ordered_json(nullptr)},
             {"reached", reached(k, member)},

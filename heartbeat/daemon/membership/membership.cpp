@@ -251,6 +251,10 @@ void Membership::show(const std::optional<Watchdog>& watchdog, RunningVms guests
     if (runner_ != nullptr && !removed()) runner_->show(watchdog, guests);
 }
 
+void Membership::show_enforcement(bool enforces_lease, bool may_have_watchdog) {
+    if (runner_ != nullptr) runner_->show_enforcement(enforces_lease, may_have_watchdog);
+}
+
 bool Membership::is_news(const wire::PoisonPill& warning) const {
     return runner_ && warning.incarnation == identity_.incarnation &&
            warning.index > runner_->agreement().state().index;

@@ -91,6 +91,7 @@ class Membership {
     void follow(const Contacts& contacts);
     /// What this node has to say of itself: its watchdog, once it is open, and its guests.
     void show(const std::optional<Watchdog>& watchdog, RunningVms guests);
+    void show_enforcement(bool enforces_lease, bool may_have_watchdog);
     /// Another member says that this one was removed.
     void dismissed(MemberId by, std::uint64_t index);
 

@@ -193,6 +193,10 @@ void Enforcing::leave(bool may_start, Duration lease_left) {
     if (!may_start && (unreported() == RunningVms::none || guests_ == RunningVms::none))
         return close();
     if (feeder_) feeder_->settle(timeout_);
+    if (!lease_file_.is_enforced())
+        return journal_.say(Level::notice,
+                            "guarded VMs keep running: the cluster is disarmed, so inquest-holder "
+                            "feeds the watchdog");
     journal_.say(
         Level::warning,
         fmt::format("guarded VMs may run here (guests: {}): the watchdog stays armed; they end "

@@ -44,6 +44,7 @@ class Enforcing {
     std::optional<WatchdogOpened> take_news();
     void feed();
     const LeaseFile& lease_file() const { return lease_file_; }
+    LeaseFile& lease_file() { return lease_file_; }
     /// A guard says what runs, or has gone. Error: why that cannot be noted; then it is not known.
     std::optional<std::string> guard_says(RunningVms guests);
     void guard_left() { guests_ = unreported(); }

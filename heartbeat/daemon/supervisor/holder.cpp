@@ -81,7 +81,8 @@ class Holder {
         const bool is_leased =
             last_lease(held_.run, boot_tag_).remaining(clocks.reading()) > Duration::zero();
         if (!is_leased && is_marked_idle(held_.run)) return disarm();
-        if (is_leased && clocks.now >= feed_due_) {
+        const bool may_feed = is_leased || !is_lease_enforced(held_.run, boot_tag_);
+        if (may_feed && clocks.now >= feed_due_) {
             watchdog::feed_watchdog(held_.device.fd.get());
             feed_due_ = after(clocks.now, feed_interval(held_.device.told.timeout));
         }

@@ -1,7 +1,8 @@
 // inquest-holder: the process that keeps the watchdog open, across restarts of inquestd.
 //
 //   a daemon is connected   that daemon feeds; the holder does nothing
-//   none is                 the holder feeds until the end of the last lease, and no longer
+//   none is                 the holder feeds until the end of the last lease, and no longer, unless
+//                           the node has stopped enforcing its lease after `inquest disarm`
 //   the lease has ended     it disarms if the guard has reported the node idle; else the reset
 //   comes
 //

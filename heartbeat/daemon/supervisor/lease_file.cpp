@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <cstddef>
 #include <cstring>
 #include <fcntl.h>
 #include <unistd.h>
@@ -23,6 +24,7 @@ struct LeaseRecord {
     std::int64_t raw_ns = 0;
     std::int64_t left_ns = 0;
     std::int64_t length_ns = 0;
+    std::uint64_t waived = 0;  ///< 1: the node does not enforce its lease. Since 0.4
 
     LeaseEnd end() const {
         return {{Instant(Duration(boottime_ns)), Duration(raw_ns)},
@@ -33,46 +35,71 @@ struct LeaseRecord {
 
 LeaseRecord read_record(const Descriptor& file, std::uint32_t boot_tag) {
     LeaseRecord record;
-    const bool is_whole = ::pread(file.get(), &record, sizeof record, 0) == sizeof record;
+    const bool is_whole = ::pread(file.get(), &record, sizeof record, 0) >=
+                          static_cast<ssize_t>(offsetof(LeaseRecord, waived));
     const bool is_sound = record.boottime_ns >= 0 && record.raw_ns >= 0 && record.left_ns >= 0 &&
                           record.left_ns <= record.length_ns;
     return is_whole && is_sound && record.boot_tag == boot_tag ? record : LeaseRecord{};
+}
+
+/// The record of an earlier daemon of this boot and member; an empty one if it is another's.
+LeaseRecord own_record(const Descriptor& file, const Identity& identity) {
+    const LeaseRecord record = read_record(file, identity.boot_tag);
+    // A first session has no predecessor: the node may have been reset, and joined again.
+    const bool is_ours = record.member == identity.self.value && identity.session.value > 1 &&
+                         record.incarnation == identity.incarnation.value;
+    return is_ours ? record : LeaseRecord{};
+}
+
+LeaseRecord record_of(const Identity& identity, const LeaseEnd& end, bool is_enforced) {
+    return {.member = identity.self.value,
+            .incarnation = identity.incarnation.value,
+            .boot_tag = identity.boot_tag,
+            .boottime_ns = end.read.now.time_since_epoch().count(),
+            .raw_ns = end.read.raw.count(),
+            .left_ns = end.left.count(),
+            .length_ns = end.length.count(),
+            .waived = is_enforced ? 0U : 1U};
+}
+
+bool write_record(const Descriptor& file, const LeaseRecord& record) {
+    return ::pwrite(file.get(), &record, sizeof record, 0) == sizeof record;
+}
+
+LeaseRecord last_record(const std::filesystem::path& run, std::uint32_t boot_tag) {
+    return read_record(Descriptor(::open((run / lease_file).c_str(), O_RDONLY | O_CLOEXEC)),
+                       boot_tag);
 }
 
 }  // namespace
 
 LeaseFile::LeaseFile(const std::filesystem::path& run, const Identity& identity)
     : file_(::open((run / lease_file).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)),
-      identity_(identity) {
+      identity_(identity),
+      is_enforced_(own_record(file_, identity).waived != 1) {
     if (file_.is_open()) return;
     throw service::Failure(fmt::format("{}: {}: make the directory writable for inquestd",
                                        (run / lease_file).string(), std::strerror(errno)));
 }
 
-LeaseEnd LeaseFile::inherited() const {
-    const LeaseRecord record = read_record(file_, identity_.boot_tag);
-    // A first session has no predecessor: the node may have been reset, and joined again.
-    const bool is_ours = record.member == identity_.self.value && identity_.session.value > 1 &&
-                         record.incarnation == identity_.incarnation.value;
-    return is_ours ? record.end() : LeaseEnd{};
-}
+LeaseEnd LeaseFile::inherited() const { return own_record(file_, identity_).end(); }
 
 void LeaseFile::write(const LeaseEnd& end) const {
-    const LeaseRecord record{.member = identity_.self.value,
-                             .incarnation = identity_.incarnation.value,
-                             .boot_tag = identity_.boot_tag,
-                             .boottime_ns = end.read.now.time_since_epoch().count(),
-                             .raw_ns = end.read.raw.count(),
-                             .left_ns = end.left.count(),
-                             .length_ns = end.length.count()};
-    if (::pwrite(file_.get(), &record, sizeof record, 0) != sizeof record)
+    if (!write_record(file_, record_of(identity_, end, is_enforced_)))
         static_cast<void>(!::ftruncate(file_.get(), 0));
 }
 
+void LeaseFile::set_enforced(bool is_enforced) {
+    const LeaseEnd end = read_record(file_, identity_.boot_tag).end();
+    if (write_record(file_, record_of(identity_, end, is_enforced))) is_enforced_ = is_enforced;
+}
+
 LeaseEnd last_lease(const std::filesystem::path& run, std::uint32_t boot_tag) {
-    return read_record(Descriptor(::open((run / lease_file).c_str(), O_RDONLY | O_CLOEXEC)),
-                       boot_tag)
-        .end();
+    return last_record(run, boot_tag).end();
+}
+
+bool is_lease_enforced(const std::filesystem::path& run, std::uint32_t boot_tag) {
+    return last_record(run, boot_tag).waived != 1;
 }
 
 }  // namespace inquest::daemon

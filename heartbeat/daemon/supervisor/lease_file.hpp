@@ -1,4 +1,5 @@
-// The end of this boot's lease, in the run folder: for the holder, and for the next daemon.
+// The end of this boot's lease, and whether the node enforces it. The file lies in the run folder,
+// for the holder and for the next daemon. A missing or damaged file means that the node enforces.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
@@ -18,13 +19,18 @@ class LeaseFile {
     LeaseEnd inherited() const;
     /// One write into the page cache. Where it fails, the file is emptied.
     void write(const LeaseEnd& end) const;
+    bool is_enforced() const { return is_enforced_; }
+    /// Has no effect if the file cannot be changed.
+    void set_enforced(bool is_enforced);
 
  private:
     Descriptor file_;
     Identity identity_;
+    bool is_enforced_ = true;
 };
 
 /// For the holder: the lease that a daemon of this boot has written last.
 LeaseEnd last_lease(const std::filesystem::path& run, std::uint32_t boot_tag);
+bool is_lease_enforced(const std::filesystem::path& run, std::uint32_t boot_tag);
 
 }  // namespace inquest::daemon

@@ -76,6 +76,7 @@ std::optional<Downtime> OutageCauses::cause_without_owner(const GuardedVm& vm) c
 std::optional<Downtime> OutageCauses::cause_of_proof(const GuardedVm& vm, std::size_t owner) const {
     if (state_.armed == Armed::no) return Downtime::disarmed;
     const AgreedMember& member = *state_.member(vm.owner->member);
+    if (member.keeps_vms && !member.condemnation) return Downtime::persons_turn;
     if (own_reset_time(member)) return std::nullopt;
     if (devices_time(vm, owner, world_.now()))
         return is_rightly_held(member) ? std::optional(Downtime::persons_turn) : std::nullopt;

@@ -12,7 +12,9 @@ namespace inquest::sim {
 namespace {
 
 /// The condemnation that an entry proves to be over; 0: none.
-std::uint64_t proven_by(const ClusterEntry& entry) {
+std::uint64_t proven_by(const ClusterEntry& entry, std::uint64_t index) {
+    if (const auto* said = std::get_if<Condemned>(&entry.body))
+        return said->is_confirmed_off ? index : 0;
     if (const auto* said = std::get_if<ConfirmedOff>(&entry.body)) return said->condemnation;
     if (const auto* said = std::get_if<SelfFenceElapsed>(&entry.body)) return said->condemnation;
     if (const auto* said = std::get_if<NoVmsDeclared>(&entry.body)) return said->condemnation;
@@ -121,12 +123,12 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
     }
     if (const auto* answered = std::get_if<FenceResultRecorded>(&entry.body))
         take_cut(world, *answered);
-    const std::uint64_t condemnation = proven_by(entry);
+    const std::uint64_t condemnation = proven_by(entry, state_.index);
     const AgreedMember* member = condemnation == 0 ? nullptr : proven(state_, condemnation);
     if (member == nullptr || member->condemnation->receipt == Receipt::storage_cut) return;
     proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
     const auto place = world.place(member->id);
-    const bool by_word = std::holds_alternative<ConfirmedOff>(entry.body);
+    const bool by_word = member->condemnation->receipt == Receipt::operators_word;
     const bool by_device = std::holds_alternative<FenceResultRecorded>(entry.body);
     const bool has_power = (place && world.host(*place).power() != Host::Power::off) ||
                            has_former_machine(world, member->id);

@@ -53,8 +53,11 @@ void TruthJudge::hypervisor_worked(const World& world, std::size_t host) {
     const Guard* guard = world.host(host).guard();
     if (guard == nullptr) return;
     for (const VmUuid& uuid : guard->hypervisor().guests()) {
-        if (world.host(host).executes(uuid, world.now()))
-            vms_[uuid].executed[host] = vms_[uuid].was_fine = world.now();
+        if (!world.host(host).executes(uuid, world.now())) continue;
+        History& history = vms_[uuid];
+        // A failover can be over between two samples.
+        if (world.now() - history.executed[host] > asked_every) history.was_down = world.now();
+        history.executed[host] = history.was_fine = world.now();
     }
 }
 

@@ -25,7 +25,10 @@ void VmOracle::woke(const World& world, std::size_t host) {
     if (!holds || !in_time) leased.well = world.now();
     leased.woke = world.now();
     leased.run = machine.run();
-    if (!machine.runs_vms() || holds) {
+    const auto waiver = waivers_.find(machine.self());
+    const bool has_waived =
+        waiver != waivers_.end() && waiver->second == machine.life().incarnation;
+    if (!machine.runs_vms() || holds || has_waived) {
         leased.last = world.now();
         return;
     }
@@ -42,6 +45,9 @@ void VmOracle::agreed(const World& world, std::size_t, const agreement::Action& 
     if (told == nullptr || told->outcome != EntryRefusal::none || told->index <= told_of_) return;
     told_of_ = told->index;
     const auto& body = told->entry.body;
+    if (const auto* said = std::get_if<EnforcementSet>(&body))
+        waivers_[said->member] =
+            said->enforcement == Enforcement::on ? Incarnation{} : said->incarnation;
     if (const auto* said = std::get_if<inquest::Condemned>(&body))
         condemned_.push_back({said->member, said->incarnation, told->index});
     if (const auto* said = std::get_if<SelfFenceElapsed>(&body))

@@ -6,6 +6,7 @@
 #include "tests/sim/world/watcher.hpp"
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,8 @@ class VmOracle : public Watcher {
     std::vector<Condemned> condemned_;
     std::vector<Leased> leased_;
     std::uint64_t told_of_ = 0;  ///< the newest entry that was looked at
+    /// The boot of each member that has committed not to enforce its lease.
+    std::map<MemberId, Incarnation> waivers_;
     std::vector<Violation> violations_;
 };
 

@@ -126,7 +126,7 @@ class Arguments {
 
     void nodes_switch() {
         event_.word = rest_.back();
-        if (event_.word != "on" && event_.word != "off")
+        if (event_.word != "on" && event_.word != "off" && event_.word != "keep-vms")
             return names_.note(shown(rest_.back()) + " is neither on nor off", form());
         names_.nodes(rest_.first(rest_.size() - 1), event_.nodes);
     }

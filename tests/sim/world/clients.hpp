@@ -6,6 +6,7 @@
 
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/node/proposal.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -29,10 +30,12 @@ class Clients {
     /// One in four asks a second member for the same at once.
     bool asks_twice() { return random_.next() % 4 == 0; }
     /// Something that changes the state that the asked member shows; nothing where there is no
-    /// member that clients may touch.
-    std::optional<ClusterEntry> request(const ClusterState& state) {
+    /// member that clients may touch. They put no lost member into maintenance: that ends holds.
+    std::optional<ClusterEntry> request(const ClusterState& state, const Contacts& contacts) {
         std::vector<const AgreedMember*> touched;
         for (const AgreedMember& member : state.members) {
+            const bool is_lost = std::count(contacts.lost.begin(), contacts.lost.end(), member.id) > 0;
+            if (is_lost && member.maintenance == Maintenance::off) continue;
             if (std::find(left_alone_.begin(), left_alone_.end(), member.name) == left_alone_.end())
                 touched.push_back(&member);
         }

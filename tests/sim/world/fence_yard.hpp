@@ -23,10 +23,11 @@ struct FenceWork {
     std::uint32_t run = 0;   ///< of that daemon
     std::size_t target = 0;  ///< the machine that it switches
     agreement::FenceRequest order;
-    Duration takes{};      ///< until it has done it
-    bool dropped = false;  ///< nobody waits for it
-    bool refused = false;  ///< the device has failed it at once
-    bool was_off = false;  ///< the device had nothing to do
+    Duration takes{};       ///< until it has done it
+    bool dropped = false;   ///< nobody waits for it
+    bool refused = false;   ///< the device has failed it at once
+    bool was_off = false;   ///< the device had nothing to do
+    bool is_probe = false;  ///< a routine question for its status
 };
 
 /// An order of heartbeat/fencing.

@@ -69,8 +69,13 @@ void Guard::daemon_ends() {
 }
 
 void Guard::hear(const wire::Duty& duty, Moment now) {
-    idle_ = false;
+    if (vmguard::admits_vms(duty)) idle_ = false;
     reconciler_.value().hear(duty, clocks(now));
+    acts_at_ = std::min(acts_at_, now + turn_time);
+}
+
+void Guard::hear(const wire::LeaseTold& lease, Moment now) {
+    reconciler_.value().hear(lease, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
 
@@ -101,7 +106,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
     act(now);
     const bool ends = reconciler_->has_handed_over(clocks(now));
     if (ends) reconciler_->lose_daemon();
-    idle_ = idle_ || reconciler_->is_idle();
+    idle_ = (idle_ && !reconciler_->is_busy()) || reconciler_->is_idle();
     if (ends) return crash(now);
     report(now);
     const Moment speaks = now < connects_at_ ? connects_at_ : reports_at_;

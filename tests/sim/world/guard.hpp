@@ -40,6 +40,7 @@ class Guard {
     void daemon_starts(Moment now);
     void daemon_ends();
     void hear(const wire::Duty& duty, Moment now);
+    void hear(const wire::LeaseTold& lease, Moment now);
     void hear(const wire::DefinitionPiece& piece, Moment now);
     std::vector<wire::GuardReport> take_reports() { return std::exchange(reports_, {}); }
 

@@ -12,7 +12,8 @@ GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests
     : here_(here), reports_(here, std::move(requests)), silent_until_(silent_until) {}
 
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                         const wire::LeaseTold& lease, const std::string& storage_trouble) {
+                         const Leases& leases, const std::string& storage_trouble) {
+    const wire::LeaseTold& lease = leases.for_duty;
     const ClusterState& state = agreement.state();
     if (guard.has_ended() && presence_) guard_left();
     for (wire::GuardReport& report : guard.take_reports()) {
@@ -30,16 +31,21 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
             if (vm != nullptr) guard.hear(wire::piece_of(*vm, wanted->offset), now);
         }
     }
-    const bool is_due = lease.read.now >= duty_due_ || state.index != duty_index_;
-    if (is_due && presence_ && agreement.is_caught_up()) send_duty(now, guard, state, lease);
+    const bool is_due = lease.read.now >= duty_due_ || state.index != duty_index_ ||
+                        lease.is_enforced != told_enforced_;
+    if (!is_due || !presence_) return;
+    duty_due_ = lease.read.now + std::clamp<Duration>(state.timing.lease / 8, 100ms, 1s);
+    duty_index_ = state.index;
+    told_enforced_ = lease.is_enforced;
+    if (agreement.is_caught_up() && lease.left > Duration::zero()) silent_until_ = {};
+    const bool may_tell = lease.read.now >= silent_until_;
+    if (agreement.is_caught_up() && may_tell) return send_duty(now, guard, state, lease);
+    if (may_tell || leases.bare.left > Duration::zero() || !lease.is_enforced)
+        guard.hear(leases.bare, now);
 }
 
 void GuardLine::send_duty(Moment now, Guard& guard, const ClusterState& state,
                           const wire::LeaseTold& lease) {
-    duty_due_ = lease.read.now + std::clamp<Duration>(state.timing.lease / 8, 100ms, 1s);
-    duty_index_ = state.index;
-    if (lease.left > Duration::zero()) silent_until_ = {};
-    if (lease.read.now < silent_until_) return;
     wire::Duty duty = guests::duty_of(state, here_, digests_);
     duty.lease = lease;
     duty.heard = view_.news_for(here_.self, lease.read.now);

@@ -20,9 +20,13 @@ class GuardLine {
     /// Until `silent_until` the guard may hold a lease from an earlier run of the daemon.
     GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests, Instant silent_until);
 
-    /// Reads the guard's reports, and sends it a duty if one is due.
+    struct Leases {
+        wire::LeaseTold for_duty;
+        wire::LeaseTold bare;  ///< whatever the ledger says
+    };
+    /// Reads the guard's reports, and sends it a duty or the bare lease if one is due.
     void exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                  const wire::LeaseTold& lease, const std::string& storage_trouble);
+                  const Leases& leases, const std::string& storage_trouble);
     bool has_only_own_vms(const ClusterState& state) const {
         return reports_.has_only_own_vms(state);
     }
@@ -60,6 +64,7 @@ class GuardLine {
     std::optional<HypervisorSeen> news_;
     Instant silent_until_;
     Instant duty_due_{};
+    bool told_enforced_ = true;
     std::uint64_t duty_index_ = 0;     ///< of the state that the last duty was made of
     std::uint64_t pressed_index_ = 0;  ///< the same of the last proposals; 0: a report has come
 };

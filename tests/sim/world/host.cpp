@@ -95,6 +95,9 @@ void Host::start_daemon(Moment now) {
     if (stored_.session.value > 1) {
         Actions none;
         node_->step(started, LeaseInherited{handed_on_}, none);
+        if (!enforces_lease_) node_->step(started, VmsTold{RunningVms::unknown, true}, none);
+    } else {
+        enforces_lease_ = true;
     }
     supervisor_.daemon_speaks(node_->will());
     life_ = stored_;
@@ -159,7 +162,9 @@ agreement::Oneself Host::oneself() const {
             .watchdog = card_.reported(),
             .guests = node_->guests(),
             .durable = scribe_.agreement().is_durable(),
-            .machine = machine_};
+            .machine = machine_,
+            .enforces_lease = enforces_lease_,
+            .may_have_watchdog = guard_ != nullptr};
 }
 
 // ---- Its cluster --------------------------------------------------------------------------------

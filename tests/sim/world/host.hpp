@@ -12,6 +12,7 @@
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
+#include "heartbeat/fencing/probes.hpp"
 #include "heartbeat/fencing/storage_fencing.hpp"
 #include "tests/sim/world/former_machine.hpp"
 #include "tests/sim/world/host_clock.hpp"
@@ -142,6 +143,8 @@ class Host {
     agreement::Oneself oneself() const;
     /// Its decisions about storage devices; none without a guard.
     fencing::StorageFencing* storage() { return storage_.get(); }
+    fencing::Probes* probes() { return probes_.get(); }
+    std::vector<agreement::PowerQuery> due_probes(Moment now);
     fencing::Steps step_storage(Moment now);
 
     // Its cluster.
@@ -266,7 +269,10 @@ class Host {
     std::unique_ptr<Guard> guard_;
     std::unique_ptr<GuardLine> guard_line_;             ///< of the daemon that runs, or ran last
     LeaseEnd handed_on_;                                ///< to the holder, and to the next daemon
+    bool enforces_lease_ = true;                        ///< as its lease file says
     std::unique_ptr<fencing::StorageFencing> storage_;  ///< likewise
+    std::unique_ptr<fencing::Probes> probes_;           ///< likewise
+    std::uint64_t probed_index_ = 0;                    ///< of the state that they follow
     std::string storage_file_;                          ///< what it has saved
     WatchdogCard card_;
     bool card_told_ = false;  ///< the core knows that it is open

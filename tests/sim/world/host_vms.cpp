@@ -1,5 +1,6 @@
 // A machine's guard and watchdog, as its daemon deals with them. This is
 // heartbeat/daemon/deciding_vms.cpp in the world.
+#include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard_line.hpp"
@@ -32,18 +33,22 @@ void Host::open_guard_line(Moment now) {
         std::uint64_t{boot_tag_} << 32 | life_.session.value << 8 | papers_.self.value;
     storage_ = std::make_unique<fencing::StorageFencing>(papers_.self, life_.incarnation,
                                                          storage_file_, seed ^ run_);
+    probes_ = std::make_unique<fencing::Probes>(papers_.self, ~seed);
+    probed_index_ = 0;
 }
 
 /// The daemon sees the line to it close.
 void Host::crash_guard(Moment now, Actions& out) {
     if (guard_) guard_->crash(now);
     if (guard_line_) guard_line_->guard_left();
-    if (is_member()) node_->step(clock_.since_boot(now), VmsTold{RunningVms::unknown}, out);
+    const RunningVms guests = guard_ && guard_->is_idle() ? RunningVms::none : RunningVms::unknown;
+    if (is_member()) node_->step(clock_.since_boot(now), VmsTold{guests, !enforces_lease_}, out);
 }
 
 void Host::end_vms() {
     if (guard_) guard_->power_off();
     handed_on_ = {};
+    enforces_lease_ = true;
     storage_file_.clear();
     card_.close();
 }
@@ -65,6 +70,8 @@ bool Host::hold_watchdog(Moment now) {
         card_.feed(now);
     else if (guard_->is_idle())
         card_.close();
+    else if (!enforces_lease_)
+        card_.feed(now);
     return card_.fires_at() > now;
 }
 
@@ -74,16 +81,22 @@ void Host::tend_vms(Moment now, Actions& out) {
     const AgreedMember* self = state.founded() ? state.member(papers_.self) : nullptr;
     if (self == nullptr) return;
     if (!card_told_) open_watchdog(now, state, out);
-    const bool may_run = enforces(*self, life_.incarnation, card_.reported()) &&
-                         !storage_->own_access().holds_starts();
-    const wire::LeaseTold lease{{clock_.since_boot(now), clock_.raw(now)},
-                                may_run ? lease_remaining(now) : Duration::zero()};
-    guard_line_->exchange(now, *guard_, scribe_.agreement(), lease,
+    const Duration left = lease_remaining(now);
+    const bool enforced_before = enforces_lease_;
+    if (scribe_.agreement().is_caught_up())
+        enforces_lease_ = agreement::shall_enforce_lease(state, oneself(), left > Duration::zero());
+    const wire::LeaseTold bare{{clock_.since_boot(now), clock_.raw(now)}, left, enforces_lease_};
+    wire::LeaseTold lease = bare;
+    if (!may_run_vms(*self, life_.incarnation, card_.reported()) ||
+        storage_->own_access().holds_starts())
+        lease.left = {};
+    guard_line_->exchange(now, *guard_, scribe_.agreement(), {lease, bare},
                           storage_->own_access().trouble());
     const auto& presence = guard_line_->presence();
     RunningVms guests = presence ? presence->guests : RunningVms::unknown;
     if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;
-    if (guests != node_->guests()) node_->step(lease.read.now, VmsTold{guests}, out);
+    if (guests != node_->guests() || enforces_lease_ != enforced_before)
+        node_->step(lease.read.now, VmsTold{guests, !enforces_lease_}, out);
 }
 
 /// The daemon opens it only when it may feed it.
@@ -113,6 +126,13 @@ fencing::Steps Host::step_storage(Moment now) {
     return steps;
 }
 
+std::vector<agreement::PowerQuery> Host::due_probes(Moment now) {
+    const ClusterState& state = scribe_.agreement().state();
+    const Instant local = clock_.since_boot(now);
+    if (std::exchange(probed_index_, state.index) != state.index) probes_->follow(state, local);
+    return probes_->due(local);
+}
+
 FormerMachine Host::change_machine(Moment now, MachineId machine) {
     machine_ = machine;
     if (!guard_) return {};
@@ -120,6 +140,7 @@ FormerMachine Host::change_machine(Moment now, MachineId machine) {
     const Duration left = is_member() ? lease_remaining(now) : Duration::zero();
     if (card_.is_open() && left > Duration::zero())
         card_.feed(clock_.when(clock_.since_boot(now) + left));
+    if (!enforces_lease_) card_.close();
     FormerMachine former{.guard = std::exchange(guard_, std::make_unique<Guard>()),
                          .paused_until = paused_until_,
                          .ends_at = power_ == Power::on ? card_.fires_at() : now};

@@ -508,6 +508,7 @@ void World::wake(std::size_t place) {
     }
     if (host.is_member()) tell_of_vms(place);
     if (host.is_member()) step_storage(place);
+    if (host.is_member()) run_probes(place);
     if (!host.is_member()) return;
     for (Watcher* watcher : watchers_) watcher->woke(*this, place);
     if (now_ >= host.leaves_at())

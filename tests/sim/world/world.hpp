@@ -161,6 +161,9 @@ class World {
 
     // Fence devices (world_fencing.cpp).
     void switch_off_by_fence(std::uint32_t work);
+    std::optional<std::uint32_t> ask_for_power(std::size_t by, const agreement::PowerQuery& query);
+    void run_probes(std::size_t place);
+    void answer_probe(const FenceWork& work, agreement::Power power);
     void answer_power(std::uint32_t work);
     void answer_fence(std::uint32_t work);
     void tell_fence(std::size_t host);

@@ -253,7 +253,9 @@ void World::ask_for_something() {
         return answers(hosts_[place]);
     };
     if (!next()) return;
-    const auto entry = clients_.request(hosts_[place].scribe().agreement().state());
+    const Contacts& contacts =
+        hosts_[coordinator().value_or(place)].scribe().agreement().contacts();
+    const auto entry = clients_.request(hosts_[place].scribe().agreement().state(), contacts);
     clients_ask_ = entry.has_value();
     if (!entry) return;
     ask(place, *entry, client_time);

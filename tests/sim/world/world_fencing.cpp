@@ -72,8 +72,13 @@ void World::answer_fence(std::uint32_t number) {
 }
 
 void World::carry_out(std::size_t by, const agreement::PowerQuery& query) {
+    ask_for_power(by, query);
+}
+
+std::optional<std::uint32_t> World::ask_for_power(std::size_t by,
+                                                  const agreement::PowerQuery& query) {
     const auto target = place(query.target);
-    if (!target) return;
+    if (!target) return std::nullopt;
     const bool is_refused = fences_.refuses(by, *target, query.device.name);
     const bool fails = fences_.fails(by, *target, query.device.name);
     const Duration takes = is_refused ? 1ms : fails ? query.device.timeout : fences_.takes(*target);
@@ -82,6 +87,7 @@ void World::carry_out(std::size_t by, const agreement::PowerQuery& query) {
     const std::uint32_t work = fences_.begin({by, hosts_[by].run(), *target, asked, takes});
     fences_.work(work).refused = is_refused;
     put(Due::Kind::power_answer, now_ + std::min(takes, query.device.timeout), by, work);
+    return work;
 }
 
 /// A device that lies says "off" to every question.
@@ -99,6 +105,7 @@ void World::answer_power(std::uint32_t number) {
                         : is_off                                     ? Power::off
                                                                      : Power::on;
     for (Watcher* watcher : watchers_) watcher->power_reported(*this, work, power);
+    if (work.is_probe) answer_probe(work, power);
     step_agreement(work.by, agreement::PowerResult{device.name, work.order.target, power});
     arm_agreement(work.by);
 }

@@ -123,12 +123,19 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         return VmWanted{vm_uuid(errand.event.vms.front()), Wanted::running, member->id};
     if (verb == Verb::maintenance)
         return MaintenanceSet{member->id,
-                              errand.event.word == "on" ? Maintenance::on : Maintenance::off};
+                              errand.event.word == "off" ? Maintenance::off : Maintenance::on,
+                              errand.event.word == "keep-vms" && state.level >= 3};
     if (verb == Verb::remove || verb == Verb::leave)
         return Removed{member->id, keys_.draw(state.keys)};
     if (verb == Verb::fence_off)
         return Condemned{
             .member = member->id, .incarnation = member->incarnation, .person = "root"};
+    if (verb == Verb::confirm_off && !member->condemnation &&
+        member->maintenance == Maintenance::on)
+        return Condemned{.member = member->id,
+                         .incarnation = member->incarnation,
+                         .person = "root",
+                         .is_confirmed_off = true};
     if (!member->condemnation) {
         why_not = name + " is not condemned";
         return std::nullopt;

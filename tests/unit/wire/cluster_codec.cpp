@@ -213,6 +213,11 @@ std::vector<ClusterEntry> one_of_each() {
     add(NoChange{EntryRefusal::withdrawn});
     add(UnfencingBegun{id(44), Incarnation(45), std::string(fence_name_bytes_max, 'd'), 9});
     add(OrderEnded{id(46), 10, Duration(11)});
+    add(HoldSet{id(52), 14, Hold::storm});
+    add(EnforcementSet{id(53), Incarnation(54), 15, Enforcement::off});
+    add(MaintenanceSet{id(55), Maintenance::on, true});
+    add(Condemned{.member = id(56), .person = "p", .is_confirmed_off = true});
+    add(FenceBegun{.member = id(57), .seen_off = true});
     add(Acquitted{id(47), 12, Duration(13)});
     add(FencePlanSet{id(48), {.any_outlet_suffices = true}});
     add(VmGuarded{vm, "v", largest_settings(), std::nullopt, VmDefinition::named(7, 8)});

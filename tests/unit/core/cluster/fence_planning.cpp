@@ -20,7 +20,7 @@ FenceHands hands(std::initializer_list<int> numbers) {
 
 /// "level 1 by n2"; "nothing".
 std::string next(const Told& told, const FenceHands& fit, const FenceWaits& waits = {}) {
-    const auto begun = next_fence(told.state, *told.state.member(id(3)), fit, waits);
+    const auto begun = next_fence(told.state, *told.state.member(id(3)), {fit}, waits);
     if (!begun) return "nothing";
     std::string text = "level " + std::to_string(begun->level) + " by";
     for (const MemberId by : begun->by) text += " n" + std::to_string(by.value);

@@ -432,9 +432,9 @@ TEST_CASE("self-fencing: committed terms count only while their watchdog is open
     AgreedMember member = newcomer(3);
     member.incarnation = Incarnation(4);
     member.self_fencing = SelfFencing{open, std::chrono::seconds(30)};
-    CHECK(enforces(member, Incarnation(4), open));
-    CHECK_FALSE(enforces(member, Incarnation(4), std::nullopt));
-    CHECK_FALSE(enforces(member, Incarnation(5), open));
+    CHECK(may_run_vms(member, Incarnation(4), open));
+    CHECK_FALSE(may_run_vms(member, Incarnation(4), std::nullopt));
+    CHECK_FALSE(may_run_vms(member, Incarnation(5), open));
 }
 
 }  // namespace inquest::test::self_fencing_test

@@ -1,15 +1,13 @@
-#include "heartbeat/daemon/actors/fence_probes.hpp"
+#include "heartbeat/fencing/probes.hpp"
 
+#include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/storage_cover.hpp"
-#include "heartbeat/daemon/actors/fencing.hpp"
-#include "heartbeat/service/clocks.hpp"
-
-#include <fmt/format.h>
+#include "heartbeat/wire/fence_line.hpp"
 
 #include <algorithm>
 #include <utility>
 
-namespace inquest::daemon {
+namespace inquest::fencing {
 namespace {
 
 using namespace std::chrono_literals;
@@ -40,18 +38,7 @@ std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {
 
 }  // namespace
 
-FenceProbes::FenceProbes(boost::asio::io_context& io, Fencing& fencing, Journal& journal,
-                         MemberId self, std::uint64_t seed, Seen seen)
-    : fencing_(fencing),
-      journal_(journal),
-      self_(self),
-      random_(seed),
-      seen_(std::move(seen)),
-      timer_(io) {
-    timer_.on_ring([this] { wake(); });
-}
-
-void FenceProbes::follow(const ClusterState& state, Instant now) {
+void Probes::follow(const ClusterState& state, Instant now) {
     std::vector<Fenceability> wanted = wanted_of(state, self_);
     for (Fenceability& one : wanted) {
         const auto known = std::find_if(all_.begin(), all_.end(), [&](const Fenceability& each) {
@@ -60,58 +47,44 @@ void FenceProbes::follow(const ClusterState& state, Instant now) {
         if (known != all_.end())
             one = *known;
         else
-            one.due = now + soon();
+            one.due = now + random_.below(first_within);
         if (state.level >= 1) one.gap = gap_in_cut(state, one.device, one.target);
     }
     all_ = std::move(wanted);
-    arm();
 }
 
-void FenceProbes::wake() {
-    const Instant now = read_clocks().now;
+std::vector<agreement::PowerQuery> Probes::due(Instant now) {
+    std::vector<agreement::PowerQuery> queries;
     for (Fenceability& one : all_) {
         if (one.asked || now < one.due) continue;
         one.asked = true;
-        fencing_.probe(
-            one.device, one.target, one.node,
-            [this, device = one.device.name, target = one.target](
-                bool ready, const std::string& why) { take(device, target, ready, why); });
+        queries.push_back({one.device, one.target, one.node});
     }
-    arm();
+    return queries;
 }
 
-void FenceProbes::take(const std::string& device, MemberId target, bool answers,
-                       const std::string& said) {
-    const Instant now = read_clocks().now;
-    for (Fenceability& one : all_) {
-        if (one.target != target || one.device.name != device) continue;
-        const bool ready = answers && one.gap.empty();
-        const std::string& why = answers && !ready ? one.gap : said;
-        if (one.ready != ready) {
-            one.since = now;
-            journal_.say(ready ? Level::notice : Level::warning,
-                         ready ? fmt::format("fence: {} is ready to fence {}", device, one.node)
-                               : fmt::format("fence: {} is not ready to fence {}: {}", device,
-                                             one.node, why));
-        }
-        one.ready = ready;
-        one.why = why;
-        one.seen = now;
-        one.asked = false;
-        one.due = now + probe_interval * 3 / 4 + Duration(random_.below(probe_interval / 2));
-        seen_(one);
-    }
-    arm();
-}
-
-Duration FenceProbes::soon() { return random_.below(first_within); }
-
-void FenceProbes::arm() {
+Instant Probes::next_deadline() const {
     Instant next = never;
     for (const Fenceability& one : all_) {
         if (!one.asked) next = std::min(next, one.due);
     }
-    timer_.set(next);
+    return next;
+}
+
+std::optional<Fenceability> Probes::take(const std::string& device, MemberId target, bool answers,
+                                         const std::string& said, Instant now) {
+    const auto one = std::find_if(all_.begin(), all_.end(), [&](const Fenceability& each) {
+        return each.target == target && each.device.name == device;
+    });
+    if (one == all_.end()) return std::nullopt;
+    const bool ready = answers && one->gap.empty();
+    if (one->ready != ready) one->since = now;
+    one->ready = ready;
+    one->why = answers && !ready ? one->gap : said;
+    one->seen = now;
+    one->asked = false;
+    one->due = now + probe_interval * 3 / 4 + random_.below(probe_interval / 2);
+    return *one;
 }
 
 agreement::Power power_of(bool answers, const std::string& said) {
@@ -119,4 +92,4 @@ agreement::Power power_of(bool answers, const std::string& said) {
     return answers && said == wire::status_off ? agreement::Power::off : agreement::Power::unknown;
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::fencing

@@ -1,4 +1,4 @@
-#include "heartbeat/daemon/actors/fence_view.hpp"
+#include "heartbeat/fencing/fence_view.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/wire/fence_line.hpp"
@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace inquest::daemon {
+namespace inquest::fencing {
 namespace {
 
 using namespace std::chrono_literals;
@@ -120,4 +120,4 @@ std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
     return changes;
 }
 
-}  // namespace inquest::daemon
+}  // namespace inquest::fencing

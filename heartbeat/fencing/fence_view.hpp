@@ -4,14 +4,14 @@
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/fence_readiness.hpp"
-#include "heartbeat/daemon/actors/fence_probes.hpp"
+#include "heartbeat/fencing/probes.hpp"
 #include "heartbeat/wire/fence_sight.hpp"
 
 #include <map>
 #include <string>
 #include <vector>
 
-namespace inquest::daemon {
+namespace inquest::fencing {
 
 class FenceView {
  public:
@@ -53,4 +53,4 @@ class FenceView {
     std::map<MemberId, FenceReadiness> news_;       ///< as told last
 };
 
-}  // namespace inquest::daemon
+}  // namespace inquest::fencing

@@ -1,11 +1,11 @@
 // The devices as all members see them, and what of it is news for a person.
-#include "heartbeat/daemon/actors/fence_view.hpp"
+#include "heartbeat/fencing/fence_view.hpp"
 
 #include "tests/unit/core/cluster/fence_states.hpp"
 
 #include <doctest/doctest.h>
 
-namespace inquest::daemon::fence_view_test {
+namespace inquest::fencing::fence_view_test {
 namespace {
 
 using namespace inquest::test;
@@ -119,4 +119,4 @@ TEST_CASE("fence view: a change is news once, and names what would not do") {
     CHECK(word(changes[0].to) == "ready");
 }
 
-}  // namespace inquest::daemon::fence_view_test
+}  // namespace inquest::fencing::fence_view_test

@@ -1,0 +1,41 @@
+// The routine probes of fence devices. This is the part of
+// heartbeat/daemon/membership/agreement_runner_reports.cpp that runs them.
+#include "heartbeat/wire/fence_line.hpp"
+#include "tests/sim/world/world.hpp"
+
+#include <algorithm>
+
+namespace inquest::sim {
+
+void World::run_probes(std::size_t place) {
+    Host& host = hosts_[place];
+    if (host.probes() == nullptr) return;
+    for (const agreement::PowerQuery& query : host.due_probes(now_)) {
+        if (const auto work = ask_for_power(place, query)) fences_.work(*work).is_probe = true;
+    }
+}
+
+/// The result takes no time to reach the members that the bus reaches now.
+void World::answer_probe(const FenceWork& work, agreement::Power power) {
+    using agreement::Power;
+    Host& host = hosts_[work.by];
+    const std::string& device = work.order.device.name;
+    const std::string said = power == Power::on    ? wire::status_on
+                             : power == Power::off ? wire::status_off
+                                                   : "the device does not answer";
+    const auto seen = host.probes()->take(device, work.order.target, power != Power::unknown, said,
+                                          host.clock().since_boot(now_));
+    if (!seen) return;
+    const DeviceProbe probe{host.self(), work.order.target, device, *seen->ready};
+    for (std::size_t to = 0; to < hosts_.size(); ++to) {
+        if (!hosts_[to].awake(now_) || !in_touch(work.by, to)) continue;
+        const auto& paths = bus_.paths(work.by, to);
+        const auto passes = [&](PathId path) {
+            return network_.passes(work.by, to, path, Network::Traffic::bus);
+        };
+        if (to == work.by || std::any_of(paths.begin(), paths.end(), passes))
+            step_agreement(to, probe);
+    }
+}
+
+}  // namespace inquest::sim

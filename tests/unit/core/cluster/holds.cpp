@@ -1,0 +1,102 @@
+// What keeps a condemned node from being fenced: holds and maintenance, by the rules of level 3.
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/vm_planning.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::test::holds_test {
+namespace {
+
+struct Owner : VmsTold {
+    explicit Owner(Level level = 3) {
+        told.accept(LevelSet{level, "0"});
+        told.accept(FencePlanSet{id(3), plan({"san", "bmc-n3"})});
+        accept(guarded(1));
+        accept(given(1, 3));
+        hands.push_back(id(1));
+        hands.push_back(id(2));
+    }
+    std::optional<FenceBegun> next(const FenceMeans& means) const {
+        return next_fence(told.state, *told.state.member(id(3)), means, {.ended = 1h});
+    }
+    std::string_view tell_silence() {
+        Electorate witnesses;
+        witnesses.push_back(id(1));
+        witnesses.push_back(id(2));
+        return tell(Condemned{
+            .member = id(3), .incarnation = Incarnation(4), .silence = 3s, .witnesses = witnesses});
+    }
+    FenceHands hands;
+};
+
+}  // namespace
+
+TEST_CASE("holds: only the level that reports the node off passes, and it is not counted") {
+    Owner cluster;
+    condemn(cluster.told, 3, Hold::too_many);
+    CHECK(describe(cluster.told.state, {uuid(1), VmHoldup::not_proven})
+              .ends_with("`inquest release n3` ends the hold"));
+    CHECK_FALSE(cluster.next({cluster.hands}));
+    FenceBegun cut = begin(cluster.told, 0, {id(1)});
+    cut.seen_off = true;
+    CHECK(cluster.tell(cut) == "malformed");
+    const auto off = cluster.next({.hands = cluster.hands, .level_off = 1});
+    REQUIRE((off && off->level == 1 && off->seen_off));
+    cluster.accept(*off);
+    CHECK(cluster.told.state.fences.empty());
+    cluster.accept(answer(cluster.told, 0, id(1), FenceStatus::failed));
+    CHECK_FALSE(cluster.next({cluster.hands}));
+    cluster.accept(HoldSet{id(3), condemnation(cluster.told).index, Hold::none});
+    cluster.accept(cluster.next({cluster.hands}).value());
+    CHECK(cluster.told.state.fences.size() == 1);
+}
+
+TEST_CASE("holds: the coordinator does not hold a node that a person has released") {
+    Owner cluster;
+    condemn(cluster.told, 3, Hold::too_many);
+    const std::uint64_t index = condemnation(cluster.told).index;
+    cluster.accept(HoldLifted{id(3), index});
+    CHECK(cluster.tell(HoldSet{id(3), index, Hold::too_many}) == "being-fenced");
+}
+
+TEST_CASE("holds: each member gets its turn at each level, a good probe first") {
+    for (const Level level : {Level{2}, Level{3}}) {
+        Owner cluster(level);
+        condemn(cluster.told);
+        const std::vector<DeviceProbe> probes{{id(2), id(3), "bmc-n3", true}};
+        std::string turns;
+        for (int attempt = 0; attempt < 4; ++attempt) {
+            const FenceBegun begun = cluster.next({cluster.hands, probes}).value();
+            turns += std::to_string(begun.level) + ":" + std::to_string(begun.by[0].value) + " ";
+            cluster.accept(begun);
+            cluster.accept(answer(cluster.told, 0, begun.by[0], FenceStatus::failed));
+        }
+        CHECK(turns == "0:1 1:2 0:2 1:1 ");
+    }
+}
+
+TEST_CASE("holds: maintenance spares an owner only if a person left its VMs there") {
+    Owner draining;
+    draining.accept(MaintenanceSet{id(3), Maintenance::on});
+    CHECK(draining.tell_silence() == "accepted");
+
+    Owner keeping;
+    keeping.accept(MaintenanceSet{id(3), Maintenance::on, true});
+    CHECK(keeping.tell_silence() == "in-maintenance");
+    Condemned word = wish();
+    word.is_confirmed_off = true;
+    CHECK(Owner().tell(word) == "no-condemnation");
+    keeping.accept(word);
+    CHECK_FALSE(keeping.owned());
+
+    Owner upgraded(2);
+    upgraded.accept(MaintenanceSet{id(3), Maintenance::on});
+    CHECK(upgraded.tell_silence() == "in-maintenance");
+    CHECK(upgraded.tell(wish()) == "in-maintenance");
+    upgraded.accept(LevelSet{3, "0"});
+    CHECK(upgraded.tell_silence() == "in-maintenance");
+    CHECK(upgraded.tell(wish()) == "accepted");
+}
+
+}  // namespace inquest::test::holds_test
