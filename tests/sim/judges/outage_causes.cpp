@@ -49,27 +49,19 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
     if (guard.hypervisor().is_blocked(world_.now())) return Downtime::persons_turn;
     const bool is_condemned = state_.member(vm.owner->member)->condemnation.has_value();
     if (!is_condemned && stays_cut_off(owner)) return Downtime::persons_turn;
-    if (state_.armed == Armed::no && world_.host(owner).resets_at() == end_of_time)
-        return Downtime::disarmed;
     if (fits(vm, owner)) return std::nullopt;
     return cause_without_owner(vm) == Downtime::no_node_fits ? std::optional(Downtime::no_node_fits)
                                                              : std::nullopt;
 }
 
 std::optional<Downtime> OutageCauses::cause_without_owner(const GuardedVm& vm) const {
-    const bool is_disarmed = state_.armed == Armed::no;
     bool has_place = false;
-    bool has_watchdog = false;
-    for (std::size_t host = 0; host < world_.size(); ++host) {
-        if (!fits(vm, host)) continue;
-        has_place = true;
-        has_watchdog = has_watchdog || world_.host(host).resets_at() != end_of_time;
-    }
+    for (std::size_t host = 0; host < world_.size(); ++host)
+        has_place = has_place || fits(vm, host);
     if (!has_place)
         return vm.drift.what == VmDrift::What::none ? Downtime::no_node_fits
                                                     : Downtime::persons_turn;
-    // A node that boots in a disarmed cluster opens no watchdog, and so takes no VM.
-    if (is_disarmed && (!truth_.was_released(vm) || !has_watchdog)) return Downtime::disarmed;
+    if (state_.armed == Armed::no && !truth_.was_released(vm)) return Downtime::disarmed;
     return std::nullopt;
 }
 
@@ -195,8 +187,8 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
                                                           : world_.fences().takes(owner) + 1s);
     }
     if (has_device(level) && !switches_power)
-        seen.can_prove = seen.can_prove && vm.drift.what == VmDrift::What::none &&
-                         all_lie_on(cut, agreed_images(vm));
+        seen.can_prove = seen.can_prove && member.enforcement == Enforcement::on &&
+                         vm.drift.what == VmDrift::What::none && all_lie_on(cut, agreed_images(vm));
     return seen;
 }
 

@@ -43,7 +43,7 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     }
     const auto* begun = std::get_if<FenceBegun>(&applied->entry.body);
     const AgreedMember* target = begun == nullptr ? nullptr : truth_.state().member(begun->member);
-    if (target == nullptr || begun->number != 1 || truth_.is_seen_off(world, *target)) return;
+    if (target == nullptr || truth_.is_seen_off(world, *target)) return;
     if (target->condemnation && target->condemnation->wished_by.empty())
         fences_.emplace(begun->condemnation, world.now());
 }
