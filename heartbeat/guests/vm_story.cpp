@@ -110,6 +110,14 @@ VmStanding standing_by_ledger(const VmPicture& picture, const GuardedVm& vm) {
     return waiting_standing(picture, vm);
 }
 
+/// Does a member report the VM under an epoch that this state has not reached?
+bool has_later_owner(const VmPicture& picture, const GuardedVm& vm) {
+    return std::ranges::any_of(picture.state.members, [&](const AgreedMember& member) {
+        const wire::VmSeen* seen = picture.view.guest(member.id, vm.uuid, picture.now);
+        return seen != nullptr && seen->epoch > vm.epoch;
+    });
+}
+
 std::string refusal_text(EntryRefusal refusal, const AgreedMember& member) {
     struct Row {
         EntryRefusal refusal;
@@ -174,11 +182,12 @@ VmPicture picture_of(const ClusterState& state, const VmView& view, std::vector<
 VmStanding standing_of(const VmPicture& picture, const GuardedVm& vm) {
     VmStanding standing = standing_by_ledger(picture, vm);
     constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
-    if (picture.has_coordinator || std::ranges::count(holds_anyway, standing.state) > 0)
-        return standing;
-    standing.why =
-        fmt::format("this node has no coordinator; its last known state is {}{}", standing.state,
-                    standing.why.empty() ? "" : " (" + standing.why + ")");
+    if (std::ranges::count(holds_anyway, standing.state) > 0) return standing;
+    if (picture.has_coordinator && !has_later_owner(picture, vm)) return standing;
+    standing.why = fmt::format(
+        "{}; its last known state is {}{}",
+        picture.has_coordinator ? "this node's ledger lags" : "this node has no coordinator",
+        standing.state, standing.why.empty() ? "" : " (" + standing.why + ")");
     standing.state = "unknown";
     return standing;
 }

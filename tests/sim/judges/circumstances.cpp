@@ -115,7 +115,8 @@ void Circumstances::power_reported(const World& world, const FenceWork& work,
     if (world.vms() == 0 || power != agreement::Power::on) return;
     begin(world);
     follow_boot(world, work.target);
-    if (is_in_quorum(work.target)) hosts_[work.target].said_on.insert(work.order.device.name);
+    if (is_in_quorum(work.target))
+        hosts_[work.target].said_on[{work.order.device.name, work.by}] = work.run;
 }
 
 void Circumstances::unfencing(const World& world, const StorageWork& work) {
@@ -264,8 +265,10 @@ bool Circumstances::is_seen_off(const World& world, const AgreedMember& member) 
     if (!host || world.host(*host).power() != Host::Power::off) return false;
     const auto says_off = [&](const FenceDevice& device) {
         for (std::size_t asker = 0; asker < hosts_.size(); ++asker) {
-            if (is_in_quorum(asker) && device_works(world, asker, *host, device))
-                return at(*host).said_on.contains(device.name);
+            const auto heard = at(*host).said_on.find({device.name, asker});
+            if (heard != at(*host).said_on.end() && heard->second == world.host(asker).run() &&
+                is_in_quorum(asker) && device_works(world, asker, *host, device))
+                return true;
         }
         return false;
     };

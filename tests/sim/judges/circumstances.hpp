@@ -8,6 +8,7 @@
 #include "tests/sim/world/world.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -50,7 +51,8 @@ class Circumstances : public Watcher {
     }
     /// Has a device restored its storage access since its boot, and since the last attempt on it?
     bool is_unfenced(std::size_t host) const { return at(host).is_unfenced; }
-    /// Is it off, and would all power devices of one level say so, having said "on" in this boot?
+    /// Is it off, and would all power devices of one level say so, to a daemon that has heard
+    /// their "on" in this boot? The ledger does not keep that "on".
     bool is_seen_off(const World& world, const AgreedMember& member) const;
     /// The maintenance that the world's clients toggle all the time does not count.
     bool is_in_maintenance(const AgreedMember& member) const;
@@ -71,7 +73,8 @@ class Circumstances : public Watcher {
         bool is_disarmed = false;
         bool has_left = false;
         bool is_unfenced = false;
-        std::set<std::string> said_on;  ///< devices, in this boot
+        /// The run of each daemon to which a device has said "on" in this boot, by device and host.
+        std::map<std::pair<std::string, std::size_t>, std::uint32_t> said_on;
     };
     /// What two hosts can exchange in both directions, on some path.
     struct Link {

@@ -88,9 +88,17 @@ TEST_CASE("guest story: one word and one reason") {
         {"what was said of an ownership before says nothing",
          [](Scene& scene) {
              scene.told.accept(given(1, 1));
-             scene.tell(1, {seen(State::running, "", 9)});
+             scene.told.accept(released(1, 1, 1));
+             scene.told.accept(given(1, 1, 2));
+             scene.tell(1, {seen(State::running, "", 1)});
          },
          "starting", ""},
+        {"another node has it under a later epoch",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 1));
+             scene.tell(2, {seen(State::running, "", 2)});
+         },
+         "unknown", "this node's ledger lags"},
         {"its address answers",
          [](Scene& scene) {
              scene.told.accept(given(1, 1));
