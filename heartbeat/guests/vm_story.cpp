@@ -183,11 +183,12 @@ VmStanding standing_of(const VmPicture& picture, const GuardedVm& vm) {
     VmStanding standing = standing_by_ledger(picture, vm);
     constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
     if (std::ranges::count(holds_anyway, standing.state) > 0) return standing;
-    if (picture.has_coordinator && !has_later_owner(picture, vm)) return standing;
-    standing.why = fmt::format(
-        "{}; its last known state is {}{}",
-        picture.has_coordinator ? "this node's ledger lags" : "this node has no coordinator",
-        standing.state, standing.why.empty() ? "" : " (" + standing.why + ")");
+    if (picture.is_in_quorum && !has_later_owner(picture, vm)) return standing;
+    standing.why =
+        fmt::format("{}; its last known state is {}{}",
+                    picture.is_in_quorum ? "this node's ledger lags"
+                                         : "this node has no coordinator or no lease",
+                    standing.state, standing.why.empty() ? "" : " (" + standing.why + ")");
     standing.state = "unknown";
     return standing;
 }

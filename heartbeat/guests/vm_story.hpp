@@ -25,7 +25,8 @@ struct VmPicture {
     std::vector<VmHost> hosts;       ///< that may have room
     std::vector<WaitingVm> waiting;  ///< for a node, and why
     Instant now{};
-    bool has_coordinator = true;  ///< false: `state` may be out of date
+    /// This node has a coordinator, and its lease shows that it is heard. Else `state` may be old.
+    bool is_in_quorum = true;
 };
 VmPicture picture_of(const ClusterState& state, const VmView& view, std::vector<VmHost> hosts,
                      Instant now, std::int64_t wall_seconds);
@@ -33,7 +34,8 @@ VmPicture picture_of(const ClusterState& state, const VmView& view, std::vector<
 struct VmStanding {
     /// `starting running paused stopping failed vetoed` as its owner says it; `stopped` and
     /// `waiting` where it has none, `failed` where it waits for a person; `unknown` where its owner
-    /// is silent, and without a coordinator unless a node reports the guest as present.
+    /// is silent, and where this node's ledger may be old, unless a node reports the guest as
+    /// present.
     std::string_view state;
     std::string why;      ///< what it waits for, or what is wrong; empty: nothing
     std::string storage;  ///< which disk of it does not answer

@@ -25,7 +25,7 @@ guests::VmPicture picture(const VmKnowledge& known) {
     guests::VmPicture seen =
         guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
                            known.clocks.realtime / std::chrono::seconds(1));
-    seen.has_coordinator = known.has_coordinator;
+    seen.is_in_quorum = known.is_in_quorum;
     return seen;
 }
 
@@ -185,8 +185,9 @@ VmKnowledge vm_knowledge(const Knowledge& k) {
     const ClusterState* state = agreed(k);
     if (state == nullptr) return {{}, {}, {}, k.clocks};
     const AgreementRunner& runner = *k.membership.runner();
-    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks,
-            runner.agreement().coordinator() != nobody};
+    const bool is_in_quorum = runner.agreement().coordinator() != nobody &&
+                              k.node.lease().remaining(k.node.latest_reading()) > Duration::zero();
+    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks, is_in_quorum};
 }
 
 std::string vms_of_status(const VmKnowledge& known) {

@@ -18,7 +18,7 @@ struct VmKnowledge {
     guests::VmView view;
     std::vector<VmHost> hosts;
     Clocks clocks;
-    bool has_coordinator = true;
+    bool is_in_quorum = true;
 };
 /// Without a ledger its state is empty.
 VmKnowledge vm_knowledge(const Knowledge& knowledge);

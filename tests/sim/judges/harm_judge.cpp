@@ -80,11 +80,9 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
 
 void HarmJudge::harmed(const World& world, std::size_t host, const Harm& harm) {
     const auto move_failed = world.host(host).guard()->hypervisor().move_failed(harm.vm);
-    // The guard presses the power button at once, and cuts the power if the guest stays.
+    // The guard presses the power button at once and again, and at last cuts the power.
     const Duration patience =
-        harm.deed == vmguard::Deed::destroy && is_leaving(world, host, harm.vm)
-            ? vmguard::shutdown_grace_default
-            : Duration::zero();
+        is_leaving(world, host, harm.vm) ? vmguard::shutdown_grace_default : Duration::zero();
     const bool follows_failed_move =
         move_failed && harm.ordered - *move_failed <= patience + ordering_takes;
     const std::string kind = harm.had_migrated     ? "migrated-guest-is-destroyed"

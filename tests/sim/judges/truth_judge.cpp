@@ -49,20 +49,8 @@ Duration alert_bound(const ClusterState& state) {
 
 }  // namespace
 
-void TruthJudge::hypervisor_worked(const World& world, std::size_t host) {
-    const Guard* guard = world.host(host).guard();
-    if (guard == nullptr) return;
-    for (const VmUuid& uuid : guard->hypervisor().guests()) {
-        if (!world.host(host).executes(uuid, world.now())) continue;
-        History& history = vms_[uuid];
-        // A failover can be over between two samples.
-        if (world.now() - history.executed[host] > asked_every) history.was_down = world.now();
-        history.executed[host] = history.was_fine = world.now();
-    }
-}
-
-void TruthJudge::sampled(const World& world) {
-    if (world.vms() == 0) return;
+/// Also between two samples, since a move or a failover can be over by the next one.
+void TruthJudge::follow_vms(const World& world) {
     for (const GuardedVm& vm : truth_.state().vms.list) {
         History& history = vms_[vm.uuid];
         const Nodes where = world.executing(vm.uuid);
@@ -75,6 +63,11 @@ void TruthJudge::sampled(const World& world) {
         history.was_fine = world.now();
         history.alert_due.clear();
     }
+}
+
+void TruthJudge::sampled(const World& world) {
+    if (world.vms() == 0) return;
+    follow_vms(world);
     if ((world.now() - dawn) % asked_every != Duration::zero()) return;
     for (std::size_t host = 0; host < world.size(); ++host) {
         const Host& machine = world.host(host);
@@ -90,7 +83,8 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
     guests::VmPicture picture = guests::picture_of(
         agreement.state(), machine.guard_line()->view(), agreement.vm_hosts(),
         machine.clock().since_boot(world.now()), machine.clock().realtime(world.now()) / 1s);
-    picture.has_coordinator = agreement.coordinator() != nobody;
+    picture.is_in_quorum = agreement.coordinator() != nobody &&
+                           machine.lease_remaining(world.now()) > Duration::zero();
     for (const GuardedVm& vm : picture.state.vms.list) {
         const guests::VmStanding shown = guests::standing_of(picture, vm);
         // A guest that is stopping may or may not execute.

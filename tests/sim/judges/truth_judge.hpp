@@ -20,7 +20,8 @@ class TruthJudge : public Watcher {
         : truth_(circumstances), findings_(findings) {}
 
     void sampled(const World& world) override;
-    void hypervisor_worked(const World& world, std::size_t host) override;
+    void hypervisor_worked(const World& world, std::size_t) override { follow_vms(world); }
+    void happened(const World& world, const Event&) override { follow_vms(world); }
 
  private:
     /// The last moments at which these were true of one VM.
@@ -33,6 +34,7 @@ class TruthJudge : public Watcher {
         std::set<std::size_t> alert_due;         ///< on these hosts, in this outage
     };
 
+    void follow_vms(const World& world);
     void judge_list(const World& world, std::size_t host);
     void judge_alerts(const World& world, std::size_t host);
 

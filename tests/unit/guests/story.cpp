@@ -172,14 +172,15 @@ TEST_CASE("guest story: without a coordinator only a guest that is seen has a st
     Scene scene;
     const auto shown = [&] {
         VmPicture picture = scene.picture(0s);
-        picture.has_coordinator = false;
+        picture.is_in_quorum = false;
         return standing_of(picture, *picture.state.vms.vm(uuid(1)));
     };
     scene.told.accept(given(1, 1));
     scene.tell(1, {seen(wire::VmState::absent, "there is no lease")});
     CHECK(shown().state == "unknown");
     CHECK(shown().why ==
-          "this node has no coordinator; its last known state is starting (there is no lease)");
+          "this node has no coordinator or no lease; its last known state is starting (there is no "
+          "lease)");
     scene.tell(1, {seen(wire::VmState::running)});
     CHECK(shown().state == "running");
 }
