@@ -182,6 +182,11 @@ CONFIGURATIONS = (
         (*LEADERS_DIE, "DISK_LOST", "ENTRIES=3"),
     ),
     Configuration(
+        "failing-disk",
+        "a voter's disk fails, perhaps in a write; it goes on granting, crashes or recovers",
+        (*LEADERS_DIE, "DISK_FAILS", "LEADERS=6", "ENTRIES=3"),
+    ),
+    Configuration(
         "witnesses",
         "X is no voter: two others are",
         (*FEW, "OLD_VOTERS=6", "ENTRIES=3"),
@@ -246,6 +251,10 @@ DROPPED = (
             "voters", "DROP_LOAD_FIRST", ONE_GUEST),
     Dropped("lost-disk-mute", "a voter that lost its disk votes and grants",
             "disk", "DROP_LOST_DISK_MUTE", ONE_GUEST),
+    Dropped("failed-write-is-no-ack", "a voter acknowledges an entry whose write has failed",
+            "failing-disk", "DROP_FAILED_WRITE_IS_NO_ACK", ONE_GUEST),
+    Dropped("failing-disk-stays-stopped", "a voter with a failing disk grants to every node",
+            "failing-disk", "DROP_FAILING_DISK_STAYS_STOPPED", ONE_GUEST),
     Dropped("resume-on-commit", "grants resume when an acquittal is appended",
             "truncation", "DROP_RESUME_ON_COMMIT", ONE_GUEST),
     Dropped("watch-on-commit", "the stopwatch starts when the condemnation is appended",

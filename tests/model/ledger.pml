@@ -5,7 +5,7 @@
  * tail carries it on in its own term: that stands for its no-op behind it.
  */
 #define RANK(v) (held[v] * 8 + (tail[v] -> tail_term[v] : 0))
-#define FOLLOWS(v) (leader != NOBODY && leader != v && ALIVE(leader) && ALIVE(v))
+#define FOLLOWS(v) (leader != NOBODY && leader != v && ALIVE(leader) && ALIVE(v) && !FAILING(v))
 
 /* Does v grant, and which configuration does it name? A condemnation anywhere in its log stops it, until it
  * knows a committed acquittal; the tail counts before the acknowledgement leaves. */
@@ -24,6 +24,9 @@ inline judge(v) {
 #endif
 #ifdef DROP_RESUME_ON_COMMIT
 	if :: tail[v] == ACQUIT -> stopped[v] = 0 :: else fi;
+#endif
+#ifdef DROP_FAILING_DISK_STAYS_STOPPED
+	if :: failing[v] -> stopped[v] = 0 :: else fi;
 #endif
 #ifdef DROP_STOP_SELF
 	if :: (v) == 0 -> stopped[v] = 0 :: else fi;
@@ -53,7 +56,8 @@ inline majority_holds() {
 	do
 	:: i_ < NODES ->
 		if
-		:: (mask_ & BIT(i_)) && tail[i_] == tail[leader] && tail_term[i_] == term -> count_++
+		:: (mask_ & BIT(i_)) && tail[i_] == tail[leader] && tail_term[i_] == term && !UNACKNOWLEDGED(i_) ->
+			count_++
 		:: else
 		fi;
 		i_++
@@ -90,7 +94,7 @@ inline may_lead(v) {
 	do
 	:: i_ < NODES ->
 		if
-		:: (mask_ & BIT(i_)) && ALIVE(i_) && !mute[i_] && RANK(i_) <= RANK(v) -> count_++
+		:: (mask_ & BIT(i_)) && ALIVE(i_) && !mute[i_] && !FAILING(i_) && RANK(i_) <= RANK(v) -> count_++
 		:: else
 		fi;
 		i_++
@@ -189,7 +193,8 @@ inline commit_tail() {
 	do
 	:: i_ < NODES ->
 		if
-		:: tail[i_] == e_ && tail_term[i_] == term -> held[i_] = entries; tail[i_] = 0; tail_term[i_] = 0
+		:: tail[i_] == e_ && tail_term[i_] == term && !UNACKNOWLEDGED(i_) ->
+			held[i_] = entries; tail[i_] = 0; tail_term[i_] = 0
 		:: else
 		fi;
 		i_++

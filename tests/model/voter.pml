@@ -9,7 +9,7 @@ proctype voter(byte v) {
 		held[v] = entries; tail[v] = 0; tail_term[v] = 0; judge(v) }
 	:: d_step { FOLLOWS(v) && held[v] == entries && known[leader] == entries && known[v] < entries ->
 		learn(v) }
-	:: d_step { leader != v && ALIVE(v) && !mute[v] && (LEADERS & BIT(v)) && term < TERMS ->
+	:: d_step { leader != v && ALIVE(v) && !mute[v] && !FAILING(v) && (LEADERS & BIT(v)) && term < TERMS ->
 		may_lead(v);
 		if
 		:: good_ -> leader = v; term++; if :: tail[v] -> tail_term[v] = term :: else fi
@@ -31,6 +31,27 @@ proctype voter(byte v) {
 		}
 	:: d_step { v != 0 && !up[v] -> up[v] = 1 }
 	:: d_step { up[v] && !loaded[v] && (v != 0 || X_ACTS) -> loaded[v] = 1 }
+#ifdef DISK_FAILS
+	/* The disk fails, between two writes or in one. The voter stops leading, and goes on granting by the log
+	 * in its memory. */
+	:: d_step { ALIVE(v) && failures_left ->
+		failures_left = 0; failing[v] = 1;
+		if :: leader == v -> leader = NOBODY :: else fi;
+		judge(v) }
+	:: d_step { FOLLOWS(v) && failures_left && tail[leader] && held[v] == entries &&
+		!(tail[v] == tail[leader] && tail_term[v] == term) ->
+		failures_left = 0; failing[v] = 1; unsure[v] = 1; old_tail = tail[v]; old_tail_term = tail_term[v];
+		tail[v] = tail[leader]; tail_term[v] = term; judge(v) }
+	/* After a crash the failed write is on the disk, or it is not. */
+	:: d_step { unsure[v] && !loaded[v] ->
+#ifdef DROP_FAILED_WRITE_IS_NO_ACK
+		held[v] = known[v];
+#endif
+		tail[v] = old_tail; tail_term[v] = old_tail_term; unsure[v] = 0; old_tail = 0; old_tail_term = 0; judge(v) }
+	/* The disk works again, and the write is repeated. */
+	:: d_step { failing[v] && ALIVE(v) ->
+		failing[v] = 0; unsure[v] = 0; old_tail = 0; old_tail_term = 0; judge(v) }
+#endif
 #ifdef DISK_LOST
 	:: d_step { v != 0 && !up[v] && losses_left && (held[v] || tail[v]) ->
 		losses_left = 0; held[v] = 0; known[v] = 0; tail[v] = 0; tail_term[v] = 0;

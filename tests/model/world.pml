@@ -101,6 +101,21 @@ byte copy;              /* its guest */
 bool up[NODES];
 bool loaded[NODES];     /* its log is read */
 bool mute[NODES];       /* it noticed that its disk was lost */
+#ifdef DISK_FAILS
+bool failing[NODES];    /* its disk takes no write */
+bool unsure[NODES];     /* the write of its tail has failed, so it has not acknowledged that */
+byte old_tail;          /* what that write was to replace */
+byte old_tail_term;
+bool failures_left = 1;
+#define FAILING(v) failing[v]
+#else
+#define FAILING(v) false
+#endif
+#if defined(DISK_FAILS) && !defined(DROP_FAILED_WRITE_IS_NO_ACK)
+#define UNACKNOWLEDGED(v) unsure[v]
+#else
+#define UNACKNOWLEDGED(v) false
+#endif
 byte held[NODES];       /* entries of the committed log that it holds */
 byte known[NODES];      /* ... of which it knows that they are committed */
 byte tail[NODES];       /* one more entry, not committed: 0 is none */
