@@ -184,7 +184,8 @@ Result<void> Database::prepare() {
 
 // ---- Writing -----------------------------------------------------------------------------------
 
-/// Does it, with the reserve's room where there was none; any other failure is the last word.
+/// Does it, with the reserve's room where there was none; any other failure lasts until
+/// forget_failure().
 template <typename Operation>
 Result<void> Database::finally(const Operation& operation) {
     if (failure_) return tl::unexpected(*failure_);

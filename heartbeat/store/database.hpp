@@ -1,8 +1,8 @@
 // ledger.db: what a member's ledger must not forget. Term, vote, snapshot and log, and nothing
 // else; what they mean is the ledger's affair.
 //
-// All that one Persist asks for is one transaction, on the disk before anything is answered. An
-// error is final: the file may then hold what was not acknowledged, never less than what was.
+// All that one Persist asks for is one transaction, on the disk before anything is answered. After
+// an error the file may hold what was not acknowledged, never less than what was.
 //
 // Every operation blocks for as long as the disk does: writer.hpp has the thread for that.
 #pragma once
@@ -54,6 +54,9 @@ class Database {
     /// Pre, as the ledger keeps it: terms never sink, nobody votes twice in a term, entries follow
     /// on each other, no committed one is removed, and what is committed is there.
     [[nodiscard]] Result<void> commit(std::span<const ledger::Persist> group);
+    /// Allows another attempt after an error. Pre: a failed commit is repeated next, with the same
+    /// group. It then overwrites each frame of the failed one, and flushes it again.
+    void forget_failure() { failure_.reset(); }
     /// Moves the write-ahead log into the file when it has grown. Between commits, while nobody
     /// waits.
     [[nodiscard]] Result<void> tend();

@@ -62,24 +62,40 @@ void LedgerWriter::run() {
 
 void LedgerWriter::await_work() {
     while (!wake_.wait(options_.look_interval)) {
-        if (failed_) continue;
         database_.look_for_space();
         tell_space();
+        if (failed_) repeat_write();
     }
+}
+
+void LedgerWriter::repeat_write() {
+    database_.forget_failure();
+    if (!write_group()) return;
+    failed_ = false;
+    sink_(Recovered{});
+    work_off();
+}
+
+/// The group is empty where only the checkpoint after it has failed.
+Result<void> LedgerWriter::write_group() {
+    if (!group_.empty()) {
+        if (auto done = database_.commit(group_); !done) return done;
+        sink_(ledger::Persisted{group_.back().number});
+        group_.clear();
+    }
+    return database_.tend();
 }
 
 /// What arrives meanwhile is the next group.
 void LedgerWriter::work_off() {
     while (!failed_ && take_group()) {
-        if (const auto done = database_.commit(group_); !done) return fail(done.error());
-        sink_(ledger::Persisted{group_.back().number});
-        if (const auto done = database_.tend(); !done) return fail(done.error());
+        const Result<void> done = write_group();
         tell_space();
+        if (!done) fail(done.error());
     }
 }
 
 bool LedgerWriter::take_group() {
-    group_.clear();
     while (group_.size() < options_.group_max) {
         std::optional<ledger::Persist> next = queue_.pop();
         if (!next) break;
@@ -96,10 +112,8 @@ void LedgerWriter::tell_space() {
 
 void LedgerWriter::fail(const std::error_code& error) {
     failed_ = true;
-    sink_(
-        Failed{fmt::format("{}: cannot be written ({}): free space or fix the disk; inquestd exits "
-                           "because it cannot persist its state",
-                           database_.file().string(), error.message())});
+    sink_(Failed{
+        fmt::format("{}: cannot be written ({})", database_.file().string(), error.message())});
 }
 
 }  // namespace inquest::store

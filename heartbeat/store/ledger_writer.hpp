@@ -25,14 +25,16 @@ struct SpaceTold {
     Space space = Space::enough;
 };
 
-/// A write failed. Nothing is answered any more and nothing is written: say the line and end the
-/// process. After a new start the ledger has what was acknowledged.
+/// A write failed. The writer repeats it each look_interval, and writes nothing else meanwhile.
 struct Failed {
     std::string line;
 };
 
+/// The write that failed has succeeded.
+struct Recovered {};
+
 /// Persisted speaks for every number up to its own; numbers rise.
-using Answer = std::variant<ledger::Persisted, SpaceTold, Failed>;
+using Answer = std::variant<ledger::Persisted, SpaceTold, Failed, Recovered>;
 
 class LedgerWriter {
  public:
@@ -62,6 +64,8 @@ class LedgerWriter {
     void await_work();
     void work_off();
     bool take_group();
+    [[nodiscard]] Result<void> write_group();
+    void repeat_write();
     void tell_space();
     void fail(const std::error_code& error);
 
@@ -69,7 +73,7 @@ class LedgerWriter {
     Options options_;
     Sink sink_;
     threads::Queue<ledger::Persist> queue_;
-    std::vector<ledger::Persist> group_;
+    std::vector<ledger::Persist> group_;  ///< taken from the queue, and not durable yet
     std::optional<Space> told_;
     bool failed_ = false;
     threads::Bell wake_;

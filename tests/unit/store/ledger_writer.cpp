@@ -52,8 +52,8 @@ struct Heard {
                 persisted.push_back(done->number);
             } else if (const auto* told = std::get_if<SpaceTold>(&answer)) {
                 space.push_back(told->space);
-            } else {
-                failures.push_back(std::get<Failed>(answer).line);
+            } else if (const auto* failed = std::get_if<Failed>(&answer)) {
+                failures.push_back(failed->line);
             }
         };
     }
@@ -251,7 +251,53 @@ int break_the_disk(const StoreFolder& folder, rlim_t limit, int log_pages_max) {
     return 0;
 }
 
+/// The same, and the limit goes once the writer has reported the failure.
+int mend_the_disk(const StoreFolder& folder, rlim_t limit, int log_pages_max) {
+    ::signal(SIGXFSZ, SIG_IGN);
+    const rlimit some{limit, RLIM_INFINITY};
+    const rlimit none{RLIM_INFINITY, RLIM_INFINITY};
+    expect(Database::create(folder.ledger(), own, three_voters()).has_value(), "it is created");
+    auto opened =
+        Database::open(folder.ledger(), own, {.reserve_bytes = 0, .log_pages_max = log_pages_max});
+    expect(opened.has_value() && ::setrlimit(RLIMIT_FSIZE, &some) == 0, "it opens, with a limit");
+    constexpr std::uint64_t last = 300;
+    Heard heard;
+    int recoveries = 0;
+    const auto sink = [&, note = heard.sink()](const Answer& answer) {
+        note(answer);
+        if (std::holds_alternative<Failed>(answer)) ::setrlimit(RLIMIT_FSIZE, &none);
+        if (std::holds_alternative<Recovered>(answer)) ++recoveries;
+        if (heard.persisted.empty() || heard.persisted.back() < last) return;
+        // It ends as in a crash, so that the next opening reads the write-ahead log.
+        ::_exit(heard.rises() && heard.failures.size() == 1 && recoveries == 1 ? 0 : 2);
+    };
+    LedgerWriter writer(std::move(opened->database),
+                        {.group_max = 3, .look_interval = std::chrono::milliseconds(1)}, sink);
+    for (std::uint64_t i = 1; i <= last; ++i) {
+        Persist persist = step(i, i, 900);
+        persist.snapshot.reset();
+        expect(writer.submit(std::move(persist)), "there is room in the queue");
+    }
+    ::sleep(60);
+    return 3;
+}
+
 TEST_SUITE("store: disks that take no more") {
+    TEST_CASE("a failed commit or checkpoint is repeated, and nothing is missing afterwards") {
+        for (const int log_pages_max : {1'000'000, 10}) {
+            for (const rlim_t limit : {50'000U, 110'000U, 170'000U}) {
+                CAPTURE(log_pages_max);
+                CAPTURE(limit);
+                const StoreFolder folder;
+                const auto work = [&] { return mend_the_disk(folder, limit, log_pages_max); };
+                REQUIRE(end_of(begin_child(work)) == 0);
+                const ledger::Restored restored = open_ledger(folder).restored;
+                CHECK(is_sound(restored));
+                CHECK(last_of(restored) == ledger::Index(300));
+            }
+        }
+    }
+
     TEST_CASE("a full disk is told before a write fails, and the reserve lets the last ones pass") {
         const StoreFolder folder;
         const int end = end_of(begin_child([&] { return fill_the_disk(folder); }));
@@ -262,7 +308,7 @@ TEST_SUITE("store: disks that take no more") {
         }
     }
 
-    TEST_CASE("a write that fails is the last word, once, wherever it fails") {
+    TEST_CASE("a write that fails is reported once and not acknowledged, wherever it fails") {
         for (const int log_pages_max : {1'000'000, 10}) {
             for (rlim_t limit = 50'000; limit < 500'000; limit += 29'989) {
                 CAPTURE(log_pages_max);
