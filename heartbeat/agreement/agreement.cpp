@@ -146,9 +146,12 @@ void Agreement::on(const ledger::Persisted& persisted, Instant now, Actions& out
     step_ledger(now, persisted, out);
 }
 
-/// One who led before it stood still learns first whether it may still lead.
+/// A write that ends late can still make a frozen candidate the leader. It then checks its quorum
+/// first.
 void Agreement::on(const SpaceTold& told, Instant now, Actions& out) {
     const bool was_frozen = frozen();
+    if (told.space != SpaceTold::Space::enough && coordinates())
+        step_ledger(now, ledger::StepDown{}, out);
     space_ = told.space;
     if (was_frozen && coordinates()) step_ledger(now, ledger::Wake{}, out);
 }

@@ -61,10 +61,10 @@ struct Ask {
     Instant deadline;
 };
 
-/// Is there room on the disk? Without it this node follows nobody and leads nobody any more, so
-/// that no write can fail: its vote is missing until there is room again.
+/// Does the disk take writes? While it does not, this node neither follows nor leads, and asks for
+/// no write. It goes on granting leases.
 struct SpaceTold {
-    enum class Space : std::uint8_t { enough, low };
+    enum class Space : std::uint8_t { enough, low, failing };
     Space space = Space::enough;
 };
 
@@ -184,8 +184,8 @@ class Agreement {
     const ledger::Ledger& ledger() const { return ledger_; }
     MemberId coordinator() const { return frozen() ? nobody : ledger_.leader(); }
     bool coordinates() const { return coordinator() == settings_.ledger.self; }
-    /// It takes no part: there is no room on the disk, or its program is too old.
-    bool frozen() const { return space_ == SpaceTold::Space::low || outdated_.has_value(); }
+    /// It takes no part: its disk takes no writes, or its program is too old.
+    bool frozen() const { return space_ != SpaceTold::Space::enough || outdated_.has_value(); }
     /// The release that this node needs to take part again; nothing: its own will do.
     const std::optional<std::string>& outdated() const { return outdated_; }
     /// Members whose program keeps the cluster from the newest level that this one reads, as the

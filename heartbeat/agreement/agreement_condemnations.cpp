@@ -84,10 +84,9 @@ LedgerTold Agreement::told() const {
                     .armed = state_.armed == Armed::yes,
                     .condemned = {}};
     std::sort(told.voters.begin(), told.voters.end());
-    // One whose program is too old heeds no new condemnation and acknowledges none, so its grants
-    // are no part of any majority's word (docs/internals/safety.md).
-    told.grants = part_ == Part::taken && space_ == SpaceTold::Space::enough &&
-                  ledger::contains(told.voters, settings_.ledger.self);
+    // A frozen voter grants too: it acknowledges no new condemnation, so it is part of no majority
+    // that condemns (docs/internals/safety.md).
+    told.grants = part_ == Part::taken && ledger::contains(told.voters, settings_.ledger.self);
     told.speaks = !is_on_another_machine();
     for (const AgreedMember& member : state_.members) {
         if (member.condemnation) told.condemned.push_back(known(member, state_.timing.margin));

@@ -213,7 +213,9 @@ void LedgerOracle::happened(const World& world, const Event& event) {
 void LedgerOracle::note_disturbance(const World& world, const Event& event) {
     Moment over = world.now();
     if (event.verb == Verb::crash) over += restart_delay;
-    if (event.verb == Verb::pause || event.verb == Verb::disk_stall) over += event.length;
+    if (event.verb == Verb::pause || event.verb == Verb::disk_stall ||
+        event.verb == Verb::disk_fail)
+        over += event.length;
     // What was slow may be under way yet.
     disturbed_ = std::max(disturbed_, over + world.network().delay_max());
 }

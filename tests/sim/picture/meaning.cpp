@@ -118,6 +118,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::clone_confirmed: return "a copy of " + who + " takes its place";
         case Verb::damage_disk: return who + "'s ledger is damaged: its next daemon will not start";
         case Verb::disk_stall: return who + "'s disk writes nothing for " + span(event.length);
+        case Verb::disk_fail: return who + "'s state disk fails for " + span(event.length);
         case Verb::lag: return who + "'s daemon wakes up to " + span(event.length) + " late";
         case Verb::cut:
             return cut_means(who, whom, event.ways) +

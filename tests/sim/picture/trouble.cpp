@@ -84,6 +84,7 @@ bool mends(const Event& event) {
         case Verb::clone:
         case Verb::clone_confirmed:
         case Verb::disk_stall:
+        case Verb::disk_fail:
         case Verb::cut:
         case Verb::filter_beats:
         case Verb::filter_bus:
@@ -194,6 +195,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::clone:
         case Verb::clone_confirmed:
         case Verb::disk_stall:
+        case Verb::disk_fail:
         case Verb::cut:
         case Verb::filter_beats:
         case Verb::filter_bus:
@@ -242,7 +244,8 @@ void Troubles::happened(const ClusterConfig& cluster, const Event& event, Durati
     if (kind == Trouble::Kind::mending && (undid || event.verb == Verb::start)) return;
     Trouble trouble{.kind = kind, .event = event, .from = now};
     trouble.text = fmt::format("{}: {}", text(event, cluster), meaning(event, cluster));
-    if (event.verb == Verb::pause || event.verb == Verb::disk_stall)
+    if (event.verb == Verb::pause || event.verb == Verb::disk_stall ||
+        event.verb == Verb::disk_fail)
         trouble.to = now + event.length;
     else if (kind == Trouble::Kind::lasting)
         open_.push_back({all_.size(), effects_of(event, cluster)});

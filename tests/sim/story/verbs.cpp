@@ -65,6 +65,8 @@ constexpr std::array entries{
           "a block of its ledger is wrong: its next daemon does not start until the node is reset"),
     there("disk-stall", Verb::disk_stall, Shape::nodes_length, "NODE... DURATION",
           "its disk writes nothing for a while"),
+    there("disk-fail", Verb::disk_fail, Shape::nodes_length, "NODE... DURATION",
+          "its state disk is full, fails or hangs for a while, and its daemon knows"),
     there("lag", Verb::lag, Shape::nodes_length, "NODE... DURATION",
           "its daemon is scheduled late by up to so much, at random, from now on"),
     there("cut", Verb::cut, Shape::link, "A -> B [PATH...]", "nothing passes, and nobody is told"),

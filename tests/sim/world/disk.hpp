@@ -33,6 +33,12 @@ class Disk {
     bool idle() const { return writes_.empty(); }
 
     void stall(Moment until) { stalled_until_ = std::max(stalled_until_, until); }
+    /// A stall that the daemon notices.
+    void fail(Moment until) {
+        stall(until);
+        fails_until_ = std::max(fails_until_, until);
+    }
+    Moment fails_until() const { return fails_until_; }
     Moment stalled_until() const { return stalled_until_; }
     /// Power or process are gone: of what was handed over the first few writes are there.
     void cut();
@@ -59,6 +65,7 @@ class Disk {
     std::deque<ledger::Persist> writes_;  ///< in their order; the first is under way
     Moment first_done_{};
     Moment stalled_until_{};
+    Moment fails_until_{};
     std::uint64_t durable_ = 0;
     std::uint32_t life_ = 0;
     bool damaged_ = false;

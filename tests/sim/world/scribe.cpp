@@ -42,6 +42,7 @@ void Scribe::start(Instant now, const IncarnationBegun& boot, const Timing& timi
     introducing.reset();
     telling_fence.reset();
     introduces_at = {};
+    knows_disk_fails = false;
     agreement::Settings settings = settings_of(timing, boot.member, random_.next());
     settings.boot = boot;
     settings.onlooker = &onlooker;

@@ -55,6 +55,7 @@ class Scribe {
     std::optional<RequestId> introducing;    ///< the request by which this run shows itself
     std::optional<RequestId> telling_fence;  ///< the request by which it tells of a fence device
     Moment introduces_at{};                  ///< a boot that was refused is proposed again then
+    bool knows_disk_fails = false;           ///< its agreement was told so
     Moment armed_for = end_of_time;          ///< what the alarm that is set waits for
     std::uint32_t alarm = 0;                 ///< its number
 

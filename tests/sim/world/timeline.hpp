@@ -59,6 +59,7 @@ enum class Verb : std::uint8_t {
     lose_disk,             ///< all that it has stored is gone: its next boot counts from one
     damage_disk,           ///< a block of its ledger is wrong: its next daemon refuses to start
     disk_stall,            ///< its disk writes nothing for a while
+    disk_fail,             ///< ... and its daemon knows, as of a full or failing disk
     lag,           ///< its daemon is scheduled late by up to so much, at random, from now on
     cut,           ///< nothing passes, and nobody is told
     filter_beats,  ///< a firewall drops the heartbeats, and lets the bus pass

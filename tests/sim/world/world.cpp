@@ -358,6 +358,10 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::damage_disk: host.scribe().disk().damage(); break;
         case Verb::reset: host.reset(); break;
         case Verb::disk_stall: host.scribe().disk().stall(now_ + event.length); break;
+        case Verb::disk_fail:
+            host.scribe().disk().fail(now_ + event.length);
+            if (host.runs()) attend(place);
+            break;
         case Verb::lag: host.lag(event.length); break;
         case Verb::drift:
             host.drift(now_, event.millionths);

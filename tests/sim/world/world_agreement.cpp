@@ -78,6 +78,13 @@ void World::wake_agreement(std::size_t place) {
     if (!host.runs()) return;
     if (now_ < host.paused_until()) return arm_agreement(place);
     const std::uint32_t run = host.run();
+    const Disk& disk = host.scribe().disk();
+    const bool fails = now_ < disk.fails_until();
+    if (std::exchange(host.scribe().knows_disk_fails, fails) != fails) {
+        using Space = agreement::SpaceTold::Space;
+        step_agreement(place, agreement::SpaceTold{fails ? Space::failing : Space::enough});
+        if (fails) put(Due::Kind::written, disk.fails_until(), place, disk.life());
+    }
     for (const Bus::Parcel parcel : host.scribe().take_out()) {
         const Bus::Message& message = bus_.message(parcel);
         if (host.run() == run)
@@ -113,7 +120,7 @@ void World::look_at_disk(std::size_t place) {
     Scribe& scribe = hosts_[place].scribe();
     if (const auto next = scribe.disk().look(now_))
         put(Due::Kind::written, *next, place, scribe.disk().life());
-    if (hosts_[place].runs() && scribe.has_work()) attend(place);
+    if (hosts_[place].runs() && (scribe.has_work() || scribe.knows_disk_fails)) attend(place);
 }
 
 // ---- Steps --------------------------------------------------------------------------------------

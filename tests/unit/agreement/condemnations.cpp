@@ -49,6 +49,27 @@ TEST_CASE("agreement: whoever appends a condemnation stops granting, until it is
     CHECK(world.fault() == "");
 }
 
+TEST_CASE("agreement: a voter with a bad disk steps down, and grants except to the condemned") {
+    for (const auto space : {SpaceTold::Space::low, SpaceTold::Space::failing}) {
+        ArmedWorld world;
+        const MemberId leader = world.coordinator();
+        const MemberId lost = world.follower();
+        const Proposals proposals = world.missed({lost});
+        world.isolate(leader);
+        world.move(leader, proposals);
+        world.tell_space(leader, space);
+        CHECK((world.member(leader.value).ledger().role() == ledger::Role::follower));
+        world.run(10s);
+        world.heal();
+        world.run(2s);
+        CHECK(world.member(leader.value).told().grants);
+        CHECK_MESSAGE(world.told(leader, lost) == Stage::appended, "it follows no truncation");
+        world.tell_space(leader, SpaceTold::Space::enough);
+        CHECK(world.soon_told(lost, std::nullopt));
+        CHECK(world.fault() == "");
+    }
+}
+
 TEST_CASE("agreement: grants begin again when the acquittal is committed, not when it is written") {
     ArmedWorld world;
     const MemberId leader = world.coordinator();
