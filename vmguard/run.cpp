@@ -11,10 +11,12 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <systemd/sd-daemon.h>
 
 #include <chrono>
 #include <csignal>
+#include <cstdint>
 #include <future>
 #include <memory>
 #include <string>
@@ -50,6 +52,15 @@ void hand_over(boost::asio::io_context& io, Guard& guard) {
     } while (!guard.has_handed_over());
 }
 
+/// Tells systemd that the event loop turns. Without that systemd restarts the guard.
+void keep_alive(boost::asio::steady_timer& timer, std::chrono::microseconds interval) {
+    ::sd_notify(0, "WATCHDOG=1");
+    timer.expires_after(interval);
+    timer.async_wait([&timer, interval](boost::system::error_code error) {
+        if (!error) keep_alive(timer, interval);
+    });
+}
+
 }  // namespace
 
 int run(const Settings& settings) {
@@ -60,6 +71,9 @@ int run(const Settings& settings) {
     stop.async_wait([&](boost::system::error_code error, int) {
         if (!error) io.stop();
     });
+    boost::asio::steady_timer alive(io);
+    if (std::uint64_t limit_us = 0; ::sd_watchdog_enabled(1, &limit_us) > 0)
+        keep_alive(alive, std::chrono::microseconds(limit_us / 4));
     const bool is_proxmox = proxmox::is_installed();
     if (!is_proxmox) run_libvirt_events();
     Guard guard(

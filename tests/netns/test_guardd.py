@@ -49,6 +49,22 @@ def guarded(lab: Lab, node: str = "n1") -> Iterator[tuple[Inquestd, Guardd]]:
         inquestd.close()
 
 
+@needs(**ONE)
+def test_the_guard_shows_systemd_that_it_does_not_hang(lab: Lab) -> None:
+    unit = Path(__file__).parents[2] / "packaging/systemd/inquest-guardd.service"
+    for line in ("Restart=always", "StartLimitIntervalSec=0", "WatchdogSec=60s"):
+        expect(line in unit.read_text().splitlines(), f"its unit has {line}")
+    init = lab.record().nodes["n1"].init
+    assert init
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+        systemd.bind(f"/proc/{init.pid}/root/run/notify")
+        systemd.settimeout(30)
+        command = "env NOTIFY_SOCKET=/run/notify WATCHDOG_USEC=400000 inquest-guardd"
+        power.launch(lab.record(), "n1", command, "/var/log/inquest-guardd.log")
+        heard = [systemd.recv(100) for _ in range(5)]
+    expect(heard.count(b"WATCHDOG=1") == 4, f"its event loop reports again and again: {heard}")
+
+
 def restart_libvirtd(lab: Lab, node: str) -> None:
     """It answers other nodes too from then on."""
     file = power.home(lab.record(), node) / "libvirt/etc/libvirtd.conf"
