@@ -151,6 +151,8 @@ groups:
           cluster_node:inquest_peer_verdict:max{verdict="degraded"} == 1
           unless on (cluster, node) cluster_node:inquest_peer_verdict:max{
             verdict=~"partitioned|suspect|lost|hung|held"} == 1
+          unless on (cluster, node)
+            inquest_state_disk{state!="ok"} * on (instance) group_left (cluster) inquest_node_info
           unless on (cluster, node) cluster_node_path:inquest_path_up:both == 0
           unless on (cluster, node) cluster_node_peer_path:inquest_path_up:present == 0
           unless on (cluster, node) label_replace(
@@ -569,6 +571,18 @@ groups:
             mended, `inquest vm start NAME`.
           runbook_url: docs/reference/alerts.md#inquestvmsfailed
 
+      - alert: InquestVmsDown
+        expr: |
+          count by (cluster) (max by (cluster, vm) (
+            inquest_vm_down_seconds * on (instance) group_left (cluster) inquest_node_info) > 0)
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} guarded VM(s) are down for longer than a failover takes"
+          description: >-
+            No node reports them as running, and waiting is unlikely to help. `inquest status` names
+            them, with the cause and what to do.
+          runbook_url: docs/reference/alerts.md#inquestvmsdown
+
       - alert: InquestVmsAtRisk
         expr: |
           count by (cluster) (max by (cluster, vm) (
@@ -685,6 +699,32 @@ groups:
             The other nodes do not miss it, so the node itself is alive: its inquest-webd, or the way from
             Prometheus to port 9740 there, is at fault. `systemctl status inquestd inquest-webd` on it.
           runbook_url: docs/reference/alerts.md#inquestdaemonnotanswering
+
+      - alert: InquestStateDiskFails
+        expr: |
+          max by (cluster, node, state) (
+            inquest_state_disk{state!="ok"} * on (instance) group_left (cluster) inquest_node_info)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The state disk of {{ $labels.node }} is {{ $labels.state }}"
+          description: >-
+            The node keeps its VMs, but does not vote, so the next failure may not be recovered. Free
+            space under /var/lib/inquest there, or check `dmesg` for disk errors.
+          runbook_url: docs/reference/alerts.md#inqueststatediskfails
+
+      - alert: InquestHolderMissing
+        expr: |
+          max by (cluster, node) (inquest_watchdog_holder_missing
+            * on (instance) group_left (cluster, node) inquest_node_info) == 1
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A restart of inquestd would reset {{ $labels.node }}"
+          description: >-
+            inquest-holder has died there, and was not replaced. Read `journalctl -u inquestd`, and run
+            `inquest maintenance on {{ $labels.node }}` before any restart or upgrade.
+          runbook_url: docs/reference/alerts.md#inquestholdermissing
 
       - alert: InquestLedgerSlow
         expr: |

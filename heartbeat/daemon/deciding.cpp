@@ -47,11 +47,14 @@ Level level_of(const Transition& transition) {
         return transition.to == "unfenceable" || transition.to == "cut-off" ? Level::error
                : transition.to == "later-level"                             ? Level::warning
                                                                             : Level::notice;
-    if (transition.kind == Transition::Kind::space && transition.to == "low") return Level::error;
+    if (transition.kind == Transition::Kind::space && transition.to != "enough")
+        return Level::error;
+    if (transition.kind == Transition::Kind::vm && transition.to == "down") return Level::error;
     if (transition.kind == Transition::Kind::leg)
         return transition.to == "good" || transition.to == "in-use" ? Level::notice
                                                                     : Level::warning;
-    if (transition.kind == Transition::Kind::watchdog && transition.to == "starved")
+    if (transition.kind == Transition::Kind::watchdog &&
+        (transition.to == "starved" || transition.to == "no-holder"))
         return Level::error;
     if (transition.to == "lost" || transition.to == "hung" || transition.to == "partitioned" ||
         transition.to == "isolated" || transition.to == "held" || transition.to == "refused") {
@@ -91,7 +94,9 @@ Deciding::Deciding(Parts parts)
     traffic_.open(read_clocks().now);
     control_ = std::make_unique<Control>(
         io_, Control::Answers{[this](const wire::Request& request) { return reply(request); },
-                              [this](const Question& question) { return diary_->ask(question); },
+                              [this](const Question& question) {
+                                  return !is_disk_hanging() && diary_->ask(question);
+                              },
                               [](Duration age) {
                                   const Clocks clocks = read_clocks();
                                   return wall_of(clocks.now - age, clocks);
@@ -234,6 +239,7 @@ void Deciding::wake() {
     enforcing_.consider(node_, config_, armed_, clocks.now);
     arm();
     tell_storage(clocks);
+    check_health(clocks);
     for (const Transition& calm : history_.tend(clocks)) tell(calm, clocks);
     pat_systemd(clocks.now);
     show_state();
@@ -486,6 +492,7 @@ Knowledge Deciding::knowledge() const {
         *links_,
         history_,
         last_words_,
+        outages_,
         supervisor_.is_there(),
         guarding_->fitness(),
         guarding_->presence() && guarding_->guard_level() >= 1 ? &*guarding_->presence() : nullptr};

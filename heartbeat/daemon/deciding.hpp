@@ -22,6 +22,7 @@
 #include "heartbeat/daemon/reload.hpp"
 #include "heartbeat/daemon/supervisor/enforcing.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
+#include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
 
@@ -89,6 +90,10 @@ class Deciding {
     std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
     void tell_findings(const AgreementRunner& runner, const Clocks& clocks);
     void tell_storage(const Clocks& clocks);
+    void check_health(const Clocks& clocks);
+    bool is_disk_hanging() const;
+    void report_holder(const Clocks& clocks);
+    void report_outages(const AgreementRunner& runner, const Clocks& clocks);
     std::string guard_said(const std::optional<wire::Presence>& presence);
     bool has_lease() const;
     wire::LeaseTold lease_told() const;
@@ -127,6 +132,9 @@ class Deciding {
     bool vms_outlive_lease_ = false;  ///< as the guard told last
     bool has_offer_ = false;          ///< the same
     guests::FindingWatch findings_;
+    guests::OutageWatch outages_;
+    Instant health_due_{};
+    bool is_holder_missing_ = false;  ///< as reported last
     guests::StorageWatch storage_;
     Instant storage_due_{};  ///< looked at again then
     bool silent_ = false;    ///< removed from the cluster: it answers people and nobody else

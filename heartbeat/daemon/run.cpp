@@ -18,6 +18,7 @@
 #include <cstdio>
 #include <random>
 #include <sys/stat.h>
+#include <unistd.h>
 
 namespace inquest::daemon {
 namespace {
@@ -62,7 +63,12 @@ int run(const Folders& folders, Descriptor supervisor) {
     const service::InstanceLock only_one(folders.run / "inquestd.lock", "inquestd");
     const std::string boot_id = must(endings::read_boot_id(folders.etc)).text;
     const MachineId machine = must(machine::belongs_here(folders.state, marks));
-    const BootCount count = must(count_boot(folders.state, boot_id));
+    // A member's guests and its peers' leases must outlive a restart on a read-only disk.
+    const std::filesystem::path spare = folders.run / "boot";
+    const bool is_member = ::access((folders.state / "ledger.db").c_str(), F_OK) == 0;
+    const BootCount count = must(count_boot(folders.state, boot_id, is_member ? spare : ""));
+    const bool is_read_only = is_member && std::filesystem::exists(spare);
+    const std::filesystem::path scratch = is_read_only ? folders.run / "ledger-copy" : "";
 
     Journal journal;
     const Identity identity{.self = files->config.self,
@@ -71,8 +77,8 @@ int run(const Folders& folders, Descriptor supervisor) {
                             .boot_tag = wire::boot_tag(boot_id),
                             .seed = std::random_device{}(),
                             .machine = machine.value};
-    Deciding deciding({gather(identity, folders.etc, folders.state, std::move(*files)), identity,
-                       folders.etc, folders.run, journal, folders.state, boot_id,
+    Deciding deciding({gather(identity, folders.etc, folders.state, std::move(*files), scratch),
+                       identity, folders.etc, folders.run, journal, folders.state, boot_id,
                        SupervisorLine(std::move(supervisor))});
     return deciding.run();
 }

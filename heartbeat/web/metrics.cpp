@@ -129,6 +129,8 @@ void node(Page& page, const json& status, const json& health) {
     page.gauge("watchdog_open", "Whether this node's watchdog would reset it")
         .add(watchdog.at("open"));
     page.gauge("watchdog_fed", "Whether the watchdog is fed").add(watchdog.at("fed"));
+    page.gauge("watchdog_holder_missing", "Whether a restart of inquestd would reset this node")
+        .add(!watchdog.value("holder_error", "").empty());
     page.gauge("watchdog_timeout_seconds", "The watchdog resets so long after the last feed")
         .add(watchdog.at("reset_within_ms"), {}, ms);
 }
@@ -139,6 +141,12 @@ void peers(Page& page, const json& status) {
         maintenance.add(status.at("maintenance"), {{"node", text(status, "node")}});
         for (const json& peer : status.at("peers"))
             maintenance.add(peer.at("maintenance"), {{"node", text(peer, "name")}});
+    }
+    {
+        Family disk = page.gauge("state_disk", "1 for the state that the node's state disk is in");
+        disk.add(1, {{"node", text(status, "node")}, {"state", status.value("state_disk", "ok")}});
+        for (const json& peer : status.at("peers"))
+            disk.add(1, {{"node", text(peer, "name")}, {"state", peer.value("state_disk", "ok")}});
     }
     {
         Family verdict = page.gauge("peer_verdict", "1 for what this node holds of the peer");
@@ -177,6 +185,14 @@ void guests(Page& page, const json& vms) {
         Family state = page.gauge("vm_state", "1 for the state that the guarded VM is in");
         for (const json& vm : vms.at("vms"))
             state.add(1, {{"vm", text(vm, "name")}, {"state", text(vm, "state")}});
+    }
+    {
+        Family down = page.gauge("vm_down_seconds",
+                                 "The length of the VM's outage once that exceeds its bound, or 0");
+        for (const json& vm : vms.at("vms")) {
+            const json length = vm.value("down_ms", json());
+            down.add(length.is_null() ? json(0) : length, {{"vm", text(vm, "name")}}, ms);
+        }
     }
     {
         Family owner = page.gauge("vm_owner_info", "Which node may run the guarded VM");

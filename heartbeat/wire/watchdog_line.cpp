@@ -6,7 +6,7 @@ namespace inquest::wire {
 namespace {
 
 /// The first byte of each; a last will begins with its version, a last word is one byte.
-enum class WatchdogTag : std::uint8_t { open = 0xe0, close, is_open, refused };
+enum class WatchdogTag : std::uint8_t { open = 0xe0, close, is_open, refused, hold };
 
 constexpr std::size_t text_max = 200;
 constexpr std::size_t doors = 2;
@@ -35,6 +35,13 @@ void fields(Pack& pack, typename Pack::template Of<WatchdogIsOpen>& news) {
     pack.text(news.trusted_because, text_max);
 }
 
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<HoldWatchdog>& order) {
+    fields(pack, order.open);
+    pack.text(order.mark, text_max);
+    pack.text(order.boot_id, text_max);
+}
+
 template <typename Body>
 std::optional<Body> decoded(std::span<const std::byte> bytes, WatchdogTag tag) {
     Reader reader(bytes);
@@ -58,6 +65,9 @@ Bytes encode(const WatchdogOrder& order) {
     if (const auto* open = std::get_if<OpenWatchdog>(&order)) {
         writer.number(static_cast<std::uint8_t>(WatchdogTag::open));
         fields(writer, *open);
+    } else if (const auto* hold = std::get_if<HoldWatchdog>(&order)) {
+        writer.number(static_cast<std::uint8_t>(WatchdogTag::hold));
+        fields(writer, *hold);
     } else {
         writer.number(static_cast<std::uint8_t>(WatchdogTag::close));
     }
@@ -82,6 +92,7 @@ Bytes encode(const WatchdogNews& news) {
 std::optional<WatchdogOrder> decode_watchdog_order(std::span<const std::byte> bytes) {
     if (auto open = decoded<OpenWatchdog>(bytes, WatchdogTag::open)) return *open;
     if (decoded<CloseWatchdog>(bytes, WatchdogTag::close)) return CloseWatchdog{};
+    if (auto hold = decoded<HoldWatchdog>(bytes, WatchdogTag::hold)) return *hold;
     return std::nullopt;
 }
 

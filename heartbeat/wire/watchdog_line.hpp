@@ -34,8 +34,6 @@ struct CloseWatchdog {
     friend bool operator==(const CloseWatchdog&, const CloseWatchdog&) = default;
 };
 
-using WatchdogOrder = std::variant<OpenWatchdog, CloseWatchdog>;
-
 /// Its descriptor comes with the message. What was ordered with it goes with it for ever: whatever
 /// the files say by now, it is the one that was opened then.
 struct WatchdogIsOpen {
@@ -48,6 +46,18 @@ struct WatchdogIsOpen {
 
     friend bool operator==(const WatchdogIsOpen&, const WatchdogIsOpen&) = default;
 };
+
+/// The holder has died, and the daemon asks its supervisor for another. Two descriptors come with
+/// the message: the watchdog, and the new holder's end of its line to the daemon.
+struct HoldWatchdog {
+    WatchdogIsOpen open;
+    std::string mark;  ///< both as in OpenWatchdog
+    std::string boot_id;
+
+    friend bool operator==(const HoldWatchdog&, const HoldWatchdog&) = default;
+};
+
+using WatchdogOrder = std::variant<OpenWatchdog, CloseWatchdog, HoldWatchdog>;
 
 struct WatchdogRefused {
     std::string why;

@@ -49,7 +49,7 @@ def both_switches_forward(lab: Lab) -> None:
 def test_leases_end_as_foretold_and_come_back(lab: Lab) -> None:
     await_all(lab, "alive")
     await_leases(lab, *ALL)
-    expect("Lease:" in lab.must("n1", "inquest", "status").out, "status says so to people")
+    expect("Lease:" in lab.run("n1", "inquest", "status").out, "status says so to people")
     checks = {c["name"]: c for c in ask(lab, "n1", "doctor")["checks"]}
     expect(
         checks["lease"]["what"] == "survives a loss of all networks for 2s",  # profile fast

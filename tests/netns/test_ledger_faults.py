@@ -1,4 +1,4 @@
-"""What surrounds the ledger fails: its disk is full or broken, its network is full of garbage, a
+"""What surrounds the ledger fails: its disk is full, its network is full of garbage, a
 member speaks another version. The others agree as before, and everybody says what is wrong."""
 
 from __future__ import annotations
@@ -95,31 +95,6 @@ def state_log(lab: Lab, node: str) -> str:
     log = power.home(lab.record(), node) / "state/inquestd.log"
     inside = lab.run(node, "cat", "/var/lib/inquest/inquestd.log")
     return inside.out if inside.code == 0 else log.read_text() if log.exists() else ""
-
-
-@needs(nodes=3, members="nobody")
-def test_failing_disk_ends_the_daemon_with_a_word(lab: Lab) -> None:
-    """Writes fail although there is room. It must not go on: it could not remember what it says."""
-    admit(lab, MEMBERS)
-    cluster(lab)
-    for who in ("a follower", "the coordinator"):
-        leading = coordinator(lab, MEMBERS)
-        victim = leading if who == "the coordinator" else others_of(leading)[0]
-        others = others_of(victim)
-        verb = "disarm" if ledger(lab, others[0])["armed"] else "arm"
-        Point(lab, victim, "inquestd", "EIO before sync ledger.db-wal").set()
-        arms(lab, others[0], verb, others)
-        eventually(
-            lambda v=victim: not power.daemon_ids(lab.record(), v), f"{who}, {victim}, has ended"
-        )
-        lines = (lab.log(victim) + state_log(lab, victim)).splitlines()
-        said = [line for line in lines if "cannot be written" in line and "ledger.db" in line]
-        expect(len(said) == 1, f"{who}, {victim}, says so in one line: {lines[-5:]}")
-        expect("fix the disk" in said[0], f"and what to do: {said[0]}")
-        lab.must(victim, "sh", "-c", "rm -f /var/log/inquestd.log /var/lib/inquest/inquestd.log")
-        lab.start(victim)
-        await_agreement(lab, MEMBERS, lambda said: True, f"{victim} is back")
-    await_all(lab, "alive", MEMBERS)
 
 
 @needs(nodes=4, members="nobody")

@@ -210,11 +210,38 @@ def test_a_crash_loop_ends_in_the_watchdog(lab: Lab) -> None:
     await_all(lab, "alive")
 
 
+def holders(lab: Lab, node: str) -> list[int]:
+    return power.program_ids(lab.record(), node, "inquest-holder")
+
+
 @needs(**MEMBERS)
-def test_nobody_takes_the_place_of_a_holder(lab: Lab) -> None:
+def test_a_dead_holder_is_replaced(lab: Lab) -> None:
     with enforcing(lab, "n3") as muxes:
         mux = muxes["n3"]
-        os.kill(power.program_ids(lab.record(), "n3", "inquest-holder")[0], signal.SIGKILL)
+        guard = guard_of(lab, "n3", "some")
+        eventually(lambda: status(lab, "n3")["guests"] == "some", "n3 learns of its guests")
+        (first,) = holders(lab, "n3")
+        os.kill(first, signal.SIGKILL)
+        eventually(lambda: set(holders(lab, "n3")) - {first}, "the keeper starts another")
+        guard.die()
+        lab.stop_daemon("n3")
+        lab.start("n3")
+        eventually(lambda: watchdog(lab, "n3")["fed"], "the next daemon gets the watchdog from it")
+        expect(mux.starved_at is None and mux.cut_at is None, "and n3 is not reset")
+
+
+@needs(**MEMBERS)
+def test_a_holder_that_is_not_replaced_is_reported(lab: Lab) -> None:
+    with enforcing(lab, "n3") as muxes:
+        mux = muxes["n3"]
+        os.kill(power.keeper_ids(lab.record(), "n3")[0], signal.SIGSTOP)
+        os.kill(holders(lab, "n3")[0], signal.SIGKILL)
+        eventually(lambda: watchdog(lab, "n3")["holder_error"], "n3 misses its holder")
+        shown = lab.run("n3", "inquest", "status")
+        expect(shown.code == 3 and "No holder" in shown.out, f"status says so: {shown}")
+        failed = [c["name"] for c in ask(lab, "n3", "doctor")["checks"] if c["state"] == "failed"]
+        expect("holder" in failed, f"so does doctor: {failed}")
+        eventually(lambda: any(e["to"] == "no-holder" for e in events(lab, "n3")), "and an event")
         os.kill(power.keeper_ids(lab.record(), "n3")[0], signal.SIGKILL)
         eventually(lambda: not power.daemon_ids(lab.record(), "n3"), "its daemon dies with it")
         lab.start("n3")

@@ -165,3 +165,54 @@ tests:
       - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: []
+
+  - name: "InquestStateDiskFails fires: once, although the node is degraded too"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x50'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x50'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x50'}
+      - {series: 'inquest_state_disk{instance="n1",node="n2",state="failing"}', values: '1x50'}
+      - {series: 'inquest_peer_verdict{instance="n1",peer="n2",verdict="degraded"}', values: '1x50'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="InquestStateDiskFails",cluster="c",node="n2",state="failing"}', value: 1}
+
+  - name: "InquestStateDiskFails is silent: the disk works"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
+      - {series: 'inquest_state_disk{instance="n1",node="n2",state="ok"}', values: '1x10'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+
+  - name: "InquestHolderMissing fires: it was not replaced"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
+      - {series: 'inquest_watchdog_holder_missing{instance="n1"}', values: '1x10'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="InquestHolderMissing",cluster="c",node="n1"}', value: 1}
+
+  - name: "InquestHolderMissing is silent: it was replaced late"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
+      - {series: 'inquest_watchdog_holder_missing{instance="n1"}', values: '0x4 1 0x5'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []

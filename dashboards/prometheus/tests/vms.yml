@@ -217,3 +217,28 @@ tests:
         eval_time: 35m
         exp_samples:
           - {labels: '{alertname="InquestNodeFenced",cluster="c",node="n3"}', value: 1}
+
+  - name: "InquestVmsDown fires: a VM has passed its bound"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
+      - {series: 'inquest_vm_down_seconds{instance="n1",vm="web"}', values: '0x4 150+15x5'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="InquestVmsDown",cluster="c"}', value: 1}
+
+  - name: "InquestVmsDown is silent: the VM runs again"
+    interval: 15s
+    input_series:
+      - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
+      - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
+      - {series: 'inquest_vm_down_seconds{instance="n1",vm="web"}', values: '150 165 0x8'}
+    promql_expr_test:
+      - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []

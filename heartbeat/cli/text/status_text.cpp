@@ -260,6 +260,14 @@ std::string watchdog_text(const Screen& screen, const Json& status) {
                      screen.width);
 }
 
+std::string holder_text(const Screen& screen, const Json& status) {
+    const std::string error = text_of(object_of(status, "watchdog"), "holder_error");
+    if (error.empty()) return "";
+    return paragraph(
+        "", paint(screen, Tone::bad, "No holder:") + " " + error + ". See `inquest doctor`.",
+        screen.width);
+}
+
 std::string own_trouble(const Screen& screen, const Json& status) {
     std::string text;
     if (flag_of(status, "removed")) return text;
@@ -299,6 +307,7 @@ std::string own_trouble(const Screen& screen, const Json& status) {
 }
 
 bool is_at_ease(const Json& vm) {
+    if (age_of(vm, "down_ms")) return false;
     const std::string state = text_of(vm, "state");
     return state == "running" || state == "stopped" || state == "starting" || state == "stopping";
 }
@@ -314,8 +323,10 @@ std::string vms_text(const Screen& screen, const Json& status) {
         ++counts[state];
         std::string& named = names[state];
         if (!is_at_ease(vm)) named += (named.empty() ? "" : ", ") + text_of(vm, "name");
-        if (const std::string why = text_of(vm, "why");
-            !why.empty() && (state == "failed" || state == "stopping"))
+        std::string why = text_of(vm, "why");
+        const std::optional<Duration> down = age_of(vm, "down_ms");
+        if (down) why = "not seen running for " + phrase(*down) + (why.empty() ? "" : "; " + why);
+        if (!why.empty() && (down || state == "failed" || state == "stopping"))
             reasons += paragraph("  " + text_of(vm, "name") + ": ", why, screen.width);
     }
     std::string text;
@@ -325,6 +336,20 @@ std::string vms_text(const Screen& screen, const Json& status) {
                 (is_well ? state : paint(screen, Tone::bad, state) + " (" + names[state] + ")");
     }
     return text.empty() ? "" : paragraph("", "VMs: " + text + ".", screen.width) + reasons;
+}
+
+/// In a cluster with a ledger a node needs a lease and a coordinator, and must take part.
+bool takes_part(const Json& status) {
+    if (!text_of(status, "trouble").empty()) return false;
+    if (!flag_of(status, "ledger")) return true;
+    return age_of(status, "lease_remaining_ms").value_or(Duration::zero()) > Duration::zero() &&
+           !text_of(status, "coordinator").empty() && object_of(status, "condemned").empty();
+}
+
+bool is_watchdog_well(const Json& status) {
+    const Json& watchdog = object_of(status, "watchdog");
+    return text_of(watchdog, "trouble").empty() && text_of(watchdog, "feed_error").empty() &&
+           text_of(watchdog, "holder_error").empty();
 }
 
 }  // namespace
@@ -353,9 +378,10 @@ std::string status_text(const Screen& screen, const Json& status) {
     }
     const std::string versions = versions_sentence(status, INQUEST_VERSION);
     return headline(screen, status) + vms_text(screen, status) + lease_text(screen, status) +
-           watchdog_text(screen, status) + own_trouble(screen, status) +
-           part_trouble(screen, status) + recovery_text(screen, status) +
-           flapping_text(screen, status) + warnings_text(screen, status) +
+           watchdog_text(screen, status) + holder_text(screen, status) +
+           own_trouble(screen, status) + part_trouble(screen, status) +
+           recovery_text(screen, status) + flapping_text(screen, status) +
+           warnings_text(screen, status) +
            (versions.empty() ? "" : paragraph("", versions, screen.width)) + "\n" +
            table(screen, {peers, roles, verdicts, times, paths, reasons});
 }
@@ -371,8 +397,8 @@ wire::Exit status_exit(const Json& status) {
     const Json& vms = list_of(status, "vms");
     const bool vms_run = std::all_of(vms.begin(), vms.end(), is_at_ease);
     const bool testifies = text_of(status, "cannot_testify").empty();
-    const bool feeds = text_of(object_of(status, "watchdog"), "feed_error").empty();
-    return healthy && testifies && vms_run && feeds ? wire::Exit::healthy : wire::Exit::degraded;
+    const bool is_well = testifies && takes_part(status) && is_watchdog_well(status);
+    return healthy && vms_run && is_well ? wire::Exit::healthy : wire::Exit::degraded;
 }
 
 std::string warnings_text(const Screen& screen, const Json& status) {

@@ -169,6 +169,10 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
                                ""));
         return;
     }
+    if (!enforcing.holder_trouble().empty())
+        checks.push_back(
+            check("holder", "failed", enforcing.holder_trouble(),
+                  "see `journalctl -u inquestd`; run `inquest maintenance on` before a restart"));
     if (!report.fed) {
         checks.push_back(
             check("watchdog", "failed",
@@ -252,6 +256,17 @@ ordered_json check_events(const Diary::Health& diary) {
     }
     return check("events", "warning", diary.trouble,
                  fmt::format("{} are kept in memory meanwhile{}", diary.unsaved, lost));
+}
+
+void check_state_disks(const Knowledge& k, ordered_json& checks) {
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return;
+    for (const MemberConfig& member : k.config.cluster.members) {
+        const std::string trouble = disk_trouble(runner->disk_of(member.id));
+        if (trouble.empty()) continue;
+        checks.push_back(check("state disk of " + member.name, "failed", trouble,
+                               "its VMs keep running, but cannot be moved or stopped meanwhile"));
+    }
 }
 
 void check_fences(const Knowledge& k, ordered_json& checks) {
@@ -346,6 +361,11 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
     const MemberId self = k.node.roster().id(k.node.roster().self());
     const AgreedMember* member = state.member(self);
     for (const GuardedVm& vm : state.vms.list) {
+        if (const auto since = k.outages.overdue_since(vm.uuid))
+            checks.push_back(
+                check("vm " + vm.name, "failed",
+                      "no node has reported it as running for " + phrase(k.clocks.now - *since),
+                      "see `inquest explain " + vm.name + "`"));
         for (const guests::VmFinding& finding :
              guests::findings_of(state, runner->vm_view(), vm, k.clocks.now))
             checks.push_back(check("vm " + vm.name, "warning", finding.what, finding.remedy));
@@ -405,6 +425,7 @@ std::string doctor_reply(const Knowledge& k) {
                                            : ""));
     check_fences(k, checks);
     checks.push_back(check_events(k.diary));
+    check_state_disks(k, checks);
     if (k.log_dropped > 0) {
         checks.push_back(check("log", "warning",
                                fmt::format("{} lines were dropped", k.log_dropped),

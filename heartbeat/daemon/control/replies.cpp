@@ -139,8 +139,13 @@ ordered_json safe_at(std::optional<Duration> left, const Knowledge& k) {
     return endings::wall_phrase(std::chrono::ceil<std::chrono::seconds>(exact));
 }
 
-/// A verdict as people are told it: who is heard well is degraded all the same while its guests'
-/// disks do not answer.
+wire::StateDiskReport disk_of(MemberId id, const Knowledge& k) {
+    const AgreementRunner* runner = k.membership.runner();
+    return runner == nullptr ? wire::StateDiskReport{} : runner->disk_of(id);
+}
+
+/// A verdict as people are told it: a node that is heard well is degraded all the same while its
+/// state disk or its guests' disks fail.
 struct Pronounced {
     std::string_view verdict;
     std::string reason;
@@ -153,8 +158,11 @@ Pronounced pronounced(Verdict heard, const std::string& reason, MemberId id, con
     if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
     const std::string storage =
         guests::storage_trouble(runner->agreement().state(), runner->vm_view(), id, k.clocks.now);
-    if (storage.empty()) return {word(heard), reason, ""};
-    return {word(Verdict::degraded), reason.empty() ? storage : storage + "; " + reason, storage};
+    std::vector<std::string> reasons{disk_trouble(runner->disk_of(id)), storage};
+    std::erase(reasons, "");
+    if (reasons.empty()) return {word(heard), reason, ""};
+    if (!reason.empty()) reasons.push_back(reason);
+    return {word(Verdict::degraded), join(reasons, "; "), storage};
 }
 
 /// Empty: not known. The first release reports no version.
@@ -189,6 +197,7 @@ ordered_json peer(const PeerReport& report, const Knowledge& k) {
             {"reason", told.reason},
             {"incarnation", report.incarnation.value},
             {"session", report.session.value},
+            {"state_disk", word(disk_of(member.id, k).state)},
             {"relayed", report.relayed},
             {"config_differs", report.config_differs},
             {"margin_ms", ms(report.margin)},
@@ -209,6 +218,18 @@ Explanation with_storage(Explanation heard, const std::string& name, const std::
                             .rule = "",
                             .would_have_changed_it = {},
                             .because = {}});
+    told.because.push_back(std::move(heard));
+    return told;
+}
+
+Explanation with_state_disk(Explanation heard, const std::string& name, std::string trouble) {
+    Explanation told;
+    told.claim =
+        fmt::format("{} is degraded: it is running, but its state disk takes no writes.", name);
+    told.rule =
+        "such a node keeps its lease and its VMs, and grants leases; it neither votes nor follows "
+        "the cluster's changes";
+    told.because.emplace_back().claim = std::move(trouble);
     told.because.push_back(std::move(heard));
     return told;
 }
@@ -328,7 +349,8 @@ ordered_json watchdog(const WatchdogReport& report, const Knowledge& k) {
             {"starved_for_ms", ms(report.starved_for)},
             {"reset_within_ms", report.open ? ms(report.reset_within) : ordered_json(nullptr)},
             {"trouble", k.enforcing.trouble()},
-            {"feed_error", feed_error}};
+            {"feed_error", feed_error},
+            {"holder_error", k.enforcing.holder_trouble()}};
 }
 
 /// Without the lists that grow with the square of the members, or with the VMs.
@@ -355,6 +377,7 @@ ordered_json brief_status(const NodeReport& report, const Knowledge& k) {
             {"removed", k.membership.removed()},
             {"recovered", recovered(k)},
             {"trouble", trouble(k)},
+            {"state_disk", word(disk_of(k.node.roster().id(k.node.roster().self()), k).state)},
             {"isolated", report.isolated},
             {"cannot_testify", cannot_testify(report)},
             {"lease_remaining_ms", ms(report.lease.remaining)},
@@ -468,6 +491,9 @@ std::string explain_reply(const Knowledge& k, const std::string& node) {
     const MemberId id = k.node.roster().id(k.node.roster().place(name).value_or(0));
     const Pronounced told = pronounced(verdict, "", id, k);
     if (!told.storage.empty()) explanation = with_storage(*explanation, name, told.storage);
+    if (const std::string disk = disk_trouble(disk_of(id, k));
+        !disk.empty() && told.verdict == word(Verdict::degraded))
+        explanation = with_state_disk(*explanation, name, disk);
     ordered_json json{{"node", name}, {"verdict", told.verdict}, {"observer", report.name}};
     json.update(tree(*explanation, k));
     return dump(json);

@@ -12,6 +12,7 @@
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/supervisor/enforcing.hpp"
+#include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <cstdint>
@@ -41,6 +42,7 @@ struct Knowledge {
     const Links& links;
     const PathHistory& history;
     const std::map<std::string, LastWords>& last_words;  ///< by name of the peer
+    const guests::OutageWatch& outages;
     bool kept = false;                       ///< somebody speaks for this daemon should it die
     const wire::Fitness* fitness = nullptr;  ///< of this node for guarded VMs; null: not known
     const wire::Presence* guard = nullptr;   ///< null: none, or one of 0.1, which tests no hook

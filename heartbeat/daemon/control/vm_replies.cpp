@@ -84,9 +84,15 @@ ordered_json storages(const StorageNames& known, const GuardedVm& vm) {
     return names;
 }
 
+/// Null unless the VM is down beyond its bound.
+ordered_json down_ms(const VmKnowledge& known, const GuardedVm& vm) {
+    const std::optional<Instant> since = known.outages.overdue_since(vm.uuid);
+    return since ? ordered_json(ms(known.clocks.now - *since)) : ordered_json(nullptr);
+}
+
 /// `fits` comes last: a reader that keeps the order of the fields copies the earlier ones.
 std::string vm(const guests::VmPicture& picture, const StorageNames& known, const GuardedVm& vm,
-               const std::string& fits) {
+               const ordered_json& down, const std::string& fits) {
     const ClusterState& state = picture.state;
     const guests::VmStanding standing = guests::standing_of(picture, vm);
     const VmSettings& settings = vm.settings;
@@ -97,6 +103,7 @@ std::string vm(const guests::VmPicture& picture, const StorageNames& known, cons
         .add("epoch", vm.epoch)
         .add("state", standing.state)
         .add("why", standing.why)
+        .add("down_ms", down)
         .add("storage", standing.storage)
         .add("wanted", word(vm.wanted))
         .add("home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home))
@@ -121,14 +128,15 @@ std::string vm(const guests::VmPicture& picture, const StorageNames& known, cons
         .text();
 }
 
-std::string vms(const guests::VmPicture& picture, const StorageNames& known) {
+std::string vms(const VmKnowledge& known, const guests::VmPicture& picture,
+                const StorageNames& storages) {
     JsonText all = JsonText::array();
     // Most VMs fit the same nodes.
     std::map<std::vector<MemberId>, std::string> lists;
     for (const GuardedVm& one : picture.state.vms.list) {
         const auto [fits, is_new] = lists.try_emplace(guests::fitting_members(picture, one));
         if (is_new) fits->second = dump(names_of(picture.state, fits->first));
-        all.push(vm(picture, known, one, fits->second));
+        all.push(vm(picture, storages, one, down_ms(known, one), fits->second));
     }
     return all.text();
 }
@@ -187,7 +195,7 @@ VmKnowledge vm_knowledge(const Knowledge& k) {
     const AgreementRunner& runner = *k.membership.runner();
     const bool is_in_quorum = runner.agreement().coordinator() != nobody &&
                               k.node.lease().remaining(k.node.latest_reading()) > Duration::zero();
-    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks, is_in_quorum};
+    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks, is_in_quorum, k.outages};
 }
 
 std::string vms_of_status(const VmKnowledge& known) {
@@ -201,6 +209,7 @@ std::string vms_of_status(const VmKnowledge& known) {
                      .add("epoch", one.epoch)
                      .add("state", standing.state)
                      .add("why", standing.why)
+                     .add("down_ms", down_ms(known, one))
                      .text());
     }
     return all.text();
@@ -220,9 +229,10 @@ LongReply vms_reply(const Knowledge& k) {
                 .add("node", node)
                 .add("ledger", has_ledger)
                 .add("armed", has_ledger && known.state.armed == Armed::yes)
+                .add("outage_bound_ms", ms(guests::outage_bound(known.state)))
                 .add("rooms", rooms(seen))
                 .add("unguarded", unguarded(seen))
-                .add_text("vms", vms(seen, storage_names))
+                .add_text("vms", vms(known, seen, storage_names))
                 .text();
         };
 }

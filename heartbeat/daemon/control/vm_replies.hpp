@@ -19,6 +19,7 @@ struct VmKnowledge {
     std::vector<VmHost> hosts;
     Clocks clocks;
     bool is_in_quorum = true;
+    guests::OutageWatch outages{};
 };
 /// Without a ledger its state is empty.
 VmKnowledge vm_knowledge(const Knowledge& knowledge);

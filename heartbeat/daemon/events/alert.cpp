@@ -28,7 +28,9 @@ bool is_alert(const Transition& transition) {
         case Kind::flapping:
         case Kind::vm:
         case Kind::space: return true;
-        case Kind::watchdog: return transition.to == "starved" || transition.from == "starved";
+        case Kind::watchdog:
+            return transition.to == "starved" || transition.from == "starved" ||
+                   transition.to == "no-holder" || transition.from == "no-holder";
         case Kind::fencing: return transition.from != "unknown" || transition.to != "ready";
         case Kind::lease: return transition.to == "ended";
         case Kind::member: return transition.to == "refused";

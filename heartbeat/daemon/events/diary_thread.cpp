@@ -48,6 +48,7 @@ DiaryThread::DiaryThread(std::filesystem::path state, endings::RunRecord record,
       record_(std::move(record)),
       sink_(std::move(sink)),
       diary_({.file = state_ / "events.db"}),
+      alive_at_(steady_clock::now()),
       queue_(queue_max) {
     if (!wake_.is_open()) throw service::Failure(fmt::format("eventfd: {}", std::strerror(errno)));
     thread_ = begin_without_signals([this] { run(); });
@@ -73,6 +74,13 @@ bool DiaryThread::ask(const Question& question) {
 
 void DiaryThread::leave(int signal) { put({.kind = Note::Kind::leaving, .signal = signal}); }
 
+std::string DiaryThread::record_error() const {
+    const int error = record_errno_;
+    if (error == 0) return "";
+    return fmt::format("{}: cannot be written ({})", (state_ / "run").string(),
+                       std::strerror(error));
+}
+
 void DiaryThread::put(Note note) {
     if (queue_.push(std::move(note)))
         wake_.ring();
@@ -83,7 +91,7 @@ void DiaryThread::put(Note note) {
 // ---- On the diary's thread ---------------------------------------------------------------------
 
 void DiaryThread::run() {
-    begin_record();
+    note_alive();
     save(steady_clock::now());
     for (;;) {
         wait(next_duty());
@@ -93,7 +101,7 @@ void DiaryThread::run() {
         const bool many = told_.trouble.empty() && diary_.unsaved() >= batch_size;
         if (last || many || now >= save_at_) save(now);
         if (last) break;
-        if (now >= alive_at_) note_alive(now);
+        if (now >= alive_at_.load()) note_alive();
     }
     diary_.close();
     if (signal_ != 0) note_ending(endings::Word::left);
@@ -102,10 +110,15 @@ void DiaryThread::run() {
 void DiaryThread::begin_record() {
     record_.alive = wall_now();
     auto begun = RunFile::begin(state_, record_);
-    if (!begun) return complain(begun.error());
+    if (!begun) {
+        // Other errors may come from a damaged record, and say nothing of the disk.
+        const int error = begun.error().value();
+        record_errno_ = error == EIO || error == EROFS ? error : 0;
+        return complain(begun.error());
+    }
+    record_errno_ = 0;
     run_file_.emplace(std::move(*begun));
     run_file_->catch_fatal_signals();
-    alive_at_ = steady_clock::now() + alive_interval;
 }
 
 void DiaryThread::wait(Moment until) const {
@@ -113,7 +126,7 @@ void DiaryThread::wait(Moment until) const {
     wake_.wait(std::chrono::milliseconds(std::clamp<std::int64_t>(left.count(), 0, 60'000)));
 }
 
-DiaryThread::Moment DiaryThread::next_duty() const { return std::min(save_at_, alive_at_); }
+DiaryThread::Moment DiaryThread::next_duty() const { return std::min(save_at_, alive_at_.load()); }
 
 void DiaryThread::take_notes() {
     // Bounded: one that is noted meanwhile waits for the next turn.
@@ -174,10 +187,15 @@ void DiaryThread::tell_health() {
 
 // ---- The record of this run --------------------------------------------------------------------
 
-void DiaryThread::note_alive(Moment now) {
-    alive_at_ = now + alive_interval;
-    if (!run_file_) return;
-    if (const auto done = run_file_->alive(wall_now()); !done) complain(done.error());
+void DiaryThread::note_alive() {
+    if (run_file_) {
+        const auto done = run_file_->alive(wall_now());
+        record_errno_ = done ? 0 : done.error().value();
+        if (!done) complain(done.error());
+    } else {
+        begin_record();
+    }
+    alive_at_ = steady_clock::now() + alive_interval;
 }
 
 void DiaryThread::note_ending(endings::Word word) {

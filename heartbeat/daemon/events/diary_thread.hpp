@@ -68,6 +68,11 @@ class DiaryThread {
     [[nodiscard]] bool ask(const Question& question);
     /// The process was told to stop by `signal`. When the thread ends it has come to its end.
     void leave(int signal);
+    /// The run record is written every alive_interval, which tests the disk on a quiet day too.
+    /// Why its last write failed; empty: it succeeded.
+    std::string record_error() const;
+    /// True while that write is due and has not returned.
+    bool is_record_overdue() const { return std::chrono::steady_clock::now() > alive_at_.load(); }
 
  private:
     /// What crosses to the thread; the field of its kind counts.
@@ -89,7 +94,7 @@ class DiaryThread {
     void answer(const Question& question);
     void save(Moment now);
     void tell_health();
-    void note_alive(Moment now);
+    void note_alive();
     void note_ending(endings::Word word);
     void complain(const std::error_code& error);
 
@@ -102,7 +107,8 @@ class DiaryThread {
     Diary::Health told_;
     std::uint64_t overflow_told_ = 0;
     Moment save_at_ = Moment::max();
-    Moment alive_at_{};
+    std::atomic<Moment> alive_at_;
+    std::atomic<int> record_errno_{0};
     int signal_ = 0;  ///< that told the process to stop
     threads::Queue<Note> queue_;
     std::atomic<std::uint64_t> overflow_{0};

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <cstring>
@@ -54,6 +55,15 @@ int replace(const std::filesystem::path& file, const std::string& text) {
     }
     const Result<void> synced = files::sync_folder_of(file);
     return synced ? 0 : synced.error().value();
+}
+
+/// The later of the stored count and the spare file's, if both are of one boot.
+BootCount with_spare(BootCount stored, const std::filesystem::path& spare) {
+    const Result<std::string> text = files::read_start(spare, read_bytes_max);
+    const auto other = parse_boot_file(text.value_or(""));
+    if (other && other->boot_id == stored.boot_id && other->incarnation == stored.incarnation)
+        stored.session = std::max(stored.session, other->session);
+    return stored;
 }
 
 }  // namespace
@@ -108,7 +118,8 @@ BootCount next_count(const BootCount& last, const std::string& boot_id) {
 }
 
 tl::expected<BootCount, std::string> count_boot(const std::filesystem::path& folder,
-                                                const std::string& boot_id) {
+                                                const std::string& boot_id,
+                                                const std::filesystem::path& spare) {
     const std::filesystem::path file = folder / "boot";
     BootCount count{Incarnation(1), Session(1), boot_id};
     const Result<std::string> stored = files::read_start(file, read_bytes_max);
@@ -123,12 +134,15 @@ tl::expected<BootCount, std::string> count_boot(const std::filesystem::path& fol
                             "`inquest status --json` shows for this node on its peers",
                             file.string(), last.error()));
         }
-        count = next_count(*last, boot_id);
+        count = next_count(with_spare(*last, spare), boot_id);
     }
     const std::string text = boot_file_text(count);
     int error = replace(file, text);
     const bool full = error == ENOSPC || error == EDQUOT;
     if (full && write_over(file, text, 0) == 0) error = 0;
+    if (error == 0 && !spare.empty()) ::unlink(spare.c_str());
+    const bool is_restart = count.session > Session(1);
+    if (error != 0 && is_restart && !spare.empty() && replace(spare, text) == 0) error = 0;
     if (error != 0) {
         return tl::unexpected(
             fmt::format("{}: cannot be written ({}): peers would reject a run that is not counted: "

@@ -31,7 +31,12 @@ BootCount next_count(const BootCount& last, const std::string& boot_id);
 
 /// Reads the file in `folder`, counts this run, and makes it durable. No file: the first run ever.
 /// Error: one line for a person.
+///
+/// `spare` is empty, or a file that lives as long as the boot. A further run of a boot that
+/// `folder` knows is counted there if `folder` cannot be written. It exists afterwards only in that
+/// case.
 tl::expected<BootCount, std::string> count_boot(const std::filesystem::path& folder,
-                                                const std::string& boot_id);
+                                                const std::string& boot_id,
+                                                const std::filesystem::path& spare = {});
 
 }  // namespace inquest::daemon

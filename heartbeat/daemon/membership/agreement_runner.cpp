@@ -24,9 +24,6 @@ namespace {
 using namespace std::chrono_literals;
 namespace asio = boost::asio;
 
-constexpr const char* no_room =
-    "not voting: the ledger's disk is nearly full: free disk space under the state directory";
-
 /// How long this node asks for something of its own before it asks anew.
 constexpr Duration own_request_time = 30s;
 /// A link of knet carries after its second ping. For this long after the start, all pings are
@@ -164,6 +161,7 @@ AgreementRunner::AgreementRunner(Parts parts)
                     },
                 .alert = [this](const fencing::CutAlert& alert) { tell_cut(alert); }}) {
     know(parts.here);
+    ledger_error_ = std::move(parts.write_error);
     // Answers come on the store's thread; the loop takes them from there.
     writer_ = std::make_unique<store::LedgerWriter>(
         std::move(parts.database), store::LedgerWriter::Options{},
@@ -177,6 +175,7 @@ AgreementRunner::~AgreementRunner() = default;
 void AgreementRunner::begin(const std::string& name) {
     name_ = name;
     quick_pings_until_ = read_clocks().now + quick_pings_time;
+    judge_disk();
     // The replay of the log at the start may have met a later release's entry.
     if (const auto& release = agreement_.outdated()) carry(agreement::Outdated{*release});
     timer_.on_ring([this] { wake(); });
@@ -319,34 +318,8 @@ void AgreementRunner::said(const bus::LogLine& line) {
         journal_.say(Level::warning, "bus: " + *text);
 }
 
-void AgreementRunner::take_answer(const store::Answer& answer) {
-    if (const auto* persisted = std::get_if<ledger::Persisted>(&answer)) {
-        const Instant now = read_clocks().now;
-        write_times_.add(disk_owes(now));
-        written_ = persisted->number;
-        owed_since_ = now;
-        return step(*persisted);
-    }
-    if (const auto* failed = std::get_if<store::Failed>(&answer))
-        return followers_.failed(failed->line);
-    tell_space(std::get<store::SpaceTold>(answer).space);
-}
-
-void AgreementRunner::tell_space(store::Space space) {
-    using Space = agreement::SpaceTold::Space;
-    const bool low = space == store::Space::low;
-    step(agreement::SpaceTold{low ? Space::low : Space::enough});
-    if (space == space_) return;
-    Transition told = transition(Transition::Kind::space);
-    told.from = word(space_);
-    told.to = word(space);
-    told.reason = low ? no_room : "voting again: the ledger has enough disk space";
-    space_ = space;
-    followers_.tell(told);
-}
-
 std::string AgreementRunner::trouble() const {
-    if (space_ == store::Space::low) return no_room;
+    if (std::string disk = disk_trouble(own_disk_.report()); !disk.empty()) return disk;
     return trouble_.empty() ? not_accepted_ : trouble_;
 }
 
@@ -388,6 +361,7 @@ void AgreementRunner::followed() {
     probes_.follow(agreement_.state(), read_clocks().now);
     view_.follow(agreement_.state());
     vm_view_.follow(agreement_.state());
+    peer_disks_.follow(agreement_.state());
     storage_.step();
     reports_.press(agreement_.state());
     followers_.followed(agreement_.state());

@@ -22,6 +22,7 @@
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/log_limit.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/daemon/membership/state_disks.hpp"
 #include "heartbeat/fencing/fence_view.hpp"
 #include "heartbeat/fencing/probes.hpp"
 #include "heartbeat/guests/vm_reports.hpp"
@@ -59,6 +60,8 @@ struct Followers {
     std::function<void(const std::string&)> failed;
     /// Another node's guard has a question or an answer for this node's.
     std::function<void()> disk_news;
+    /// This node's state disk takes writes again.
+    std::function<void()> disk_recovered;
 };
 
 class AgreementRunner final : private bus::Sink {
@@ -70,6 +73,7 @@ class AgreementRunner final : private bus::Sink {
         const wire::Keyring& keyring;
         agreement::Agreement agreement;
         store::Database database;
+        std::string write_error;  ///< not empty: `database` is a copy, and this node never votes
         std::optional<wire::Secret> secret;
         std::filesystem::path fenced;  ///< the socket of inquest-fenced
         Journal& journal;
@@ -93,6 +97,11 @@ class AgreementRunner final : private bus::Sink {
     /// Somebody beats on this lane who is no member as far as this node knows. The first address
     /// counts as long as it does: whoever plays old beats again must not turn messages away.
     void meet(MemberId stranger, const bus::Lane& lane);
+
+    /// Call it once a second, with what the run record's writes show of the state disk.
+    void tend(DiskEvidence of_run_record);
+    /// This node's state disk, or another member's as that has reported it.
+    wire::StateDiskReport disk_of(MemberId member) const;
 
     /// Please agree on this within the time; `handling` of the result tells how far it is.
     RequestId ask(ClusterEntry::Body body, Duration time);
@@ -195,7 +204,11 @@ class AgreementRunner final : private bus::Sink {
     void tell_vms(const wire::DiskNews& news);
     void take_vms(const bus::Message& message);
     void take_answer(const store::Answer& answer);
-    void tell_space(store::Space space);
+    void judge_disk();
+    void send_disk_report();
+    void take_disk_report(const bus::Message& message);
+    void tell_disk(MemberId member, wire::StateDisk before);
+    void report_missing_guard();
     std::string name_of(MemberId member) const;
     Transition transition(Transition::Kind kind) const;
 
@@ -233,6 +246,11 @@ class AgreementRunner final : private bus::Sink {
     MemberId coordinator_;                       ///< as told last
     LedgerTold ledger_told_;                     ///< as told last
     store::Space space_ = store::Space::enough;  ///< as told last
+    std::string ledger_error_;                   ///< of a write that has not succeeded since
+    DiskEvidence run_record_;
+    OwnDisk own_disk_;
+    PeerDisks peer_disks_;
+    Instant guard_heard_at_{};
     std::string trouble_;
     std::string not_accepted_;   ///< why this boot is not, so far
     Instant count_again_{};      ///< it is told again then

@@ -1,5 +1,7 @@
 // The reports that members exchange beside the ledger: the state of fence devices and of VMs.
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
+#include "heartbeat/guests/vm_story.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/release_note.hpp"
 
@@ -67,6 +69,7 @@ void AgreementRunner::tell_cut(const fencing::CutAlert& alert) {
 }
 
 void AgreementRunner::take_sight(const bus::Message& message) {
+    take_disk_report(message);
     if (const auto version = wire::decode_release(message.body))
         versions_[message.sender] = {*version, read_clocks().now};
     const auto sight = wire::decode_fence_sight(message.body);
@@ -104,6 +107,7 @@ fencing::Context AgreementRunner::storage_context() const {
 /// A node that does not reach its disks is no place for a VM, however well its hypervisor is.
 void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) {
     if (presence && presence->trouble.empty()) presence->trouble = storage_.own_access().trouble();
+    guard_heard_at_ = read_clocks().now;
     step(guests::hypervisor_seen(presence, leased));
     reports_.take(presence);
     reports_.press(agreement_.state());
@@ -128,6 +132,21 @@ void AgreementRunner::tell_vms(const wire::DiskNews& news) {
         for (const AgreedMember& member : agreement_.state().members) {
             if (member.id != identity_.self) bus_->send(member.id, bus::Kind::guests, body);
         }
+    }
+}
+
+/// A guard reports each second. Without one an owner says so, and `vm list` can name the cause.
+void AgreementRunner::report_missing_guard() {
+    const Instant now = read_clocks().now;
+    if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
+    if (!owns_any(agreement_.state(), identity_.self)) return;
+    const bool is_absent = reports_.sight().trouble == guests::guard_absent;
+    const wire::VmSight sight{.incarnation = identity_.incarnation,
+                              .trouble = is_absent ? guests::guard_absent : guests::guard_silent};
+    vm_view_.take(identity_.self, sight, now);
+    const wire::Bytes body = wire::encode(sight).front();
+    for (const AgreedMember& member : agreement_.state().members) {
+        if (member.id != identity_.self) bus_->send(member.id, bus::Kind::guests, body);
     }
 }
 

@@ -8,7 +8,9 @@
 
 #include <fmt/format.h>
 
+#include <cerrno>
 #include <sstream>
+#include <sys/stat.h>
 
 namespace inquest::daemon {
 namespace {
@@ -206,6 +208,36 @@ tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
         else
             end_beginning(state);
     }
+    return start;
+}
+
+tl::expected<LedgerStart, std::string> begin_from_copy(const fs::path& state,
+                                                       const config::HostConfig& here,
+                                                       const fs::path& scratch) {
+    const auto removed = files::read_own_file(removed_file(state), small_file_max);
+    if (!removed) return tl::unexpected(removed.error());
+    if (*removed) return LedgerStart{.mode = LedgerStart::Mode::removed, .word = **removed};
+    std::error_code error;
+    fs::remove_all(scratch, error);
+    // The ledger has the cluster's keys.
+    if (::mkdir(scratch.c_str(), 0700) != 0) error.assign(errno, std::generic_category());
+    for (const char* name : {"ledger.db", "ledger.db-wal"}) {
+        if (!error && fs::exists(state / name, error))
+            fs::copy_file(state / name, scratch / name, error);
+    }
+    auto opened = store::Database::open(ledger_file(scratch), {here.cluster.name, here.self},
+                                        {.reserve_bytes = 0});
+    std::error_code ignored;
+    fs::remove_all(scratch, ignored);
+    if (error || !opened)
+        return tl::unexpected(fmt::format(
+            "{} cannot be written, and a copy of its ledger cannot be used ({}): fix the disk",
+            state.string(), error ? error.message() : opened.error().line));
+    LedgerStart start{.mode = LedgerStart::Mode::ledger};
+    start.opened.emplace(std::move(*opened));
+    start.write_error = fmt::format(
+        "{} could not be written when inquestd started, so it needs a restart afterwards",
+        state.string());
     return start;
 }
 

@@ -60,6 +60,7 @@ struct LedgerStart {
     /// has become of a recovery.
     std::string word;
     bool generation_began = false;  ///< at this start: a recovery, or a restored backup
+    std::string write_error{};  ///< not empty: `opened` is a copy of the ledger, for this reason
 };
 
 /// Looks, and begins what is to be begun. Error: one line for a person; nothing may start.
@@ -67,6 +68,12 @@ tl::expected<LedgerStart, std::string> begin_membership(const std::filesystem::p
                                                         const config::HostConfig& here,
                                                         std::string_view keys,
                                                         std::int64_t wall_seconds);
+
+/// For a restart on a state directory that cannot be written. The node reads a copy of its ledger,
+/// made in `scratch`, so that it keeps its lease and goes on granting. It must never vote by it.
+tl::expected<LedgerStart, std::string> begin_from_copy(const std::filesystem::path& state,
+                                                       const config::HostConfig& here,
+                                                       const std::filesystem::path& scratch);
 
 /// The invitation was accepted, or the founding is done: nothing is to be begun any more.
 void end_beginning(const std::filesystem::path& state);

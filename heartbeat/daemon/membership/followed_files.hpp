@@ -35,6 +35,11 @@ class FollowedFiles {
     void list_guarded(const ClusterState& state, MemberId self);
     /// Writes the oldest release that reads this state. The packages refuse a downgrade below it.
     void note_level(const ClusterState& state);
+    /// The next list_guarded() and note_level() write, whether anything has changed or not.
+    void forget_written() {
+        guarded_.reset();
+        level_.reset();
+    }
     /// The beginning is over: the secret of the invitation is not needed any more.
     void end_beginning();
     /// The generation has begun, and the files say so: nothing is to be recovered any more.

@@ -297,7 +297,8 @@ std::string blocker(const Knowledge& k, agreement::Holdup holdup) {
             return "a majority of the remaining voters, without which the cluster would lose "
                    "quorum" +
                    silent + ": start or remove those first";
-        case agreement::Holdup::no_space: return "free space on this node's disk";
+        case agreement::Holdup::no_space:
+            return "free space on this node's disk, or fix it: see `inquest status`";
         case agreement::Holdup::outdated: return "the upgrade of this node";
     }
     return "";

@@ -3,6 +3,7 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/files.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
@@ -109,16 +110,18 @@ void carry_out_recovery(const std::filesystem::path& state, const Identity& iden
 }  // namespace
 
 MembershipStart gather(const Identity& identity, const std::filesystem::path& etc,
-                       const std::filesystem::path& state, HostFiles files) {
+                       const std::filesystem::path& state, HostFiles files,
+                       const std::filesystem::path& scratch) {
     auto keys = config::read_keys(etc);
     if (!keys) throw service::Failure(to_string(keys.error()));
     const KeysText wiped(*keys);
-    auto start = begin_membership(state, files.config, *keys, wall_seconds());
+    auto start = scratch.empty() ? begin_membership(state, files.config, *keys, wall_seconds())
+                                 : begin_from_copy(state, files.config, scratch);
     if (!start) throw service::Failure(start.error());
     MembershipStart found{std::move(*start), std::nullopt, std::move(files)};
     if (!found.start.opened) return found;
 
-    carry_out_recovery(state, identity, found);
+    if (scratch.empty()) carry_out_recovery(state, identity, found);
     found.agreement = opened(identity, found.files.config.cluster.timing, wire::agreed_keys(*keys),
                              std::move(found.start.opened->restored));
     const ClusterState& agreed = found.agreement->state();
@@ -163,6 +166,7 @@ Membership::Membership(Parts parts)
         .keyring = parts.keyring,
         .agreement = std::move(*parts.agreement),
         .database = std::move(parts.start.opened->database),
+        .write_error = parts.start.write_error,
         .secret = parts.start.secret,
         .fenced = parts.fenced,
         .journal = parts.journal,
@@ -176,7 +180,8 @@ Membership::Membership(Parts parts)
                               journal_.say(Level::error, line);
                               hooks_.end();
                           },
-                      .disk_news = [this] { hooks_.agreed(); }},
+                      .disk_news = [this] { hooks_.agreed(); },
+                      .disk_recovered = [this] { write_files_again(); }},
         .leased = std::move(parts.leased)});
     keys_ = runner_->agreement().keys();
 }
@@ -227,6 +232,15 @@ void Membership::followed(const ClusterState& state) {
     file_differs_ = false;
     runner_->follow(files.config, files.keyring);
     hooks_.follow(std::move(files));
+}
+
+/// Their last writes may have failed with the disk.
+void Membership::write_files_again() {
+    const agreement::Agreement& agreement = runner_->agreement();
+    if (!is_member(agreement.state(), identity_.self)) return;
+    files_.forget_written();
+    if (files_.behind()) files_.write(agreement.state(), agreement.keys());
+    followed(agreement.state());
 }
 
 void Membership::be_removed(const std::string& word) {
@@ -353,6 +367,28 @@ static void describe_keeper(const VmUnguarded& unguarded, const ClusterState& st
         reply["leaves_copies"] = domain::back_end_of(definition).defines_on_each_node;
 }
 
+/// A node with a bad state disk would miss a change of voters. It would then refuse the grants of
+/// the others, and lose its lease and its VMs.
+static std::optional<wire::ErrorReply> refusal_for_bad_disk(const ClusterEntry::Body& body,
+                                                            const AgreementRunner& runner) {
+    const auto* removed = std::get_if<Removed>(&body);
+    if (removed == nullptr && !std::holds_alternative<Invited>(body)) return std::nullopt;
+    const ClusterState& state = runner.agreement().state();
+    for (const AgreedMember& member : state.members) {
+        const wire::StateDisk disk = runner.disk_of(member.id).state;
+        if (disk == wire::StateDisk::ok || !owns_any(state, member.id)) continue;
+        if (removed != nullptr && removed->member == member.id) continue;
+        return wire::ErrorReply{
+            {"cannot change the members",
+             fmt::format(
+                 "the state disk of {} is {}, so that node would lose its lease and its VMs",
+                 member.name, wire::word(disk)),
+             fmt::format("fix that disk first, or run `inquest fence off {}`", member.name)},
+            wire::Exit::failed};
+    }
+    return std::nullopt;
+}
+
 /// Only of one who is a member by its own ledger: whoever has none yet knows nothing to change.
 std::string Membership::ask(const wire::Request& request) {
     const ClusterState& state = runner_->agreement().state();
@@ -374,6 +410,8 @@ std::string Membership::ask(const wire::Request& request) {
                              wire::Exit::failed});
     auto sentence = sentence_of(*request.change, state, here);
     if (!sentence) return wire::to_text(wire::ErrorReply{sentence.error(), wire::Exit::failed});
+    if (const auto refusal = refusal_for_bad_disk(sentence->body, *runner_))
+        return wire::to_text(*refusal);
     if (auto* lifted = std::get_if<HoldLifted>(&sentence->body);
         lifted != nullptr && state.level >= 1)
         lifted->last_fence_age = Duration::zero();  // a person does not wait for any stopwatch

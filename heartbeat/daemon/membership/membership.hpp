@@ -38,9 +38,10 @@ struct MembershipStart {
 };
 
 /// Opens the ledger where there is one, and turns what was agreed into what the node runs with.
-/// Throws Failure.
+/// `scratch` is empty, or a folder for a copy of a ledger that cannot be written. Throws Failure.
 MembershipStart gather(const Identity& identity, const std::filesystem::path& etc,
-                       const std::filesystem::path& state, HostFiles files);
+                       const std::filesystem::path& state, HostFiles files,
+                       const std::filesystem::path& scratch);
 
 class Membership {
  public:
@@ -92,6 +93,10 @@ class Membership {
     /// What this node has to say of itself: its watchdog, once it is open, and its guests.
     void show(const std::optional<Watchdog>& watchdog, RunningVms guests);
     void show_enforcement(bool enforces_lease, bool may_have_watchdog);
+    /// Call it once a second, with what the run record's writes show of the state disk.
+    void tend(DiskEvidence of_run_record) {
+        if (runner_ && !removed()) runner_->tend(std::move(of_run_record));
+    }
     /// Another member says that this one was removed.
     void dismissed(MemberId by, std::uint64_t index);
 
@@ -119,6 +124,7 @@ class Membership {
 
  private:
     void followed(const ClusterState& state);
+    void write_files_again();
     void be_removed(const std::string& word);
     std::string ask(const wire::Request& request);
     std::string recover(const wire::RecoveryOrder& order, const LedgerKnowledge& known);

@@ -13,9 +13,11 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 namespace inquest::daemon {
@@ -25,6 +27,8 @@ using namespace std::chrono_literals;
 
 /// A watchdog that was refused may be there later: its driver was loaded, its daemon started.
 constexpr Duration ask_again = 30s;
+/// A dead holder that is not replaced within this time is reported, and tried again this often.
+constexpr Duration holder_patience = 5s;
 
 }  // namespace
 
@@ -54,6 +58,7 @@ void Enforcing::consider(const Node& node, const config::HostConfig& config, Arm
                          Instant now) {
     // The holder stops feeding when it is called, so the call waits for the first wake.
     if (!std::exchange(has_called_, true)) call_holder();
+    if (watchdog_ && now >= holder_due_) watch_holder(now);
     if (holder_.is_there()) return;
     const bool is_wanted = config.watchdog && armed == Armed::yes && !watchdog_ && !leaving_;
     if (!is_wanted && !watchdog_) trouble_.clear();
@@ -73,6 +78,40 @@ void Enforcing::consider(const Node& node, const config::HostConfig& config, Arm
 
 void Enforcing::call_holder() {
     holder_ = SupervisorLine(service::connected_socket(run_ / holder_socket));
+}
+
+void Enforcing::watch_holder(Instant now) {
+    if (holder_died_at_ && holder_.take()) {
+        holder_died_at_.reset();
+        holder_trouble_.clear();
+        journal_.say(Level::notice, "a new inquest-holder keeps the watchdog open");
+    }
+    if (holder_.has_ended()) {
+        if (!holder_died_at_) {
+            holder_died_at_ = now;
+            journal_.say(Level::warning, "inquest-holder has died: starting another");
+        }
+        replace_holder();
+    }
+    const bool is_overdue = holder_died_at_ && now - *holder_died_at_ >= holder_patience;
+    if (is_overdue)
+        holder_trouble_ =
+            "inquest-holder has died, and inquest-keeper has not replaced it, so a restart of "
+            "inquestd would reset this machine";
+    holder_due_ = now + (is_overdue ? holder_patience : Duration(1s));
+}
+
+/// The supervisor confirms on the new line. If it fails, that line ends as the old one did.
+void Enforcing::replace_holder() {
+    std::array<int, 2> ends{};
+    if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0)
+        return;
+    Descriptor own_end(ends[0]);
+    const Descriptor other_end(ends[1]);
+    const wire::HoldWatchdog order{opened_, watchdog_mark_.file().string(),
+                                   watchdog_mark_.boot_id()};
+    if (supervisor_.ask(order, std::array{fd_.get(), other_end.get()}))
+        holder_ = SupervisorLine(std::move(own_end));
 }
 
 void Enforcing::hear_supervisor() {
@@ -100,12 +139,12 @@ std::optional<WatchdogOpened> Enforcing::take_news() {
     // A daemon between must not make this thread wait.
     ::fcntl(fd_.get(), F_SETFL, ::fcntl(fd_.get(), F_GETFL) | O_NONBLOCK);
     accept(std::get<wire::WatchdogIsOpen>(news->told));
-    return WatchdogOpened{feed_interval(timeout_), watchdog_->reset_within};
+    return WatchdogOpened{feed_interval(opened_.timeout), watchdog_->reset_within};
 }
 
 /// What it is worth is as it was opened, whatever the files say by now.
 void Enforcing::accept(const wire::WatchdogIsOpen& open) {
-    timeout_ = open.timeout;
+    opened_ = open;
     if (open.identity == watchdog::ipmi_identity && !feeder_) start_feeder();
     const bool shared = open.kind == WatchdogKind::shared;
     doubt_ = open.kind == WatchdogKind::software
@@ -192,7 +231,8 @@ void Enforcing::leave(bool may_start, Duration lease_left) {
     }
     if (!may_start && (unreported() == RunningVms::none || guests_ == RunningVms::none))
         return close();
-    if (feeder_) feeder_->settle(timeout_);
+    if (feeder_) feeder_->settle(opened_.timeout);
+    if (holder_.has_ended()) replace_holder();
     if (!lease_file_.is_enforced())
         return journal_.say(Level::notice,
                             "guarded VMs keep running: the cluster is disarmed, so inquest-holder "
@@ -205,17 +245,18 @@ void Enforcing::leave(bool may_start, Duration lease_left) {
 }
 
 void Enforcing::close() {
-    if (feeder_ && !feeder_->settle(timeout_))
+    if (feeder_ && !feeder_->settle(opened_.timeout))
         journal_.say(Level::error, "the BMC does not answer: its watchdog may reset this machine");
     feeder_.reset();
     // systemd may stop watchdog-mux next, so the daemon waits until the holder has disarmed.
-    if (!holder_.ask(wire::CloseWatchdog{}) || !holder_.has_ended(timeout_ / 2)) {
+    if (!holder_.ask(wire::CloseWatchdog{}) || !holder_.has_ended(opened_.timeout / 2)) {
         watchdog::close_watchdog(fd_);
         watchdog_mark_.clear();
     }
     fd_.close();
     watchdog_.reset();
     device_.clear();
+    holder_trouble_.clear();
 }
 
 }  // namespace inquest::daemon

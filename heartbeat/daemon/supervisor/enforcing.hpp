@@ -63,11 +63,15 @@ class Enforcing {
     const std::string& doubt() const { return doubt_; }
     /// Why the last feed of the open watchdog failed; empty if it succeeded.
     std::string feed_failure() const;
+    /// Why a restart of this daemon would reset the machine; empty: a holder keeps the watchdog.
+    const std::string& holder_trouble() const { return holder_trouble_; }
 
  private:
     void accept(const wire::WatchdogIsOpen& open);
     RunningVms unreported() const;
     void call_holder();
+    void watch_holder(Instant now);
+    void replace_holder();
     void start_feeder();
     int feed_error();
     void close();
@@ -84,7 +88,10 @@ class Enforcing {
     Descriptor fd_;
     std::optional<watchdog::Feeder> feeder_;  ///< of a driver that blocks
     std::optional<Watchdog> watchdog_;
-    Duration timeout_{};
+    wire::WatchdogIsOpen opened_;  ///< as the holder handed it over
+    std::optional<Instant> holder_died_at_;
+    Instant holder_due_{};  ///< the next look at the holder
+    std::string holder_trouble_;
     std::string device_;
     std::string trouble_;
     std::string doubt_;

@@ -26,7 +26,9 @@ constexpr int look_every_ms = 100;
 class Holder {
  public:
     explicit Holder(Holding holding)
-        : held_(std::move(holding)), boot_tag_(wire::boot_tag(held_.mark.boot_id())) {}
+        : held_(std::move(holding)),
+          boot_tag_(wire::boot_tag(held_.mark.boot_id())),
+          daemon_(std::move(held_.daemon)) {}
 
     void run() {
         while (held_.device.fd.is_open()) {

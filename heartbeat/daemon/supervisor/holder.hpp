@@ -6,7 +6,8 @@
 //   the lease has ended     it disarms if the guard has reported the node idle; else the reset
 //   comes
 //
-// It ignores signals, but for the last SIGTERM of a shutdown.
+// It ignores signals, but for the last SIGTERM of a shutdown. If it is killed, the daemon gives its
+// own descriptor to a new one.
 #pragma once
 
 #include "heartbeat/daemon/host/boot_mark.hpp"
@@ -25,6 +26,7 @@ struct Holding {
     std::filesystem::path run;
     Descriptor listening;
     Descriptor signals;  ///< a signalfd that includes SIGTERM
+    Descriptor daemon;   ///< the line to a daemon that has the watchdog already; closed: none has
 };
 
 /// The life of the holder, in a process of its own.

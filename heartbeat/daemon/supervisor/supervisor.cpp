@@ -4,6 +4,7 @@
 #include "heartbeat/daemon/host/privileges.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/supervisor/holder.hpp"
+#include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 #include "heartbeat/paths/socket_path.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
@@ -71,7 +72,9 @@ class Supervisor {
     void hear_daemon();
     void take(wire::LastWillMessage& last_will);
     wire::WatchdogNews open_watchdog(const wire::OpenWatchdog& order);
-    std::string start_holder(watchdog::WatchdogDevice& device, const BootMark& mark);
+    void replace_holder(const wire::HoldWatchdog& order, std::vector<Descriptor>& handed);
+    std::string start_holder(watchdog::WatchdogDevice& device, const BootMark& mark,
+                             Descriptor& daemon);
     void speak();
     void send(const Beat& beat);
     void say(const std::string& text) const;
@@ -159,17 +162,20 @@ int Supervisor::be_the_daemon(pid_t supervisor, Descriptor line) {
 void Supervisor::hear_daemon() {
     static std::array<std::byte, wire::last_will_bytes_max> bytes;
     for (;;) {
-        const ssize_t length = ::recv(line_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
-        if (length <= 0) break;
+        std::vector<Descriptor> handed;
+        const std::size_t length = receive_with_descriptors(line_.get(), bytes, handed);
+        if (length == 0) break;
         if (length == 1 && bytes[0] == wire::last_word) {
             supervisor_.daemon_died(read_clocks().now);
             speak();
             continue;
         }
-        const auto message = std::span(bytes).first(static_cast<std::size_t>(length));
+        const auto message = std::span(bytes).first(length);
         if (const auto order = wire::decode_watchdog_order(message)) {
             if (const auto* open = std::get_if<wire::OpenWatchdog>(&*order))
                 service::send(line_.get(), wire::encode(open_watchdog(*open)));
+            else if (const auto* hold = std::get_if<wire::HoldWatchdog>(&*order))
+                replace_holder(*hold, handed);
             continue;
         }
         auto read = wire::decode_last_will(message);
@@ -181,7 +187,7 @@ void Supervisor::hear_daemon() {
         } else {
             take(**read);
         }
-        std::fill(bytes.begin(), bytes.begin() + length, std::byte{});
+        std::fill_n(bytes.begin(), length, std::byte{});
     }
 }
 
@@ -212,7 +218,8 @@ wire::WatchdogNews Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
             "it was opened before in this boot, and its holder has died: reboot"};
     if (const auto problem = mark.set()) return wire::WatchdogRefused{*problem};
     auto opened = watchdog::open_watchdog(order);
-    const std::string problem = opened ? start_holder(*opened, mark) : opened.error();
+    Descriptor no_daemon;
+    const std::string problem = opened ? start_holder(*opened, mark, no_daemon) : opened.error();
     if (problem.empty()) return opened->told;
     if (opened) watchdog::close_watchdog(opened->fd);
     ::unlink((run_ / holder_socket).c_str());
@@ -220,8 +227,21 @@ wire::WatchdogNews Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
     return wire::WatchdogRefused{problem};
 }
 
+/// The device stays open throughout, so this is no feed. The new holder begins connected to the
+/// daemon: it neither feeds nor disarms behind the daemon's back.
+void Supervisor::replace_holder(const wire::HoldWatchdog& order, std::vector<Descriptor>& handed) {
+    if (handed.size() != 2) return say("cannot replace inquest-holder: too many files are open");
+    watchdog::WatchdogDevice device{std::move(handed[0]), order.open};
+    const std::string problem = start_holder(device, {order.mark, order.boot_id}, handed[1]);
+    if (problem.empty())
+        service::send(handed[1].get(), wire::encode(wire::WatchdogNews(order.open)));
+    else
+        say("cannot replace inquest-holder: " + problem);
+}
+
 /// Returns the error, if any. The holder keeps nothing of the supervisor but its blocked signals.
-std::string Supervisor::start_holder(watchdog::WatchdogDevice& device, const BootMark& mark) {
+std::string Supervisor::start_holder(watchdog::WatchdogDevice& device, const BootMark& mark,
+                                     Descriptor& daemon) {
     Descriptor listening;
     try {
         listening = service::listening_socket(run_ / holder_socket, daemon_name);
@@ -236,7 +256,8 @@ std::string Supervisor::start_holder(watchdog::WatchdogDevice& device, const Boo
     ways_.clear();
     keyring_.reset();
     take_supervisor_privileges();
-    hold({std::move(device), mark, run_, std::move(listening), std::move(signals_)});
+    hold({std::move(device), mark, run_, std::move(listening), std::move(signals_),
+          std::move(daemon)});
     ::_exit(0);
 }
 

@@ -7,6 +7,30 @@
 #include <sys/socket.h>
 
 namespace inquest::daemon {
+namespace {
+
+using DescriptorRoom = std::array<char, CMSG_SPACE(2 * sizeof(int))>;
+
+/// Pre: at most two descriptors.
+bool send_with_descriptors(int line, std::span<std::byte> bytes, std::span<const int> descriptors) {
+    iovec part{bytes.data(), bytes.size()};
+    alignas(cmsghdr) DescriptorRoom extra{};
+    msghdr message{};
+    message.msg_iov = &part;
+    message.msg_iovlen = 1;
+    if (!descriptors.empty()) {
+        message.msg_control = extra.data();
+        message.msg_controllen = CMSG_SPACE(descriptors.size_bytes());
+        cmsghdr* const header = CMSG_FIRSTHDR(&message);
+        header->cmsg_level = SOL_SOCKET;
+        header->cmsg_type = SCM_RIGHTS;
+        header->cmsg_len = CMSG_LEN(descriptors.size_bytes());
+        std::memcpy(CMSG_DATA(header), descriptors.data(), descriptors.size_bytes());
+    }
+    return ::sendmsg(line, &message, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
+}
+
+}  // namespace
 
 std::optional<wire::LastWillMessage> last_will_of(const Node& node,
                                                   const config::HostConfig& config,
@@ -47,36 +71,20 @@ bool SupervisorLine::leave(std::optional<wire::LastWillMessage>&& last_will) {
     return taken;
 }
 
-bool SupervisorLine::ask(const wire::WatchdogOrder& order) {
-    const wire::Bytes bytes = wire::encode(order);
+bool SupervisorLine::ask(const wire::WatchdogOrder& order, std::span<const int> descriptors) {
+    wire::Bytes bytes = wire::encode(order);
     if (wire::decode_watchdog_order(bytes) != order) return false;  // a text is too long
-    return ::send(line_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL) ==
-           static_cast<ssize_t>(bytes.size());
+    return send_with_descriptors(line_.get(), bytes, descriptors);
 }
 
 std::optional<SupervisorLine::News> SupervisorLine::take() {
     if (!line_.is_open()) return std::nullopt;
     std::array<std::byte, wire::watchdog_message_bytes_max> bytes{};
-    alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> extra{};
-    iovec part{bytes.data(), bytes.size()};
-    msghdr message{};
-    message.msg_iov = &part;
-    message.msg_iovlen = 1;
-    message.msg_control = extra.data();
-    message.msg_controllen = extra.size();
-    const ssize_t length = ::recvmsg(line_.get(), &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
-    if (length <= 0) return std::nullopt;
-    Descriptor fd;
-    const cmsghdr* const header = CMSG_FIRSTHDR(&message);
-    if (header != nullptr && header->cmsg_level == SOL_SOCKET && header->cmsg_type == SCM_RIGHTS) {
-        int handed = -1;
-        std::memcpy(&handed, CMSG_DATA(header), sizeof handed);
-        fd = Descriptor(handed);
-    }
-    auto told =
-        wire::decode_watchdog_news(std::span(bytes).first(static_cast<std::size_t>(length)));
+    std::vector<Descriptor> handed;
+    const std::size_t length = receive_with_descriptors(line_.get(), bytes, handed);
+    auto told = wire::decode_watchdog_news(std::span(bytes).first(length));
     if (!told) return std::nullopt;
-    return News{std::move(*told), std::move(fd)};
+    return News{std::move(*told), handed.empty() ? Descriptor() : std::move(handed.front())};
 }
 
 bool SupervisorLine::has_ended(Duration patience) const {
@@ -84,23 +92,32 @@ bool SupervisorLine::has_ended(Duration patience) const {
     return ::poll(&line, 1, static_cast<int>(patience / std::chrono::milliseconds(1))) == 1;
 }
 
-bool hand_over(const Descriptor& line, const wire::WatchdogIsOpen& news,
-               const Descriptor& watchdog) {
-    wire::Bytes bytes = wire::encode(wire::WatchdogNews(news));
-    iovec part{bytes.data(), bytes.size()};
-    alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> extra{};
+std::size_t receive_with_descriptors(int line, std::span<std::byte> buffer,
+                                     std::vector<Descriptor>& descriptors) {
+    alignas(cmsghdr) DescriptorRoom extra{};
+    iovec part{buffer.data(), buffer.size()};
     msghdr message{};
     message.msg_iov = &part;
     message.msg_iovlen = 1;
     message.msg_control = extra.data();
     message.msg_controllen = extra.size();
-    cmsghdr* const header = CMSG_FIRSTHDR(&message);
-    header->cmsg_level = SOL_SOCKET;
-    header->cmsg_type = SCM_RIGHTS;
-    header->cmsg_len = CMSG_LEN(sizeof(int));
-    const int fd = watchdog.get();
-    std::memcpy(CMSG_DATA(header), &fd, sizeof fd);
-    return ::sendmsg(line.get(), &message, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
+    const ssize_t length = ::recvmsg(line, &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
+    if (length <= 0) return 0;
+    const cmsghdr* const header = CMSG_FIRSTHDR(&message);
+    if (header != nullptr && header->cmsg_level == SOL_SOCKET && header->cmsg_type == SCM_RIGHTS) {
+        for (std::size_t at = 0; CMSG_LEN(at) < header->cmsg_len; at += sizeof(int)) {
+            int handed = -1;
+            std::memcpy(&handed, CMSG_DATA(header) + at, sizeof handed);
+            descriptors.emplace_back(handed);
+        }
+    }
+    return static_cast<std::size_t>(length);
+}
+
+bool hand_over(const Descriptor& line, const wire::WatchdogIsOpen& news,
+               const Descriptor& watchdog) {
+    wire::Bytes bytes = wire::encode(wire::WatchdogNews(news));
+    return send_with_descriptors(line.get(), bytes, std::array{watchdog.get()});
 }
 
 }  // namespace inquest::daemon

@@ -10,6 +10,8 @@
 #include "heartbeat/wire/watchdog_line.hpp"
 
 #include <optional>
+#include <span>
+#include <vector>
 
 namespace inquest::daemon {
 
@@ -31,7 +33,7 @@ class SupervisorLine {
     bool leave(std::optional<wire::LastWillMessage>&& last_will);
 
     /// False where it was not taken.
-    bool ask(const wire::WatchdogOrder& order);
+    bool ask(const wire::WatchdogOrder& order, std::span<const int> descriptors = {});
     /// Has the other end closed? Waits so long for it.
     bool has_ended(Duration patience = {}) const;
 
@@ -45,6 +47,11 @@ class SupervisorLine {
  private:
     Descriptor line_;
 };
+
+/// Reads one message without waiting, and the descriptors that came with it. Result: its length;
+/// zero where there is none.
+std::size_t receive_with_descriptors(int line, std::span<std::byte> buffer,
+                                     std::vector<Descriptor>& descriptors);
 
 /// The holder's end: sends the news with the watchdog's descriptor. False where that fails.
 bool hand_over(const Descriptor& line, const wire::WatchdogIsOpen& news,

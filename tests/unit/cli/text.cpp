@@ -135,6 +135,23 @@ TEST_SUITE("cli text") {
             "\n  - n3's sending side: nobody hears it on lan-b\n"));
     }
 
+    TEST_CASE("status exits with 0 only when all is well") {
+        const Json well = Json::parse(R"({"quorate":true,"ledger":true,"coordinator":"n1",
+            "lease_remaining_ms":29000,"trouble":"","condemned":null,
+            "vms":[{"name":"web","state":"starting","down_ms":null}]})");
+        CHECK(status_exit(well) == wire::Exit::healthy);
+        for (const std::string patch :
+             {R"({"lease_remaining_ms":0})", R"({"coordinator":null})",
+              R"({"trouble":"not voting"})", R"({"condemned":{"entry":7}})",
+              R"({"watchdog":{"trouble":"busy"}})", R"({"watchdog":{"holder_error":"died"}})",
+              R"({"vms":[{"state":"starting","down_ms":200000}]})"}) {
+            CAPTURE(patch);
+            Json changed = well;
+            changed.merge_patch(Json::parse(patch));
+            CHECK(status_exit(changed) == wire::Exit::degraded);
+        }
+    }
+
     TEST_CASE("the exit code of status") {
         struct Row {
             std::string why;

@@ -31,6 +31,8 @@ TEST_CASE("alert: what somebody should look at, and nothing else") {
         {Kind::watchdog, "starved", "fed", true},
         {Kind::watchdog, "none", "fed", false},
         {Kind::space, "enough", "low", true},
+        {Kind::watchdog, "holder", "no-holder", true},
+        {Kind::watchdog, "no-holder", "holder", true},
         {Kind::lease, "granted", "ended", true},
         {Kind::lease, "none", "granted", false},
         {Kind::member, "1.1", "refused", true},

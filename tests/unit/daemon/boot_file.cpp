@@ -106,6 +106,19 @@ TEST_SUITE("boot file") {
         CHECK(std::filesystem::is_symlink(folder.path() / "boot"));
     }
 
+    TEST_CASE("a restart is counted in the spare file while the folder cannot be written") {
+        const Folder folder;
+        const std::filesystem::path spare = folder.path() / "spare";
+        CHECK(count_boot(folder.path(), "a", spare) == count(1, 1, "a"));
+        std::filesystem::create_directory(folder.path() / "boot.new");
+        CHECK(count_boot(folder.path(), "a", spare) == count(1, 2, "a"));
+        CHECK(count_boot(folder.path(), "a", spare) == count(1, 3, "a"));
+        CHECK_FALSE(count_boot(folder.path(), "b", spare).has_value());
+        std::filesystem::remove(folder.path() / "boot.new");
+        CHECK(count_boot(folder.path(), "a", spare) == count(1, 4, "a"));
+        CHECK_FALSE(std::filesystem::exists(spare));
+    }
+
     TEST_CASE("a folder that is not there cannot hold a count") {
         const Folder folder;
         const auto counted = count_boot(folder.path() / "missing", "a");

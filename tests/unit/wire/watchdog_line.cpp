@@ -78,7 +78,9 @@ WatchdogIsOpen longest_news() {
 constexpr std::size_t word_at = 1;
 
 std::vector<WatchdogOrder> orders() {
-    return {device_order(), mux_order(), longest_order(), OpenWatchdog{}, CloseWatchdog{}};
+    return {device_order(),  mux_order(),
+            longest_order(), OpenWatchdog{},
+            CloseWatchdog{}, HoldWatchdog{shared_one(), "/var/lib/inquest/watchdog.boot", "a"}};
 }
 
 std::vector<WatchdogNews> news() {
