@@ -194,6 +194,7 @@ int Deciding::run() {
     journal_.notify("READY=1");
     io_.run();
     leave_watchdog();
+    enforcing_.hand_back();
     journal_.notify("STOPPING=1");
     journal_.say(Level::notice, failed_ ? "inquestd ends" : "inquestd stopped");
     return failed_ ? 1 : 0;

@@ -8,11 +8,11 @@ void Deciding::check_health(const Clocks& clocks) {
     if (clocks.now < health_due_) return;
     health_due_ = clocks.now + std::chrono::seconds(1);
     membership_->tend({.error = diary_->record_error(), .is_pending = diary_->is_record_overdue()});
+    enforcing_.set_disk_hangs(is_disk_hanging());
     report_holder(clocks);
     if (const AgreementRunner* runner = membership_->runner()) report_outages(*runner, clocks);
 }
 
-/// Then the diary's thread answers no question.
 bool Deciding::is_disk_hanging() const {
     const AgreementRunner* runner = membership_->runner();
     return runner != nullptr && diary_->is_record_overdue() &&

@@ -37,9 +37,9 @@ void fields(Pack& pack, typename Pack::template Of<WatchdogIsOpen>& news) {
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<HoldWatchdog>& order) {
-    fields(pack, order.open);
     pack.text(order.mark, text_max);
     pack.text(order.boot_id, text_max);
+    fields(pack, order.open);
 }
 
 template <typename Body>

@@ -90,6 +90,11 @@ def ask(lab: Lab, node: str, *words: str) -> Any:
     return json.loads(answer.out)
 
 
+def failed_checks(lab: Lab, node: str) -> list[str]:
+    checks = json.loads(lab.run(node, "inquest", "doctor", "--json").out)["checks"]
+    return [check["name"] for check in checks if check["state"] == "failed"]
+
+
 def status(lab: Lab, node: str) -> dict:
     return ask(lab, node, "status")
 

@@ -4,14 +4,25 @@ granting, and all nodes say why."""
 from __future__ import annotations
 
 from agreed import await_agreement, coordinator
-from check import accusations, ask, await_all, events, eventually, expect, needs, status, stays
+from check import (
+    accusations,
+    await_all,
+    events,
+    eventually,
+    expect,
+    failed_checks,
+    needs,
+    status,
+    stays,
+)
 from fault_points import Point, admit
 from laboratory import Lab
 from test_keeper import agree_on
 from test_ledger_faults import MEMBERS, arms, cluster, others_of
 
 LEASE = 5
-READ_ONLY = "mount --bind /var/lib/inquest /var/lib/inquest; mount -o remount,bind,ro /var/lib/inquest"
+STATE = "/var/lib/inquest"
+READ_ONLY = f"mount --bind {STATE} {STATE}; mount -o remount,bind,ro {STATE}"
 
 
 def disk(lab: Lab, observer: str, node: str) -> str:
@@ -48,7 +59,7 @@ def test_a_failing_disk_costs_a_vote_and_no_lease(lab: Lab) -> None:
         shown = lab.run(node, "inquest", "status")
         text = " ".join(shown.out.split())
         expect(shown.code == 3 and "state disk fails" in text, f"{node} says why: {shown}")
-        failed = [c["name"] for c in ask(lab, node, "doctor")["checks"] if c["state"] == "failed"]
+        failed = failed_checks(lab, node)
         expect(f"state disk of {victim}" in failed, f"so does its doctor: {failed}")
     expect(not accusations(lab, healthy, since), f"{victim} is never missed")
 
@@ -75,7 +86,7 @@ def test_a_hanging_disk_is_noticed_on_a_quiet_day(lab: Lab) -> None:
     cluster(lab)
     victim = coordinator(lab, MEMBERS)
     others = others_of(victim)
-    hang = Point(lab, victim, "inquestd", "hold before sync /var/lib/inquest")
+    hang = Point(lab, victim, "inquestd", f"hold before write {STATE}")
     hang.set()
     await_disk(lab, victim, "hanging")
     eventually(lambda: coordinator(lab, others) in others, "another node coordinates")
@@ -100,7 +111,7 @@ def test_a_daemon_restarts_on_a_read_only_disk_and_grants(lab: Lab) -> None:
     expect(answer.code == 4, f"n2 gives no vote by a copy of its ledger: {answer}")
     session = status(lab, "n2")["session"]
     lab.stop_daemon("n2")
-    lab.must("n2", "umount", "/var/lib/inquest")
+    lab.must("n2", "umount", STATE)
     lab.start("n2")
     lab.start("n3")
     expect(status(lab, "n2")["session"] > session, "no session is used twice")

@@ -18,10 +18,12 @@ from check import (
     eventually,
     events,
     expect,
+    failed_checks,
     needs,
     stays,
     status,
 )
+from fault_points import Point, admit
 from laboratory import Lab
 from test_cluster import MEMBERS
 from test_condemnations import agreed, arm, await_acquitted, await_condemned, condemned, cut_off
@@ -231,6 +233,23 @@ def test_a_dead_holder_is_replaced(lab: Lab) -> None:
 
 
 @needs(**MEMBERS)
+def test_the_holder_feeds_while_a_leaving_daemon_waits_for_its_disk(lab: Lab) -> None:
+    admit(lab, ["n3"])
+    with enforcing(lab, "n3") as muxes:
+        mux = muxes["n3"]
+        agree_on(lab, {"lease": "30s"})
+        eventually(lambda: status(lab, "n3")["lease_remaining_ms"] > 20_000, "the lease is long")
+        guard_of(lab, "n3", "some")
+        eventually(lambda: status(lab, "n3")["guests"] == "some", "n3 learns of its guests")
+        hang = Point(lab, "n3", "inquestd", "hold before write /var/lib/inquest")
+        hang.set()
+        os.kill(power.keeper_ids(lab.record(), "n3")[0], signal.SIGTERM)
+        stays(lab, CLIENT + 2, lambda: mux.starved_at is not None, "the watchdog is fed")
+        expect(power.daemon_ids(lab.record(), "n3"), "although the daemon has not ended")
+        hang.take_away()
+
+
+@needs(**MEMBERS)
 def test_a_holder_that_is_not_replaced_is_reported(lab: Lab) -> None:
     with enforcing(lab, "n3") as muxes:
         mux = muxes["n3"]
@@ -239,7 +258,7 @@ def test_a_holder_that_is_not_replaced_is_reported(lab: Lab) -> None:
         eventually(lambda: watchdog(lab, "n3")["holder_error"], "n3 misses its holder")
         shown = lab.run("n3", "inquest", "status")
         expect(shown.code == 3 and "No holder" in shown.out, f"status says so: {shown}")
-        failed = [c["name"] for c in ask(lab, "n3", "doctor")["checks"] if c["state"] == "failed"]
+        failed = failed_checks(lab, "n3")
         expect("holder" in failed, f"so does doctor: {failed}")
         eventually(lambda: any(e["to"] == "no-holder" for e in events(lab, "n3")), "and an event")
         os.kill(power.keeper_ids(lab.record(), "n3")[0], signal.SIGKILL)

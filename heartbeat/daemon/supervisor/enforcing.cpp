@@ -62,7 +62,7 @@ void Enforcing::consider(const Node& node, const config::HostConfig& config, Arm
     if (holder_.is_there()) return;
     const bool is_wanted = config.watchdog && armed == Armed::yes && !watchdog_ && !leaving_;
     if (!is_wanted && !watchdog_) trouble_.clear();
-    if (!is_wanted || now < ask_at_) return;
+    if (!is_wanted || now < ask_at_ || disk_hangs_) return;
     // It must reset nobody who has not got so far that it may be fed.
     if (node.lease().remaining(node.latest_reading()) <= Duration::zero()) return;
     ask_at_ = now + ask_again;
@@ -209,7 +209,7 @@ std::optional<std::string> Enforcing::guard_says(RunningVms guests) {
     if (!guard_was_here_ || (guests == RunningVms::some && guests_ != guests))
         files::remove_own_file(run_ / wire::guard_idle_file);
     if (!guard_was_here_) {
-        if (auto problem = guard_mark_.set()) {
+        if (auto problem = disk_hangs_ ? "the state disk does not answer" : guard_mark_.set()) {
             guests_ = RunningVms::unknown;
             return problem;
         }
@@ -242,6 +242,12 @@ void Enforcing::leave(bool may_start, Duration lease_left) {
         fmt::format("guarded VMs may run here (guests: {}): the watchdog stays armed; they end "
                     "with the lease, in {}, unless inquestd is back by then",
                     word(guests_), phrase(lease_left)));
+}
+
+void Enforcing::hand_back() {
+    holder_ = SupervisorLine(Descriptor());
+    // Only the last close disarms a device. A feeder's thread may still be writing to this one.
+    if (!feeder_) fd_.close();
 }
 
 void Enforcing::close() {

@@ -51,6 +51,11 @@ class Enforcing {
     /// The daemon leaves, or takes no part any more: a watchdog that nobody needs is switched off.
     /// `may_start`: a guard may have been told to start a VM, whatever it has reported.
     void leave(bool may_start, Duration lease_left);
+    /// After leave() and the last feed. The holder feeds from now on, however long the daemon's
+    /// exit waits for its disk.
+    void hand_back();
+    /// While the state disk hangs, nothing here writes to it.
+    void set_disk_hangs(bool hangs) { disk_hangs_ = hangs; }
 
     RunningVms guests() const { return guests_; }
     /// What this boot says of itself to the others; nothing while no watchdog is open.
@@ -98,6 +103,7 @@ class Enforcing {
     Instant ask_at_{};    ///< not before
     int feed_errno_ = 0;  ///< of the last feed
     bool has_called_ = false;
+    bool disk_hangs_ = false;
     bool leaving_ = false;
 };
 
