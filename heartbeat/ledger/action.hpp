@@ -12,8 +12,8 @@ namespace inquest::ledger {
 
 /// Make this durable, all of it or nothing, after all Persist before it; then answer with
 /// Persisted{number}. In this order: remove entries, replace the snapshot (and remove the entries
-/// that it covers), append entries. An error of the storage must end the process: going on would
-/// answer with what is not there.
+/// that it covers), append entries. After an error of the storage, answer nothing until the same
+/// write has succeeded: the ledger would acknowledge what is not there.
 ///
 /// It stands before all else that its step has to say. Whoever must know of an entry before it is
 /// acknowledged, or that it was truncated, learns it here.

@@ -3,7 +3,7 @@ granting, and all nodes say why."""
 
 from __future__ import annotations
 
-from agreed import await_agreement, coordinator
+from agreed import await_agreement, coordinator, refused
 from check import (
     accusations,
     await_all,
@@ -16,9 +16,11 @@ from check import (
     stays,
 )
 from fault_points import Point, admit
+from guests import hosts, start_guarded
 from laboratory import Lab
 from test_keeper import agree_on
 from test_ledger_faults import MEMBERS, arms, cluster, others_of
+from test_ordinary_days import GUESTS
 
 LEASE = 5
 STATE = "/var/lib/inquest"
@@ -117,3 +119,16 @@ def test_a_daemon_restarts_on_a_read_only_disk_and_grants(lab: Lab) -> None:
     expect(status(lab, "n2")["session"] > session, "no session is used twice")
     await_disk(lab, "n2", "ok")
     await_all(lab, "alive")
+
+
+@needs(**GUESTS)
+def test_an_owner_with_a_bad_disk_keeps_its_vm_and_its_voters(lab: Lab) -> None:
+    start_guarded(lab, "n3", "vm1")
+    lab.stop_daemon("n3")
+    lab.must("n3", "sh", "-ec", READ_ONLY)
+    lab.start("n3")
+    await_disk(lab, "n3", "failing")
+    lease = status(lab, "n3")["lease"]["length_ms"] / 1000
+    stays(lab, lease + 3, lambda: hosts(lab, "vm1") != ["n3"], "vm1 runs on")
+    lab.stop_daemon("n2")
+    refused(lab.run("n1", "inquest", "remove", "n2", "--yes", "--timeout", "2s"), "state disk of n3")
