@@ -131,4 +131,4 @@ def test_an_owner_with_a_bad_disk_keeps_its_vm_and_its_voters(lab: Lab) -> None:
     lease = status(lab, "n3")["lease"]["length_ms"] / 1000
     stays(lab, lease + 3, lambda: hosts(lab, "vm1") != ["n3"], "vm1 runs on")
     lab.stop_daemon("n2")
-    refused(lab.run("n1", "inquest", "remove", "n2", "--yes", "--timeout", "2s"), "state disk of n3")
+    refused(lab.run("n1", "inquest", "remove", "n2", "--timeout", "2s"), "state disk of n3")
