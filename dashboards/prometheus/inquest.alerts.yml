@@ -573,7 +573,7 @@ groups:
 
       - alert: InquestVmsDown
         expr: |
-          count by (cluster) (max by (cluster, vm) (
+          count by (cluster) (min by (cluster, vm) (
             inquest_vm_down_seconds * on (instance) group_left (cluster) inquest_node_info) > 0)
         labels: {severity: page}
         annotations:

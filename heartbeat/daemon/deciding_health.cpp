@@ -37,7 +37,8 @@ void Deciding::report_holder(const Clocks& clocks) {
 void Deciding::report_outages(const AgreementRunner& runner, const Clocks& clocks) {
     const agreement::Agreement& agreement = runner.agreement();
     const auto changes = outages_.follow(agreement.state(), runner.vm_view(), agreement.vm_hosts(),
-                                         clocks.now, clocks.realtime / std::chrono::seconds(1));
+                                         clocks.now, clocks.realtime / std::chrono::seconds(1),
+                                         agreement.coordinator() != nobody && has_lease());
     const std::string& self = node_.roster().name(node_.roster().self());
     for (const guests::OutageWatch::Change& change : changes) {
         const bool is_down = change.kind == guests::OutageWatch::Change::Kind::down;

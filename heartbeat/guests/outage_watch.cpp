@@ -39,6 +39,10 @@ Duration fencing_time(const ClusterState& state, const AgreedMember& member) {
     return all;
 }
 
+bool is_running(const wire::VmSeen* seen) {
+    return seen != nullptr && seen->state == wire::VmState::running;
+}
+
 std::string owner_name(const ClusterState& state, const GuardedVm& vm) {
     return is_owned(state, vm) ? name_of(state, vm.owner->member) : "";
 }
@@ -70,9 +74,8 @@ Duration outage_bound(const ClusterState& state) {
 /// A guest that is asked to shut down for a move still runs, until its shutdown timeout.
 bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm,
                         Instant now) {
-    const bool owned = is_owned(state, vm);
-    const wire::VmSeen* seen = owned ? view.guest(vm.owner->member, vm.uuid, now) : nullptr;
-    if (seen != nullptr && seen->epoch != vm.epoch) seen = nullptr;
+    const wire::VmSeen* seen =
+        is_owned(state, vm) ? view.guest(vm.owner->member, vm.uuid, now) : nullptr;
     if (seen != nullptr && seen->state == wire::VmState::stopping) {
         const Duration own = vm.settings.shutdown_timeout;
         const Instant began = stopping_since_.try_emplace(vm.uuid, now).first->second;
@@ -80,13 +83,15 @@ bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const Gua
                now - began < (own > Duration::zero() ? own : usual_shutdown_timeout);
     }
     stopping_since_.erase(vm.uuid);
-    if (!owned) seen = view.guest(view.stray(vm.uuid, now), vm.uuid, now);
-    return seen != nullptr && seen->state == wire::VmState::running;
+    // Any node's report counts, because this node's ledger may name a former owner.
+    return is_running(seen) || std::ranges::any_of(state.members, [&](const AgreedMember& member) {
+               return is_running(view.guest(member.id, vm.uuid, now));
+           });
 }
 
 std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, const VmView& view,
                                                      const std::vector<VmHost>& hosts, Instant now,
-                                                     std::int64_t wall_seconds) {
+                                                     std::int64_t wall_seconds, bool is_in_quorum) {
     const Duration bound = outage_bound(state);
     std::vector<Change> changes;
     std::map<VmUuid, Outage> lasting;
@@ -98,6 +103,7 @@ std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, 
         if (outage.is_reported || now - outage.since <= bound) continue;
         outage.is_reported = true;
         if (!picture) picture.emplace(picture_of(state, view, hosts, now, wall_seconds));
+        picture->is_in_quorum = is_in_quorum;
         changes.push_back({Change::Kind::down, vm.uuid, vm.name, owner_name(state, vm),
                            outage.since, outage_text(*picture, vm, now - outage.since)});
     }

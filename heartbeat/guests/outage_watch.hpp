@@ -38,10 +38,11 @@ class OutageWatch {
         std::string text;  ///< for people: how long, why, and what to do
     };
 
-    /// Call it about once a second. `hosts` and `wall_seconds` are those of plan_vms().
+    /// Call it about once a second. `hosts` and `wall_seconds` are those of plan_vms(), and
+    /// `is_in_quorum` is that of VmPicture.
     std::vector<Change> follow(const ClusterState& state, const VmView& view,
                                const std::vector<VmHost>& hosts, Instant now,
-                               std::int64_t wall_seconds);
+                               std::int64_t wall_seconds, bool is_in_quorum = true);
 
     /// When its outage began, if follow() has reported it and it still lasts.
     std::optional<Instant> overdue_since(const VmUuid& uuid) const;

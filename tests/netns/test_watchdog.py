@@ -280,17 +280,14 @@ sys.exit(ctypes.CDLL(None).syscall(call, int(sys.argv[1]), 15, info))
 
 @needs(**MEMBERS)
 def test_a_holder_that_cannot_tell_a_shutdown_stays(lab: Lab) -> None:
-    def holders() -> list[int]:
-        return power.program_ids(lab.record(), "n3", "inquest-holder")
-
     with enforcing(lab, "n3"):
         holder = lab.must("n3", "pgrep", "-x", "inquest-holder").out.strip()
         lab.must("n3", "mount", "--bind", "/dev/null", "/proc/1/comm")
         lab.must("n3", "python3", "-c", SIGTERM_OF_INIT, holder)
-        stays(lab, 1, lambda: not holders(), "it stays while /proc/1/comm says nothing")
+        stays(lab, 1, lambda: not holders(lab, "n3"), "it stays while /proc/1/comm says nothing")
         lab.must("n3", "umount", "/proc/1/comm")
         lab.must("n3", "python3", "-c", SIGTERM_OF_INIT, holder)
-        eventually(lambda: not holders(), "it ends when the first process is not systemd")
+        eventually(lambda: not holders(lab, "n3"), "it ends when the first process is not systemd")
 
 
 @needs(**MEMBERS)

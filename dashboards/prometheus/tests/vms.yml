@@ -231,13 +231,15 @@ tests:
         exp_samples:
           - {labels: '{alertname="InquestVmsDown",cluster="c"}', value: 1}
 
-  - name: "InquestVmsDown is silent: the VM runs again"
+  - name: "InquestVmsDown is silent: only a node with an old ledger misses the VM"
     interval: 15s
     input_series:
+      - {series: 'inquest_node_info{cluster="c",node="n2",instance="n2"}', values: '1x10'}
+      - {series: 'inquest_vm_down_seconds{instance="n2",vm="web"}', values: '150+15x10'}
       - {series: 'up{job="inquest",instance="n1"}', values: '1x10'}
       - {series: 'inquest_node_info{cluster="c",node="n1",instance="n1"}', values: '1x10'}
       - {series: 'inquest_quorate{instance="n1"}', values: '1x10'}
-      - {series: 'inquest_vm_down_seconds{instance="n1",vm="web"}', values: '150 165 0x8'}
+      - {series: 'inquest_vm_down_seconds{instance="n1",vm="web"}', values: '0x10'}
     promql_expr_test:
       - expr: count without (alertstate, severity, leg, device, port, link, reason, verdict) (ALERTS{alertstate="firing"})
         eval_time: 2m

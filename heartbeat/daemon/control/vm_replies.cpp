@@ -195,7 +195,8 @@ VmKnowledge vm_knowledge(const Knowledge& k) {
     const AgreementRunner& runner = *k.membership.runner();
     const bool is_in_quorum = runner.agreement().coordinator() != nobody &&
                               k.node.lease().remaining(k.node.latest_reading()) > Duration::zero();
-    return {*state, runner.vm_view(), runner.agreement().vm_hosts(), k.clocks, is_in_quorum, k.outages};
+    return {*state,   runner.vm_view(), runner.agreement().vm_hosts(),
+            k.clocks, is_in_quorum,     k.outages};
 }
 
 std::string vms_of_status(const VmKnowledge& known) {

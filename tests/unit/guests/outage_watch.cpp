@@ -31,11 +31,11 @@ struct Scene {
     Duration bound() const {
         return std::chrono::floor<std::chrono::seconds>(outage_bound(state()));
     }
-    /// n3 reports `sight` each second for so long.
-    Texts pass(Duration length, const wire::VmSight& sight) {
+    /// The node reports `sight` each second for so long.
+    Texts pass(Duration length, const wire::VmSight& sight, int node = 3) {
         Texts texts;
         for (const Instant end = now + length; now < end; now += 1s) {
-            view.take(id(3), sight, now);
+            view.take(id(node), sight, now);
             for (const auto& change : watch.follow(state(), view, {}, now, 1000))
                 texts.push_back(change.text);
         }
@@ -95,6 +95,13 @@ TEST_CASE("outage: failovers within the bound do not add up") {
         CHECK(scene.pass(scene.bound(), State::starting).empty());
         CHECK(scene.pass(1s, State::running).empty());
     }
+}
+
+TEST_CASE("outage: none where this node's ledger has missed a move") {
+    Scene scene;
+    wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
+    sight.vms.push_back({.uuid = uuid(1), .epoch = 2, .state = State::running});
+    CHECK(scene.pass(10min, sight, 1).empty());
 }
 
 TEST_CASE("outage: a shutdown counts only after its timeout") {

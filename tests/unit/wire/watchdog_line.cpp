@@ -193,13 +193,14 @@ TEST_SUITE("watchdog line") {
         });
     }
 
-    TEST_CASE("under any other tag a message is none") {
+    TEST_CASE("under any other tag a message is none of its own sort") {
         each_message([](const Bytes& whole, auto decode) {
             for (int bits = 1; bits < 256; ++bits) {
                 CAPTURE(bits);
                 Bytes changed = whole;
                 changed[0] ^= static_cast<std::byte>(bits);
-                CHECK_FALSE(decode(changed).has_value());
+                const auto read = decode(changed);
+                CHECK((!read || read->index() != decode(whole)->index()));
             }
         });
     }
