@@ -123,11 +123,10 @@ def test_a_daemon_restarts_on_a_read_only_disk_and_grants(lab: Lab) -> None:
 
 @needs(**GUESTS)
 def test_an_owner_with_a_bad_disk_keeps_its_vm_and_its_voters(lab: Lab) -> None:
-    admit(lab, ["n3"])
-    lab.stop_daemon("n3")
-    lab.start("n3")
     start_guarded(lab, "n3", "vm1")
-    Point(lab, "n3", "inquestd", f"EIO before sync {STATE}").set()
+    lab.stop_daemon("n3")
+    lab.must("n3", "sh", "-ec", READ_ONLY)
+    lab.start("n3")
     await_disk(lab, "n3", "failing")
     lease = status(lab, "n3")["lease"]["length_ms"] / 1000
     stays(lab, lease + 3, lambda: hosts(lab, "vm1") != ["n3"], "vm1 runs on")
