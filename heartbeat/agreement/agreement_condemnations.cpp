@@ -124,7 +124,13 @@ void Agreement::on(const Proposals& proposals, Instant now, Actions& out) {
             if (check(state_, entry) == EntryRefusal::none) propose(entry, now, out);
         }
     }
-    for (const ElapsedProposal& proposal : proposals.elapsed) prove(proposal, now, out);
+    for (const ElapsedProposal& proposal : proposals.elapsed) {
+        // A node that is heard is acquitted instead, unless it cannot learn which VMs it has lost.
+        const bool is_heard =
+            std::any_of(proposals.acquit.begin(), proposals.acquit.end(),
+                        [&](const AcquitProposal& each) { return each.member == proposal.member; });
+        if (!is_heard || !knows_its_losses(proposal.member, now)) prove(proposal, now, out);
+    }
     for (const CondemnProposal& proposal : proposals.condemn)
         condemn(proposal, Cause::silence, proposals, now, out);
     for (const CondemnProposal& proposal : proposals.if_off)

@@ -149,7 +149,6 @@ void Node::move_proposals(Instant now, Actions& out) const {
         const auto place = roster_.place(known.member);
         const std::optional<Duration> left = self_fence_left(known, now);
         if (!place || *place == roster_.self() || left != Duration::zero()) continue;
-        if (is_back(*place, known, now)) continue;
         proposals.elapsed.push_back(
             {known.member, known.index, *stopwatches_.elapsed(known.index, reading(now))});
     }

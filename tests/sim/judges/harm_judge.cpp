@@ -34,7 +34,12 @@ void HarmJudge::sampled(const World& world) {
             known.had_vm = world.now();
         if (truth_.lease_lapsed(host) == world.now() && !truth_.is_disarmed(host))
             known.lease_enforced = world.now();
-        if (machine.runs()) applied(world, host);
+        if (!machine.runs()) continue;
+        applied(world, host);
+        const Guard* guard = machine.guard();
+        if (guard != nullptr && (!guard->runs() || guard->hypervisor().hangs(world.now())) &&
+            owns_any(machine.scribe().agreement().state(), machine.self()))
+            known.unsure_of_old_vms = world.now();
     }
 }
 
@@ -106,7 +111,8 @@ void HarmJudge::resetting(const World& world, std::size_t host) {
         return book(world, HarmReason::host_stood_still, "");
     if (known.had_vm < starved_from)
         return book(world, HarmReason::no_reason,
-                    name + " is reset by its watchdog, and neither owns nor runs a VM");
+                    name + " is reset by its watchdog, and neither owns nor runs a VM",
+                    known.unsure_of_old_vms >= starved_from ? "former-owner-is-reset" : "");
     book(world,
          known.lease_enforced >= starved_from ? HarmReason::lease_ended : HarmReason::no_reason,
          name + " is reset by its watchdog, and its lease did not have to end");

@@ -32,6 +32,8 @@ class HarmJudge : public Watcher {
     struct OfHost {
         Moment had_vm{};          ///< it owned one, or ran one
         Moment lease_enforced{};  ///< its lease may have been over, and was in force
+        /// Its own ledger called it an owner, and its guard or hypervisor did not answer.
+        Moment unsure_of_old_vms{};
     };
     struct OfGuest {
         Moment stop_wanted{};

@@ -56,6 +56,8 @@ void TruthJudge::follow_vms(const World& world) {
         const Nodes where = world.executing(vm.uuid);
         for (const std::size_t host : where) history.executed[host] = world.now();
         for (std::size_t host = 0; host < world.size(); ++host) {
+            if (!world.host(host).executes(vm.uuid, world.now()))
+                history.absent[host] = world.now();
             if (is_paused(world.host(host), vm.uuid)) history.paused[host] = world.now();
         }
         if (where.empty()) history.was_down = world.now();
@@ -95,8 +97,11 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
         ++findings_.availability.claims;
         History& history = vms_[vm.uuid];
         Moment was_so = history.was_down;
+        const auto owner = owner_of(world, picture.state, vm);
+        // The true owner may be starting it while a fenced host still executes an old copy.
+        if (owner && owner == owner_of(world, truth_.state(), *truth_.state().vms.vm(vm.uuid)))
+            was_so = history.absent[*owner];
         if (shown.state == "running" || shown.state == "paused") {
-            const auto owner = owner_of(world, picture.state, vm);
             const auto at = owner ? owner : world.place(picture.view.stray(vm.uuid, picture.now));
             was_so = (shown.state == "running" ? history.executed : history.paused)[at.value()];
         }

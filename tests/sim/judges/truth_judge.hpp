@@ -28,6 +28,7 @@ class TruthJudge : public Watcher {
     struct History {
         std::map<std::size_t, Moment> executed;  ///< by host
         std::map<std::size_t, Moment> paused;    ///< by host
+        std::map<std::size_t, Moment> absent;    ///< by host: it did not execute there
         Moment was_down{};
         Moment was_fine{};                       ///< it ran, or was not wanted
         std::map<std::size_t, Moment> unwanted;  ///< by the ledger of each host

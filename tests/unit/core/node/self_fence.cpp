@@ -84,40 +84,12 @@ TEST_SUITE("core: self-fence") {
         CHECK_FALSE(machine.first_elapsed(60s).has_value());
     }
 
-    TEST_CASE("not while the condemned boot is heard") {
-        struct Row {
-            const char* why;
-            void (*world)(Machine&);
-            bool proves;
-        };
-        const Row rows[] = {
-            {"nobody hears it", [](Machine&) {}, true},
-            {"this node does", [](Machine& machine) { machine.third_speaks = true; }, false},
-            {"another one does", [](Machine& machine) { machine.n2_hears_third = true; }, false},
-            {"a newer boot is heard",
-             [](Machine& machine) {
-                 machine.third_boot = Incarnation(3);
-                 machine.third_speaks = true;
-             },
-             true},
-        };
-        for (const Row& row : rows) {
-            CAPTURE(row.why);
-            Machine machine = without_third();
-            machine.tell(condemned(third(Stage::committed, 5s)));
-            row.world(machine);
-            CHECK(machine.first_elapsed(10s).has_value() == row.proves);
-        }
-    }
-
-    TEST_CASE("one that falls silent again is proven at once: it gets no lease meanwhile") {
+    TEST_CASE("the wait also ends for one that is heard: it gets no lease while it is condemned") {
         Machine machine = without_third();
         machine.tell(condemned(third(Stage::committed, 5s)));
         machine.third_speaks = true;
-        machine.run(10s);
-        CHECK(machine.elapsed().empty());
-        machine.third_speaks = false;
-        CHECK(machine.first_elapsed(1s).has_value());
+        CHECK_FALSE(machine.first_elapsed(4s).has_value());
+        CHECK(machine.first_elapsed(2s).has_value());
     }
 
     TEST_CASE("a stopwatch goes on through what is told, and begins anew with another entry") {
