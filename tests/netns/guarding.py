@@ -44,8 +44,17 @@ def tell_room(record: Record, action: str, node: str) -> None:
 
 def switched_off(lab: str) -> list[tuple[float, str]]:
     """When the power strip has cut whose power, by the clock of day."""
+    return noted(lab, "switched")
+
+
+def resets(lab: str) -> list[tuple[float, str]]:
+    """The same of the watchdogs."""
+    return noted(lab, "reset")
+
+
+def noted(lab: str, file: str) -> list[tuple[float, str]]:
     try:
-        lines = (strip(lab) / "switched").read_text().splitlines()
+        lines = (strip(lab) / file).read_text().splitlines()
     except FileNotFoundError:
         return []
     return [(float(instant), node) for instant, node in map(str.split, lines)]

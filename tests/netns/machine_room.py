@@ -52,13 +52,15 @@ class Room:
         time.sleep(self.lab.record().plan.off_seconds)
         if self.has_power(node):
             self.lab.kill(node)
-            note_switched(self.lab.name, node)
+            note(self.lab.name, "switched", node)
 
     def watch(self, node: str) -> None:
         """Each boot begins with a watchdog that nobody has opened."""
         if node in self.watchdogs:
             self.watchdogs.pop(node).__exit__()
-        self.watchdogs[node] = Mux(self.lab, node, WATCHDOG_CLIENT, WATCHDOG_DEVICE).__enter__()
+        mux = Mux(self.lab, node, WATCHDOG_CLIENT, WATCHDOG_DEVICE)
+        mux.on_reset = lambda: note(self.lab.name, "reset", node)
+        self.watchdogs[node] = mux.__enter__()
 
     def serve(self, line: socket.socket) -> None:
         with line, contextlib.suppress(OSError):
@@ -70,8 +72,8 @@ class Room:
             line.send(answer.encode())
 
 
-def note_switched(lab: str, node: str) -> None:
-    with (strip(lab) / "switched").open("a") as notes:
+def note(lab: str, file: str, node: str) -> None:
+    with (strip(lab) / file).open("a") as notes:
         notes.write(f"{time.time():.3f} {node}\n")
 
 

@@ -1,21 +1,24 @@
 #!/usr/bin/python3
 """./dev torture: real guests, and one fault after the other, drawn from a seed. At no time may a
 disk see two tickers, no boot may miss a write of the one before, and after each fault every guest
-has to run again. Before the faults a guest is backed up, pivoted, edited or copied.
+has to run again. Before the faults a guest is backed up, pivoted, edited or copied. After each round
+the judges Runs, No harm and Truth read the whole history.
 
-Each fault lasts for some seconds and is then mended; what a person would have to do (boot a node,
-start a daemon that systemd would start) is done.
+Some faults are mended after seconds; the others stay until the cluster has recovered the guests, or
+must have raised its alert. The torture does what a person would have to do: it releases a held node,
+boots a node, and starts a daemon that systemd would start.
 """
 
 from __future__ import annotations
 
 import argparse
+import math
 import random
 import signal
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 
 import guarding
@@ -28,36 +31,27 @@ from plan import Plan
 from shell import LabError
 from ticker import Tick, last_tick, last_ticks, lost_writes
 from torture_chores import Chores, ProxmoxChores
+from torture_history import By, Circumstances, Fault, Kind, PowerLoss
+from torture_judges import alert_bound, judge
+from torture_observer import RESTART_WINDOW, Observer
 
 NAME = "torture"
 RECOVERED_BOUND = 180.0
+#: From a hold until the person whom the torture plays types `inquest release`.
+PERSON_TAKES = 10.0
 
 
 @dataclass(frozen=True)
-class Fault:
-    """`begin` gets a node, and a number between 0 and 1 to choose by; `mend` ends all of them. For
-    some a node may rightly be switched off, for the others by themselves nobody."""
+class Blow:
+    """`begin` gets a node, or a switch for Kind.SWITCH_DEAD; `mend` ends all of them."""
 
     name: str
-    begin: Callable[[Lab, str, float], None]
-    may_fence: bool = False
+    kind: Kind
+    begin: Callable[[Lab, str], object]
 
 
-def power_cut(lab: Lab, node: str, _: float) -> None:
-    lab.kill(node)
-
-
-def switch(lab: Lab, _: str, choice: float) -> None:
-    names = lab.record().plan.switch_names()
-    lab.cut_switch(names[int(choice * len(names))], silent=choice > 0.5)
-
-
-def deaf(lab: Lab, node: str, choice: float) -> None:
-    lab.cut(node, "lan-*", "in" if choice < 0.5 else "out")
-
-
-def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str, float], None]:
-    def begin(lab: Lab, node: str, _: float) -> None:
+def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str], None]:
+    def begin(lab: Lab, node: str) -> None:
         def running() -> set[int]:
             return set(power.program_ids(lab.record(), node, program))
 
@@ -70,25 +64,27 @@ def killed(program: str, sign: int = signal.SIGKILL) -> Callable[[Lab, str, floa
     return begin
 
 
-def hypervisor_gets(sign: int) -> Callable[[Lab, str, float], None]:
-    return lambda lab, node, _: killed(hypervisor.daemon(lab.record()), sign)(lab, node, _)
+def hypervisor_gets(sign: int) -> Callable[[Lab, str], None]:
+    return lambda lab, node: killed(hypervisor.daemon(lab.record()), sign)(lab, node)
 
 
 # Guests are killed again and again here: none is given up for that.
-OFTEN_RESTARTED = ("--max-restarts", "15/1m")
+OFTEN_RESTARTED = ("--max-restarts", f"15/{RESTART_WINDOW}s")
 
-FAULTS = (
-    Fault("loses power", power_cut, may_fence=True),
-    Fault("is cut off", lambda lab, node, _: lab.cut(node, "lan-*"), may_fence=True),
-    Fault("is half deaf or half dumb", deaf, may_fence=True),
-    Fault("loses half of what it sends", lambda lab, node, _: lab.loss(node, "lan-*", 50, "out")),
-    Fault("stands still", lambda lab, node, _: lab.pause(node), may_fence=True),
-    Fault("sees a switch die", switch),
-    Fault("loses its inquestd", killed("inquestd")),
-    Fault("loses its inquest-guardd", killed("inquest-guardd")),
-    Fault("loses its libvirtd or pmxcfs", hypervisor_gets(signal.SIGKILL)),
-    Fault("has a libvirtd or pmxcfs that hangs", hypervisor_gets(signal.SIGSTOP)),
-    Fault("loses a guest", killed(hypervisor.QEMU)),
+BLOWS = (
+    Blow("loses power", Kind.OFF, Lab.kill),
+    Blow("is cut off", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*")),
+    Blow("is deaf", Kind.DEAF, lambda lab, node: lab.cut(node, "lan-*", "in")),
+    Blow("is mute", Kind.UNHEARD, lambda lab, node: lab.cut(node, "lan-*", "out")),
+    Blow("loses half of what it sends", Kind.LOSSY, lambda lab, n: lab.loss(n, "lan-*", 50, "out")),
+    Blow("stands still", Kind.PAUSED, Lab.pause),
+    Blow("dies", Kind.SWITCH_DEAD, Lab.cut_switch),
+    Blow("hangs", Kind.SWITCH_DEAD, lambda lab, switch: lab.cut_switch(switch, silent=True)),
+    Blow("loses its inquestd", Kind.DAEMON_KILLED, killed("inquestd")),
+    Blow("loses its inquest-guardd", Kind.NO_GUARD, killed("inquest-guardd")),
+    Blow("loses its libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGKILL)),
+    Blow("has a hanging libvirtd or pmxcfs", Kind.NO_HYPERVISOR, hypervisor_gets(signal.SIGSTOP)),
+    Blow("loses its guests", Kind.GUESTS_KILLED, killed(hypervisor.QEMU)),
 )
 
 
@@ -122,19 +118,20 @@ def start_all(lab: Lab, node: str) -> None:
     guarding.start_services(record, node)
 
 
-def well(lab: Lab, guests: list[str]) -> bool:
+def well(lab: Lab, guests: list[str], observer: Observer) -> bool:
     """Does everybody hear everybody, and each guest run on one node and tick?"""
     nodes = lab.record().nodes
     off = [node for node, entry in nodes.items() if not entry.running()]
     for node in off:
         lab.start(node)
+        observer.history.boots.append((observer.now(), node))
     if off:
         return False
     heard = all(word == "alive" for node in nodes for word in verdicts(lab, node).values())
     return heard and all(len(hosts(lab, guest)) == 1 and ticks(lab, guest) for guest in guests)
 
 
-def recovered(lab: Lab) -> None:
+def recovered(lab: Lab, observer: Observer) -> None:
     """All is well. A node may still be switched off while one waits, for what befell it before:
     then it is booted once more, as a person would do."""
     guests = lab.record().plan.guest_names()
@@ -143,7 +140,7 @@ def recovered(lab: Lab) -> None:
     def look() -> bool:
         nonlocal trouble
         try:
-            return well(lab, guests)
+            return well(lab, guests, observer)
         except (Failed, LabError) as failure:  # a node that went off while it was asked
             trouble = str(failure)
             return False
@@ -156,22 +153,73 @@ def recovered(lab: Lab) -> None:
     )
 
 
-def one_round(lab: Lab, chance: random.Random, busy: str) -> tuple[str, bool]:
-    """One or two faults that overlap. Returns what it was, and whether somebody may be switched off
-    for it. Every other fault hits the node `busy`."""
-    told, may_fence = [], False
+def strike(lab: Lab, blow: Blow, subject: str, observer: Observer) -> None:
+    entry = lab.record().nodes.get(subject)
+    if entry and (entry.paused or not entry.running()):
+        return
+    fault = Fault(blow.kind, subject, observer.now())
+    if blow.kind is Kind.OFF:
+        observer.history.power_losses.append(PowerLoss(fault.begin, subject, By.TORTURE))
+    else:
+        observer.history.faults.append(fault)
+    with unless_off(lab, subject) if entry else nullcontext():
+        blow.begin(lab, subject)
+    if blow.kind in (Kind.DAEMON_KILLED, Kind.GUESTS_KILLED):
+        fault.end = observer.now()
+
+
+def strike_some(lab: Lab, chance: random.Random, busy: str, observer: Observer) -> None:
+    """One or two faults that overlap. Every other fault of a node hits the node `busy`."""
+    history = observer.history
     for _ in range(chance.choice((1, 1, 2))):
-        node = chance.choice((busy, chance.choice(lab.record().plan.node_names())))
-        fault = chance.choice(FAULTS)
-        may_fence |= fault.may_fence or bool(told)
-        told.append(f"{node} {fault.name}")
-        entry = lab.record().nodes[node]
-        if entry.running() and not entry.paused:
-            with unless_off(lab, node):
-                fault.begin(lab, node, chance.random())
+        node = chance.choice((busy, chance.choice(history.nodes)))
+        blow = chance.choice(BLOWS)
+        subject = chance.choice(history.switches) if blow.kind is Kind.SWITCH_DEAD else node
+        print(f"; {subject} {blow.name} at {observer.now():.0f} s", end="", flush=True)
+        strike(lab, blow, subject, observer)
         time.sleep(chance.uniform(0, 8))
         expect_no_twins(lab)
-    return ", ".join(told), may_fence
+
+
+def leave_unrepaired(lab: Lab, seconds: float, observer: Observer) -> None:
+    """For so long, and then while a guest is down: a repair would hide a failover that stands
+    still. The wait ends when every node must have raised its alert."""
+    history = observer.history
+    begun = observer.now()
+    patience = seconds + alert_bound(history.settings) + 2 * len(history.nodes)
+    held_since: dict[str, float] = {}
+    while observer.now() - begun < patience:
+        if observer.now() - begun > seconds and all(ticks(lab, g) for g in history.looks):
+            return
+        release_held_nodes(lab, held_since, observer)
+        expect_no_twins(lab)
+        time.sleep(1)
+
+
+def release_held_nodes(lab: Lab, held_since: dict[str, float], observer: Observer) -> None:
+    """At a `fence.limit` of 1 the cluster holds the second living node within `fence.window`."""
+    now = observer.now()
+    answer = Circumstances(observer.snapshot()).last_answer(now)
+    for node in answer.held if answer else ():
+        if answer and now - held_since.setdefault(node, now) >= PERSON_TAKES:
+            held_since[node] = now
+            with unless_off(lab, answer.node):
+                # The hold or the quorum may have ended since the answer.
+                if lab.run(answer.node, "inquest", "release", node, "--timeout", "5s").code == 0:
+                    observer.history.releases.append((now, node))
+                    print(f"; {node} is released at {now:.0f} s", end="", flush=True)
+
+
+def note_ended(observer: Observer, *, but: Kind | None = None) -> None:
+    for fault in observer.history.faults:
+        if fault.end == math.inf and fault.kind is not but:
+            fault.end = observer.now()
+
+
+def expect_no_violation(observer: Observer) -> None:
+    violations = judge(observer.snapshot()).violations
+    more = [f"and {len(violations) - 5} more"] if len(violations) > 5 else []
+    expect(not violations, "\n".join([*violations[:5], *more]))
 
 
 def expect_nothing_lost(lab: Lab, written: dict[str, list[Tick]]) -> None:
@@ -182,35 +230,44 @@ def expect_nothing_lost(lab: Lab, written: dict[str, list[Tick]]) -> None:
         expect(not lost, f"{guest} has lost writes: {lost}")
 
 
-def torture(lab: Lab, minutes: float, chance: random.Random) -> int:
-    """Returns how many rounds there were."""
-    guests = lab.record().plan.guest_names()
+def start_guests(lab: Lab) -> None:
     nodes = lab.record().plan.node_names()
     await_all(lab, "alive")
-    for place, guest in enumerate(guests):
+    for place, guest in enumerate(lab.record().plan.guest_names()):
         start_guarded(lab, nodes[place % len(nodes)], guest, *OFTEN_RESTARTED)
-    ends = time.monotonic() + 60 * minutes
+
+
+def torture(lab: Lab, minutes: float, chance: random.Random, observer: Observer) -> int:
+    """Returns how many rounds there were."""
+    guests = lab.record().plan.guest_names()
+    settings = observer.history.settings
+    # No time at all; beyond a condemnation; beyond the end of a lease.
+    stays = (0, 0, settings.condemn_after + 5, settings.condemn_after + 5, settings.lease + 10)
     rounds = 0
-    chores = (ProxmoxChores if lab.record().plan.proxmox else Chores)(lab, chance)
+    chores = (ProxmoxChores if lab.record().plan.proxmox else Chores)(lab, chance, observer)
     written: dict[str, list[Tick]] = {guest: [] for guest in guests}
-    while time.monotonic() < ends:
+    while observer.now() < 60 * minutes:
         rounds += 1
-        begun = time.monotonic()
-        off_before = guarding.switched_off(lab.name)
+        begun = observer.now()
         guest = chance.choice(guests)
+        busy = hosts(lab, guest)[0]
         chore = chores.start_copy(guest) if chance.random() < 0.2 else chores.do_one(guest)
-        what, may_fence = one_round(lab, chance, hosts(lab, guest)[0])
+        print(f"{time.strftime('%H:%M:%S')} {rounds}. {chore}", end="", flush=True)
+        strike_some(lab, chance, (hosts(lab, guest) or [busy])[0], observer)
+        if stay := chance.choice(stays):
+            leave_unrepaired(lab, stay, observer)
         expect_nothing_lost(lab, written)
-        print(f"{time.strftime('%H:%M:%S')} {rounds}. {chore}; {what}", end=" ", flush=True)
+        print(f"; mended at {observer.now():.0f} s", end=" ", flush=True)
         mend(lab)
-        recovered(lab)
+        note_ended(observer, but=Kind.DISK_WORK)
+        recovered(lab, observer)
         for guest in guests:
             chores.finish(guest)
+        note_ended(observer)
         expect_no_twins(lab)
         expect_nothing_lost(lab, written)
-        off = [node for _, node in guarding.switched_off(lab.name)[len(off_before) :]]
-        expect(may_fence or not off, f"{off} switched off for nothing")
-        print(f"-> all is well after {time.monotonic() - begun:.0f} s", flush=True)
+        expect_no_violation(observer)
+        print(f"-> all is well after {observer.now() - begun:.0f} s", flush=True)
     return rounds
 
 
@@ -231,7 +288,12 @@ def main() -> int:
         shape = {"nodes": args.nodes, "vms": args.vms, "proxmox": args.proxmox}
         lab.up(Plan(**shape, members="ledger", binaries=args.bin))
         print(f"seed {args.seed}: {args.nodes} nodes, {args.vms} guests, {args.minutes:g} minutes")
-        rounds = torture(lab, args.minutes, random.Random(args.seed))
+        start_guests(lab)
+        with Observer(lab) as observer:
+            try:
+                rounds = torture(lab, args.minutes, random.Random(args.seed), observer)
+            finally:
+                print(f"\n{judge(observer.snapshot()).text()}", flush=True)
         boots = {g: last_tick(lab.name, g).boot for g in lab.record().plan.guest_names()}
         print(f"{rounds} rounds; no disk has seen two tickers, no write is lost; boots: {boots}")
         return 0

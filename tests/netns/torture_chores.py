@@ -13,6 +13,8 @@ from check import eventually, expect
 from guests import virsh
 from hypervisor import SHARED_INSIDE
 from laboratory import Lab
+from torture_history import Fault, Kind, Move
+from torture_observer import Observer
 
 
 def new_image(guest: str, kind: str) -> str:
@@ -36,8 +38,8 @@ def move_disk(lab: Lab, guest: str, chance: random.Random) -> str:
 
 
 class Chores:
-    def __init__(self, lab: Lab, chance: random.Random) -> None:
-        self.lab, self.chance = lab, chance
+    def __init__(self, lab: Lab, chance: random.Random, observer: Observer) -> None:
+        self.lab, self.chance, self.observer = lab, chance, observer
         self.memory_mib = dict.fromkeys(lab.record().plan.guest_names(), 16)
 
     def do_one(self, guest: str) -> str:
@@ -46,7 +48,10 @@ class Chores:
         lab, node = self.lab, chores.host_of(self.lab, guest)
         work: list[Callable[[Lab, str, random.Random], str]] = [back_up, back_up, move_disk]
         before = chores.shown(lab, node, guest)["domain"]
-        told = self.chance.choice([*work, self.edit])(lab, guest, self.chance)
+        chore = self.chance.choice([*work, self.edit])
+        if chore in work:
+            self.observer.history.faults.append(Fault(Kind.DISK_WORK, guest, self.observer.now()))
+        told = chore(lab, guest, self.chance)
         eventually(
             lambda: "changing" in chores.findings(lab, node, guest)
             or chores.shown(lab, node, guest)["domain"] != before,
@@ -97,6 +102,7 @@ class ProxmoxChores(Chores):
             return f"{guest} is edited"
         target = self.other_node(guest)
         command = f"inquest vm move {vm} {target} --timeout 5s"
+        self.observer.history.moves.append(Move(self.observer.now(), guest, node, target))
         power.launch(self.lab.record(), node, command, "/dev/null")
         time.sleep(self.chance.uniform(0.5, 4))
         return f"{guest} moves from {node} to {target}"

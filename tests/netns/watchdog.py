@@ -13,6 +13,7 @@ import select
 import socket
 import threading
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 from guard_line import Guard
@@ -43,6 +44,7 @@ class Mux(threading.Thread):
         self.starved_at: float | None = None
         self.cut_at: float | None = None  # the clock of day, as events have it
         self.problem = ""
+        self.on_reset: Callable[[], None] = lambda: None
         self._ends = threading.Event()
         self._boot = lab.record().nodes[node].init
         self._door = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
@@ -109,6 +111,7 @@ class Mux(threading.Thread):
             # Where the power has gone otherwise, the next boot has a watchdog of its own.
             if self.lab.record().nodes[self.node].init == self._boot:
                 self.lab.kill(self.node)
+                self.on_reset()
         except LabError as failure:
             self.problem = str(failure)
         self.cut_at = time.time()

@@ -1,0 +1,182 @@
+#!/usr/bin/python3
+"""Shows each judge of the torture passing and failing on made-up histories. It needs no lab."""
+
+from __future__ import annotations
+
+import math
+import unittest
+from dataclasses import replace
+
+from torture_history import Answer, By, Claim, Fault, History, Kind, Look, Move, PowerLoss, Settings
+from torture_judges import Downtime, Reason, judge
+
+SETTINGS = Settings(
+    condemn_after=10,
+    boot_grace=30,
+    lease=30,
+    restart_grace=3,
+    watchdog=60,
+    device_timeout=60,
+    fence_limit=1,
+    fence_window=300,
+    restart_window=60,
+    feed_limit=20,
+)
+LENGTH = 600
+UNKNOWN = Claim("vm1", "unknown", "n1")
+
+
+def history_of(*boots: tuple[str, float, float]) -> History:
+    """vm1 ticks on each host from one second to the other, in a boot of its own."""
+    looks, boot, count = [], 0, 0
+    for second in range(LENGTH):
+        host = ""
+        for number, (node, begin, end) in enumerate(boots, start=1):
+            if begin <= second <= end:
+                boot, count, host = number, 1 + int(10 * (second - begin)), node
+        looks.append(Look(second, boot, count, host))
+    return History(SETTINGS, ["n1", "n2", "n3"], ["sw-a", "sw-b"], {"vm1": looks})
+
+
+def failover(took: float) -> History:
+    """vm1 ends on n1 at 100 s, and runs on n2 so much later."""
+    return history_of(("n1", 0, 100), ("n2", 100 + took, math.inf))
+
+
+def power_cut(took: float) -> History:
+    return replace(failover(took), power_losses=[PowerLoss(100, "n1", By.TORTURE)])
+
+
+def answered(history: History, time: float, claim: Claim, **more: object) -> History:
+    answer = replace(Answer(time, time, "n3", (claim,)), **more)  # type: ignore[arg-type]
+    return replace(history, answers=[*history.answers, answer])
+
+
+def with_faults(history: History, *faults: Fault) -> History:
+    return replace(history, faults=[*history.faults, *faults])
+
+
+def broken(history: History) -> list[str]:
+    return [violation.partition(":")[0] for violation in judge(history).violations]
+
+
+class Runs(unittest.TestCase):
+    def test_a_dead_host_costs_at_most_29_seconds(self):
+        self.assertEqual(broken(power_cut(29)), [])
+        self.assertEqual(broken(power_cut(31)), ["runs"])
+        self.assertAlmostEqual(judge(power_cut(29)).downtime[Downtime.WITHIN_BOUND], 28.9)
+
+    def test_a_guest_that_never_returns_is_found(self):
+        self.assertEqual(broken(power_cut(LENGTH)), ["runs"])
+
+    def test_a_late_look_is_no_gap(self):
+        history = history_of(("n1", 0, math.inf))
+        del history.looks["vm1"][100:200]
+        self.assertEqual(judge(history).gaps, 0)
+
+    def test_a_cause_counts_only_while_it_is_true(self):
+        lost = Fault(Kind.UNHEARD, "n2", 100, 200)
+        report = judge(with_faults(power_cut(110), lost))
+        self.assertEqual((report.violations, report.downtime[Downtime.NO_QUORUM]), ([], 100))
+        self.assertEqual(broken(with_faults(power_cut(140), lost)), ["runs"])
+
+    def test_one_dead_switch_is_no_cause(self):
+        switch = Fault(Kind.SWITCH_DEAD, "sw-a", 120, 200)
+        self.assertEqual(broken(with_faults(power_cut(40), switch)), ["runs"])
+
+    def test_a_hold_is_a_persons_turn_only_for_a_true_reason(self):
+        def held_after_a_fence_at(time):
+            history = history_of(("n1", 0, 400), ("n2", 500, math.inf))
+            history.faults = [Fault(Kind.PAUSED, "n1", 400), Fault(Kind.PAUSED, "n2", 0, time)]
+            history.power_losses = [PowerLoss(time, "n2", By.FENCE), PowerLoss(499, "n1", By.FENCE)]
+            history.boots = [(time + 5, "n2")]
+            return answered(history, 411, UNKNOWN, held=frozenset({"n1"}))
+
+        report = judge(held_after_a_fence_at(300))
+        self.assertEqual((report.violations, report.downtime[Downtime.PERSONS_TURN]), ([], 88))
+        self.assertEqual(broken(held_after_a_fence_at(50)), ["runs"])
+
+    def test_only_a_guest_that_fails_again_may_rest(self):
+        def kill(node, time):
+            return Fault(Kind.GUESTS_KILLED, node, time, time + 0.1)
+
+        self.assertEqual(broken(with_faults(failover(40), kill("n1", 100))), ["runs"])
+        twice = history_of(("n1", 0, 80), ("n1", 82, 100), ("n2", 140, math.inf))
+        self.assertEqual(broken(with_faults(twice, kill("n1", 80), kill("n1", 100))), [])
+
+
+class NoHarm(unittest.TestCase):
+    def test_a_boot_needs_a_fault_of_its_own_host(self):
+        self.assertEqual(judge(power_cut(5)).boots, {Reason.HOST_LOST_POWER: 1})
+        self.assertEqual(broken(failover(5)), ["no-harm"])
+        elsewhere = replace(failover(5), power_losses=[PowerLoss(100, "n3", By.TORTURE)])
+        self.assertEqual(broken(elsewhere), ["no-harm"])
+
+    def test_a_dead_daemon_guard_or_hypervisor_is_no_reason(self):
+        for kind in (Kind.DAEMON_KILLED, Kind.NO_GUARD, Kind.NO_HYPERVISOR, Kind.LOSSY):
+            history = with_faults(failover(5), Fault(kind, "n1", 50, 102))
+            self.assertEqual(broken(history), ["no-harm"], kind)
+
+    def test_one_reason_pays_for_one_boot(self):
+        history = history_of(("n1", 0, 100), ("n2", 102.2, 102.8), ("n3", 105, math.inf))
+        history.power_losses = [PowerLoss(100, "n1", By.TORTURE)]
+        self.assertEqual(broken(history), ["no-harm"])
+
+    def test_a_lease_lasts_for_its_whole_length(self):
+        def deaf_since(time):
+            return with_faults(failover(5), Fault(Kind.DEAF, "n1", time, 103))
+
+        self.assertEqual(judge(deaf_since(70)).boots, {Reason.LEASE_ENDED: 1})
+        self.assertEqual(broken(deaf_since(85)), ["no-harm"])
+
+    def test_a_fence_needs_a_long_and_recent_silence(self):
+        def fenced_after(begin, end):
+            history = with_faults(failover(5), Fault(Kind.UNHEARD, "n1", begin, end))
+            return replace(history, power_losses=[PowerLoss(100, "n1", By.FENCE)])
+
+        self.assertEqual(judge(fenced_after(89, 101)).hosts_ended, {Reason.CONDEMNED: 1})
+        self.assertEqual(broken(fenced_after(95, 101)), ["no-harm"])
+        self.assertEqual(broken(fenced_after(40, 60)), ["no-harm"])
+
+    def test_an_idle_host_is_not_reset(self):
+        def reset(history, node):
+            history.power_losses = [PowerLoss(100, node, By.WATCHDOG)]
+            return with_faults(history, Fault(Kind.DEAF, node, 40, 101))
+
+        self.assertEqual(broken(reset(failover(5), "n1")), [])
+        self.assertEqual(broken(reset(history_of(("n1", 0, math.inf)), "n3")), ["no-harm"])
+
+    def test_open_faults_are_counted_narrowly(self):
+        moved = replace(failover(5), moves=[Move(95, "vm1", "n1", "n3")])
+        self.assertEqual(broken(moved), ["no-harm"])
+        report = judge(with_faults(moved, Fault(Kind.NO_HYPERVISOR, "n3", 96, 99)))
+        self.assertEqual((report.violations, report.boots), ([], {Reason.FAILED_MOVE: 1}))
+        moved.looks["vm1"][101] = replace(moved.looks["vm1"][101], host="n3")
+        self.assertEqual(judge(moved).boots, {Reason.MIGRATED_GUEST: 1})
+
+
+class Truth(unittest.TestCase):
+    def test_running_needs_a_recent_tick_on_that_node(self):
+        running = Claim("vm1", "running", "n1")
+        self.assertEqual(broken(answered(power_cut(25), 108, running)), [])
+        self.assertEqual(broken(answered(power_cut(25), 112, running)), ["truth"])
+        self.assertEqual(broken(answered(power_cut(25), 200, running)), ["truth"])
+        self.assertEqual(broken(answered(power_cut(25), 200, UNKNOWN)), [])
+
+    def test_any_other_state_needs_a_recent_gap(self):
+        waiting = Claim("vm1", "waiting")
+        self.assertEqual(broken(answered(power_cut(5), 112, waiting)), [])
+        self.assertEqual(broken(answered(power_cut(5), 118, waiting)), ["truth"])
+
+    def test_a_guest_that_stays_down_raises_an_alert(self):
+        down = with_faults(power_cut(LENGTH), Fault(Kind.UNHEARD, "n2", 100))
+        alerted = replace(UNKNOWN, has_alerted=True)
+        self.assertEqual(broken(answered(down, 250, UNKNOWN)), [])
+        self.assertEqual(broken(answered(down, 290, UNKNOWN)), ["truth"])
+        self.assertEqual(broken(answered(down, 290, alerted)), [])
+        self.assertEqual(broken(answered(down, 290, alerted, is_well=True)), ["truth"])
+        self.assertEqual(judge(answered(down, 290, alerted)).alerts_due, 1)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,144 @@
+"""Keeps the history of a torture: one thread reads the guests' disks, another asks the nodes."""
+
+from __future__ import annotations
+
+import itertools
+import json
+import re
+import subprocess
+import threading
+import time
+import tomllib
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import replace
+from typing import Any
+
+import guarding
+import proxmox
+from guests import hosts
+from laboratory import Lab
+from plan import WATCHDOG_CLIENT
+from ticker import last_tick
+from torture_history import Answer, By, Claim, History, Look, PowerLoss, Settings
+
+LOOK_EVERY = 0.4
+ASK_EVERY = 1.0
+ANSWER_LIMIT = 5.0
+RESTART_WINDOW = 60
+
+
+def seconds(duration: str) -> float:
+    """Of "1m30s"."""
+    units = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 0.001}
+    parts = re.findall(r"([0-9.]+)(ms|[hms])", duration)
+    return sum(float(number) * units[unit] for number, unit in parts)
+
+
+def agreed_settings(lab: Lab) -> Settings:
+    config = tomllib.loads(lab.must("n1", "inquest", "config", "show").out)
+    timing, fence = config["timing"], config["fence"]
+    (device,) = fence["device"]
+    return Settings(
+        condemn_after=seconds(timing["condemn_after"]),
+        boot_grace=seconds(timing["boot_grace"]),
+        lease=seconds(timing["lease"]),
+        restart_grace=seconds(timing["restart_grace"]),
+        watchdog=seconds(timing["watchdog"]),
+        device_timeout=seconds(device["timeout"]),
+        fence_limit=fence["limit"],
+        fence_window=seconds(fence["window"]),
+        restart_window=RESTART_WINDOW,
+        feed_limit=WATCHDOG_CLIENT,
+    )
+
+
+class Observer:
+    """A context. The torture adds its own deeds to `history`, with the times of `now`."""
+
+    def __init__(self, lab: Lab) -> None:
+        self.lab = lab
+        plan = lab.record().plan
+        looks: dict[str, list[Look]] = {guest: [] for guest in plan.guest_names()}
+        self.history = History(agreed_settings(lab), plan.node_names(), plan.switch_names(), looks)
+        self._guests = {proxmox.vm_id(guest) if plan.proxmox else guest: guest for guest in looks}
+        self._turns = itertools.cycle(plan.node_names())
+        self.origin = time.time()  # the machine room's notes go by the clock of day too
+        self._ends = threading.Event()
+        self._threads = ThreadPoolExecutor(2)
+        self._running: list[Future[None]] = []
+
+    def __enter__(self) -> Observer:
+        for work, pause in ((self._look, LOOK_EVERY), (self._ask_next, ASK_EVERY)):
+            self._running.append(self._threads.submit(self._repeat, work, pause))
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._ends.set()
+        self._threads.shutdown()
+
+    def now(self) -> float:
+        return time.time() - self.origin
+
+    def snapshot(self) -> History:
+        """A copy that the threads do not change. Raises the error of a thread that has ended."""
+        for thread in self._running:
+            if thread.done():
+                thread.result()
+        answers = list(self.history.answers)
+        looks = {guest: list(seen) for guest, seen in self.history.looks.items()}
+        losses = list(self.history.power_losses)
+        for by, noted in ((By.FENCE, guarding.switched_off), (By.WATCHDOG, guarding.resets)):
+            losses += [PowerLoss(at - self.origin, node, by) for at, node in noted(self.lab.name)]
+        return replace(self.history, answers=answers, looks=looks, power_losses=losses)
+
+    def _repeat(self, work: Callable[[], None], pause: float) -> None:
+        while not self._ends.is_set():
+            work()
+            self._ends.wait(pause)
+
+    def _look(self) -> None:
+        for guest, looks in self.history.looks.items():
+            tick, at = last_tick(self.lab.name, guest), self.now()
+            found = hosts(self.lab, guest)
+            # A migration's target has a QEMU long before it runs the guest.
+            host = looks[-1].host if looks and looks[-1].host in found else "".join(found[:1])
+            if tick:
+                looks.append(Look(at, tick.boot, tick.count, host))
+
+    def _ask_next(self) -> None:
+        node, asked = next(self._turns), self.now()
+        status = self._ask(node, "status")
+        listing = status and self._ask(node, "vm", "list")
+        if not status or not listing:
+            return
+        code, said = status
+        vms = [*listing[1].get("vms", []), *said.get("vms", [])]
+        held = [peer["name"] for peer in said["peers"] if (peer["condemned"] or {}).get("held")]
+        claims = tuple(map(self._claim, vms))
+        answer = Answer(asked, self.now(), node, claims, is_well=code == 0, held=frozenset(held))
+        self.history.answers.append(answer)
+
+    def _claim(self, vm: dict[str, Any]) -> Claim:
+        findings = {finding["kind"] for finding in vm.get("findings", [])}
+        return Claim(
+            self._guests[vm["name"]],
+            vm["state"],
+            vm["owner"] or "",
+            has_alerted=vm.get("down_ms") is not None,
+            has_unsettled_disks="changing" in findings,
+        )
+
+    def _ask(self, node: str, *words: str) -> tuple[int, Any] | None:
+        """From outside the node: a command inside would freeze with it. None: no answer."""
+        record = self.lab.record()
+        entry = record.nodes[node]
+        if not entry.init or entry.paused:
+            return None
+        run = f"/proc/{entry.init.pid}/root/run/inquest"
+        argv = [f"{record.plan.binaries}/inquest", "--run", run, *words, "--json"]
+        try:
+            done = subprocess.run(argv, capture_output=True, text=True, timeout=ANSWER_LIMIT)
+        except subprocess.TimeoutExpired:
+            return None
+        return (done.returncode, json.loads(done.stdout)) if done.returncode in (0, 3, 4) else None
