@@ -234,6 +234,13 @@ def spell(names: list[str]) -> str:
     return " ".join(names) if len(names) <= 8 else f"{names[0]} ... {names[-1]}"
 
 
+def seconds(duration: str) -> float:
+    """Of "1m30s"."""
+    units = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 0.001}
+    parts = re.findall(r"([0-9.]+)(ms|[hms])", duration)
+    return sum(float(number) * units[unit] for number, unit in parts)
+
+
 def toml_value(text: str) -> str:
     """Numbers and booleans as they are, everything else (durations above all) as a string."""
     return text if re.fullmatch(r"\d+|true|false", text) else f'"{text}"'

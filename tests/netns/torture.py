@@ -1,12 +1,12 @@
 #!/usr/bin/python3
 """./dev torture: real guests, and one fault after the other, drawn from a seed. At no time may a
 disk see two tickers, no boot may miss a write of the one before, and after each fault every guest
-has to run again. Before the faults a guest is backed up, pivoted, edited or copied. After each round
-the judges Runs, No harm and Truth read the whole history.
+has to run again. Before the faults a guest is backed up, pivoted, edited or copied. After each
+round the judges Runs, No harm and Truth read the whole history.
 
 Some faults are mended after seconds; the others stay until the cluster has recovered the guests, or
-must have raised its alert. The torture does what a person would have to do: it releases a held node,
-boots a node, and starts a daemon that systemd would start.
+must have raised its alert. The torture does what a person would have to do: it releases a held
+node, boots a node, and starts a daemon that systemd would start.
 """
 
 from __future__ import annotations
@@ -294,7 +294,7 @@ def main() -> int:
                 rounds = torture(lab, args.minutes, random.Random(args.seed), observer)
             finally:
                 print(f"\n{judge(observer.snapshot()).text()}", flush=True)
-        boots = {g: last_tick(lab.name, g).boot for g in lab.record().plan.guest_names()}
+        boots = {g: looks[-1].boot for g, looks in observer.history.looks.items()}
         print(f"{rounds} rounds; no disk has seen two tickers, no write is lost; boots: {boots}")
         return 0
     except (Failed, LabError) as failure:

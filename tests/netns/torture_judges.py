@@ -95,9 +95,9 @@ class Report:
 def judge(history: History) -> Report:
     report, truth = Report(), Circumstances(history)
     gaps = {guest: history.gaps(guest) for guest in history.looks}
-    for gap in itertools.chain(*gaps.values()):
-        judge_gap(truth, gap, report)
-        judge_boots(truth, gap, report)
+    for outage in itertools.chain(*gaps.values()):
+        judge_gap(truth, outage, report)
+        judge_boots(truth, outage, report)
     for loss in history.power_losses:
         if loss.by is not By.TORTURE:
             judge_power_loss(truth, loss, report)

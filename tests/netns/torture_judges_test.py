@@ -6,6 +6,7 @@ from __future__ import annotations
 import math
 import unittest
 from dataclasses import replace
+from typing import Any
 
 from torture_history import Answer, By, Claim, Fault, History, Kind, Look, Move, PowerLoss, Settings
 from torture_judges import Downtime, Reason, judge
@@ -47,8 +48,8 @@ def power_cut(took: float) -> History:
     return replace(failover(took), power_losses=[PowerLoss(100, "n1", By.TORTURE)])
 
 
-def answered(history: History, time: float, claim: Claim, **more: object) -> History:
-    answer = replace(Answer(time, time, "n3", (claim,)), **more)  # type: ignore[arg-type]
+def answered(history: History, time: float, claim: Claim, **more: Any) -> History:
+    answer = replace(Answer(time, time, "n3", (claim,)), **more)
     return replace(history, answers=[*history.answers, answer])
 
 
@@ -85,7 +86,7 @@ class Runs(unittest.TestCase):
         self.assertEqual(broken(with_faults(power_cut(40), switch)), ["runs"])
 
     def test_a_hold_is_a_persons_turn_only_for_a_true_reason(self):
-        def held_after_a_fence_at(time):
+        def held_after_a_fence_at(time: float) -> History:
             history = history_of(("n1", 0, 400), ("n2", 500, math.inf))
             history.faults = [Fault(Kind.PAUSED, "n1", 400), Fault(Kind.PAUSED, "n2", 0, time)]
             history.power_losses = [PowerLoss(time, "n2", By.FENCE), PowerLoss(499, "n1", By.FENCE)]
@@ -97,7 +98,7 @@ class Runs(unittest.TestCase):
         self.assertEqual(broken(held_after_a_fence_at(50)), ["runs"])
 
     def test_only_a_guest_that_fails_again_may_rest(self):
-        def kill(node, time):
+        def kill(node: str, time: float) -> Fault:
             return Fault(Kind.GUESTS_KILLED, node, time, time + 0.1)
 
         self.assertEqual(broken(with_faults(failover(40), kill("n1", 100))), ["runs"])
@@ -123,14 +124,14 @@ class NoHarm(unittest.TestCase):
         self.assertEqual(broken(history), ["no-harm"])
 
     def test_a_lease_lasts_for_its_whole_length(self):
-        def deaf_since(time):
+        def deaf_since(time: float) -> History:
             return with_faults(failover(5), Fault(Kind.DEAF, "n1", time, 103))
 
         self.assertEqual(judge(deaf_since(70)).boots, {Reason.LEASE_ENDED: 1})
         self.assertEqual(broken(deaf_since(85)), ["no-harm"])
 
     def test_a_fence_needs_a_long_and_recent_silence(self):
-        def fenced_after(begin, end):
+        def fenced_after(begin: float, end: float) -> History:
             history = with_faults(failover(5), Fault(Kind.UNHEARD, "n1", begin, end))
             return replace(history, power_losses=[PowerLoss(100, "n1", By.FENCE)])
 
@@ -139,7 +140,7 @@ class NoHarm(unittest.TestCase):
         self.assertEqual(broken(fenced_after(40, 60)), ["no-harm"])
 
     def test_an_idle_host_is_not_reset(self):
-        def reset(history, node):
+        def reset(history: History, node: str) -> History:
             history.power_losses = [PowerLoss(100, node, By.WATCHDOG)]
             return with_faults(history, Fault(Kind.DEAF, node, 40, 101))
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 import json
-import re
 import subprocess
 import threading
 import time
@@ -18,7 +17,7 @@ import guarding
 import proxmox
 from guests import hosts
 from laboratory import Lab
-from plan import WATCHDOG_CLIENT
+from plan import WATCHDOG_CLIENT, seconds
 from ticker import last_tick
 from torture_history import Answer, By, Claim, History, Look, PowerLoss, Settings
 
@@ -26,13 +25,6 @@ LOOK_EVERY = 0.4
 ASK_EVERY = 1.0
 ANSWER_LIMIT = 5.0
 RESTART_WINDOW = 60
-
-
-def seconds(duration: str) -> float:
-    """Of "1m30s"."""
-    units = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 0.001}
-    parts = re.findall(r"([0-9.]+)(ms|[hms])", duration)
-    return sum(float(number) * units[unit] for number, unit in parts)
 
 
 def agreed_settings(lab: Lab) -> Settings:
