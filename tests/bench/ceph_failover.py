@@ -20,6 +20,7 @@ from functools import partial
 import ceph_line
 from ceph_fencing import blocked, fence_by
 from check import Failed, await_all, eventually, expect
+from failover import allow_fences_in_a_row
 from figures import AtMost, BenchError, Figure, Report, Spread
 from guests import expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
@@ -129,6 +130,8 @@ def measure(report: Report, binaries: str, layout: str, level: str, cuts: int) -
                 binaries=binaries))
     try:
         fence_by(lab, LEVELS[level])
+        if "power" not in level:  # no device sees the dead node off, so each cut counts
+            allow_fences_in_a_row(lab)
         for guest, node in HOMES.items():
             start_guarded(lab, node, guest)
         with under_load() as writes:

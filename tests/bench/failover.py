@@ -3,6 +3,9 @@ off: a device that answers at once, a BMC that takes three seconds, or its own w
 
 The clock starts just before process 1 of the node is killed and stops at the instant at which the
 guest's new boot is seen on its disk, which is looked at every two milliseconds.
+
+The kills follow each other at the `fence.limit` of `inquest setup`: a node that its device reports
+off is neither held nor counted. The profile `fast` is one of the things that are compared.
 """
 
 from __future__ import annotations
@@ -20,7 +23,7 @@ from figures import AtMost, BenchError, Figure, Report, Spread
 from guests import hosts, start_guarded
 from laboratory import Lab
 from pair import LAB
-from plan import Plan
+from plan import Plan, seconds
 from ticker import Tick, last_tick, twins
 from watching import wait_until
 
@@ -82,11 +85,14 @@ def rely_on_watchdogs(lab: Lab) -> float:
     return sum(agreed) + START_SECONDS
 
 
-def seconds(duration: str) -> float:
-    """Of "1m30s"."""
-    units = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 0.001}
-    parts = re.findall(r"([0-9.]+)(ms|[hms])", duration)
-    return sum(float(number) * units[unit] for number, unit in parts)
+def allow_fences_in_a_row(lab: Lab) -> None:
+    """For trials in which no power device reports the node off. With the limit of `inquest setup`
+    the cluster holds each such fence that follows another within five minutes."""
+    wanted = lab.must("n1", "inquest", "config", "show").out
+    wanted = re.sub("^limit = .*", "limit = 32", wanted, flags=re.M)
+    wanted = re.sub("^window = .*", 'window = "10s"', wanted, flags=re.M)
+    lab.write("n1", "wanted.toml", wanted)
+    lab.must("n1", "inquest", "config", "push", "/etc/inquest/wanted.toml")
 
 
 def measure(

@@ -15,7 +15,7 @@ import guarding
 import power
 from check import await_all
 from contenders import Corosync, debian_version
-from failover import GUEST, await_next_boot
+from failover import GUEST, allow_fences_in_a_row, await_next_boot
 from figures import BenchError
 from guests import hosts, start_guarded, ticks
 from laboratory import Lab, each
@@ -119,6 +119,8 @@ class InquestManager(Manager):
         self.plan.members = "ledger"
         self.plan.profile = "fast" if self.tuned else "default"
         self.lab.up(self.plan)
+        # Each trial counts the living nodes that are switched off, and a hold would hide them.
+        allow_fences_in_a_row(self.lab)
         self.await_well()
         start_guarded(self.lab, "n3", GUEST)
 
@@ -132,7 +134,7 @@ class InquestManager(Manager):
         return power.daemon_ids(self.lab.record(), node)
 
     def settings(self) -> str:
-        return f"`inquest init --profile {self.plan.profile}`"
+        return f"`inquest init --profile {self.plan.profile}`, `fence.limit` 32"
 
     def note_steps(self, results: Results, since: float, took: float) -> None:
         node = self.host()

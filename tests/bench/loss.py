@@ -2,6 +2,9 @@
 
 The clock starts just before process 1 of the node is killed and stops at the instant of the last
 survivor's verdict, by its own event. The same labs, idle, give processor time and packets a node.
+
+The members stand in files, so `condemn_after` is 3 s, not the 10 s of `inquest init`. The verdict
+`lost` does not depend on it.
 """
 
 from __future__ import annotations

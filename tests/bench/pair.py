@@ -34,6 +34,7 @@ class Setting:
     scheduling: str = REAL_TIME
 
     def plan(self, binaries: str) -> Plan:
+        """Interval and limit are bfdd's, not those of `inquest init`: both get the same task."""
         timing = {
             "beat_interval": f"{self.interval_ms}ms",
             "path_limit": f"{MULTIPLIER * self.interval_ms}ms",

@@ -79,7 +79,7 @@ def many_vms(results: Results, binaries: str) -> None:
     each(nodes[3:], lambda node: lab.join("n1", node))
     for node in nodes:
         guarding.tell_room(lab.record(), "booted", node)
-    lab.guard_cluster(nodes, "self")
+    lab.guard_cluster(nodes, "self")  # no node fails here, and none runs inquest-fenced
     guards = [guard_at(lab, node, 2.0) for node in nodes]
     try:
         asking = Asking(lab, "n1")

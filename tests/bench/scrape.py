@@ -64,6 +64,7 @@ def measure(report: Report, binaries: str, count: int) -> None:
     lab.down()
     peer = None
     try:
+        # Members by files: no node fails here, so the shorter condemn_after plays no part.
         lab.up(Plan(nodes=NODES, paths=PATHS, binaries=binaries))
         await_all(lab, "alive", bound=180)
         ours = Exporter(lab.serve_pages("n1")["n1"], monitoring.server_id(lab.record(), "n1"))

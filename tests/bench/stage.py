@@ -70,6 +70,7 @@ class Stage:
     def __init__(self, size: Size, binaries: str) -> None:
         self.size = size
         self.lab = Lab(LAB)
+        # The interval is the measured variable; the limit keeps the defaults' ratio to it.
         self.cluster = Plan(
             nodes=size.peers + 1,
             paths=size.paths,

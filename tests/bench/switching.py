@@ -127,7 +127,7 @@ def measure_losses(report: Report, binaries: str, profile: str, count: int) -> N
             fencing.make_fenced_cluster(lab, machines, '["{}"]')
             names = fencing.members(lab)
             await_all(lab, "alive", names)
-            # Each loss is meant here; the guard against storms has its own tests.
+            # Each loss is of a living node: the limit of `inquest setup` would hold the second.
             Asking(lab, names[0]).commit(
                 {"kind": "storm-guard", "limit": 32, "window_ns": 1_000_000_000}
             )

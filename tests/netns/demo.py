@@ -93,6 +93,7 @@ def main() -> int:
             stage.tell(f"Look on in a browser: http://{lab.serve_pages('n1')['n1']}/")
         results = play(lab, stage, GUEST_STEPS, 1)
         if args.all:
+            # Members by files condemn no node, so the viewer sees the verdicts alone.
             plain = Plan(nodes=3, binaries=args.bin, cluster="demo")
             results += play_apart(f"{args.name}net", plain, STEPS, stage, len(results) + 1)
             bare = Plan(nodes=4, binaries=args.bin, members="nobody")

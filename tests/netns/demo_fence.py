@@ -52,7 +52,8 @@ def switched_off_by_its_bmc(lab: Lab, stage: Stage) -> tuple[str, str]:
 
 
 def with_bmc(shown: str, bmc: Bmc) -> str:
-    """What is agreed on, and beside it this device, which is all that n3 is switched off by."""
+    """What is agreed on, and beside it this device, which is all that n3 is switched off by.
+    `inquest setup` adds the level `self`; this step shows the BMC alone."""
     head, *nodes = shown.split("\n[[node]]\n")
     options = ", ".join(f'{key} = "{value}"' for key, value in bmc.options().items())
     head += (

@@ -101,8 +101,9 @@ trusted_because = "a process beside the lab's nodes, which ends them surely"
 
 
 def agreed_toml(shown: str, level: str = "strip") -> str:
-    """What `inquest config show` prints, with the power strip for every node. Only `watchdog`
-    differs from what `inquest setup` writes: a machine that runs a whole cluster may feed late."""
+    """What `inquest config show` prints, with the power strip for every node. Two things differ
+    from what `inquest setup` writes. `watchdog` is longer: a machine that runs a whole cluster may
+    feed late. No level `self` follows the device: it would hide a fence that never comes."""
     others = {"watchdog": f'"{WATCHDOG_RESET}s"'}
     head, *nodes = shown.split("\n[[node]]\n")
     lines = []

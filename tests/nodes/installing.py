@@ -12,7 +12,7 @@ from hypervisor import DOMAIN
 from server_room import DISKS
 from ticker import Tick, last_tick
 
-# The defaults are too short for an emulated processor.
+# The slow timing that `inquest setup` proposes in a virtual machine.
 TIMING = {"beat_interval": "1s", "path_limit": "5s", "condemn_after": "30s", "lease": "60s"}
 WATCHDOG_TOML = r'[watchdog]\ndevice = "/dev/watchdog"\ntrusted_because = "only tests run here"\n'
 MEDIUM = "/dev/disk/by-id/virtio-medium /media ext4 ro 0 0"
@@ -53,7 +53,8 @@ def start(node: Node) -> None:
 
 
 def initialise(node: Node, timeout: int, **others: str) -> None:
-    """`timeout`: the seconds to which inquestd will set the watchdog."""
+    """`timeout`: the seconds to which inquestd will set the watchdog. The slow timing makes that
+    20; a scene that waits for a reset, or for none, chooses a time that suits its wait."""
     node.must(f"inquest init --no-start --cluster nodes --node {node.name} {addresses(node)}")
     start(node)
     eventually(lambda: node.ask("status")["coordinator"], "it is a cluster of one")

@@ -57,7 +57,7 @@ def test_restarts_and_a_poweroff_with_a_guest(node):
 
 
 def test_an_idle_node_in_maintenance(node):
-    found(node, TIMEOUT, lease="15s")
+    found(node, TIMEOUT, lease="15s")  # it waits below until a lease has ended
     become_hypervisor(node)
     arm(node)
     await_watchdog(node)

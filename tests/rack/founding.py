@@ -16,7 +16,8 @@ from machine import Machine
 from rack import Rack
 from state import FOLDER
 
-# A busy machine must not be reset for its haste: the device is set to 12 s.
+# A busy machine must not be reset for its haste: the device is set to 12 s. The lease is a third
+# of the one that `inquest setup` writes, because tests wait for its end.
 ARMED_TIMING = TIMING | {"lease": "10s", "watchdog": "25s"}
 WATCHDOG_TOML = f"""
 [watchdog]
@@ -114,7 +115,8 @@ def with_timing(shown: str) -> str:
 
 
 def with_levels(shown: str, ports: dict[str, int]) -> str:
-    """Each node is switched off by its BMC, where it has one among these ports; else by itself."""
+    """Each node is switched off by its BMC, where it has one among these ports; else by itself.
+    `inquest setup` puts `self` behind a BMC; here it would hide a BMC that fails."""
     text, *members = shown.split("\n[[node]]\n")
     for node, port in ports.items():
         text += device_toml(node, bmcs.options(port))
@@ -126,6 +128,7 @@ def with_levels(shown: str, ports: dict[str, int]) -> str:
 
 
 def device_toml(node: str, options: dict[str, str]) -> str:
+    """With twice the default timeout: the agent runs on an emulated processor."""
     lines = "".join(f'  {key} = "{value}"\n' for key, value in options.items())
     return (
         f'\n[[fence.device]]\nname = "bmc-{node}"\nagent = "fence_ipmilan"\n'

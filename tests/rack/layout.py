@@ -25,7 +25,8 @@ BMC_ADDRESS = "198.51.100.254"  # of all BMCs; each has a port of its own
 SHARED_DISK = "/dev/vdb"  # every machine has it, and all write to the same one
 WATCHDOG = "/dev/watchdog0"
 BOND_PATH = "lan"
-# Beside other work an emulated machine stands still for a second now and then.
+# Beside other work an emulated machine stands still for a second now and then, so it beats
+# more slowly than after `inquest init`. condemn_after is shorter, because the tests wait for it.
 TIMING = {"beat_interval": "500ms", "path_limit": "3s", "condemn_after": "6s"}
 KEY = "5a" * 32
 
