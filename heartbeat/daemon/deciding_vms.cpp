@@ -70,7 +70,8 @@ void Deciding::vms_told() {
     const bool is_enforced = enforcing_.lease_file().is_enforced();
     const bool may_own_one = has_offer_ && enforcing_.guests() == RunningVms::none;
     const RunningVms guests = may_own_one ? RunningVms::unknown : enforcing_.guests();
-    node_.step(read_clocks().now, VmsTold{guests, vms_outlive_lease_ || !is_enforced}, actions_);
+    const bool needs_no_lease = !is_enforced || (vms_outlive_lease_ && guests == RunningVms::some);
+    node_.step(read_clocks().now, VmsTold{guests, needs_no_lease}, actions_);
     if (enforcing_.watchdog()) hand_lease_on();
     membership_->show_enforcement(is_enforced, config_.watchdog.has_value());
     membership_->show(enforcing_.watchdog(), guests);

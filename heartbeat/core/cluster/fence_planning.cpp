@@ -21,7 +21,7 @@ int probe_rank(const FenceMeans& means, MemberId by, MemberId target, const Fenc
 /// How often that level has been tried. Below level 3 the state counts only all attempts together.
 std::size_t tries_of(const ClusterState& state, const AgreedMember& target, std::size_t level) {
     if (state.level >= 3) return target.condemnation->tries[level];
-    return target.condemnation->attempts / target.fence.levels.size();
+    return target.condemnation->attempts;
 }
 
 /// Each try of a level goes to the next member, since a device that fails from one place may work

@@ -33,7 +33,7 @@ struct Watching {
             witness.take(*seen, state(), at(clock));
     }
     bool is_off(Duration since = 0s) const {
-        return witness.is_off(state(), *state().member(id(3)), at(since));
+        return witness.level_off(state(), *state().member(id(3)), at(since)).has_value();
     }
     const ClusterState& state() const { return cluster.told.state; }
 
@@ -78,6 +78,17 @@ TEST_CASE("power witness: off counts only from a device that has said on") {
     CHECK_FALSE(n1.is_off());
 }
 
+TEST_CASE("power witness: a node's on is known before its first VM, also after a failed question") {
+    Watching n1;
+    n1.cluster.accept(released(1, 3));
+    CHECK(n1.questions() == 1);
+    n1.answer(Power::unknown);
+    CHECK(n1.questions(1s) == 1);
+    n1.answer(Power::unknown);
+    CHECK(n1.questions(1s) == 0);
+    CHECK(n1.questions(1s) == 1);
+}
+
 TEST_CASE("power witness: both power supplies must be off") {
     Watching n1("pdu-a+pdu-b");
     for (const char* pdu : {"pdu-a", "pdu-b"}) n1.answer(Power::on, pdu);
@@ -88,11 +99,13 @@ TEST_CASE("power witness: both power supplies must be off") {
     CHECK(n1.is_off());
 }
 
-TEST_CASE("power witness: one member asks, and never a storage device") {
+TEST_CASE(
+    "power witness: the next member stands in a second later, and no storage device is asked") {
     Watching n2("bmc-n3", 2);
     n2.answer(Power::on);
     n2.miss();
     CHECK(n2.questions() == 0);
+    CHECK(n2.questions(1s) == 1);
     CHECK(Watching("san").questions() == 0);
 }
 

@@ -59,7 +59,7 @@ TEST_CASE("enforcement: without it neither the watchdog nor a cut frees a VM") {
     cluster.arm_without_it();
     CHECK(cluster.tell(cluster.report(Enforcement::on)) == "condemned");
     const std::uint64_t index = condemnation(cluster.told).index;
-    CHECK(cluster.tell(SelfFenceElapsed{id(3), index, 1h}) == "no-self-fencing");
+    CHECK(cluster.tell(SelfFenceElapsed{id(3), index, 1h}) == "no-terms");
     FenceHands hands;
     hands.push_back(id(1));
     const auto next =
@@ -77,7 +77,7 @@ TEST_CASE("enforcement: a disarmed cluster places a released VM, and recovers no
     Disarmed cluster;
     cluster.accept(released(1, 3));
     cluster.accept(IncarnationBegun{id(2), Incarnation(5), 50U});
-    CHECK(cluster.tell(given(1, 2, 2, 5)) == "no-self-fencing");
+    CHECK(cluster.tell(given(1, 2, 2, 5)) == "no-terms");
     cluster.accept(cluster.report(Enforcement::unsure, 2, 5));
     cluster.accept(given(1, 2, 2, 5));
     cluster.accept(IncarnationBegun{id(2), Incarnation(6), 60U});

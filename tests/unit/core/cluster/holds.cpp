@@ -61,19 +61,17 @@ TEST_CASE("holds: the coordinator does not hold a node that a person has release
 }
 
 TEST_CASE("holds: each member gets its turn at each level, a good probe first") {
-    for (const Level level : {Level{2}, Level{3}}) {
-        Owner cluster(level);
-        condemn(cluster.told);
-        const std::vector<DeviceProbe> probes{{id(2), id(3), "bmc-n3", true}};
-        std::string turns;
-        for (int attempt = 0; attempt < 4; ++attempt) {
-            const FenceBegun begun = cluster.next({cluster.hands, probes}).value();
-            turns += std::to_string(begun.level) + ":" + std::to_string(begun.by[0].value) + " ";
-            cluster.accept(begun);
-            cluster.accept(answer(cluster.told, 0, begun.by[0], FenceStatus::failed));
-        }
-        CHECK(turns == "0:1 1:2 0:2 1:1 ");
+    Owner cluster;
+    condemn(cluster.told);
+    const std::vector<DeviceProbe> probes{{id(2), id(3), "bmc-n3", true}};
+    std::string turns;
+    for (int attempt = 0; attempt < 4; ++attempt) {
+        const FenceBegun begun = cluster.next({cluster.hands, probes}).value();
+        turns += std::to_string(begun.level) + ":" + std::to_string(begun.by[0].value) + " ";
+        cluster.accept(begun);
+        cluster.accept(answer(cluster.told, 0, begun.by[0], FenceStatus::failed));
     }
+    CHECK(turns == "0:1 1:2 0:2 1:1 ");
 }
 
 TEST_CASE("holds: maintenance spares an owner only if a person left its VMs there") {

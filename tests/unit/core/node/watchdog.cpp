@@ -51,14 +51,14 @@ TEST_SUITE("core: watchdog") {
         CHECK(machine.report().watchdog.reset_within == 9s);
     }
 
-    TEST_CASE("guests that may go on without a lease need none; who is unknown may not") {
+    TEST_CASE("a node that needs no lease feeds without one, until it needs one again") {
         Machine machine;
         machine.tell(VmsTold{RunningVms::some, true});
         machine.open_watchdog(500ms);
         machine.run(10s);
         const std::size_t fed = machine.feeds.size();
         CHECK(fed >= 20);
-        machine.tell(VmsTold{RunningVms::unknown, true});
+        machine.tell(VmsTold{RunningVms::unknown, false});
         machine.run(10s);
         CHECK(machine.feeds.size() == fed);
     }
