@@ -1,6 +1,7 @@
 #include "vmguard/notebook.hpp"
 
 #include "heartbeat/files/own_file.hpp"
+#include "heartbeat/files/try_lock.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
@@ -31,14 +32,15 @@ std::string Notebook::write(const domain::Claims& claims) const {
     return files::write_private(folder_ / "guard.disks", to_text(claims));
 }
 
-bool Notebook::mark_idle(bool is_idle) {
-    if (marked_idle_ == is_idle) return true;
+bool Notebook::mark_idle(bool is_idle) const {
     const std::filesystem::path file = folder_ / wire::guard_idle_file;
     std::error_code error;
-    if (!is_idle) std::filesystem::remove(file, error);
-    const bool is_done = is_idle ? files::write_private(file, "").empty() : !error;
-    marked_idle_ = is_done ? std::optional(is_idle) : std::nullopt;
-    return is_done;
+    // inquestd removes the file too, when the guard reports a VM.
+    if (std::filesystem::exists(file, error) == is_idle && !error) return true;
+    if (is_idle) return files::write_private(file, "").empty();
+    // inquest-holder has the lock while it feeds the watchdog on the strength of this file.
+    const Descriptor lock = files::try_lock(file);
+    return lock.is_open() && std::filesystem::remove(file, error);
 }
 
 }  // namespace inquest::vmguard

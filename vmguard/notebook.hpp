@@ -25,13 +25,12 @@ class Notebook {
     /// The same for the claims that libvirt's hook reads.
     std::string write(const domain::Claims& claims) const;
     /// Makes or removes wire::guard_idle_file. False: the file is not as it should be.
-    bool mark_idle(bool is_idle);
+    bool mark_idle(bool is_idle) const;
 
  private:
     std::filesystem::path folder_;
     service::InstanceLock lock_;
     Notes found_;
-    std::optional<bool> marked_idle_;  ///< by this process
 };
 
 }  // namespace inquest::vmguard

@@ -8,8 +8,8 @@ std::optional<Enforcement> owed_enforcement(const ClusterState& state, const Agr
                                             const Oneself& oneself) {
     if (state.armed == Armed::yes) {
         // After a crash the replay must reach the `arm`, or an older `disarm` would count again.
-        const bool has_begun =
-            oneself.enforces_lease && oneself.durable && oneself.watchdog && self.self_fencing;
+        const bool has_begun = oneself.enforces_lease && oneself.durable && self.self_fencing &&
+                               oneself.watchdog == self.self_fencing->watchdog;
         return has_begun ? std::optional(Enforcement::on) : std::nullopt;
     }
     if (self.enforcement != Enforcement::on)

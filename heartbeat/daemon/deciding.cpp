@@ -214,6 +214,7 @@ void Deciding::wait_for_timer() {
 void Deciding::wake() {
     if (silent_) return;
     take_watchdog();
+    follow_adoptions();
     follow_arming();
     const Clocks clocks = read_clocks();
     links_->tend(clocks.now);

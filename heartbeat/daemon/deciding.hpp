@@ -86,6 +86,7 @@ class Deciding {
     void leave_watchdog();
     void hand_lease_on();
     void vms_told();
+    void follow_adoptions();
     void follow_arming();
     std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
     void tell_findings(const AgreementRunner& runner, const Clocks& clocks);
@@ -128,9 +129,10 @@ class Deciding {
     std::unique_ptr<Reload> reload_;
     std::unique_ptr<Membership> membership_;
     std::unique_ptr<Guarding> guarding_;
-    Armed armed_ = Armed::no;         ///< as the ledger told last
-    bool vms_outlive_lease_ = false;  ///< as the guard told last
-    bool has_offer_ = false;          ///< the same
+    Armed armed_ = Armed::no;                ///< as the ledger told last
+    bool vms_outlive_lease_ = false;         ///< as the guard told last
+    std::optional<bool> has_earlier_offer_;  ///< nothing: the guard has not reported yet
+    bool may_own_more_ = false;
     guests::FindingWatch findings_;
     guests::OutageWatch outages_;
     Instant health_due_{};

@@ -49,7 +49,7 @@ void Deciding::leave_watchdog() {
     const AgreementRunner* runner = membership_->runner();
     const bool owns =
         runner != nullptr && !silent_ && owns_any(runner->agreement().state(), identity_.self);
-    enforcing_.leave(owns && guarding_->has_guard(),
+    enforcing_.leave(may_own_more_ || (owns && guarding_->has_guard()),
                      node_.lease().remaining(read_clocks().reading()));
 }
 
@@ -68,7 +68,7 @@ void Deciding::hand_lease_on() {
 /// What runs here, and what watches it, as far as it is known.
 void Deciding::vms_told() {
     const bool is_enforced = enforcing_.lease_file().is_enforced();
-    const bool may_own_one = has_offer_ && enforcing_.guests() == RunningVms::none;
+    const bool may_own_one = may_own_more_ && enforcing_.guests() == RunningVms::none;
     const RunningVms guests = may_own_one ? RunningVms::unknown : enforcing_.guests();
     const bool needs_no_lease = !is_enforced || (vms_outlive_lease_ && guests == RunningVms::some);
     node_.step(read_clocks().now, VmsTold{guests, needs_no_lease}, actions_);
@@ -76,6 +76,15 @@ void Deciding::vms_told() {
     membership_->show_enforcement(is_enforced, config_.watchdog.has_value());
     membership_->show(enforcing_.watchdog(), guests);
     arm();
+}
+
+/// `inquest vm guard` of a running VM may have made this node its owner, although its own ledger
+/// does not say so yet. The guard's offer tells whether an earlier daemon may have asked for that.
+void Deciding::follow_adoptions() {
+    const AgreementRunner* runner = membership_->runner();
+    const bool may_own_more =
+        has_earlier_offer_ == true || (runner != nullptr && runner->may_adopt());
+    if (std::exchange(may_own_more_, may_own_more) != may_own_more) vms_told();
 }
 
 /// The file changes first, then the watchdog and the guard follow. The members hear of it last.
@@ -86,7 +95,9 @@ void Deciding::follow_arming() {
     membership_->show_enforcement(file.is_enforced(), config_.watchdog.has_value());
     const bool shall =
         agreement::shall_enforce_lease(runner->agreement().state(), runner->oneself(), has_lease());
-    if (shall == file.is_enforced()) return;
+    // A guard of release 0.3 stops its VMs whatever it is told.
+    const bool has_old_guard = guarding_->presence() && guarding_->guard_level() < 2;
+    if (shall == file.is_enforced() || (!shall && has_old_guard)) return;
     file.set_enforced(shall);
     vms_told();
     guarding_->agreed();
@@ -180,10 +191,8 @@ std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) 
         presence && runner != nullptr &&
         guests::all_outlive_lease(runner->agreement().state(), *presence,
                                   {identity_.self, identity_.incarnation, identity_.boot_tag});
-    const bool has_offer = presence && presence->has_offer;
-    const bool is_news =
-        enforcing_.guests() != before || outlive != vms_outlive_lease_ || has_offer != has_offer_;
-    has_offer_ = has_offer;
+    if (presence) has_earlier_offer_ = has_earlier_offer_.value_or(true) && presence->has_offer;
+    const bool is_news = enforcing_.guests() != before || outlive != vms_outlive_lease_;
     vms_outlive_lease_ = outlive;
     if (is_news) vms_told();
     membership_->take(problem ? std::nullopt : presence,

@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+import os
+import signal
+import time
 from typing import Any
 
+import power
 from agreed import member_of
 from check import ask, await_all, eventually, expect, needs, status, stays
 from guests import await_boot, expect_no_twins, hosts, start_guarded
 from laboratory import Lab
+from plan import WATCHDOG_CLIENT, WATCHDOG_DEVICE
 from test_ordinary_days import expect_running_on
 
 GUESTS: dict[str, Any] = {"nodes": 3, "vms": 1, "members": "ledger"}
@@ -59,3 +64,17 @@ def test_a_vm_outlives_all_networks_when_disarmed_and_a_lost_bus_when_armed(lab:
     )
     await_boot(lab, "vm1", 2)
     expect_no_twins(lab)
+
+
+@needs(**GUESTS, bound=420.0)
+def test_a_daemon_that_stands_still_resets_only_a_host_with_a_vm(lab: Lab) -> None:
+    start_guarded(lab, "n3", "vm1")
+    (idle,) = power.daemon_ids(lab.record(), "n2")
+    (owner,) = power.daemon_ids(lab.record(), "n3")
+    os.kill(idle, signal.SIGSTOP)
+    time.sleep(WATCHDOG_DEVICE)
+    os.kill(owner, signal.SIGSTOP)
+    bound = 3 * (WATCHDOG_CLIENT + WATCHDOG_DEVICE)
+    eventually(lambda: not power.daemon_ids(lab.record(), "n3"), "n3 is reset", bound=bound)
+    expect(power.daemon_ids(lab.record(), "n2") == [idle], "n2 has stood still longer, and is up")
+    os.kill(idle, signal.SIGCONT)

@@ -256,7 +256,8 @@ bool awaits_resume(const LocalVm& guest) {
 /// between, whatever libvirt says of the move: only where it is gone here does it go on there.
 Judgement left(const LocalVm& guest, const Ground& ground) {
     if (!ground.leased && ground.is_tolerated && guest.may_run())
-        return as_it_is(guest, "its move waits for a lease");
+        return guest.evicted ? stopped(guest, ground)
+                             : as_it_is(guest, "its move waits for a lease");
     const bool can_move = guest.is_active() && guest.domain->is == Is::running && !guest.stays;
     if (ground.leased && guest.is_in_hand(Deed::move)) return as_it_is(guest, "it moves");
     // After a move that failed libvirt may still show it as paused, as it was for a moment.

@@ -41,9 +41,15 @@ MemberId hand_for(const FenceDevice& device, MemberId target, const FenceMeans& 
 /// Only a power-off frees the VMs of a node that does not enforce its lease. Any other level would
 /// harm them for nothing, or wait for ever.
 bool is_futile(const ClusterState& state, const AgreedMember& target, const FenceLevel& level) {
-    if (target.enforcement == Enforcement::on || !target.condemnation->wished_by.empty())
-        return false;
-    return has_itself(level) || !is_confirmed_by_power(state, {.levels = {level}});
+    if (target.enforcement == Enforcement::on) return false;
+    if (target.condemnation->wished_by.empty())
+        return !is_confirmed_by_power(state, {.levels = {level}});
+    // A person gets any level that ends, or that at least switches the node off.
+    return has_itself(level) &&
+           std::none_of(level.begin(), level.end(), [&](const FencePart& part) {
+               const FenceDevice* device = state.device(part.device);
+               return device != nullptr && device->proves == FenceProof::power;
+           });
 }
 
 /// Nothing where no member can ask one of the level's devices now, or where it has none.

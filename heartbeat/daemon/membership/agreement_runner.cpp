@@ -248,6 +248,11 @@ void AgreementRunner::ask_and_note(std::optional<RequestId>& open, ClusterEntry:
 }
 
 void AgreementRunner::ask(RequestId request, ClusterEntry::Body body, Duration time) {
+    if (const auto* guarded = std::get_if<VmGuarded>(&body);
+        guarded != nullptr && guarded->running) {
+        if (!may_adopt()) adoptions_.clear();
+        adoptions_.push_back(request);
+    }
     ClusterEntry entry{
         .request = request, .asked_by = identity_.self, .wall_seconds = wall_seconds()};
     entry.body = std::move(body);

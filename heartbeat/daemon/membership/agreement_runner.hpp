@@ -123,6 +123,8 @@ class AgreementRunner final : private bus::Sink {
         may_have_watchdog_ = may_have_watchdog;
     }
     agreement::Oneself oneself() const;
+    /// A request that would make this node the owner of a running VM may still commit.
+    bool may_adopt() const;
     /// No guarded VM may start here: fence devices may keep this node from the disks.
     bool awaits_storage() const { return storage_.own_access().holds_starts(); }
 
@@ -233,6 +235,7 @@ class AgreementRunner final : private bus::Sink {
     std::optional<RequestId> showing_;        ///< the request by which this node joins
     std::optional<RequestId> counting_;       ///< the request that tells of its boot
     std::optional<RequestId> telling_fence_;  ///< the request that tells of a fence device
+    std::vector<RequestId> adoptions_;        ///< requests to guard a VM that runs here
     LogLimit bus_log_;
     Fencing fencing_;
     fencing::Probes probes_;

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace inquest::daemon {
 
 // ---- Would fencing work? ------------------------------------------------------------------------
@@ -113,6 +115,15 @@ void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) 
     reports_.press(agreement_.state());
     reports_.hand_over(agreement_.state(), agreement_.vm_hosts(), read_clocks().now);
     tell_vms(presence ? presence->news : wire::DiskNews());
+}
+
+bool AgreementRunner::may_adopt() const {
+    using Stage = agreement::Handling::Stage;
+    return std::any_of(adoptions_.begin(), adoptions_.end(), [&](RequestId request) {
+        const auto handling = agreement_.handling(request);
+        return handling && (handling->stage == Stage::waiting ||
+                            (handling->stage == Stage::expired && handling->handed));
+    });
 }
 
 void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {

@@ -3,6 +3,7 @@
 #include "heartbeat/core/settings/watchdog_timing.hpp"
 #include "heartbeat/daemon/supervisor/lease_file.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
+#include "heartbeat/files/try_lock.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/digest.hpp"
@@ -22,6 +23,8 @@ namespace {
 
 /// Without a daemon the holder looks at the lease and at the guard's mark this often.
 constexpr int look_every_ms = 100;
+/// With one it checks this often whether that daemon stands still.
+constexpr int watch_every_ms = 250;
 
 class Holder {
  public:
@@ -35,15 +38,18 @@ class Holder {
             const Descriptor& line = daemon_.is_open() ? daemon_ : held_.listening;
             std::array<pollfd, 2> watched{pollfd{line.get(), POLLIN, 0},
                                           pollfd{held_.signals.get(), POLLIN, 0}};
-            ::poll(watched.data(), watched.size(), daemon_.is_open() ? -1 : look_every_ms);
+            ::poll(watched.data(), watched.size(),
+                   daemon_.is_open() ? watch_every_ms : look_every_ms);
             if (machine_stops()) {
                 if (is_marked_idle(held_.run)) disarm();
                 return;
             }
-            if (daemon_.is_open())
+            if (daemon_.is_open()) {
+                cover_for_daemon();
                 hear_daemon();
-            else
+            } else {
                 stand_in();
+            }
         }
     }
 
@@ -64,6 +70,21 @@ class Holder {
         std::string name;
         std::ifstream("/proc/1/comm") >> name;
         return !name.empty() && name != "systemd";
+    }
+
+    /// A daemon that stands still must not get a host reset that has no VM to stop. The lock keeps
+    /// the reason true until the feed is done, so this feed is never a late one.
+    void cover_for_daemon() {
+        const Instant now = read_clocks().now;
+        const Duration interval = feed_interval(held_.device.told.timeout);
+        if (now < feed_due_ || now - last_lease(held_.run, boot_tag_).read.now < interval) return;
+        const Descriptor idle = files::try_lock(held_.run / wire::guard_idle_file);
+        const Descriptor lease = files::try_lock(held_.run / lease_file_name);
+        const bool may_feed = (idle.is_open() && is_marked_idle(held_.run)) ||
+                              (lease.is_open() && !is_lease_enforced(held_.run, boot_tag_));
+        if (!may_feed) return;
+        watchdog::feed_watchdog(held_.device.fd.get());
+        feed_due_ = after(now, interval);
     }
 
     void hear_daemon() {

@@ -1,6 +1,7 @@
 // inquest-holder: the process that keeps the watchdog open, across restarts of inquestd.
 //
-//   a daemon is connected   that daemon feeds; the holder does nothing
+//   a daemon is connected   that daemon feeds. If it stands still, the holder feeds only while the
+//                           node is idle, or does not enforce its lease
 //   none is                 the holder feeds until the end of the last lease, and no longer, unless
 //                           the node has stopped enforcing its lease after `inquest disarm`
 //   the lease has ended     it disarms if the guard has reported the node idle; else the reset

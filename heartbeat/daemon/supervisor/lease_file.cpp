@@ -8,12 +8,11 @@
 #include <cstddef>
 #include <cstring>
 #include <fcntl.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 namespace inquest::daemon {
 namespace {
-
-constexpr const char* lease_file = "lease";
 
 /// In this machine's byte order. Programs of two releases share it, so fields are only appended.
 struct LeaseRecord {
@@ -67,19 +66,19 @@ bool write_record(const Descriptor& file, const LeaseRecord& record) {
 }
 
 LeaseRecord last_record(const std::filesystem::path& run, std::uint32_t boot_tag) {
-    return read_record(Descriptor(::open((run / lease_file).c_str(), O_RDONLY | O_CLOEXEC)),
+    return read_record(Descriptor(::open((run / lease_file_name).c_str(), O_RDONLY | O_CLOEXEC)),
                        boot_tag);
 }
 
 }  // namespace
 
 LeaseFile::LeaseFile(const std::filesystem::path& run, const Identity& identity)
-    : file_(::open((run / lease_file).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)),
+    : file_(::open((run / lease_file_name).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)),
       identity_(identity),
       is_enforced_(own_record(file_, identity).waived != 1) {
     if (file_.is_open()) return;
     throw service::Failure(fmt::format("{}: {}: make the directory writable for inquestd",
-                                       (run / lease_file).string(), std::strerror(errno)));
+                                       (run / lease_file_name).string(), std::strerror(errno)));
 }
 
 LeaseEnd LeaseFile::inherited() const { return own_record(file_, identity_).end(); }
@@ -90,8 +89,11 @@ void LeaseFile::write(const LeaseEnd& end) const {
 }
 
 void LeaseFile::set_enforced(bool is_enforced) {
+    // inquest-holder has the lock while it feeds the watchdog on the strength of this file.
+    if (::flock(file_.get(), LOCK_EX | LOCK_NB) != 0) return;
     const LeaseEnd end = read_record(file_, identity_.boot_tag).end();
     if (write_record(file_, record_of(identity_, end, is_enforced))) is_enforced_ = is_enforced;
+    ::flock(file_.get(), LOCK_UN);
 }
 
 LeaseEnd last_lease(const std::filesystem::path& run, std::uint32_t boot_tag) {

@@ -10,6 +10,8 @@
 
 namespace inquest::daemon {
 
+inline constexpr const char* lease_file_name = "lease";
+
 class LeaseFile {
  public:
     /// Throws Failure where the file cannot be opened.
