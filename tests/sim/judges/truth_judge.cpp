@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace inquest::sim {
 namespace {
@@ -106,6 +107,9 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
             was_so = (shown.state == "running" ? history.executed : history.paused)[at.value()];
         }
         if (world.now() - was_so <= may_lag) continue;
+        const auto last = std::exchange(history.shown_wrong[host], world.now());
+        // A node that has just found its coordinator again gets a second to catch up.
+        if (world.now() - last > asked_every) continue;
         findings_.note(
             {world.now(), "truth",
              fmt::format("{} has shown {} as {} ({}) for over {} s, and it is not",

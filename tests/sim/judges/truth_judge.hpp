@@ -26,9 +26,10 @@ class TruthJudge : public Watcher {
  private:
     /// The last moments at which these were true of one VM.
     struct History {
-        std::map<std::size_t, Moment> executed;  ///< by host
-        std::map<std::size_t, Moment> paused;    ///< by host
-        std::map<std::size_t, Moment> absent;    ///< by host: it did not execute there
+        std::map<std::size_t, Moment> executed;     ///< by host
+        std::map<std::size_t, Moment> paused;       ///< by host
+        std::map<std::size_t, Moment> absent;       ///< by host: it did not execute there
+        std::map<std::size_t, Moment> shown_wrong;  ///< by host
         Moment was_down{};
         Moment was_fine{};                       ///< it ran, or was not wanted
         std::map<std::size_t, Moment> unwanted;  ///< by the ledger of each host

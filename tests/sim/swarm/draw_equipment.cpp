@@ -42,6 +42,14 @@ void draw_storage_stall(Dice& dice, Scenario& scenario, Duration length) {
     insert_event(scenario.events, event);
 }
 
+/// Full or failing, also on two hosts at once and for longer than a lease.
+void draw_state_disks(Dice& dice, Scenario& scenario, Duration length) {
+    Event event = fault_of_host(dice, scenario, Verb::disk_fail, length);
+    if (dice.chance(50)) event.nodes = dice.places(2, scenario.cluster.members.size());
+    event.length = dice.length(5s, 80s);
+    insert_event(scenario.events, event);
+}
+
 /// A person who lifts a cut of Inquest's breaks an assumption. So the own cut is lifted within a
 /// moment, before a condemnation could count on it, or never.
 void draw_storage_cut(Dice& dice, Scenario& scenario, Duration length) {
@@ -76,8 +84,9 @@ void draw_equipment(Dice& dice, Scenario& scenario, Duration length) {
     if (std::ranges::count(devices, FenceProof::storage, &FenceDevice::proves) > 0 &&
         dice.chance(25))
         draw_storage_cut(dice, scenario, length);
-    if (devices.empty() || !dice.chance(50)) return;
-    for (std::int64_t i = dice.between(1, 4); i > 0; --i) draw_device_fault(dice, scenario, length);
+    const std::int64_t faults = !devices.empty() && dice.chance(50) ? dice.between(1, 4) : 0;
+    for (std::int64_t i = 0; i < faults; ++i) draw_device_fault(dice, scenario, length);
+    if (dice.chance(15)) draw_state_disks(dice, scenario, length);
 }
 
 }  // namespace inquest::sim
