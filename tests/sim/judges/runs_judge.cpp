@@ -1,5 +1,6 @@
 #include "tests/sim/judges/runs_judge.hpp"
 
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard.hpp"
 
 #include <fmt/format.h>
@@ -20,11 +21,13 @@ bool concerns(const ClusterEntry& entry, const VmUuid& vm) {
            std::holds_alternative<Removed>(entry.body);
 }
 
-/// A world begins with VMs that belong to boots which the ledger has yet to hear of. No real
-/// cluster is in that state, and no rule can condemn such a boot.
+/// A world begins with owners that have yet to commit their boots and their watchdogs. No real
+/// cluster gives a VM to such a node.
 bool has_fictitious_owner(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
-    return owner != nullptr && owner->incarnation < vm.owner->incarnation;
+    if (owner == nullptr || vm.owner->index != 1) return false;
+    const bool lacks_terms = !owner->self_fencing && owner->enforcement == Enforcement::on;
+    return owner->incarnation < vm.owner->incarnation || (is_owned(state, vm) && lacks_terms);
 }
 
 }  // namespace
