@@ -367,7 +367,7 @@ DROPPED = (
             "takeover", "DROP_WAIT_HAS_CONFIRMATION", "condemned_first"),
     Dropped("commit-before-waiving", "X stops enforcing its lease before it has committed that",
             "disarming", "DROP_COMMIT_BEFORE_WAIVING", ONE_GUEST),
-    Dropped("wait-needs-enforcement", "the self-fence wait frees the VM of a node that does not enforce",
+    Dropped("wait-needs-enforcement", "the self-fence wait counts although X does not enforce",
             "disarming", "DROP_WAIT_NEEDS_ENFORCEMENT", ONE_GUEST),
     Dropped("enforce-before-commit", "X commits that it enforces before it does",
             "disarming", "DROP_ENFORCE_BEFORE_COMMIT", ONE_GUEST),

@@ -3,7 +3,7 @@ granting, and all nodes say why."""
 
 from __future__ import annotations
 
-from agreed import await_agreement, coordinator, refused
+from agreed import await_agreement, coordinator
 from check import (
     accusations,
     await_all,
@@ -122,7 +122,7 @@ def test_a_daemon_restarts_on_a_read_only_disk_and_grants(lab: Lab) -> None:
 
 
 @needs(**GUESTS)
-def test_an_owner_with_a_bad_disk_keeps_its_vm_and_its_voters(lab: Lab) -> None:
+def test_an_owner_with_a_bad_disk_keeps_its_vm(lab: Lab) -> None:
     start_guarded(lab, "n3", "vm1")
     lab.stop_daemon("n3")
     lab.must("n3", "sh", "-ec", READ_ONLY)
@@ -130,4 +130,5 @@ def test_an_owner_with_a_bad_disk_keeps_its_vm_and_its_voters(lab: Lab) -> None:
     await_disk(lab, "n3", "failing")
     lease = status(lab, "n3")["lease"]["length_ms"] / 1000
     stays(lab, lease + 3, lambda: hosts(lab, "vm1") != ["n3"], "vm1 runs on")
-    refused(lab.run("n1", "inquest", "remove", "n2"), "state disk of n3")
+    invited = lab.must("n1", "inquest", "invite", "n4", *lab.record().plan.placed("n4"))
+    expect("warning: the state disk of n3 is failing" in invited.err, f"a warning: {invited.err}")

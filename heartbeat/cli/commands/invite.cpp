@@ -8,6 +8,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
 #include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/commands/bad_disks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/here.hpp"
@@ -159,6 +160,8 @@ wire::Exit run_invite(const Command& command) {
             ". They fail together; give each path its own subnet and card "
             "with `inquest readdress`.\n");
     warn_of_paths_left_out(command, change);
+    if (const auto declined = ask_about_bad_disks(command, typed.name, what))
+        return refused(*declined);
     const Or<Agreed> agreed = agree(command, change, what, waiting);
     if (!agreed) return refused(agreed.error());
     if (flag_of(agreed->answer, "anew"))

@@ -7,6 +7,7 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/key_change.hpp"
+#include "heartbeat/cli/commands/bad_disks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 
 #include <algorithm>
@@ -83,6 +84,7 @@ wire::Exit run_remove(const Command& command) {
         return wait_for_key_without(command, node, waiting);
     }
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
+    if (const auto declined = ask_about_bad_disks(command, node, what)) return refused(*declined);
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     if (!agreed) return refused(agreed.error());
     return wait_for_key_without(command, node, waiting);
@@ -100,6 +102,7 @@ wire::Exit run_leave(const Command& command) {
         return was_removed(command) ? has_left(command) : refused(*behind);
     const std::string node = text_of(*before, "node");
     if (const auto obstacle = in_the_way(command, node, what)) return refused(*obstacle);
+    if (const auto declined = ask_about_bad_disks(command, node, what)) return refused(*declined);
     const Or<Agreed> agreed = agree(command, wire::RemoveChange{node}, what, waiting);
     // A node that removes itself may hear no more of it than that it is removed.
     if (!agreed && !was_removed(command)) return refused(agreed.error());

@@ -3,7 +3,6 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/digest.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
@@ -367,28 +366,6 @@ static void describe_keeper(const VmUnguarded& unguarded, const ClusterState& st
         reply["leaves_copies"] = domain::back_end_of(definition).defines_on_each_node;
 }
 
-/// A node with a bad state disk would miss a change of voters. It would then refuse the grants of
-/// the others, and lose its lease and its VMs.
-static std::optional<wire::ErrorReply> refusal_for_bad_disk(const ClusterEntry::Body& body,
-                                                            const AgreementRunner& runner) {
-    const auto* removed = std::get_if<Removed>(&body);
-    if (removed == nullptr && !std::holds_alternative<Invited>(body)) return std::nullopt;
-    const ClusterState& state = runner.agreement().state();
-    for (const AgreedMember& member : state.members) {
-        const wire::StateDisk disk = runner.disk_of(member.id).state;
-        if (disk == wire::StateDisk::ok || !owns_any(state, member.id)) continue;
-        if (removed != nullptr && removed->member == member.id) continue;
-        return wire::ErrorReply{
-            {"cannot change the members",
-             fmt::format(
-                 "the state disk of {} is {}, so that node would lose its lease and its VMs",
-                 member.name, wire::word(disk)),
-             fmt::format("fix that disk first, or run `inquest fence off {}`", member.name)},
-            wire::Exit::failed};
-    }
-    return std::nullopt;
-}
-
 /// Only of one who is a member by its own ledger: whoever has none yet knows nothing to change.
 std::string Membership::ask(const wire::Request& request) {
     const ClusterState& state = runner_->agreement().state();
@@ -410,8 +387,6 @@ std::string Membership::ask(const wire::Request& request) {
                              wire::Exit::failed});
     auto sentence = sentence_of(*request.change, state, here);
     if (!sentence) return wire::to_text(wire::ErrorReply{sentence.error(), wire::Exit::failed});
-    if (const auto refusal = refusal_for_bad_disk(sentence->body, *runner_))
-        return wire::to_text(*refusal);
     if (auto* lifted = std::get_if<HoldLifted>(&sentence->body);
         lifted != nullptr && state.level >= 1)
         lifted->last_fence_age = Duration::zero();  // a person does not wait for any stopwatch

@@ -34,7 +34,8 @@ class Clients {
     std::optional<ClusterEntry> request(const ClusterState& state, const Contacts& contacts) {
         std::vector<const AgreedMember*> touched;
         for (const AgreedMember& member : state.members) {
-            const bool is_lost = std::count(contacts.lost.begin(), contacts.lost.end(), member.id) > 0;
+            const bool is_lost =
+                std::count(contacts.lost.begin(), contacts.lost.end(), member.id) > 0;
             if (is_lost && member.maintenance == Maintenance::off) continue;
             if (std::find(left_alone_.begin(), left_alone_.end(), member.name) == left_alone_.end())
                 touched.push_back(&member);

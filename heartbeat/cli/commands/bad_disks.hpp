@@ -1,0 +1,18 @@
+// A node with a bad state disk misses a change of voters. It then refuses the grants of the others,
+// and loses its lease and its VMs.
+#pragma once
+
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/wire/local.hpp"
+
+#include <optional>
+#include <string>
+
+namespace inquest::cli {
+
+/// Before `node` joins or leaves: warns of each other node with a bad state disk, and asks at a
+/// terminal. Returns the refusal `what` if the person declines.
+std::optional<wire::ErrorReply> ask_about_bad_disks(const Command& command, const std::string& node,
+                                                    const std::string& what);
+
+}  // namespace inquest::cli
