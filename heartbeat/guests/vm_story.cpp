@@ -35,6 +35,8 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
     // Whoever is lost has said "running" a moment ago, and that may be true or not. A node that a
     // person has switched off is heard until it is off.
     const AgreedMember* member = picture.state.member(id);
+    if (member != nullptr && member->condemnation && member->condemnation->hold != Hold::none)
+        return {"unknown", describe(picture.state, {vm.uuid, VmHoldup::not_proven}), ""};
     if (member != nullptr && member->condemnation && member->condemnation->wished_by.empty())
         return {"unknown",
                 fmt::format(
@@ -48,6 +50,12 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
     const bool is_unclaimed = seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state);
     if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_told(*seen);
     const VmView::Room* room = picture.view.room(id, picture.now);
+    if (room == nullptr && member != nullptr && is_spared(picture.state, *member))
+        return {"unknown",
+                fmt::format("{0} owns it and is silent, but maintenance mode spares {0}; `inquest "
+                            "fence off {0}` or `inquest confirm-off {0}` starts it elsewhere",
+                            owner),
+                ""};
     if (room == nullptr) return {"unknown", owner + " owns it, and says nothing of its guests", ""};
     // The owner has its lease, so only its own release or a receipt frees the VM.
     if (room->trouble == guard_absent || room->trouble == guard_silent)

@@ -72,8 +72,9 @@ def test_a_vm_is_guarded_started_moved_and_stopped(lab: Lab) -> None:
         other = "n2" if where == ["n1"] else "n1"
         expect(guards[other].duty.vms["web"]["part"] == "foreign", f"{other} knows whose it is")
         entry = next(one for one in status(lab, "n3")["vms"] if one["name"] == "web")
+        promised = {"name": "web", "owner": where[0], "epoch": 1, "state": "running", "why": ""}
         expect(
-            entry == {"name": "web", "owner": where[0], "epoch": 1, "state": "running", "why": ""},
+            entry == promised | {"down_ms": None},
             f"the contract of `inquest status --json`: {entry}",
         )
 

@@ -249,8 +249,11 @@ std::string watchdog_text(const Screen& screen, const Json& status) {
                              : guests == "some" ? "guests run"
                                                 : "guests may run";
     const std::string within = phrase(age_of(watchdog, "reset_within_ms").value_or(Duration{}));
-    const std::string end =
-        guests == "none" ? "." : "; without a lease they end within " + within + ".";
+    const bool is_waived =
+        watchdog.contains("enforces_lease") && !flag_of(watchdog, "enforces_lease");
+    const std::string end = guests == "none" ? "."
+                            : is_waived      ? "; since `inquest disarm` they need no lease."
+                                             : "; without a lease they end within " + within + ".";
     if (flag_of(watchdog, "fed"))
         return paragraph("", "Watchdog: " + text_of(watchdog, "device") + ", fed; " + runs + end,
                          screen.width);

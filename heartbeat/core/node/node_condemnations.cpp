@@ -184,7 +184,7 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
         case Stage::held:
             leaf.claim = fmt::format(
                 "its incarnation {} is condemned by entry {} and held: others "
-                "are missed with it, which is seldom their own fault",
+                "are missed with it, or were fenced lately",
                 known.incarnation.value, known.index);
             break;
         case Stage::proven:

@@ -350,6 +350,7 @@ ordered_json watchdog(const WatchdogReport& report, const Knowledge& k) {
             {"reset_within_ms", report.open ? ms(report.reset_within) : ordered_json(nullptr)},
             {"trouble", k.enforcing.trouble()},
             {"feed_error", feed_error},
+            {"enforces_lease", k.enforcing.lease_file().is_enforced()},
             {"holder_error", k.enforcing.holder_trouble()}};
 }
 

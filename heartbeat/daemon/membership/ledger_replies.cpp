@@ -44,6 +44,7 @@ std::string standing_of(const Knowledge& k) {
 }
 
 std::string_view enforcement_of(const AgreedMember& member) {
+    if (member.condemnation && member.condemnation->receipt != Receipt::none) return "none";
     if (member.enforcement == Enforcement::on) return member.self_fencing ? "on" : "none";
     return member.enforcement == Enforcement::off ? "off" : "unsure";
 }
@@ -275,6 +276,13 @@ std::string blocker(const Knowledge& k, agreement::Holdup holdup) {
                 "needed{})",
                 count.reached, count.all, votes_needed(std::max(count.all, 1)), silent);
         case agreement::Holdup::no_coordinator:
+            for (const AgreedMember& member : k.runner->agreement().state().members) {
+                const wire::StateDisk disk = k.runner->disk_of(member.id).state;
+                if (member.votes == Vote::yes && disk != wire::StateDisk::ok)
+                    return fmt::format(
+                        "a coordinator: the state disk of {} is {}, so it does not vote{}",
+                        member.name, wire::word(disk), silent);
+            }
             return fmt::format("a coordinator: {} of {} voters reached, {} needed{}", count.reached,
                                count.all, votes_needed(std::max(count.all, 1)), silent);
         case agreement::Holdup::node_behind: return "this node to catch up with the ledger";

@@ -151,6 +151,18 @@ TEST_CASE("guest story: one word and one reason") {
                  start);
          },
          "unknown", "earlier boot"},
+        {"the fencing of its owner is held",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 3));
+             condemn(scene.told.told, 3, Hold::storm);
+         },
+         "unknown", "`inquest release n3`"},
+        {"maintenance spares its silent owner",
+         [](Scene& scene) {
+             scene.told.accept(given(1, 3));
+             scene.told.accept(MaintenanceSet{id(3), Maintenance::on});
+         },
+         "unknown", "`inquest confirm-off n3`", 1min},
         {"somebody has started it by hand",
          [](Scene& scene) { scene.tell(2, {seen(State::running, "", 0)}); }, "running", "on n2"},
     };
