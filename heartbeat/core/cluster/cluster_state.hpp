@@ -101,7 +101,7 @@ inline constexpr std::size_t storages_cut_max = fence_devices_max * fence_covers
 
 /// The decision that one incarnation of a member shall run nothing any more
 /// (docs/internals/safety.md).
-struct Condemnation {
+struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at most one a member
     std::uint64_t index = 0;  ///< of its entry: acquittals and receipts name it
     Incarnation incarnation;
     Hold hold = Hold::none;

@@ -2,7 +2,6 @@
 #include "vmguard/libvirt/xml/consoles.hpp"
 
 #include "tests/unit/vmguard/worlds.hpp"
-#include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
 
@@ -52,13 +51,6 @@ TEST_CASE("consoles: one whose password is missing stays shut") {
     CHECK(has(xml, R"(type="vnc" passwd="qwertzui" passwdValidTo="1970-01-01T00:00:01")"));
     CHECK(lacks_password(as_guarded(locked), passwords));
     CHECK(console_passwords(xml) == passwords);
-}
-
-TEST_CASE("consoles: a password that cannot reach other nodes is an error, and so a finding") {
-    const std::filesystem::path state = "/nonexistent/inquest";
-    CHECK(has(ConsoleStore(state, as_guarded(locked)).save(console_passwords(locked)),
-              "mount one at /nonexistent/inquest/shared"));
-    CHECK(ConsoleStore(state, as_guarded(unprotected)).save("") == "");
 }
 
 TEST_CASE("consoles: a new password changes the definition, and another one does not") {

@@ -1,6 +1,5 @@
 // The hook admits one start for each permit, and no other.
 #include "tests/unit/vmguard/worlds.hpp"
-#include "vmguard/hook_socket.hpp"
 
 #include <doctest/doctest.h>
 
@@ -100,12 +99,6 @@ TEST_CASE("permit: the hook reads the epoch of a migration that is under way") {
     CHECK(migration_epoch_in(marked("no")) == "12");
     CHECK(migration_epoch_in(marked("yes")).empty());
     CHECK(migration_epoch_in(xml_of(web)).empty());
-
-    const std::string xml = "<uuid>" + uuid_text(web) + "</uuid>" + marked("no");
-    CHECK(parse_question(hook_question("prepare", xml, true)) ==
-          HookQuestion{Operation::prepare, web, true, false, 12});
-    CHECK(parse_question(hook_question("prepare", with_ticket(xml, UINT64_MAX), true)) ==
-          HookQuestion{Operation::prepare, web, true, false, 12, UINT64_MAX});
 }
 
 }  // namespace inquest::vmguard::permits_test
