@@ -29,12 +29,12 @@ std::size_t tries_of(const ClusterState& state, const AgreedMember& target, std:
 MemberId hand_for(const FenceDevice& device, MemberId target, const FenceMeans& means,
                   std::size_t turn) {
     std::vector<MemberId> fit;
-    for (const MemberId hand : means.hands) {
-        if (hand != target && may_ask(device, hand)) fit.push_back(hand);
+    for (const int rank : {0, 1, 2}) {
+        for (const MemberId hand : means.hands) {
+            const bool may = hand != target && may_ask(device, hand);
+            if (may && probe_rank(means, hand, target, device) == rank) fit.push_back(hand);
+        }
     }
-    std::stable_sort(fit.begin(), fit.end(), [&](MemberId a, MemberId b) {
-        return probe_rank(means, a, target, device) < probe_rank(means, b, target, device);
-    });
     return fit.empty() ? nobody : fit[turn % fit.size()];
 }
 
