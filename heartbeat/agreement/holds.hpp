@@ -1,5 +1,5 @@
 // The guard against fence storms, as the coordinator applies it. Several nodes that vanish together
-// suggest a cut network, so their fencing is held. A hold is judged anew at each wake.
+// suggest a cut network, so their fencing is held. The coordinator rechecks it at each wake.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"

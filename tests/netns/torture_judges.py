@@ -117,7 +117,7 @@ def judge(history: History) -> Report:
 
 
 def judge_gap(truth: Circumstances, gap: Gap, report: Report) -> None:
-    """The bound counts anew after a cause, and after each deed of the torture that changes a
+    """The judge restarts the bound after a cause, and after each action that changes a
     node or the quorum."""
     report.gaps += 1
     deeds, pause = deeds_during(truth, gap), restart_pause(truth, gap)

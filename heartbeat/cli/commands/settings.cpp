@@ -66,7 +66,7 @@ std::vector<std::string> enforcing_nodes(const Json& ledger_reply) {
     return names;
 }
 
-/// A node that is away does not fail the command: the cluster is disarmed all the same.
+/// The command exits with 0 even if a node is unreachable, because the cluster is disarmed.
 wire::Exit report_disarmed(const Command& command, const Agreed& agreed) {
     const bool can_stop = cluster_level(command) >= 3;
     Waiting patience("5s");

@@ -327,7 +327,7 @@ struct OrderEnded {
     friend bool operator==(const OrderEnded&, const OrderEnded&) = default;
 };
 
-/// The coordinator has judged a condemnation's hold anew.
+/// The coordinator changes or ends the hold of a condemnation.
 struct HoldSet {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index

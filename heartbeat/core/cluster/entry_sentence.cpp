@@ -131,7 +131,7 @@ class Teller {
     std::string operator()(const HoldSet& set) const {
         if (set.hold == Hold::none)
             return fmt::format("{} is held no more: the cause has ended", name(set.member));
-        return fmt::format("judged the condemnation of {} anew{}", name(set.member),
+        return fmt::format("rechecked the condemnation of {}{}", name(set.member),
                            why_held(set.hold));
     }
     std::string operator()(const EnforcementSet& set) const {

@@ -144,8 +144,8 @@ wire::StateDiskReport disk_of(MemberId id, const Knowledge& k) {
     return runner == nullptr ? wire::StateDiskReport{} : runner->disk_of(id);
 }
 
-/// A verdict as people are told it: a node that is heard well is degraded all the same while its
-/// state disk or its guests' disks fail.
+/// The verdict that inquestd reports. It calls a node degraded, even with good heartbeats, while
+/// that node's VM storage or state disk fails.
 struct Pronounced {
     std::string_view verdict;
     std::string reason;
