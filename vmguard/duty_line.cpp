@@ -32,10 +32,13 @@ void DutyLine::connect() {
         });
         return;
     }
-    service::enlarge_send_buffer(fd.get(), wire::guard_message_bytes_max);
+    service::enlarge_send_buffer(fd.get(), wire::guard_packet_bytes_max);
     socket_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
     hearers_.log("inquestd=connected");
     level_ = 0;
+    inbox_ = {};
+    outbox_ = {};
+    awaits_room_ = false;
     tell(wire::guard_hello);
     listen();
     hearers_.connected();
@@ -49,18 +52,19 @@ void DutyLine::listen() {
 }
 
 void DutyLine::hear() {
-    wire::Bytes message;
     while (socket_) {
         using service::Received;
-        const Received received = service::receive_up_to(socket_->native_handle(), message,
-                                                         wire::guard_message_bytes_max);
+        std::size_t length = 0;
+        const Received received = service::receive(socket_->native_handle(), packet_, length);
         if (received == Received::nothing_yet) return listen();
         if (received != Received::message) return part("it has gone");
-        const auto order = wire::decode_guard_order(message);
+        const auto message = inbox_.take({packet_.data(), length});
+        if (!message) continue;
+        const auto order = wire::decode_guard_order(*message);
         if (!order)
             return part(
                 "invalid message: check that inquestd and inquest-guardd have the same version");
-        level_ = wire::guard_level_of(message);
+        level_ = wire::guard_level_of(*message);
         hearers_.order(*order);
     }
 }
@@ -69,7 +73,26 @@ void DutyLine::tell(const wire::GuardReport& report) {
     if (!socket_ || (level_ < 1 && std::holds_alternative<wire::DefinitionProposal>(report)))
         return;
     // Who does not read has a full socket; the next Presence will say the same.
-    service::send(socket_->native_handle(), wire::encode(report, level_));
+    outbox_.add(wire::encode(report, level_), level_, sender());
+    flush_later();
+}
+
+/// A packet for a broken socket counts as taken: hear() ends the line.
+wire::GuardOutbox::Send DutyLine::sender() const {
+    return [fd = socket_->native_handle()](std::span<const std::byte> packet) {
+        return service::send(fd, packet) != service::Sent::no_room;
+    };
+}
+
+void DutyLine::flush_later() {
+    if (outbox_.is_empty() || std::exchange(awaits_room_, true)) return;
+    socket_->async_wait(asio::posix::descriptor_base::wait_write,
+                        [this, socket = socket_](boost::system::error_code error) {
+                            if (error || socket != socket_) return;
+                            awaits_room_ = false;
+                            outbox_.flush(sender());
+                            flush_later();
+                        });
 }
 
 void DutyLine::part(const std::string& why) {

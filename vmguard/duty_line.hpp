@@ -4,6 +4,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/guard_packets.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -34,6 +35,8 @@ class DutyLine {
     void connect();
     void listen();
     void hear();
+    wire::GuardOutbox::Send sender() const;
+    void flush_later();
     void part(const std::string& why);
 
     boost::asio::io_context& io_;
@@ -42,6 +45,10 @@ class DutyLine {
     boost::asio::steady_timer again_;
     std::uint8_t level_ = 0;                                         ///< at which inquestd writes
     std::shared_ptr<boost::asio::posix::stream_descriptor> socket_;  ///< null: not connected
+    wire::Bytes packet_ = wire::Bytes(wire::guard_packet_bytes_max);
+    wire::GuardInbox inbox_;
+    wire::GuardOutbox outbox_;
+    bool awaits_room_ = false;
 };
 
 }  // namespace inquest::vmguard

@@ -18,8 +18,6 @@ using namespace std::chrono_literals;
 
 constexpr Duration looked_at_least_each = 1s;
 constexpr Duration told_at_least_each = 1s;
-/// inquestd takes it for unknown when it has not heard it three times.
-constexpr Duration examined_each = 10s;
 
 }  // namespace
 
@@ -39,30 +37,21 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
           .done =
               [this](const Outcome& outcome) {
                   if (!outcome.trouble.empty())
-                      log_(fmt::format("vm={} deed={} failed=\"{}\"", uuid_text(outcome.uuid),
-                                       word(outcome.deed), outcome.trouble));
+                      log_(fmt::format("vm={} action={} failed=\"{}\"", uuid_text(outcome.uuid),
+                                       word(outcome.action), outcome.trouble));
+                  if (outcome.action == VmAction::move && !outcome.trouble.empty()) peers_.repeat();
                   reconciler_.done(outcome, read_clocks());
                   hypervisor_->look();
                   act_soon();
               },
           .found = [this](const Candidate& candidate) { take(candidate); },
-          .examined =
-              [this](ExaminedFaults fitness) {
-                  is_examining_ = false;
-                  examined_at_ = read_clocks().now;
-                  if (!fitness) return;
-                  fitness->faults.insert(fitness->faults.end(), image_faults_.begin(),
-                                         image_faults_.end());
-                  bound_faults(fitness->faults);
-                  line_.tell(*fitness);
-              },
       })),
       line_(io, settings.run / "guard.sock",
             {.order = [this](const wire::GuardOrder& order) { hear(order); },
              .connected =
                  [this] {
                      told_.reset();
-                     examined_at_ = {};
+                     reconciler_.repeat_fitness();
                      act_soon();
                  },
              .lost =
@@ -111,6 +100,7 @@ void Guard::hear(const wire::GuardOrder& order) {
         if (admits_vms(*duty) && !notebook_.mark_idle(false))
             return log_("duty=ignored why=\"guard.idle cannot be removed\"");
         hypervisor_->follow(*duty);
+        peers_.follow(*duty);
         reconciler_.hear(*duty, read_clocks());
     } else if (const auto* lease = std::get_if<wire::LeaseTold>(&order)) {
         reconciler_.hear(*lease, read_clocks());
@@ -147,10 +137,11 @@ void Guard::act() {
         looked_at_ = now;
         hypervisor_->look();
     }
+    test_peers();
     carry_out(reconciler_.step(read_clocks()));
     mark_idle();
     answer_inquiries();
-    examine();
+    examine_images();
     tell();
     const Instant next = std::min({reconciler_.next_step(), after(looked_at_, looked_at_least_each),
                                    after(told_at_, told_at_least_each)});
@@ -166,13 +157,15 @@ void Guard::carry_out(const Tasks& tasks) {
         !trouble.empty())
         log_(fmt::format("claims=unwritten why=\"{}\"", trouble));
     for (const Order& order : tasks.orders) {
-        log_(fmt::format("vm={} deed={}", uuid_text(order.uuid), word(order.deed)));
+        log_(fmt::format("vm={} action={}", uuid_text(order.uuid), word(order.action)));
         hypervisor_->carry_out(order);
     }
     for (const wire::PieceWanted& wanted : tasks.wants) line_.tell(wanted);
     for (const Tasks::Probe& wanted : tasks.probes) probe(wanted);
     for (const auto& [uuid, definition] : tasks.image_checks) check_images(uuid, definition);
     for (const wire::DefinitionProposal& proposal : tasks.proposals) line_.tell(proposal);
+    if (tasks.examination) examine(*tasks.examination);
+    if (tasks.fitness) tell(*tasks.fitness);
     ask_storage(tasks);
     if (!tasks.notes) return;
     const std::string trouble = notebook_.write(*tasks.notes);
@@ -181,14 +174,19 @@ void Guard::carry_out(const Tasks& tasks) {
     act_soon();
 }
 
-/// Now and then, and once at a time: a hypervisor or a storage that hangs is asked nothing more.
-void Guard::examine() {
-    if (is_examining_ || read_clocks().now < after(examined_at_, examined_each)) return;
-    const auto vms = reconciler_.to_examine();
-    if (!vms || vms->empty()) return;
-    is_examining_ = true;
-    hypervisor_->examine(*vms);
-    examine_images(*vms);
+void Guard::examine(const Tasks::Examination& examination) {
+    hypervisor_->examine(examination.vms,
+                         [this, number = examination.number](const ExaminedFaults& faults) {
+                             reconciler_.examined(number, faults, read_clocks());
+                             act_soon();
+                         });
+}
+
+void Guard::tell(wire::Fitness fitness) {
+    fitness.faults.insert(fitness.faults.end(), image_faults_.begin(), image_faults_.end());
+    bound_faults(fitness.faults);
+    fitness.connections = connections_;
+    line_.tell(fitness);
 }
 
 /// What has changed at once, and all of it each second.

@@ -6,6 +6,7 @@
 #include "vmguard/hook_socket.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/notebook.hpp"
+#include "vmguard/peer_tests.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/reconciler.hpp"
 #include "vmguard/run.hpp"
@@ -58,9 +59,11 @@ class Guard {
     void ask_storage(const Tasks& tasks);
     void probe(const Tasks::Probe& probe);
     void check_images(const VmUuid& uuid, const std::string& definition);
-    void examine_images(const std::vector<Examined>& vms);
+    void examine_images();
+    void test_peers();
     void mark_idle();
-    void examine();
+    void examine(const Tasks::Examination& examination);
+    void tell(wire::Fitness fitness);
     void tell();
 
     boost::asio::io_context& io_;
@@ -80,10 +83,10 @@ class Guard {
     std::optional<wire::Presence> told_;
     Instant told_at_;
     Instant looked_at_;
-    Instant examined_at_;
     Instant images_due_;
     std::vector<wire::VmFault> image_faults_;
-    bool is_examining_ = false;
+    PeerTests peers_;
+    std::vector<wire::PeerConnection> connections_;  ///< as in the last Fitness
     bool acts_soon_ = false;
 };
 

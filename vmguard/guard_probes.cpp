@@ -1,5 +1,5 @@
-// The guard's questions to the world outside: signs of life before a start, and the state of RBD
-// images.
+// The guard's questions to the world outside: signs of life before a start, the state of RBD
+// images, and the connections to other hypervisors.
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/guard.hpp"
@@ -13,6 +13,7 @@ using namespace std::chrono_literals;
 /// Ceph's monitors need up to 15 s to elect a leader.
 constexpr Duration ceph_patience = 20s;
 constexpr Duration sound_images_examined_each = 1min;
+constexpr Duration faulty_images_examined_each = 10s;
 
 std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
                                         const domain::ImageFinder& find) {
@@ -26,7 +27,9 @@ std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
     const std::vector<ceph::ImageState> states = ceph::ask_images(images, ceph_patience);
     for (std::size_t i = 0; i < states.size(); ++i) {
         if (std::string finding = ceph::finding_of(states[i]); !finding.empty())
-            faults.insert({wire::VmFault::What::unfit, std::move(finding), owners[i]});
+            faults.insert({ceph::fails_start(states[i]) ? wire::VmFault::What::unusable
+                                                        : wire::VmFault::What::unfit,
+                           std::move(finding), owners[i]});
     }
     return {faults.begin(), faults.end()};
 }
@@ -62,16 +65,35 @@ void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
 }
 
 /// Beside the hypervisor's examination, which a silent Ceph must not hold up.
-void Guard::examine_images(const std::vector<Examined>& vms) {
+void Guard::examine_images() {
     if (read_clocks().now < images_due_) return;
+    auto vms = reconciler_.to_examine();
+    if (!vms || (vms->empty() && image_faults_.empty())) return;
     images_due_ = never;
-    lanes_.take("images", [this, vms, find = hypervisor_->image_finder()] {
+    lanes_.take("images", [this, vms = std::move(*vms), find = hypervisor_->image_finder()] {
         return [this, faults = image_faults(vms, find)] {
-            images_due_ =
-                faults.empty() ? read_clocks().now + sound_images_examined_each : Instant();
-            if (std::exchange(image_faults_, faults) != faults) examined_at_ = {};
+            images_due_ = after(read_clocks().now, faults.empty() ? sound_images_examined_each
+                                                                  : faulty_images_examined_each);
+            if (std::exchange(image_faults_, faults) != faults) reconciler_.repeat_fitness();
+            act_soon();
         };
     });
+}
+
+/// Each peer has its own lane, so one that hangs holds up no other.
+void Guard::test_peers() {
+    for (const wire::MigrationPeer& peer : peers_.begin_due(read_clocks().now)) {
+        const Hypervisor::StorageJob test = hypervisor_->connection_test(peer.address);
+        if (!test) continue;
+        lanes_.take("peer " + peer.node, [this, peer, test] {
+            return [this, peer, error = test()] {
+                peers_.finish(peer, error, read_clocks().now);
+                act_soon();
+            };
+        });
+    }
+    const std::vector<wire::PeerConnection> results = peers_.results();
+    if (std::exchange(connections_, results) != results) reconciler_.repeat_fitness();
 }
 
 }  // namespace inquest::vmguard

@@ -1,4 +1,4 @@
 # Pure like the core and the ledger that it joins; the codecs of wire are functions of bytes.
 inquest_module(inquest_agreement
-               USES inquest_wire
+               USES inquest_placement inquest_wire
                LIBS fmt::fmt)

@@ -178,8 +178,7 @@ void Agreement::on(const Heard& heard, Instant now, Actions& out) {
             if (!request) break;
             if (const auto* report = std::get_if<Report>(&*request))
                 return take_report(heard.from, *report, now, out);
-            if (const auto* room = std::get_if<VmRoom>(&*request))
-                return take_room(heard.from, *room, now);
+            if (take_host_report(heard.from, *request, now)) return;
             if (const auto* seen = std::get_if<SeenOff>(&*request))
                 return witness_.take(*seen, state_, now);
             if (const auto* told = std::get_if<LevelTold>(&*request)) {
@@ -319,7 +318,7 @@ void Agreement::forget_strangers() {
     std::erase_if(told_, is_stranger);
     std::erase_if(reads_, is_stranger);
     std::erase_if(begun_, is_stranger);
-    std::erase_if(rooms_, is_stranger);
+    host_reports_.follow(state_);
     std::erase_if(probes_, [&](const DeviceProbe& probe) {
         return state_.member(probe.by) == nullptr || state_.member(probe.target) == nullptr ||
                state_.device(probe.device) == nullptr;

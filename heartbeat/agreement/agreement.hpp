@@ -21,10 +21,10 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/core/cluster/vm_planning.hpp"
 #include "heartbeat/core/node/ledger_told.hpp"
 #include "heartbeat/core/node/proposal.hpp"
 #include "heartbeat/ledger/ledger.hpp"
+#include "heartbeat/placement/plans.hpp"
 
 #include <tl/expected.hpp>
 
@@ -70,10 +70,10 @@ struct SpaceTold {
 
 /// A Proposals is what this node's core would have decided, as of now: a coordinator puts it into
 /// the log, everybody else leaves it to the coordinator's own core. A HypervisorSeen is told on
-/// every change and each second: what is older than room_age_max counts as none, and nobody is
+/// every change and each second: what is older than report_age_max counts as none, and nobody is
 /// given a VM.
 using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, SpaceTold, Proposals, FenceResult,
-                           HypervisorSeen, Contacts, PowerResult, DeviceProbe>;
+                           placement::HypervisorSeen, Contacts, PowerResult, DeviceProbe>;
 
 // ---- What goes out ------------------------------------------------------------------------------
 
@@ -225,8 +225,8 @@ class Agreement {
     bool is_current(Instant now) const;
     /// A fence order waits for that confirmation: ask for a NoChange.
     bool needs_barrier() const;
-    /// The members that may have room for VMs, this one included, and what they have told of it.
-    std::vector<VmHost> vm_hosts() const;
+    /// The newest report of each host, this one included.
+    placement::Hosts vm_hosts() const;
     /// The keys to run with, the first of which signs: those of the state. After a start the state
     /// may be older than what this node has told the coordinator, because of which others may sign
     /// with a key already. So until it has come as far as the log did at the start, these are the
@@ -254,7 +254,7 @@ class Agreement {
     void on(const SpaceTold& told, Instant now, Actions& out);
     void on(const Proposals& proposals, Instant now, Actions& out);
     void on(const FenceResult& reply, Instant now, Actions& out);
-    void on(const HypervisorSeen& seen, Instant now, Actions& out);
+    void on(const placement::HypervisorSeen& seen, Instant now, Actions& out);
     void on(const DeviceProbe& probe, Instant now, Actions& out);
 
     // Heartbeats (agreement_contacts.cpp).
@@ -355,7 +355,8 @@ class Agreement {
     std::optional<VmGiven> owed_vm(Instant now) const;
     bool answers(MemberId member) const;
     void tell_room(Instant now, Actions& out);
-    void take_room(MemberId from, const VmRoom& room, Instant now);
+    /// False: the request is no report of a host.
+    bool take_host_report(MemberId from, const Request& request, Instant now);
 
     // Reports.
     void report(Instant now, Actions& out);
@@ -438,14 +439,10 @@ class Agreement {
     /// What was asked of this node's devices, and what they have answered.
     std::map<FenceRequestId, std::optional<FenceResult>> orders_;
     /// What this node's guard has said, and when; what each member has told of its room.
-    std::optional<HypervisorSeen> hypervisor_;
+    std::optional<placement::HypervisorSeen> hypervisor_;
     Instant hypervisor_seen_{};
     Instant room_due_{};
-    struct ToldRoom {
-        VmRoom room;
-        Instant when{};
-    };
-    std::map<MemberId, ToldRoom> rooms_;
+    HostReports host_reports_;
     Instant opened_;
 
     Contacts contacts_;

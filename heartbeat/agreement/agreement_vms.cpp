@@ -1,7 +1,7 @@
 // Who runs guarded VMs: what members tell of their room, and to whom the coordinator gives one
 // next.
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/core/cluster/vm_planning.hpp"
+#include "heartbeat/placement/plans.hpp"
 
 namespace inquest::agreement {
 namespace {
@@ -13,9 +13,10 @@ constexpr int rounds_before_giving = 2;
 
 // ---- What is told -------------------------------------------------------------------------------
 
-void Agreement::on(const HypervisorSeen& seen, Instant now, Actions&) {
-    const bool is_news =
-        !hypervisor_ || hypervisor_->ready != seen.ready || hypervisor_->running != seen.running;
+void Agreement::on(const placement::HypervisorSeen& seen, Instant now, Actions&) {
+    const bool is_news = !hypervisor_ || hypervisor_->ready != seen.ready ||
+                         hypervisor_->running != seen.running ||
+                         hypervisor_->findings != seen.findings;
     hypervisor_ = seen;
     hypervisor_seen_ = now;
     if (is_news) room_due_ = now;
@@ -25,22 +26,39 @@ void Agreement::on(const HypervisorSeen& seen, Instant now, Actions&) {
 void Agreement::tell_room(Instant now, Actions& out) {
     if (!hypervisor_ || now < room_due_ || part_ != Part::taken) return;
     room_due_ = now + settings_.report_interval;
-    if (now - hypervisor_seen_ > room_age_max) hypervisor_->ready = false;
+    if (now - hypervisor_seen_ > placement::report_age_max) hypervisor_->ready = false;
     const MemberId self = settings_.ledger.self;
-    const VmRoom room = room_of(state_, self, *hypervisor_);
-    rooms_[self] = {room, now};
-    for (const AgreedMember& member : state_.members) {
-        if (member.id == self || member.standing != AgreedMember::Standing::joined) continue;
-        out.emplace_back(SendMessage{member.id, Channel::request, encode(Request(room))});
+    const placement::Findings none;
+    const bool is_detailed = state_.level >= 3;
+    const placement::Findings& findings = is_detailed ? hypervisor_->findings : none;
+    RoomReport room{room_of(state_, self, *hypervisor_), is_detailed, digest_of_findings(findings),
+                    static_cast<std::uint16_t>(findings.size())};
+    room.room.examines_arrivals = room.room.examines_arrivals && is_detailed;
+    std::vector<Request> reports;
+    for (const placement::Finding& finding : findings)
+        reports.emplace_back(FindingReport{room.findings_digest, finding});
+    reports.emplace_back(std::move(room));
+    for (const Request& report : reports) {
+        take_host_report(self, report, now);
+        const wire::Bytes bytes = encode(report);
+        for (const AgreedMember& member : state_.members) {
+            if (member.id == self || member.standing != AgreedMember::Standing::joined) continue;
+            out.emplace_back(SendMessage{member.id, Channel::request, bytes});
+        }
     }
 }
 
-void Agreement::take_room(MemberId from, const VmRoom& room, Instant now) {
-    if (state_.member(from) == nullptr) {
+bool Agreement::take_host_report(MemberId from, const Request& request, Instant now) {
+    const auto* room = std::get_if<RoomReport>(&request);
+    const auto* finding = std::get_if<FindingReport>(&request);
+    if (room == nullptr && finding == nullptr) return false;
+    if (state_.member(from) == nullptr)
         ++refusals_.not_for_us;
-        return;
-    }
-    rooms_[from] = {room, now};
+    else if (room != nullptr)
+        host_reports_.take(from, *room, now);
+    else
+        host_reports_.take(from, *finding);
+    return true;
 }
 
 // ---- Who gets one -------------------------------------------------------------------------------
@@ -55,12 +73,9 @@ bool Agreement::answers(MemberId member) const {
     return now_ - ledger_.heard(member) < settings_.ledger.election_min + pause;
 }
 
-std::vector<VmHost> Agreement::vm_hosts() const {
-    std::vector<VmHost> hosts;
-    for (const auto& [member, told] : rooms_) {
-        const Duration age = now_ - told.when;
-        if (age <= room_age_max && answers(member)) hosts.push_back({member, told.room, age});
-    }
+placement::Hosts Agreement::vm_hosts() const {
+    placement::Hosts hosts = host_reports_.hosts(now_);
+    for (placement::Host& host : hosts) host.answers = answers(host.member);
     return hosts;
 }
 
@@ -68,7 +83,7 @@ std::optional<VmGiven> Agreement::owed_vm(Instant now) const {
     if (state_.vms.list.empty() ||
         now < after(opened_, rounds_before_giving * settings_.report_interval))
         return std::nullopt;
-    return plan_vms(state_, vm_hosts(), wall_seconds(now)).next;
+    return placement::plan_vms(state_, vm_hosts(), wall_seconds(now)).next;
 }
 
 }  // namespace inquest::agreement

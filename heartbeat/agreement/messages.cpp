@@ -1,6 +1,7 @@
 #include "heartbeat/agreement/messages.hpp"
 
 #include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/memory_fields.hpp"
 
 namespace inquest::agreement {
 namespace {
@@ -11,6 +12,8 @@ constexpr std::uint8_t a_report = 2;
 constexpr std::uint8_t a_room = 3;
 constexpr std::uint8_t a_level = 4;
 constexpr std::uint8_t a_seen_off = 5;
+constexpr std::uint8_t a_detailed_room = 6;
+constexpr std::uint8_t a_finding = 7;
 constexpr std::uint8_t a_reply = 1;
 constexpr std::uint8_t a_clock = 2;
 
@@ -21,13 +24,29 @@ void fields(Pack& pack, typename Pack::template Of<Report>& report) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmRoom>& room) {
+void fields(Pack& pack, typename Pack::template Of<RoomReport>& report) {
+    auto& room = report.room;
     pack.number(room.as_of);
     pack.word(room.ready, 2);
-    pack.number(room.memory_free_mib);
+    pack.number(room.memory.available_mib);
     pack.number(room.vcpus);
     pack.number(room.starting);
-    pack.list(room.strays, strays_max, [&](auto& vm) { pack.fixed(vm); });
+    pack.list(room.copies, placement::copies_max, [&](auto& vm) { pack.fixed(vm); });
+    if (!report.is_detailed) return;
+    pack.number(room.memory.total_mib);
+    wire::memory_details(pack, room.memory);
+    pack.word(room.examines_arrivals, 2);
+    pack.number(report.findings_digest);
+    pack.number(report.findings);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<FindingReport>& report) {
+    pack.number(report.digest);
+    pack.word(report.finding.kind, placement::finding_kinds);
+    pack.text(report.finding.text, placement::finding_text_bytes_max);
+    pack.number(report.finding.number);
+    pack.list(report.finding.vms, placement::finding_vms_max, [&](auto& vm) { pack.fixed(vm); });
 }
 
 template <typename Pack>
@@ -57,9 +76,8 @@ void fields(Pack& pack, typename Pack::template Of<ClockShown>& clock) {
 
 /// Behind version and kind there is nothing but the message.
 template <typename Message, typename Any>
-std::optional<Any> decode_as(std::span<const std::byte> bytes) {
+std::optional<Any> decode_as(std::span<const std::byte> bytes, Message message = {}) {
     wire::Reader reader(bytes);
-    Message message;
     fields(reader, message);
     return reader.complete() ? std::optional<Any>(message) : std::nullopt;
 }
@@ -83,9 +101,12 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* report = std::get_if<Report>(&request)) {
         writer.number(a_report);
         fields(writer, *report);
-    } else if (const auto* room = std::get_if<VmRoom>(&request)) {
-        writer.number(a_room);
+    } else if (const auto* room = std::get_if<RoomReport>(&request)) {
+        writer.number(room->is_detailed ? a_detailed_room : a_room);
         fields(writer, *room);
+    } else if (const auto* finding = std::get_if<FindingReport>(&request)) {
+        writer.number(a_finding);
+        fields(writer, *finding);
     } else if (const auto* seen = std::get_if<SeenOff>(&request)) {
         writer.number(a_seen_off);
         fields(writer, *seen);
@@ -99,7 +120,9 @@ wire::Bytes encode(const Request& request) {
 std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     const std::uint8_t kind = kind_of(bytes);
     if (kind == a_report) return decode_as<Report, Request>(bytes.subspan(2));
-    if (kind == a_room) return decode_as<VmRoom, Request>(bytes.subspan(2));
+    if (kind == a_room || kind == a_detailed_room)
+        return decode_as<RoomReport, Request>(bytes.subspan(2), {.is_detailed = kind != a_room});
+    if (kind == a_finding) return decode_as<FindingReport, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelTold, Request>(bytes.subspan(2));
     if (kind == a_seen_off) return decode_as<SeenOff, Request>(bytes.subspan(2));
     if (kind != an_entry) return std::nullopt;

@@ -2,9 +2,9 @@
 // replies, and how far each member is. Version 1; each is one small datagram.
 #pragma once
 
+#include "heartbeat/agreement/host_reports.hpp"
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/core/cluster/vm_room.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <cstdint>
@@ -43,7 +43,7 @@ struct SeenOff {
 };
 
 /// A member asks, or reports; its room it tells to all, since any of them may have to decide next.
-using Request = std::variant<ClusterEntry, Report, VmRoom, LevelTold, SeenOff>;
+using Request = std::variant<ClusterEntry, Report, RoomReport, LevelTold, SeenOff, FindingReport>;
 
 /// The coordinator's word on a request that is not handled: it would be refused, or waits.
 struct Reply {

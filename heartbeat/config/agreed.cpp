@@ -70,6 +70,10 @@ class Comparison {
         compare_members();
         for (Wanted::Change& change : fence_changes(state_, wanted_.cluster))
             result_.changes.push_back(std::move(change));
+        // Last, because a cluster below level 3 refuses it. A file without the key changes nothing.
+        const std::optional<std::uint16_t> percent = wanted_.cluster.overcommit_percent;
+        if (percent && percent != state_.overcommit_percent)
+            result_.changes.emplace_back(OvercommitSet{*percent});
         return std::move(result_);
     }
 
@@ -224,6 +228,11 @@ std::vector<std::string> told(const AgreedPath& before, const AgreedPath& after)
     return sentences;
 }
 
+std::string told(std::optional<std::uint16_t> before, const OvercommitSet& set) {
+    return fmt::format("automatic placement may overcommit a host's memory by {} % instead of {}",
+                       set.percent, before ? fmt::format("{} %", *before) : "without a limit");
+}
+
 }  // namespace
 
 HostConfig host_config(const ClusterState& state, const HostConfig& here) {
@@ -247,6 +256,8 @@ Wanted changes_between(const ClusterState& state, const HostConfig& wanted) {
 
 std::vector<std::string> effects(const ClusterState& state, const Wanted::Change& change) {
     if (const auto* set = std::get_if<TimingSet>(&change)) return told(state.timing, set->timing);
+    if (const auto* set = std::get_if<OvercommitSet>(&change))
+        return {told(state.overcommit_percent, *set)};
     if (!std::holds_alternative<PathSet>(change)) return fence_effects(state, change);
     const PathSet& set = std::get<PathSet>(change);
     if (set.path.value < state.paths.size()) return told(state.paths[set.path.value], set.settings);

@@ -6,6 +6,7 @@
 #include "heartbeat/config/section.hpp"
 #include "heartbeat/config/split_outlets.hpp"
 #include "heartbeat/config/suggestion.hpp"
+#include "heartbeat/core/cluster/host_memory.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -48,9 +49,11 @@ class ClusterReader {
         : root_(cluster_file, "", root, complaints), config_(config), complaints_(complaints) {}
 
     void read() {
-        root_.complain_of_unknown({"cluster", "profile", "timing", "path", "node", "fence"});
+        root_.complain_of_unknown(
+            {"cluster", "profile", "timing", "path", "node", "fence", "placement"});
         config_.cluster.name = root_.text("cluster").value_or("");
         read_timing();
+        read_placement();
         const auto paths = cut(root_.tables("path"), "path");
         for (std::size_t i = 0; i < paths.size(); ++i) read_path({"path", i}, *paths[i]);
         const auto nodes = cut(root_.tables("node"), "node");
@@ -63,6 +66,15 @@ class ClusterReader {
     }
 
  private:
+    void read_placement() {
+        const Value* table = root_.table("placement");
+        if (table == nullptr) return;
+        const Section placement(cluster_file, "placement", *table, complaints_);
+        placement.complain_of_unknown({"overcommit_percent"});
+        if (const auto percent = placement.number("overcommit_percent", 0, overcommit_percent_max))
+            config_.cluster.overcommit_percent = static_cast<std::uint16_t>(*percent);
+    }
+
     Section section(const Place& place, const Value& table) {
         return {cluster_file, place.key(), table, complaints_};
     }

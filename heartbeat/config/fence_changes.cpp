@@ -67,6 +67,7 @@ std::vector<std::string> told(const ClusterState& state, const StormGuardSet& se
 
 std::vector<std::string> told(const ClusterState&, const PathSet&) { return {}; }
 std::vector<std::string> told(const ClusterState&, const TimingSet&) { return {}; }
+std::vector<std::string> told(const ClusterState&, const OvercommitSet&) { return {}; }
 
 }  // namespace
 

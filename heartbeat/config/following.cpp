@@ -195,6 +195,9 @@ std::vector<std::string> differences(const HostConfig& before, const HostConfig&
     tell_votes(before, now, told);
     tell_addresses(before, now, told);
     tell_timings(before.cluster.timing, now.cluster.timing, told);
+    if (const auto percent = now.cluster.overcommit_percent;
+        percent && percent != before.cluster.overcommit_percent)
+        told.push_back("overcommit_percent " + std::to_string(*percent));
     if (told.empty() && before.cluster != now.cluster)
         told.emplace_back("fencing or other settings");
     return told;

@@ -123,6 +123,8 @@ std::string render(const ClusterState& state) {
     std::string text = header;
     text += fmt::format("\ncluster = {}\n", toml_string(state.name));
     text += rendered(state.timing);
+    if (state.overcommit_percent)
+        text += fmt::format("\n[placement]\novercommit_percent = {}\n", *state.overcommit_percent);
     text += fmt::format("\n[fence]\nlimit = {}\n", state.storm.limit) +
             length("window", state.storm.window);
     for (const FenceDevice& device : state.devices) text += rendered(device, state);

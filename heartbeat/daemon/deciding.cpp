@@ -2,6 +2,7 @@
 
 #include "heartbeat/config/following.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
+#include "heartbeat/daemon/control/move_replies.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/events/alert.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
@@ -507,6 +508,8 @@ Reply Deciding::reply(const wire::Request& request) {
         case wire::Verb::explain: return explain_reply(knowledge(), request.node);
         case wire::Verb::doctor: return doctor_reply(knowledge());
         case wire::Verb::vms: return vms_reply(knowledge());
+        case wire::Verb::fit: return fit_reply(knowledge(), request.vm, request.node);
+        case wire::Verb::drain: return drain_reply(knowledge(), request.node);
         case wire::Verb::health: return health_reply(knowledge());
         case wire::Verb::domain: return find_domain(request.vm);
         case wire::Verb::override_veto: return override_veto(request.vm, request.person);

@@ -96,6 +96,7 @@ class Deciding {
     void report_holder(const Clocks& clocks);
     void report_outages(const AgreementRunner& runner, const Clocks& clocks);
     std::string guard_said(const std::optional<wire::Presence>& presence);
+    void report_hypervisor(const std::optional<wire::Presence>& presence);
     bool has_lease() const;
     wire::LeaseTold lease_told() const;
     wire::LeaseTold bare_lease() const;

@@ -48,7 +48,7 @@ void Deciding::report_outages(const AgreementRunner& runner, const Clocks& clock
               .peer = change.node.empty() ? self : change.node,
               .from = is_down ? "none" : "down",
               .to = is_down ? "down" : "none",
-              .facts = "vm=" + change.vm,
+              .facts = guests::vm_fact(change.vm),
               .reason = change.text},
              clocks);
     }

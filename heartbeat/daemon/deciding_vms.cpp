@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/deciding.hpp"
+#include "heartbeat/guests/asked_vms.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/domain/back_end.hpp"
 
@@ -113,7 +114,7 @@ void Deciding::tell_findings(const AgreementRunner& runner, const Clocks& clocks
               .peer = change.node,
               .from = std::string(over ? change.kind : "none"),
               .to = std::string(over ? "none" : change.kind),
-              .facts = "vm=" + change.vm,
+              .facts = guests::vm_fact(change.vm),
               .reason = over ? fmt::format("{}: the finding {} has cleared", change.vm, change.kind)
                              : change.text},
              clocks);
@@ -165,6 +166,8 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
                     return runner == nullptr ? 0 : runner->failures_heard();
                 },
             .said = [this](const auto& presence) { return guard_said(presence); },
+            .examined = [this] { report_hypervisor(guarding_->presence()); },
+            .hosts = [this] { return membership_->runner()->agreement().vm_hosts(); },
             .proposed = [this](const auto& proposal) { membership_->propose(proposal); },
             .heard =
                 [this] {
@@ -195,9 +198,15 @@ std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) 
     const bool is_news = enforcing_.guests() != before || outlive != vms_outlive_lease_;
     vms_outlive_lease_ = outlive;
     if (is_news) vms_told();
-    membership_->take(problem ? std::nullopt : presence,
-                      !leaving_ && lease_told().left > Duration::zero());
+    report_hypervisor(problem ? std::nullopt : presence);
     return problem.value_or("");
+}
+
+void Deciding::report_hypervisor(const std::optional<wire::Presence>& presence) {
+    membership_->take({.presence = presence,
+                       .fitness = guarding_->newest_fitness(),
+                       .guard_level = guarding_->guard_level(),
+                       .is_leased = !leaving_ && lease_told().left > Duration::zero()});
 }
 
 bool Deciding::has_lease() const {
@@ -249,6 +258,9 @@ std::string Deciding::find_domain(const std::string& name) {
     if (trouble == wire::hook_unproven || trouble == domain::not_answered_yet)
         return domain_reply(nullptr);
     if (!trouble.empty()) return refused(trouble, "see `journalctl -u inquest-guardd`");
+    // A guard of release 0.3 drops the connection when it is asked for a longer name.
+    if (auto refusal = guests::name_refusal(name, guarding_->guard_level() < 2 ? 2 : level_read))
+        return wire::to_text(wire::ErrorReply{std::move(*refusal), wire::Exit::failed});
     return domain_reply(guarding_->find(name));
 }
 

@@ -1,6 +1,7 @@
 #include "heartbeat/guests/asked_vms.hpp"
 
 #include "heartbeat/config/address.hpp"
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
@@ -45,24 +46,26 @@ std::optional<wire::Complaint> shared_disk(const ClusterState& state, const VmUu
     return refused(to_text(*taken), domain::collision_remedy).value();
 }
 
-tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange& change,
-                                                      const ClusterState& state,
-                                                      const wire::CandidateFound& found) {
+/// `feature` is the subject of the sentence.
+tl::unexpected<wire::Complaint> needs_upgrade(std::string_view feature) {
+    return refused(fmt::format("{} needs release {} on all nodes", feature, inquest::release_of(3)),
+                   "finish the upgrade first: `inquest status` shows the versions");
+}
+
+/// The settings that a person chooses. `known`: the VM, if it is guarded already.
+tl::expected<VmSettings, wire::Complaint> options_of(const wire::VmGuardChange& change,
+                                                     const ClusterState& state,
+                                                     const GuardedVm* known) {
     VmSettings settings{.priority = change.priority,
                         .group = change.group,
-                        .allowed = {},
                         .on_isolation = change.on_isolation,
                         .restarts = change.restarts,
-                        .probes = {},
-                        .memory_mib = found.memory_mib,
-                        .vcpus = found.vcpus,
-                        .definition = VmDefinition(found.definition)};
-    settings.shutdown_timeout = change.shutdown_timeout;
-    // Until level 3 a VM with more disks is guarded without them, and has a finding.
-    if (state.level >= 1 && found.disks.size() <= limits_at(state.level).disks_of_vm)
-        settings.disks = found.disks;
-    if (const GuardedVm* known = state.vms.vm(found.uuid))
-        settings.options = known->settings.options;
+                        .shutdown_timeout = change.shutdown_timeout};
+    if (known != nullptr) settings.options = known->settings.options;
+    if (change.on_shutdown) set_on_shutdown(settings, *change.on_shutdown);
+    if (change.migration_timeout) set_migration_timeout(settings, *change.migration_timeout);
+    if (state.level < 3 && !settings.options.empty())
+        return needs_upgrade("--on-shutdown or --migration-timeout");
     for (const std::string& node : change.nodes) {
         const auto member = member_of(state, node);
         if (!member) return tl::unexpected(member.error());
@@ -81,6 +84,26 @@ tl::expected<VmSettings, wire::Complaint> settings_of(const wire::VmGuardChange&
         settings.probes.push_back(address->text);
     }
     return settings;
+}
+
+AskedSentence next_sentence(std::variant<DefinitionPart, VmGuarded> next) {
+    if (auto* part = std::get_if<DefinitionPart>(&next)) return {std::move(*part), true};
+    return {std::get<VmGuarded>(std::move(next)), false};
+}
+
+VmAnswer change_options(const wire::VmGuardChange& change, const ClusterState& state) {
+    const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
+    if (vm == nullptr) return no_vm(change.vm);
+    if (state.level < 3) return needs_upgrade("a change of options without the VM's definition");
+    auto settings = options_of(change, state, vm);
+    if (!settings) return tl::unexpected(settings.error());
+    settings->memory_mib = vm->settings.memory_mib;
+    settings->vcpus = vm->settings.vcpus;
+    settings->definition = vm->settings.definition;
+    return next_sentence(next_to_guard(state.vms, {.uuid = vm->uuid,
+                                                   .name = vm->name,
+                                                   .settings = std::move(*settings),
+                                                   .keeps_definition = true}));
 }
 
 /// The node where the VM runs or has its newest disks; else this one, unless it is a witness.
@@ -130,8 +153,18 @@ tl::expected<MemberId, wire::Complaint> keeper_of(const wire::VmUnguardChange& c
 
 }  // namespace
 
+std::optional<wire::Complaint> name_refusal(const std::string& name, Level level) {
+    const std::size_t most = limits_at(level).vm_name_bytes;
+    if (level >= 3 || (name.size() <= most && name.find(' ') == std::string::npos))
+        return std::nullopt;
+    return needs_upgrade(fmt::format("a name with a space or with more than {} bytes", most))
+        .value();
+}
+
 VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,
                      const ThisBoot& here, const wire::CandidateFound* found) {
+    if (change.keeps_definition) return change_options(change, state);
+    if (auto refusal = name_refusal(change.vm, state.level)) return tl::unexpected(*refusal);
     if (found == nullptr || !found->problems.empty() || found->uuid == VmUuid{})
         return refused(
             "this node's guard has not shown " + change.vm + " as one that can be guarded",
@@ -145,18 +178,27 @@ VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& stat
             fmt::format("{} belongs to {} now, whose XML of it may be newer", change.vm, owner),
             "give the command on " + owner);
     }
-    auto settings = settings_of(change, state, *found);
+    const ClusterLimits limits = limits_at(state.level);
+    if (state.level < 3 && found->definition.size() > limits.definition_bytes_of_vm)
+        return needs_upgrade(
+            fmt::format("a definition of more than {} bytes", limits.definition_bytes_of_vm));
+    auto settings = options_of(change, state, known);
     if (!settings) return tl::unexpected(settings.error());
+    settings->memory_mib = found->memory_mib;
+    settings->vcpus = found->vcpus;
+    settings->definition = VmDefinition(found->definition);
+    // Until level 3 a VM with more disks is guarded without them, and has a finding.
+    if (state.level >= 1 && found->disks.size() <= limits.disks_of_vm)
+        settings->disks = found->disks;
     VmGuarded wanted{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
     if (found->running) wanted.running = VmGuarded::Running{here.self, here.incarnation};
     auto next = next_to_guard(state.vms, wanted);
-    auto* const part = std::get_if<DefinitionPart>(&next);
+    const auto* part = std::get_if<DefinitionPart>(&next);
     // The comparison parses every definition: it comes before the first part, and after the last.
     const bool compares = part == nullptr || part->offset == 0;
     if (auto problem = compares ? shared_disk(state, found->uuid, found->definition) : std::nullopt)
         return tl::unexpected(std::move(*problem));
-    if (part != nullptr) return AskedSentence{std::move(*part), true};
-    return AskedSentence{std::get<VmGuarded>(std::move(next)), false};
+    return next_sentence(std::move(next));
 }
 
 /// Its owner may let it go while it runs; everybody else only when nobody owns it.
@@ -185,14 +227,19 @@ VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state
     if (vm == nullptr) return no_vm(change.vm);
     VmWanted wanted{.uuid = vm->uuid, .wanted = change.wanted};
     wanted.from_agreed = change.from_agreed && vm->drift.what != VmDrift::What::none;
-    if (change.node.empty()) return AskedSentence{wanted, false};
-    const auto member = member_of(state, change.node);
-    if (!member) return tl::unexpected(member.error());
-    wanted.at = *member;
-    if (change.from.empty()) return AskedSentence{wanted, false};
-    const auto from = member_of(state, change.from);
-    if (!from) return tl::unexpected(from.error());
+    if (change.is_live_only && state.level < 3) return needs_upgrade("--live");
+    const auto at = change.node.empty() ? nobody : member_of(state, change.node);
+    const auto from = change.from.empty() ? nobody : member_of(state, change.from);
+    if (!at || !from) return tl::unexpected(at ? from.error() : at.error());
+    wanted.at = *at;
     wanted.from = *from;
+    wanted.is_live_only = change.is_live_only;
+    // Without a node the entry would cancel the move, which a plain start does not mean.
+    const bool is_start = change.wanted == Wanted::running && *at == nobody && *from == nobody;
+    if (is_start && is_move_under_way(state, *vm) && !vm->move.is_cancelled) {
+        wanted.at = vm->at;
+        wanted.is_live_only = vm->move.is_live_only;
+    }
     return AskedSentence{wanted, false};
 }
 

@@ -10,6 +10,9 @@
 
 #include <tl/expected.hpp>
 
+#include <optional>
+#include <string>
+
 namespace inquest::guests {
 
 struct AskedSentence {
@@ -17,6 +20,9 @@ struct AskedSentence {
     bool more = false;  ///< the same change must be asked for again: it takes several sentences
 };
 using VmAnswer = tl::expected<AskedSentence, wire::Complaint>;
+
+/// Why members of that level cannot guard a VM of this name; nothing: they can.
+std::optional<wire::Complaint> name_refusal(const std::string& name, Level level);
 
 /// `found`: the VM as this node's hypervisor has it; nullptr where that is not known.
 VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,

@@ -7,7 +7,10 @@ namespace inquest::guests {
 
 void DefinitionProposals::take(const wire::DefinitionProposal& proposal) {
     Open& open = open_[proposal.uuid];
-    if (open.proposal.definition != proposal.definition) open.sends_definition = false;
+    if (open.proposal.definition != proposal.definition) {
+        open.sends_definition = false;
+        open.definition = VmDefinition(proposal.definition);
+    }
     open.proposal = proposal;
 }
 
@@ -47,15 +50,26 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
             requests.ask(VmDrifted{vm.uuid, here_.self, boot, vm.epoch, said.drift, said.about});
         return true;
     }
-    if (said.definition.empty() ||
-        (vm.settings.definition.text() == said.definition && vm.settings.disks == said.disks))
-        return false;
+    const std::string name = said.name == vm.name ? "" : said.name;
+    const bool is_agreed = vm.settings.definition.text() == said.definition &&
+                           vm.settings.disks == said.disks && name.empty();
+    const bool needs_level = (!name.empty() && state.level < 3) ||
+                             said.definition.size() > limits_at(state.level).definition_bytes_of_vm;
+    if (said.definition.empty() || is_agreed || needs_level) return false;
     // The state has room for few texts that arrive: a node sends one at a time, and gives way where
     // others have pushed its text out.
     const auto sends = [](const auto& one) { return one.second.sends_definition; };
     if (!open.sends_definition && std::any_of(open_.begin(), open_.end(), sends)) return true;
-    auto next = next_to_follow(state.vms, {vm.uuid, here_.self, boot, vm.epoch, said.memory_mib,
-                                           said.vcpus, VmDefinition(said.definition), said.disks});
+    auto next = next_to_follow(state.vms, {vm.uuid,
+                                           here_.self,
+                                           boot,
+                                           vm.epoch,
+                                           said.memory_mib,
+                                           said.vcpus,
+                                           open.definition,
+                                           said.disks,
+                                           {},
+                                           name});
     const auto* part = std::get_if<DefinitionPart>(&next);
     if (open.sends_definition && part != nullptr && part->offset == 0) return false;
     open.sends_definition = part != nullptr;

@@ -32,6 +32,7 @@ class DefinitionProposals {
  private:
     struct Open {
         wire::DefinitionProposal proposal;
+        VmDefinition definition;  ///< that of `proposal`, digested once for all its parts
         std::optional<RequestId> request;
         bool sends_definition = false;
     };

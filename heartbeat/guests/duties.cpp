@@ -1,6 +1,9 @@
 #include "heartbeat/guests/duties.hpp"
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
+#include "heartbeat/guests/host_findings.hpp"
+#include "heartbeat/placement/fit.hpp"
 
 #include <algorithm>
 
@@ -58,6 +61,76 @@ std::vector<wire::HandBack> hand_backs(const ClusterState& state, MemberId self)
     return all;
 }
 
+wire::MoveTerms move_terms(const ClusterState& state, const GuardedVm& vm,
+                           const placement::Fit& fit, const placement::Hosts& hosts) {
+    using Target = wire::MoveTarget;
+    wire::MoveTerms terms{
+        .agreed = vm.move, .timeout = migration_timeout(vm.settings), .can_end = state.level >= 3};
+    const auto host = std::ranges::find(hosts, vm.at, &placement::Host::member);
+    const AgreedMember* target = state.member(vm.at);
+    if (host != hosts.end()) terms.report_age = std::min(host->age, migration_timeout_max);
+    const placement::Obstacles obstacles = fit.obstacles(vm, vm.at);
+    const placement::Obstacle* block = first_block(obstacles, placement::Purpose::requested);
+    // A hypervisor may be just restarting, new disks are soon agreed on, and a finding from before
+    // the move may be outdated.
+    const bool may_pass = block == nullptr || block->kind == placement::Obstacle::Kind::not_ready ||
+                          block->refusal == EntryRefusal::drifted;
+    const bool is_settled =
+        !may_pass && (block->refusal != EntryRefusal::none || fit.has_examined(vm, vm.at));
+    if (target == nullptr || fit.host(vm.at) == nullptr)
+        terms.target = Target::silent;
+    else if (is_settled)
+        terms.target = Target::unfit;
+    else if (block != nullptr || !fit.has_examined(vm, vm.at))
+        terms.target = Target::unconfirmed;
+    if (target != nullptr && block != nullptr) terms.obstacle = describe(*block, vm, *target);
+    return terms;
+}
+
+wire::Arrived arrived(const GuardedVm& vm, const ThisBoot& here) {
+    if (!vm.arrival || vm.arrival->member != here.self || vm.arrival->epoch + 1 != vm.epoch)
+        return wire::Arrived::no;
+    return vm.arrival->is_paused ? wire::Arrived::paused : wire::Arrived::running;
+}
+
+/// `inquest vm start` clears the record.
+bool is_saved(const GuardedVm& vm) {
+    return std::ranges::any_of(vm.failures, [&](const VmFailure& one) {
+        return one.what == VmFailure::What::saved && one.epoch == vm.epoch;
+    });
+}
+
+wire::VmDuty vm_duty(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
+    const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
+    return {.uuid = vm.uuid,
+            .name = vm.name,
+            .owner = owner == nullptr ? "" : owner->name,
+            .epoch = vm.epoch,
+            .part = part_of(state, vm, here),
+            .when_isolated = when_isolated(state, vm),
+            .since = owner == nullptr ? 0 : vm.owner->index,
+            .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
+            .disks = vm.settings.disks,
+            .shutdown_timeout = vm.settings.shutdown_timeout,
+            .arrived = arrived(vm, here),
+            .is_allowed = is_allowed_on(vm, here.self),
+            .stays_off = on_shutdown(vm.settings) == OnShutdown::stay_off,
+            .is_saved = is_saved(vm),
+            .is_stopped = vm.wanted == Wanted::stopped};
+}
+
+std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, MemberId self,
+                                                 const placement::Hosts& hosts) {
+    std::vector<wire::MigrationPeer> peers;
+    for (const placement::Host& host : hosts) {
+        const AgreedMember* member = state.member(host.member);
+        if (member != nullptr && member->id != self && host.room.ready &&
+            host.age <= placement::report_age_max)
+            peers.push_back({member->name, address_of(state, member->id)});
+    }
+    return peers;
+}
+
 }  // namespace
 
 const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint64_t epoch,
@@ -87,8 +160,8 @@ wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisB
     if (vm.owner->incarnation != here.incarnation) return Part::stop;
     if (shall_run_at(vm, here.self)) return Part::run;
     if (!is_wanted_at(vm, vm.at)) return Part::stop;
-    // No other node may own a VM that has drifted.
-    return vm.drift.what == VmDrift::What::none ? Part::leave : Part::run;
+    // No other node may own a VM that has drifted. From level 3 on its guard ends the move.
+    return vm.drift.what == VmDrift::What::none || state.level >= 3 ? Part::leave : Part::run;
 }
 
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm) {
@@ -105,7 +178,8 @@ wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm)
     return wire::WhenIsolated::stop;
 }
 
-wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests) {
+wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests,
+                   const placement::Hosts& hosts) {
     const AgreedMember* self = state.member(here.self);
     wire::Duty duty{.member = here.self,
                     .node = self == nullptr ? "" : self->name,
@@ -114,26 +188,20 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDi
                                  self->condemnation->incarnation == here.incarnation,
                     .follows = state.level >= 1,
                     .disks_max = static_cast<std::uint16_t>(limits_at(state.level).disks_of_vm),
-                    .hand_backs = hand_backs(state, here.self)};
+                    .hand_backs = hand_backs(state, here.self),
+                    .definition_bytes_max =
+                        static_cast<std::uint32_t>(limits_at(state.level).definition_bytes_of_vm),
+                    .peers = migration_peers(state, here.self, hosts)};
+    std::optional<placement::Fit> fit;  // only a move needs it
     for (const GuardedVm& vm : state.vms.list) {
-        const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
-        const wire::VmPart part = part_of(state, vm, here);
-        const bool leaves = part == wire::VmPart::leave;
-        duty.vms.push_back(
-            {.uuid = vm.uuid,
-             .name = vm.name,
-             .owner = owner == nullptr ? "" : owner->name,
-             .epoch = vm.epoch,
-             .part = part,
-             .when_isolated = when_isolated(state, vm),
-             .domain = digests.of(vm),
-             .to = leaves ? address_of(state, vm.at) : "",
-             .since = owner == nullptr ? 0 : vm.owner->index,
-             .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
-             .disks = vm.settings.disks,
-             .shutdown_timeout = vm.settings.shutdown_timeout});
-        if (const AgreedMember* to = leaves ? state.member(vm.at) : nullptr)
-            duty.vms.back().to_node = to->name;
+        wire::VmDuty& one = duty.vms.emplace_back(vm_duty(state, vm, here));
+        one.domain = digests.of(vm);
+        if (one.part != wire::VmPart::leave) continue;
+        if (!fit) fit.emplace(state, hosts);
+        const AgreedMember* target = state.member(vm.at);
+        one.to = address_of(state, vm.at);
+        one.to_node = target == nullptr ? "" : target->name;
+        one.move = move_terms(state, vm, *fit, hosts);
     }
     for (const AgreedMember& member : state.members) {
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;
@@ -144,18 +212,22 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDi
     return duty;
 }
 
-HypervisorSeen hypervisor_seen(const std::optional<wire::Presence>& presence, bool leased) {
+placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
+                                          const std::optional<wire::Presence>& presence,
+                                          const wire::Fitness* fitness, std::uint8_t guard_level,
+                                          bool leased) {
     if (!presence) return {};
-    HypervisorSeen seen{.ready = leased && presence->trouble.empty(),
-                        .memory_free_mib = presence->memory_free_mib,
-                        .vcpus = presence->vcpus,
-                        .running = {}};
+    placement::HypervisorSeen seen{.ready = leased && presence->trouble.empty(),
+                                   .memory = presence->memory,
+                                   .vcpus = presence->vcpus,
+                                   .examines_arrivals = guard_level >= 2};
+    if (fitness != nullptr) seen.findings = placement_findings(*fitness, state, self);
     for (const wire::VmSeen& vm : presence->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }
     if (!presence->shuts_down) return seen;
     // It takes only a guest that has migrated in already, and shuts that one down in order.
-    seen.memory_free_mib = 0;
+    seen.memory = {.total_mib = seen.memory.total_mib};
     seen.ready = seen.ready && std::any_of(presence->vms.begin(), presence->vms.end(),
                                            [](const wire::VmSeen& vm) { return vm.epoch == 0; });
     return seen;
@@ -184,14 +256,28 @@ std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmSeen& 
     return VmReleased{vm->uuid, vm->owner->member, vm->owner->incarnation, vm->epoch};
 }
 
+std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
+                                           const ThisBoot& here) {
+    const GuardedVm* vm = owned_here(vms, end.uuid, end.epoch, here);
+    if (vm == nullptr || !end.migrated_to.empty() || vm->at == nobody || vm->move.index != end.move)
+        return std::nullopt;
+    return VmMoveFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,
+                        vm->epoch, end.move,          end.cause,
+                        end.why};
+}
+
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
                                    const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);
     if (vm == nullptr) return std::nullopt;
     const auto is_it = [&](const VmFailure& noted) {
-        constexpr auto unstarted = VmFailure::What::start_failed;
-        return (noted.what == unstarted) == (failure.what == unstarted) &&
-               noted.epoch == vm->epoch && noted.wall_seconds == failure.wall_seconds;
+        // Older levels record these two under other kinds.
+        const bool is_same_kind = noted.what == failure.what ||
+                                  (noted.what == VmFailure::What::crashed &&
+                                   failure.what == VmFailure::What::shut_down) ||
+                                  (is_failed_start(noted.what) && is_failed_start(failure.what));
+        return is_same_kind && noted.epoch == vm->epoch &&
+               noted.wall_seconds == failure.wall_seconds;
     };
     if (std::any_of(vm->failures.begin(), vm->failures.end(), is_it)) return std::nullopt;
     return VmFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,

@@ -2,7 +2,8 @@
 // others must agree on.
 //
 //   the agreed VMs, this boot, its lease ──> Duty
-//   Presence, the agreed VMs ──> VmReleased, VmFailed, HypervisorSeen
+//   Presence, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed
+//   Presence, Fitness ──> HypervisorSeen
 //
 // Pure. Both are level-triggered: a Duty says everything each time, and what the guard tells is
 // asked for until the agreed state shows it.
@@ -10,8 +11,8 @@
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/vm_room.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/placement/host_report.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <cstdint>
@@ -54,10 +55,14 @@ wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisB
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
 
 /// Lease, heard failures and heard news are the caller's.
-wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests);
+wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests,
+                   const placement::Hosts& hosts = {});
 
-/// What whoever gives VMs to members is to know of this one.
-HypervisorSeen hypervisor_seen(const std::optional<wire::Presence>& presence, bool leased);
+/// What placement is to know of this node. `fitness`: the newest of any age, or null.
+placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
+                                          const std::optional<wire::Presence>& presence,
+                                          const wire::Fitness* fitness, std::uint8_t guard_level,
+                                          bool leased);
 
 /// Do guests run here, and may every one of them go on without a lease?
 bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence,
@@ -66,6 +71,9 @@ bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence
 /// The ownership that has ended by this report, if it was this machine's and stands still.
 std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmSeen& seen,
                                      const ThisBoot& here);
+/// The move that has failed by this report; nothing where the ledger knows that already.
+std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
+                                           const ThisBoot& here);
 /// The same of a guest that did not start or did not last; nothing where that is agreed on already.
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
                                    const ThisBoot& here);

@@ -1,5 +1,6 @@
 #include "heartbeat/guests/host_findings.hpp"
 
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "vmguard/domain/back_end.hpp"
 
 #include <fmt/format.h>
@@ -31,20 +32,19 @@ bool is_lacking(What what) {
         case What::own_path:
         case What::no_firmware_state:
         case What::unfit:
+        case What::unusable:
+        case What::no_answer:
+        case What::resting:
         case What::no_machine:
         case What::no_processor: return true;
         case What::starts_itself:
         case What::outlives_shutdown:
         case What::ends_with_reboot:
         case What::restarts_uncounted:
+        case What::needs_restart:
         case What::stays_crashed: break;
     }
     return false;
-}
-
-bool may_run_at(const GuardedVm& vm, MemberId member) {
-    const std::vector<MemberId>& allowed = vm.settings.allowed;
-    return allowed.empty() || std::find(allowed.begin(), allowed.end(), member) != allowed.end();
 }
 
 /// The first few: the same has to be done for all.
@@ -98,6 +98,13 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
             return cannot(about, fmt::format("choose a CPU model that all nodes have ({}), or name "
                                              "the nodes that have it: `--nodes`",
                                              back_end.remedies.choose_processor));
+        case What::unusable:
+        case What::no_answer: {
+            const std::size_t end = std::min(about.find("; "), about.size());
+            return cannot(about.substr(0, end), about.substr(std::min(end + 2, about.size())));
+        }
+        case What::resting:
+        case What::needs_restart: break;
         case What::unfit: {
             const std::size_t end = std::min(about.find("; "), about.size());
             return {vms + ": " + about.substr(0, end),
@@ -161,7 +168,9 @@ std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const Clust
     std::map<std::pair<What, std::string>, Affected> causes;
     for (const wire::VmFault& fault : fitness.faults) {
         const GuardedVm* vm = state.vms.vm(fault.vm);
-        if (vm == nullptr || (is_lacking(fault.what) && !may_run_at(*vm, self))) continue;
+        if (vm == nullptr || (is_lacking(fault.what) && !is_allowed_on(*vm, self))) continue;
+        // The failure of a start is named below, and a move asks before it restarts a VM.
+        if (fault.what == What::resting || fault.what == What::needs_restart) continue;
         // A person who names the nodes has looked at their devices.
         if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
         Affected& affected = causes[{fault.what, fault.about}];
@@ -173,13 +182,22 @@ std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const Clust
         findings.push_back(
             finding(*affected.back_end, cause.first, cause.second, listed(affected.vms)));
     for (const GuardedVm& vm : state.vms.list) {
-        const auto failed = std::find_if(
-            vm.failures.rbegin(), vm.failures.rend(),
-            [&](const VmFailure& one) { return one.member == self && !one.why.empty(); });
+        const auto failed =
+            std::find_if(vm.failures.rbegin(), vm.failures.rend(), [&](const VmFailure& one) {
+                return one.member == self && is_failed_start(one.what) && !one.why.empty();
+            });
         const bool has_it = vm.owner && vm.owner->member == self;
-        if (failed != vm.failures.rend() && !has_it)
-            findings.push_back({fmt::format("{} did not start here: {}", vm.name, failed->why),
-                                fmt::format("fix that, then run `inquest vm start {}`", vm.name)});
+        if (failed == vm.failures.rend() || has_it) continue;
+        // A lack matters only while the node rests from it; after that the examination speaks.
+        const bool rests = std::ranges::any_of(fitness.faults, [&](const wire::VmFault& fault) {
+            return fault.vm == vm.uuid && fault.what == What::resting;
+        });
+        if (failed->uses_restart || rests)
+            findings.push_back(
+                {fmt::format("{} did not start here: {}", vm.name, failed->why),
+                 failed->uses_restart
+                     ? fmt::format("fix that, then run `inquest vm start {}`", vm.name)
+                     : "fix that; the cluster tries again by itself"});
     }
     return findings;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/placement/host_report.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <string>
@@ -17,6 +18,10 @@ struct HostFinding {
 
 /// Without what a VM lacks on a node that it may not run on.
 std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const ClusterState& state,
+                                       MemberId self);
+
+/// The same faults as the other members need them for placement, within its limits.
+placement::Findings placement_findings(const wire::Fitness& fitness, const ClusterState& state,
                                        MemberId self);
 
 }  // namespace inquest::guests

@@ -49,6 +49,8 @@ std::string owner_name(const ClusterState& state, const GuardedVm& vm) {
 
 std::string outage_text(const VmPicture& picture, const GuardedVm& vm, Duration length) {
     const VmStanding standing = standing_of(picture, vm);
+    if (standing.state == "failed" && !is_owned(picture.state, vm) && has_given_up(vm))
+        return fmt::format("{} stays down: it {}", vm.name, standing.why);
     const std::string fact =
         standing.state == "unknown"
             ? fmt::format("no node has reported {} as running for {}", vm.name, phrase(length))
@@ -90,7 +92,7 @@ bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const Gua
 }
 
 std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, const VmView& view,
-                                                     const std::vector<VmHost>& hosts, Instant now,
+                                                     const placement::Hosts& hosts, Instant now,
                                                      std::int64_t wall_seconds, bool is_in_quorum) {
     const Duration bound = outage_bound(state);
     std::vector<Change> changes;
@@ -100,7 +102,11 @@ std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, 
         if (is_up(state, view, vm, now) || vm.wanted != Wanted::running) continue;
         auto known = outages_.extract(vm.uuid);
         Outage& outage = lasting[vm.uuid] = known ? known.mapped() : Outage{vm.name, now};
-        if (outage.is_reported || now - outage.since <= bound) continue;
+        outage.name = vm.name;
+        const bool is_given_up = is_in_quorum && !is_owned(state, vm) && has_given_up(vm);
+        const bool gives_up = is_given_up && !outage.is_given_up;
+        if (is_in_quorum) outage.is_given_up = is_given_up;
+        if (!gives_up && (outage.is_reported || now - outage.since <= bound)) continue;
         outage.is_reported = true;
         if (!picture) picture.emplace(picture_of(state, view, hosts, now, wall_seconds));
         picture->is_in_quorum = is_in_quorum;

@@ -1,13 +1,14 @@
 // Which wanted VMs are down for longer than a failover may take.
 //
-// A VM counts as down while no node reports it as running, so also while its state is unknown. Each
-// node measures that by its own clock, from its own start at the earliest.
+// A VM counts as down while no node reports it as running: also while it is paused, asleep, saved,
+// stuck in its start or unknown. Each node measures that by its own clock, from its own start at
+// the earliest. A VM that has used up its restarts is reported at once.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/vm_planning.hpp"
 #include "heartbeat/guests/vm_view.hpp"
+#include "heartbeat/placement/plans.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -27,7 +28,7 @@ Duration outage_bound(const ClusterState& state);
 
 class OutageWatch {
  public:
-    /// A VM has passed the bound, or such an outage has ended.
+    /// A VM has passed the bound or was given up, or such an outage has ended.
     struct Change {
         enum class Kind : std::uint8_t { down, running, unwanted };
         Kind kind = Kind::down;
@@ -41,7 +42,7 @@ class OutageWatch {
     /// Call it about once a second. `hosts` and `wall_seconds` are those of plan_vms(), and
     /// `is_in_quorum` is that of VmPicture.
     std::vector<Change> follow(const ClusterState& state, const VmView& view,
-                               const std::vector<VmHost>& hosts, Instant now,
+                               const placement::Hosts& hosts, Instant now,
                                std::int64_t wall_seconds, bool is_in_quorum = true);
 
     /// When its outage began, if follow() has reported it and it still lasts.
@@ -52,6 +53,7 @@ class OutageWatch {
         std::string name;
         Instant since{};
         bool is_reported = false;
+        bool is_given_up = false;
     };
     bool is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm, Instant now);
 

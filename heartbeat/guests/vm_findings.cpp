@@ -81,8 +81,34 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
             return {"firmware", node,
                     "another node would start it without its NVRAM, TPM state or console password",
                     about};
+        case Remark::snapshots:
+            return {"snapshots", node,
+                    fmt::format("only {} has the metadata of its snapshots", node),
+                    "revert and delete them there, or copy the metadata: see docs/guides/vms.md",
+                    false};
     }
     return {};
+}
+
+/// A person has guarded both where they ran, or a migration has ended beside the other one.
+std::optional<VmFinding> of_group(const ClusterState& state, const GuardedVm& vm) {
+    if (vm.settings.group.empty()) return std::nullopt;
+    const auto mate = std::ranges::find_if(state.vms.list, [&](const GuardedVm& other) {
+        return other.owner && other.owner->member == vm.owner->member && &other != &vm &&
+               other.settings.group == vm.settings.group && is_owned(state, other);
+    });
+    if (mate == state.vms.list.end()) return std::nullopt;
+    const std::string node = name_of(state, vm.owner->member);
+    return VmFinding{"group", node,
+                     fmt::format("it shares {} with {}, which is in group {} too", node, mate->name,
+                                 vm.settings.group),
+                     "move one of them with `inquest vm move`"};
+}
+
+VmFinding of_wrong_node(const ClusterState& state, const GuardedVm& vm) {
+    const std::string node = name_of(state, vm.owner->member);
+    return {"outside-nodes", node, fmt::format("it runs on {}, which its --nodes leave out", node),
+            "move it with `inquest vm move`; its next start is on an allowed node", false};
 }
 
 /// Without agreed disks no node notices wrong files under their names, and no storage cut frees the
@@ -115,6 +141,9 @@ std::vector<VmFinding> quick_findings(const ClusterState& state, const VmView& v
             findings.push_back(of_remark(state, vm, name_of(state, member), remark));
     }
     if (vm.drift.what != VmDrift::What::none) findings.push_back(of_drift(state, vm));
+    if (auto shared = owned ? of_group(state, vm) : std::nullopt)
+        findings.push_back(std::move(*shared));
+    if (owned && !is_allowed_on(vm, vm.owner->member)) findings.push_back(of_wrong_node(state, vm));
     if (owned && vm.settings.on_isolation == OnIsolation::keep_running &&
         when_isolated(state, vm) == wire::WhenIsolated::stop) {
         const std::string node = name_of(state, vm.owner->member);
@@ -134,6 +163,16 @@ std::vector<VmFinding> findings_of(const ClusterState& state, const VmView& view
     std::vector<VmFinding> findings = quick_findings(state, view, vm, now);
     if (auto finding = of_unknown_disks(state, vm)) findings.push_back(std::move(*finding));
     return findings;
+}
+
+std::string vm_fact(std::string_view name) {
+    if (name.find_first_of(" \"") == std::string_view::npos) return fmt::format("vm={}", name);
+    std::string fact = "vm=\"";
+    for (const char letter : name) {
+        if (letter == '"' || letter == '\\') fact += '\\';
+        fact += letter;
+    }
+    return fact + '"';
 }
 
 std::vector<FindingWatch::Change> FindingWatch::follow(const ClusterState& state,

@@ -3,6 +3,7 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/wire/fence_line.hpp"
 
 #include <algorithm>
 #include <map>
@@ -30,17 +31,17 @@ void VmReports::press(const ClusterState& state) {
     proposals_.press(state, requests_);
     if (!presence_) return;
     press_releases(state);
+    press_failed_moves(state);
     press_failure(state);
     press_hand_backs(state);
 }
 
-void VmReports::hand_over(const ClusterState& state, const std::vector<VmHost>& hosts,
-                          Instant now) {
+void VmReports::hand_over(const ClusterState& state, const placement::Hosts& hosts, Instant now) {
     if (!presence_ || !presence_->shuts_down) return;
     if (!shuts_down_since_) shuts_down_since_ = now;
     if (now < after(*shuts_down_since_, others_report_within)) return;
     std::erase_if(departing_, [&](const auto& one) { return !is_waiting(one.second); });
-    for (const VmWanted& wanted : plan_departures(state, hosts, here_.self)) {
+    for (const VmWanted& wanted : placement::plan_departures(state, hosts, here_.self)) {
         if (departing_.size() >= releases_max) return;
         if (!departing_.contains(wanted.uuid)) departing_[wanted.uuid] = requests_.ask(wanted);
     }
@@ -57,8 +58,30 @@ void VmReports::press_releases(const ClusterState& state) {
         if (releasing_.size() >= releases_max) return;
         if (releasing_.contains(seen.uuid)) continue;
         auto release = release_of(state.vms, seen, here_);
-        if (release && state.level >= 1) release->how = seen.why;
-        if (release) releasing_[seen.uuid] = requests_.ask(*release);
+        if (!release) continue;
+        if (state.level >= 1) release->how = wire::presentable(seen.why, last_stop_bytes_max);
+        const auto end = std::ranges::find(presence_->moves, seen.uuid, &wire::MoveEnd::uuid);
+        const AgreedMember* target = end == presence_->moves.end()
+                                         ? nullptr
+                                         : state.member(std::string_view(end->migrated_to));
+        if (target != nullptr && state.level >= 3) {
+            release->migrated_to = target->id;
+            release->is_paused = end->is_paused;
+        }
+        releasing_[seen.uuid] = requests_.ask(*release);
+    }
+}
+
+void VmReports::press_failed_moves(const ClusterState& state) {
+    if (state.level < 3) return;
+    std::erase_if(ending_moves_, [&](const auto& one) { return !is_waiting(one.second); });
+    for (const wire::MoveEnd& end : presence_->moves) {
+        if (ending_moves_.size() >= releases_max) return;
+        auto failed =
+            ending_moves_.contains(end.uuid) ? std::nullopt : failed_move_of(state.vms, end, here_);
+        if (!failed) continue;
+        failed->why = wire::presentable(failed->why, vm_failure_why_bytes_max);
+        ending_moves_[end.uuid] = requests_.ask(*failed);
     }
 }
 
@@ -96,12 +119,15 @@ void VmReports::settle_failure() {
 void VmReports::press_failure(const ClusterState& state) {
     if (failing_ && is_waiting(failing_->request)) return;
     if (failing_) settle_failure();
-    for (const wire::VmFailureSeen& failure : presence_->failures) {
+    for (wire::VmFailureSeen failure : presence_->failures) {
         if (failure.number <= failures_heard_) continue;
-        auto owed = failure_of(state.vms, failure, here_);
+        const bool has_kind = state.level >= 3 || wire::fit_to_level_2(failure);
+        auto owed = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
         if (owed) {
-            if (state.level >= 1 && failure.what == VmFailure::What::start_failed)
-                owed->why = failure.why;
+            // The kind says all of a crash and of a shutdown.
+            const bool has_reason = failure.what != VmFailure::What::crashed &&
+                                    failure.what != VmFailure::What::shut_down;
+            if (state.level >= 1 && has_reason) owed->why = failure.why;
             if (state.level < 1 && failure.what == VmFailure::What::shut_down)
                 owed->what = VmFailure::What::crashed;
             failing_ = Failure{failure.number, requests_.ask(*owed)};
@@ -112,7 +138,7 @@ void VmReports::press_failure(const ClusterState& state) {
     }
 }
 
-wire::VmSight VmReports::sight() const {
+wire::VmSight VmReports::sight(Level level) const {
     wire::VmSight sight{.incarnation = here_.incarnation};
     if (!presence_) {
         sight.trouble = guard_absent;
@@ -120,10 +146,14 @@ wire::VmSight VmReports::sight() const {
     }
     sight.trouble = presence_->shuts_down ? wire::shutting_down : presence_->trouble;
     sight.ready = sight.trouble.empty();
-    sight.memory_mib = presence_->memory_mib;
-    sight.memory_free_mib = presence_->memory_free_mib;
+    sight.memory_mib = presence_->memory.total_mib;
+    sight.memory_free_mib = presence_->memory.available_mib;
     sight.vcpus = presence_->vcpus;
     sight.vms = presence_->vms;
+    // Release 0.3 cannot read `unknown`, and shows just that of a VM that is left out.
+    std::erase_if(sight.vms, [&](const wire::VmSeen& vm) {
+        return level < 3 && vm.state == wire::VmState::unknown;
+    });
     return sight;
 }
 

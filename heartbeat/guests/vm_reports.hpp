@@ -5,9 +5,9 @@
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/vm_planning.hpp"
 #include "heartbeat/guests/definition_proposals.hpp"
 #include "heartbeat/guests/duties.hpp"
+#include "heartbeat/placement/plans.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 #include "heartbeat/wire/vm_sight.hpp"
 
@@ -33,10 +33,10 @@ class VmReports {
     void press(const ClusterState& state);
 
     /// While the machine shuts down, asks for another node for each of its VMs.
-    void hand_over(const ClusterState& state, const std::vector<VmHost>& hosts, Instant now);
+    void hand_over(const ClusterState& state, const placement::Hosts& hosts, Instant now);
 
     /// What the other members are told.
-    wire::VmSight sight() const;
+    wire::VmSight sight(Level level) const;
     /// True if the guard knows its VMs, and has none that this boot does not own. A guard that
     /// goes by an older Duty still lists a lost VM, whether it runs or not.
     bool has_only_own_vms(const ClusterState& state) const;
@@ -46,6 +46,7 @@ class VmReports {
  private:
     bool is_waiting(RequestId request) const;
     void press_releases(const ClusterState& state);
+    void press_failed_moves(const ClusterState& state);
     void press_failure(const ClusterState& state);
     void press_hand_backs(const ClusterState& state);
     void settle_failure();
@@ -56,6 +57,7 @@ class VmReports {
     std::optional<wire::Presence> presence_;
     std::map<VmUuid, RequestId> releasing_;  ///< what is under way
     std::map<VmUuid, RequestId> departing_;
+    std::map<VmUuid, RequestId> ending_moves_;
     std::map<std::uint64_t, RequestId> handing_back_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
     struct Failure {

@@ -8,9 +8,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 namespace inquest::guests {
 namespace {
+
+using placement::Purpose;
 
 VmStanding as_told(const wire::VmSeen& seen) {
     using State = wire::VmState;
@@ -24,6 +27,7 @@ VmStanding as_told(const wire::VmSeen& seen) {
         case State::paused:
         case State::stopping:
         case State::failed:
+        case State::unknown:
         case State::vetoed: break;
     }
     return {wire::word(seen.state), why, seen.storage};
@@ -36,7 +40,8 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
     // person has switched off is heard until it is off.
     const AgreedMember* member = picture.state.member(id);
     if (member != nullptr && member->condemnation && member->condemnation->hold != Hold::none)
-        return {"unknown", describe(picture.state, {vm.uuid, VmHoldup::not_proven}), ""};
+        return {"unknown",
+                placement::describe(picture.state, {vm.uuid, placement::VmHoldup::not_proven}), ""};
     if (member != nullptr && member->condemnation && member->condemnation->wished_by.empty())
         return {"unknown",
                 fmt::format(
@@ -72,37 +77,61 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
 }
 
 /// "web waits: no node has 4096 MiB free" without what the reader knows already.
-std::string reason_of(const VmPicture& picture, const GuardedVm& vm, const WaitingVm& waiting) {
+std::string reason_of(const VmPicture& picture, const GuardedVm& vm,
+                      const placement::WaitingVm& waiting) {
     const std::string text = describe(picture.state, waiting).substr(vm.name.size() + 1);
     constexpr std::string_view known = "waits: ";
     return text.starts_with(known) ? text.substr(known.size()) : text;
 }
 
 std::string last_reason(const ClusterState& state, const GuardedVm& vm) {
-    if (vm.failures.empty()) return "";
-    const VmFailure& last = vm.failures.back();
-    if (last.what == VmFailure::What::shut_down)
-        return fmt::format("; it {} (`inquest vm stop` keeps it off)", predicate(last.what));
-    if (last.why.empty()) return "";
-    return fmt::format("; on {}: {}", name_of(state, last.member), last.why);
+    const VmFailure* last = last_counted_failure(vm);
+    if (last == nullptr) return "";
+    if (last->what == VmFailure::What::shut_down)
+        return fmt::format("; it {} (`inquest vm stop` keeps it off)", predicate(last->what));
+    if (last->why.empty()) return "";
+    return fmt::format("; on {}: {}", name_of(state, last->member), last->why);
+}
+
+/// The hardest obstacle of each host. The hosts that come nearest are named first.
+std::string obstacles_of_hosts(const VmPicture& picture, const GuardedVm& vm) {
+    constexpr std::size_t named_max = 4;
+    std::multimap<placement::Obstacle::Kind, std::string, std::greater<>> all;
+    for (const AgreedMember& member : picture.state.members) {
+        const placement::Obstacles obstacles = picture.fit.obstacles(vm, member.id);
+        const placement::Obstacle* block = placement::first_block(obstacles, Purpose::automatic);
+        if (block != nullptr && member.role != Role::witness)
+            all.emplace(block->kind,
+                        member.name + " " + obstacle_text(picture, vm, member, *block));
+    }
+    std::vector<std::string> texts;
+    for (const auto& [kind, text] : all) {
+        if (texts.size() < named_max) texts.push_back(text);
+    }
+    if (all.size() > named_max) texts.emplace_back("`inquest explain` lists the other nodes");
+    return texts.empty() ? "" : ": " + join(texts, "; ");
 }
 
 VmStanding waiting_standing(const VmPicture& picture, const GuardedVm& vm) {
-    const auto found = std::find_if(picture.waiting.begin(), picture.waiting.end(),
-                                    [&](const WaitingVm& one) { return one.vm == vm.uuid; });
+    const auto found =
+        std::find_if(picture.waiting.begin(), picture.waiting.end(),
+                     [&](const placement::WaitingVm& one) { return one.vm == vm.uuid; });
     if (found == picture.waiting.end()) return {"waiting", "", ""};
     const std::string why = reason_of(picture, vm, *found);
     switch (found->holdup) {
-        case VmHoldup::given_up:
-        case VmHoldup::pausing: return {"failed", why + last_reason(picture.state, vm), ""};
-        case VmHoldup::next: return {"starting", why, ""};
-        case VmHoldup::observing:
-        case VmHoldup::not_proven:
-        case VmHoldup::drifted:
-        case VmHoldup::no_node:
-        case VmHoldup::group:
-        case VmHoldup::no_memory:
-        case VmHoldup::starts_first: break;
+        case placement::VmHoldup::given_up:
+        case placement::VmHoldup::pausing:
+            return {"failed", why + last_reason(picture.state, vm), ""};
+        case placement::VmHoldup::next: return {"starting", why, ""};
+        case placement::VmHoldup::no_node:
+        case placement::VmHoldup::group:
+        case placement::VmHoldup::no_memory:
+            return {"waiting", why + obstacles_of_hosts(picture, vm), ""};
+        case placement::VmHoldup::observing:
+        case placement::VmHoldup::not_proven:
+        case placement::VmHoldup::drifted:
+        case placement::VmHoldup::awaits_target:
+        case placement::VmHoldup::starts_first: break;
     }
     return {"waiting", why, ""};
 }
@@ -126,43 +155,33 @@ bool has_later_owner(const VmPicture& picture, const GuardedVm& vm) {
     });
 }
 
-std::string refusal_text(EntryRefusal refusal, const AgreedMember& member) {
-    struct Row {
-        EntryRefusal refusal;
-        const char* text;
-    };
-    constexpr Row rows[] = {
-        {EntryRefusal::no_member, "has not joined"},
-        {EntryRefusal::old_incarnation, "has not booted since it joined"},
-        {EntryRefusal::condemned, "is condemned"},
-        {EntryRefusal::being_fenced, "waits until a fence order against its last boot has expired"},
-        {EntryRefusal::in_maintenance, "is in maintenance"},
-        {EntryRefusal::drifted, "would start it from outdated disks"},
-        {EntryRefusal::no_self_fencing, "has no watchdog open, so it may run no guarded VM"},
-        {EntryRefusal::unconfirmed,
-         "could be proven off by less than a fence device, and this VM would keep running there"},
-    };
-    for (const Row& row : rows) {
-        if (row.refusal == refusal) return row.text;
-    }
-    return member.role == Role::witness ? "is a witness"
-                                        : "is not among the nodes that it may run on";
+/// The other members may have started the VM since this node last heard a coordinator.
+VmStanding checked_standing(const VmPicture& picture, const GuardedVm& vm) {
+    VmStanding standing = standing_by_ledger(picture, vm);
+    constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
+    if (std::ranges::count(holds_anyway, standing.state) > 0) return standing;
+    if (picture.is_in_quorum && !has_later_owner(picture, vm)) return standing;
+    standing.why =
+        fmt::format("{}; its last known state is {}{}",
+                    picture.is_in_quorum ? "this node's ledger lags"
+                                         : "this node has no coordinator or no lease",
+                    standing.state, standing.why.empty() ? "" : " (" + standing.why + ")");
+    standing.state = "unknown";
+    return standing;
 }
 
-/// Why that member could not take it, by what is agreed and what it says; empty: it could.
-std::string objection(const VmPicture& picture, const GuardedVm& vm, const AgreedMember& member) {
-    const EntryRefusal refusal = check_owner(picture.state, vm, member.id);
-    if (refusal != EntryRefusal::none) return refusal_text(refusal, member);
-    const VmView::Room* room = picture.view.room(member.id, picture.now);
-    if (room == nullptr) return "says nothing of its guests";
-    if (!room->ready) return "cannot: " + room->trouble;
-    const auto host = std::find_if(picture.hosts.begin(), picture.hosts.end(),
-                                   [&](const VmHost& one) { return one.member == member.id; });
-    if (host == picture.hosts.end() || !host->room.ready) return "holds no lease";
-    if (host->room.memory_free_mib < vm.settings.memory_mib)
-        return fmt::format("has {} MiB free, and {} are needed", host->room.memory_free_mib,
-                           vm.settings.memory_mib);
-    return "";
+/// All that stands against that member. A witness needs no second reason.
+std::string verdict_on(const VmPicture& picture, const GuardedVm& vm, const AgreedMember& member) {
+    placement::Obstacles all = picture.fit.obstacles(vm, member.id);
+    if (member.role == Role::witness) all.resize(1);
+    std::vector<std::string> texts;
+    if (placement::first_block(all, Purpose::automatic) == nullptr)
+        texts.emplace_back("could run it");
+    else if (placement::first_block(all, Purpose::requested) == nullptr)
+        texts.emplace_back("could run it only on request");
+    for (const placement::Obstacle& obstacle : all)
+        texts.push_back(obstacle_text(picture, vm, member, obstacle));
+    return member.name + " " + join(texts, "; it ");
 }
 
 std::string ownership(const ClusterState& state, const GuardedVm& vm) {
@@ -180,31 +199,34 @@ Explanation claim(std::string text) {
 
 }  // namespace
 
-VmPicture picture_of(const ClusterState& state, const VmView& view, std::vector<VmHost> hosts,
+VmPicture picture_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
                      Instant now, std::int64_t wall_seconds) {
-    VmPlan plan = plan_vms(state, hosts, wall_seconds);
-    return {state, view, std::move(hosts), std::move(plan.waiting), now};
+    placement::VmPlan plan = placement::plan_vms(state, hosts, wall_seconds);
+    placement::Fit fit(state, hosts);
+    return {state, view, std::move(hosts), std::move(fit), std::move(plan.waiting), now};
 }
 
-/// The other members may have started the VM since this node last heard a coordinator.
 VmStanding standing_of(const VmPicture& picture, const GuardedVm& vm) {
-    VmStanding standing = standing_by_ledger(picture, vm);
-    constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
-    if (std::ranges::count(holds_anyway, standing.state) > 0) return standing;
-    if (picture.is_in_quorum && !has_later_owner(picture, vm)) return standing;
-    standing.why =
-        fmt::format("{}; its last known state is {}{}",
-                    picture.is_in_quorum ? "this node's ledger lags"
-                                         : "this node has no coordinator or no lease",
-                    standing.state, standing.why.empty() ? "" : " (" + standing.why + ")");
-    standing.state = "unknown";
+    VmStanding standing = checked_standing(picture, vm);
+    if (standing.state == "unknown")
+        standing.since_seen = picture.view.since_seen(vm.uuid, picture.now);
     return standing;
+}
+
+std::string obstacle_text(const VmPicture& picture, const GuardedVm& vm, const AgreedMember& member,
+                          const placement::Obstacle& obstacle) {
+    using Kind = placement::Obstacle::Kind;
+    const VmView::Room* room = picture.view.room(member.id, picture.now);
+    const bool is_unready = obstacle.kind == Kind::silent || obstacle.kind == Kind::not_ready;
+    if (is_unready && room != nullptr && !room->ready) return "cannot: " + room->trouble;
+    if (obstacle.kind == Kind::not_ready && room != nullptr) return "holds no lease";
+    return placement::describe(obstacle, vm, member);
 }
 
 std::vector<MemberId> fitting_members(const VmPicture& picture, const GuardedVm& vm) {
     std::vector<MemberId> fitting;
     for (const AgreedMember& member : picture.state.members) {
-        if (objection(picture, vm, member).empty()) fitting.push_back(member.id);
+        if (picture.fit.fits(vm, member.id, Purpose::automatic)) fitting.push_back(member.id);
     }
     return fitting;
 }
@@ -218,6 +240,13 @@ Explanation explain_vm(const VmPicture& picture, const GuardedVm& vm) {
                                   name_of(state, vm.owner->member))
                     : fmt::format("{} is {}: no node owns it", vm.name, standing.state));
     if (!standing.why.empty()) told.because.push_back(claim(standing.why));
+    if (standing.since_seen)
+        told.because.push_back(
+            claim(fmt::format("a node last reported it {} ago", phrase(*standing.since_seen))));
+    if (vm.failed_move)
+        told.because.push_back(
+            claim(fmt::format("its move to {} has not taken place: {}",
+                              name_of(state, vm.failed_move->to), vm.failed_move->why)));
     if (!standing.storage.empty())
         told.because.push_back(claim("its storage does not answer: " + standing.storage));
     for (const VmFinding& finding : findings_of(state, picture.view, vm, picture.now))
@@ -232,9 +261,7 @@ Explanation explain_vm(const VmPicture& picture, const GuardedVm& vm) {
                                      : "it is to stay stopped: `inquest vm start` ends that"));
     for (const AgreedMember& member : state.members) {
         if (owned && member.id == vm.owner->member) continue;
-        const std::string against = objection(picture, vm, member);
-        told.because.push_back(
-            claim(member.name + " " + (against.empty() ? "could run it" : against)));
+        told.because.push_back(claim(verdict_on(picture, vm, member)));
     }
     for (const VmFailure& failure : vm.failures) {
         told.because.push_back(

@@ -3,11 +3,12 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/core/cluster/vm_planning.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/explanation.hpp"
 #include "heartbeat/guests/vm_view.hpp"
+#include "heartbeat/placement/plans.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,28 +23,35 @@ inline constexpr const char* guard_silent = "inquest-guardd does not answer";
 struct VmPicture {
     const ClusterState& state;
     const VmView& view;
-    std::vector<VmHost> hosts;       ///< that may have room
-    std::vector<WaitingVm> waiting;  ///< for a node, and why
+    placement::Hosts hosts;  ///< that may have room
+    placement::Fit fit;
+    std::vector<placement::WaitingVm> waiting;  ///< for a node, and why
     Instant now{};
     /// This node has a coordinator, and its lease shows that it is heard. Else `state` may be old.
     bool is_in_quorum = true;
 };
-VmPicture picture_of(const ClusterState& state, const VmView& view, std::vector<VmHost> hosts,
+VmPicture picture_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
                      Instant now, std::int64_t wall_seconds);
 
 struct VmStanding {
-    /// `starting running paused stopping failed vetoed` as its owner says it; `stopped` and
+    /// `starting running paused stopping failed vetoed unknown` as its owner says it; `stopped` and
     /// `waiting` where it has none, `failed` where it waits for a person; `unknown` where its owner
     /// is silent, and where this node's ledger may be old, unless a node reports the guest as
     /// present.
     std::string_view state;
     std::string why;      ///< what it waits for, or what is wrong; empty: nothing
     std::string storage;  ///< which disk of it does not answer
+    /// With `unknown`: the age of the last report that the guest was there.
+    std::optional<Duration> since_seen{};
 };
 
 VmStanding standing_of(const VmPicture& picture, const GuardedVm& vm);
 
-/// The members that could take it now, by what is agreed and what they say.
+/// As placement::describe(), with the node's own words where it is not ready.
+std::string obstacle_text(const VmPicture& picture, const GuardedVm& vm, const AgreedMember& member,
+                          const placement::Obstacle& obstacle);
+
+/// The members that automatic placement could choose for it now.
 std::vector<MemberId> fitting_members(const VmPicture& picture, const GuardedVm& vm);
 
 Explanation explain_vm(const VmPicture& picture, const GuardedVm& vm);

@@ -22,7 +22,11 @@ void VmView::take(MemberId by, const wire::VmSight& sight, Instant now) {
     told.room = {
         sight.incarnation, sight.ready, sight.trouble, sight.memory_mib, sight.memory_free_mib,
         sight.vcpus,       now};
-    for (const wire::VmSeen& seen : sight.vms) told.guests[seen.uuid] = {seen, now};
+    for (const wire::VmSeen& seen : sight.vms) {
+        told.guests[seen.uuid] = {seen, now};
+        if (seen.state == wire::VmState::running || seen.state == wire::VmState::paused)
+            last_seen_[seen.uuid] = now;
+    }
     std::erase_if(told.guests, [&](const auto& known) { return !counts(known.second.when, now); });
 }
 
@@ -79,6 +83,13 @@ std::vector<std::pair<MemberId, wire::VmRemark>> VmView::remarks(const VmUuid& u
 
 void VmView::follow(const ClusterState& state) {
     std::erase_if(told_, [&](const auto& known) { return state.member(known.first) == nullptr; });
+    std::erase_if(last_seen_,
+                  [&](const auto& seen) { return state.vms.vm(seen.first) == nullptr; });
+}
+
+std::optional<Duration> VmView::since_seen(const VmUuid& uuid, Instant now) const {
+    const auto seen = last_seen_.find(uuid);
+    return seen == last_seen_.end() ? std::nullopt : std::optional(now - seen->second);
 }
 
 const VmView::Room* VmView::room(MemberId member, Instant now) const {

@@ -38,6 +38,9 @@ class VmView {
     const Room* room(MemberId member, Instant now) const;
     /// How that member says the VM fares there; nothing where it has said nothing of it lately.
     const wire::VmSeen* guest(MemberId member, const VmUuid& uuid, Instant now) const;
+    /// How long ago any member last reported the VM as running or paused; nothing: none has since
+    /// this daemon started.
+    std::optional<Duration> since_seen(const VmUuid& uuid, Instant now) const;
     /// Has that member lately named a disk that does not answer?
     bool names_silent_disk(MemberId member, Instant now) const;
     /// Who says that the VM runs there though nobody gave it to that member; nobody: nobody does.
@@ -61,6 +64,7 @@ class VmView {
         std::map<std::pair<VmUuid, wire::VmRemark::What>, std::pair<std::string, Instant>> remarks;
     };
     std::map<MemberId, Told> told_;
+    std::map<VmUuid, Instant> last_seen_;
 };
 
 inline std::string name_of(const ClusterState& state, MemberId member) {

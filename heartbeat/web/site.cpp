@@ -95,8 +95,7 @@ void Site::answer_api(std::string_view path, std::string_view query, const Reply
     if (path == "incidents") return past(query, draw_incidents, reply);
     const auto name =
         path.starts_with(explaining) ? decoded(path.substr(explaining.size())) : std::nullopt;
-    if (!name || name->empty() || name->size() > wire::request_name_bytes_max)
-        return reply(not_found());
+    if (!name || name->empty() || name->size() > vm_name_bytes_max) return reply(not_found());
     explain(*name, reply);
 }
 

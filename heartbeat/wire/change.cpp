@@ -1,5 +1,6 @@
 #include "heartbeat/wire/change.hpp"
 
+#include "heartbeat/core/cluster/host_memory.hpp"
 #include "heartbeat/wire/change_fields.hpp"
 #include "heartbeat/wire/change_json.hpp"
 
@@ -106,6 +107,9 @@ Json written(const VmGuardChange& change) {
                    {"probes", change.probes}};
     if (change.shutdown_timeout != Duration::zero())
         fields["shutdown_timeout_ns"] = ns(change.shutdown_timeout);
+    if (change.on_shutdown) fields["on_shutdown"] = word(*change.on_shutdown);
+    if (change.migration_timeout) fields["migration_timeout_ns"] = ns(*change.migration_timeout);
+    if (change.keeps_definition) fields["keeps_definition"] = true;
     return fields;
 }
 Json written(const AddressChange& change) {
@@ -127,12 +131,16 @@ Json written(const VmWantChange& change) {
                    {"node", change.node}};
     if (change.from_agreed) fields["from_agreed"] = true;
     if (!change.from.empty()) fields["from"] = change.from;
+    if (change.is_live_only) fields["live_only"] = true;
     return fields;
+}
+Json written(const OvercommitChange& change) {
+    return {{"kind", "overcommit"}, {"percent", change.percent}};
 }
 
 // ---- Reading ------------------------------------------------------------------------------------
 
-constexpr std::array<std::string_view, 20> kinds{"invite",
+constexpr std::array<std::string_view, 21> kinds{"invite",
                                                  "remove",
                                                  "arm",
                                                  "maintenance",
@@ -151,7 +159,8 @@ constexpr std::array<std::string_view, 20> kinds{"invite",
                                                  "vm-unguard",
                                                  "vm-want",
                                                  "address",
-                                                 "barrier"};
+                                                 "barrier",
+                                                 "overcommit"};
 /// "bmc-n3+pdu-a+pdu-b+self".
 constexpr std::size_t level_bytes_max = fence_parts_max * (fence_name_bytes_max + 1);
 
@@ -239,7 +248,7 @@ void read(Fields& fields, StormGuardChange& change) {
 }
 
 void read(Fields& fields, VmGuardChange& change) {
-    change.vm = fields.text("vm", name_bytes_max);
+    change.vm = fields.vm_name("vm");
     change.priority = static_cast<std::uint16_t>(fields.number("priority", 0, 65535));
     change.group = fields.line("group", name_bytes_max);
     change.nodes = fields.list("nodes", members_max, name_bytes_max);
@@ -248,6 +257,10 @@ void read(Fields& fields, VmGuardChange& change) {
     change.restarts.window = fields.length("window_ns");
     change.probes = fields.list("probes", probe_addresses_max, address_bytes_max);
     change.shutdown_timeout = fields.length_if_any("shutdown_timeout_ns");
+    if (fields.has("on_shutdown")) change.on_shutdown = fields.choice<OnShutdown>("on_shutdown");
+    if (fields.has("migration_timeout_ns"))
+        change.migration_timeout = fields.length("migration_timeout_ns");
+    change.keeps_definition = fields.flag_if_any("keeps_definition");
 }
 void read(Fields& fields, AddressChange& change) {
     change.node = fields.text("node", name_bytes_max);
@@ -256,15 +269,20 @@ void read(Fields& fields, AddressChange& change) {
 }
 void read(Fields&, BarrierChange&) {}
 void read(Fields& fields, VmUnguardChange& change) {
-    change.vm = fields.text("vm", name_bytes_max);
+    change.vm = fields.vm_name("vm");
     change.keeper = fields.text_if_any("keeper", name_bytes_max);
 }
 void read(Fields& fields, VmWantChange& change) {
-    change.vm = fields.text("vm", name_bytes_max);
+    change.vm = fields.vm_name("vm");
     change.wanted = fields.flag("running") ? Wanted::running : Wanted::stopped;
     change.node = fields.line("node", name_bytes_max);
     change.from_agreed = fields.flag_if_any("from_agreed");
     change.from = fields.text_if_any("from", name_bytes_max);
+    change.is_live_only = fields.flag_if_any("live_only");
+}
+void read(Fields& fields, OvercommitChange& change) {
+    change.percent =
+        static_cast<std::uint16_t>(fields.number("percent", 0, overcommit_percent_max));
 }
 
 /// The change of this kind, at its defaults.

@@ -25,15 +25,18 @@
 //    "restarts":3,"window_ns":..,"probes":["192.0.2.80"]}
 //   {"kind":"vm-unguard","vm":"web"}
 //   {"kind":"vm-want","vm":"web","running":true,"node":""}
+//   {"kind":"overcommit","percent":0}
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <tl/expected.hpp>
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -165,7 +168,10 @@ struct VmGuardChange {
     OnIsolation on_isolation = OnIsolation::automatic;
     RestartLimit restarts;
     std::vector<std::string> probes;
-    Duration shutdown_timeout{};  ///< zero: the default of the guard
+    Duration shutdown_timeout{};                  ///< zero: the default of the guard
+    std::optional<OnShutdown> on_shutdown{};      ///< nothing: as agreed
+    std::optional<Duration> migration_timeout{};  ///< nothing: as agreed; zero: the default
+    bool keeps_definition = false;                ///< as in VmGuarded; needs no guard on this node
 
     friend bool operator==(const VmGuardChange&, const VmGuardChange&) = default;
 };
@@ -191,8 +197,15 @@ struct VmWantChange {
     std::string node;          ///< where it is wanted next; empty: wherever it is or fits
     bool from_agreed = false;  ///< though it has drifted from what is agreed
     std::string from{};        ///< only while it is wanted running on this node; empty: in any case
+    bool is_live_only = false;  ///< as in VmMove
 
     friend bool operator==(const VmWantChange&, const VmWantChange&) = default;
+};
+
+struct OvercommitChange {
+    std::uint16_t percent = 0;
+
+    friend bool operator==(const OvercommitChange&, const OvercommitChange&) = default;
 };
 
 /// Changes nothing. Once it is handled, the daemon has applied all that was committed before it.
@@ -200,10 +213,11 @@ struct BarrierChange {
     friend bool operator==(const BarrierChange&, const BarrierChange&) = default;
 };
 
-using Change = std::variant<InviteChange, RemoveChange, ArmChange, MaintenanceChange, RekeyChange,
-                            TimingChange, PathChange, ConfirmOffChange, ReleaseChange,
-                            FenceDeviceChange, FenceDeviceDropChange, FencePlanChange,
-                            StormGuardChange, WithdrawWordChange, SwitchOffChange, VmGuardChange,
-                            VmUnguardChange, VmWantChange, AddressChange, BarrierChange>;
+using Change =
+    std::variant<InviteChange, RemoveChange, ArmChange, MaintenanceChange, RekeyChange,
+                 TimingChange, PathChange, ConfirmOffChange, ReleaseChange, FenceDeviceChange,
+                 FenceDeviceDropChange, FencePlanChange, StormGuardChange, WithdrawWordChange,
+                 SwitchOffChange, VmGuardChange, VmUnguardChange, VmWantChange, AddressChange,
+                 BarrierChange, OvercommitChange>;
 
 }  // namespace inquest::wire

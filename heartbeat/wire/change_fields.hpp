@@ -138,6 +138,15 @@ class Fields {
         return "";
     }
 
+    /// The name of a VM, which may have spaces.
+    std::string vm_name(const char* name) {
+        std::string read = line(name, vm_name_bytes_max);
+        if (read.empty()) wrong(name, "the name of a VM");
+        return read;
+    }
+
+    bool has(const char* name) const { return object_.contains(name); }
+
     /// What was wrong first, if anything; a field that nobody took is wrong too.
     std::string mistake() const {
         if (!mistake_.empty() || taken_ == object_.size()) return mistake_;

@@ -227,7 +227,9 @@ void fields(Pack& pack, typename Pack::template Of<ClusterState>& state) {
     });
     fields(pack, state.vms);
     if (pack.level() >= 1) pack.number(state.level);
-    if (pack.level() >= 3) pack.number(state.armed_index);
+    if (pack.level() < 3) return;
+    pack.number(state.armed_index);
+    pack.optional(state.overcommit_percent, [&](auto& percent) { pack.number(percent); });
 }
 
 // What the rules keep, and bytes from outside may not.

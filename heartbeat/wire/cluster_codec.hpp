@@ -21,7 +21,7 @@ inline constexpr std::uint8_t entry_version = 8;
 inline constexpr std::uint8_t state_version = 9;
 
 /// The longest entry there can be: a guarded VM with all that may be said of it.
-inline constexpr std::size_t entry_bytes_max = 1073;
+inline constexpr std::size_t entry_bytes_max = 1076;
 /// The longest one that changes the ledger's members: an invitation with an address on every path.
 inline constexpr std::size_t member_entry_bytes_max = 940;
 

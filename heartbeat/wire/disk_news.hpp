@@ -47,6 +47,7 @@ struct VmRemark {
         firmware,       ///< its NVRAM or TPM state cannot be copied to shared storage
         no_hook,        ///< the hypervisor has the VM, and would start it without asking
         misplaced,      ///< it runs here, and the hypervisor's own record names another node
+        snapshots,  ///< this node's hypervisor has metadata of snapshots, which other nodes lack
     };
     VmUuid vm{};
     What what = What::second_writer;
@@ -54,7 +55,7 @@ struct VmRemark {
 
     friend bool operator==(const VmRemark&, const VmRemark&) = default;
 };
-inline constexpr std::size_t vm_remark_kinds = 9;
+inline constexpr std::size_t vm_remark_kinds = 10;
 
 struct DiskNews {
     std::vector<DiskQuestion> questions;

@@ -1,8 +1,10 @@
 #include "heartbeat/wire/guard_line.hpp"
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/memory_fields.hpp"
 #include "heartbeat/wire/packing.hpp"
 #include "heartbeat/wire/seen_fields.hpp"
 
@@ -52,6 +54,22 @@ constexpr std::size_t disks_max(std::uint8_t level) {
     return level < 2 ? inline_disks_max : written_disks_max;
 }
 
+/// Levels 0 and 1 of the line have the limits of the cluster's level 2.
+constexpr ClusterLimits limits_of_line(std::uint8_t level) {
+    return limits_at(level < 2 ? 2 : level_read);
+}
+
+template <typename Pack>
+void vm_name(Pack& pack, typename Pack::template Of<std::string>& name) {
+    pack.text(name, limits_of_line(pack.level()).vm_name_bytes);
+}
+
+template <typename Pack>
+void whole_definition(Pack& pack, typename Pack::template Of<std::string>& text) {
+    const std::size_t most = limits_of_line(pack.level()).definition_bytes_of_vm;
+    pack.level() >= 2 ? pack.huge_text(text, most) : pack.long_text(text, most);
+}
+
 template <typename LocalVm>
 bool ascend(const std::vector<LocalVm>& vms) {
     return std::adjacent_find(vms.begin(), vms.end(), [](const LocalVm& a, const LocalVm& b) {
@@ -77,9 +95,23 @@ void fields(Pack& pack, typename Pack::template Of<LeaseTold>& lease) {
 }
 
 template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<MoveTerms>& move) {
+    pack.number(move.agreed.index);
+    pack.word(move.agreed.is_live_only, truth_values);
+    pack.word(move.agreed.is_cancelled, truth_values);
+    pack.word(move.target, move_targets);
+    pack.text(move.obstacle, vm_failure_why_bytes_max);
+    pack.length(move.report_age);
+    pack.length(move.timeout);
+    pack.word(move.can_end, truth_values);
+    for (const Duration length : {move.report_age, move.timeout})
+        pack.must(length >= Duration::zero() && length <= migration_timeout_max);
+}
+
+template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
     pack.fixed(vm.uuid);
-    pack.text(vm.name, name_bytes_max);
+    vm_name(pack, vm.name);
     pack.text(vm.owner, name_bytes_max);
     pack.number(vm.epoch);
     pack.word(vm.part, vm_parts);
@@ -95,6 +127,13 @@ void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
     pack.length(vm.shutdown_timeout);
     pack.must(vm.shutdown_timeout >= Duration::zero() &&
               vm.shutdown_timeout <= shutdown_timeout_max);
+    if (pack.level() < 2) return;
+    if (vm.part == VmPart::leave) fields(pack, vm.move);
+    pack.word(vm.arrived, ways_to_arrive);
+    pack.word(vm.is_allowed, truth_values);
+    pack.word(vm.stays_off, truth_values);
+    pack.word(vm.is_saved, truth_values);
+    pack.word(vm.is_stopped, truth_values);
 }
 
 template <typename Pack>
@@ -117,9 +156,14 @@ void fields(Pack& pack, typename Pack::template Of<Duty>& duty) {
     pack.list(duty.hand_backs, hand_backs_max, [&](auto& vm) {
         pack.fixed(vm.uuid);
         pack.number(vm.index);
-        pack.text(vm.name, name_bytes_max);
+        vm_name(pack, vm.name);
         pack.text(vm.keeper, name_bytes_max);
-        pack.long_text(vm.definition, definition_bytes_max);
+        whole_definition(pack, vm.definition);
+    });
+    pack.number(duty.definition_bytes_max);
+    pack.list(duty.peers, members_max, [&](auto& peer) {
+        pack.text(peer.node, name_bytes_max);
+        pack.text(peer.address, address_bytes_max);
     });
 }
 
@@ -139,7 +183,7 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionPiece>& piece) {
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<CandidateWanted>& wanted) {
-    pack.text(wanted.name, name_bytes_max);
+    vm_name(pack, wanted.name);
     pack.number(wanted.offset);
 }
 
@@ -148,7 +192,8 @@ void fields(Pack& pack, typename Pack::template Of<VmFailureSeen>& failure) {
     pack.number(failure.number);
     pack.fixed(failure.uuid);
     pack.number(failure.epoch);
-    pack.word(failure.what, pack.level() < 1 ? failure_kinds_of_level_0 : vm_failure_kinds);
+    pack.word(failure.what, pack.level() < 1 ? failure_kinds_of_level_0
+                                             : vm_failure_kinds(pack.level() < 2 ? 2 : level_read));
     pack.number(failure.wall_seconds);
     pack.text(failure.why, failure_bytes_max(pack.level()));
 }
@@ -157,8 +202,8 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
     pack.word(presence.guests, word_count<RunningVms>());
     pack.text(presence.trouble, guard_why_bytes_max);
-    pack.number(presence.memory_mib);
-    pack.number(presence.memory_free_mib);
+    pack.number(presence.memory.total_mib);
+    pack.number(presence.memory.available_mib);
     pack.number(presence.vcpus);
     pack.list(presence.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
     pack.list(presence.failures, vm_failures_told_max,
@@ -170,6 +215,16 @@ void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
     if (pack.level() < 2) return;
     pack.list(presence.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
     pack.word(presence.has_offer, truth_values);
+    memory_details(pack, presence.memory);
+    pack.list(presence.moves, guarded_vms_max, [&](auto& end) {
+        pack.fixed(end.uuid);
+        pack.number(end.epoch);
+        pack.text(end.migrated_to, name_bytes_max);
+        pack.word(end.is_paused, truth_values);
+        pack.number(end.move);
+        pack.word(end.cause, word_count<FailedMove::Cause>());
+        pack.text(end.why, vm_failure_why_bytes_max);
+    });
 }
 
 template <typename Pack>
@@ -181,7 +236,7 @@ void fields(Pack& pack, typename Pack::template Of<PieceWanted>& wanted) {
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<CandidateFound>& found) {
-    pack.text(found.name, name_bytes_max);
+    vm_name(pack, found.name);
     pack.list(found.problems, domain_problems_max,
               [&](auto& problem) { pack.text(problem, domain_problem_bytes_max); });
     pack.fixed(found.uuid);
@@ -214,6 +269,16 @@ void fields(Pack& pack, typename Pack::template Of<Fitness>& fitness) {
     if (pack.level() < 1) return;
     pack.list(fitness.storages, storages_told_max,
               [&](auto& name) { pack.text(name, storage_name_bytes_max); });
+    if (pack.level() < 2) return;
+    pack.list(fitness.huge_pages, guarded_vms_max, [&](auto& use) {
+        pack.fixed(use.vm);
+        pack.number(use.page_kib);
+    });
+    pack.list(fitness.arrivals, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
+    pack.list(fitness.connections, members_max, [&](auto& connection) {
+        pack.text(connection.node, name_bytes_max);
+        pack.text(connection.error, vm_fault_bytes_max);
+    });
 }
 
 template <typename Pack>
@@ -223,10 +288,11 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal
     pack.number(proposal.domain);
     pack.word(proposal.drift, vm_drifts);
     pack.text(proposal.about, drift_bytes_max);
-    pack.long_text(proposal.definition, definition_bytes_max);
+    whole_definition(pack, proposal.definition);
     pack.number(proposal.memory_mib);
     pack.number(proposal.vcpus);
     disks(pack, proposal.disks, disks_max(pack.level()));
+    if (pack.level() >= 2) vm_name(pack, proposal.name);
 }
 
 // ---- What people read is made to fit ------------------------------------------------------------
@@ -254,7 +320,15 @@ void fit(std::vector<AgreedDisk>& all, std::uint8_t level) {
 }
 
 Duty fitting(Duty duty, std::uint8_t level) {
-    for (VmDuty& vm : duty.vms) fit(vm.disks, level);
+    for (VmDuty& vm : duty.vms) {
+        fit(vm.disks, level);
+        fit(vm.move.obstacle, vm_failure_why_bytes_max);
+        if (level >= 2) continue;
+        if (vm.name.size() > name_bytes_max) fit(vm.name, name_bytes_max);
+        // A guard of 0.3 restarts a VM whose migration fails, so the move waits for its upgrade.
+        const bool must_not_restart = vm.move.agreed.is_live_only || vm.move.agreed.is_cancelled;
+        if (vm.part == VmPart::leave && must_not_restart) vm.part = VmPart::run;
+    }
     return duty;
 }
 
@@ -263,6 +337,15 @@ Presence fitting(Presence presence, std::uint8_t level) {
     for (VmSeen& vm : presence.vms) {
         fit(vm.why, guard_why_bytes_max);
         fit(vm.storage, guard_storage_bytes_max);
+        if (level < 2 && vm.state == VmState::unknown) vm.state = VmState::starting;
+    }
+    for (MoveEnd& end : presence.moves) fit(end.why, vm_failure_why_bytes_max);
+    if (level < 2) {
+        std::erase_if(presence.failures,
+                      [](VmFailureSeen& failure) { return !fit_to_level_2(failure); });
+        std::erase_if(presence.news.remarks, [](const VmRemark& remark) {
+            return remark.what == VmRemark::What::snapshots;
+        });
     }
     shorten(presence.failures, vm_failures_told_max);
     for (VmFailureSeen& failure : presence.failures) {
@@ -277,6 +360,9 @@ Presence fitting(Presence presence, std::uint8_t level) {
 }
 
 CandidateFound fitting(CandidateFound found, std::uint8_t level) {
+    if (found.definition_bytes > limits_of_line(level).definition_bytes_of_vm)
+        return {.name = found.name,
+                .problems = {"its XML is too long for this release of inquestd"}};
     fit(found.disks, level);
     fit(found.problems, domain_problems_max, domain_problem_bytes_max);
     fit(found.notes, domain_problems_max, domain_problem_bytes_max);
@@ -284,10 +370,16 @@ CandidateFound fitting(CandidateFound found, std::uint8_t level) {
 }
 
 Fitness fitting(Fitness fitness, std::uint8_t level) {
+    for (VmFault& fault : fitness.faults) {
+        if (level < 2 && fault.what == VmFault::What::unusable) fault.what = VmFault::What::unfit;
+    }
+    const std::array known{vm_faults_of_level_0, vm_faults_of_level_1, vm_faults};
     std::erase_if(fitness.faults, [&](const VmFault& fault) {
-        return level < 1 && static_cast<std::size_t>(fault.what) >= vm_faults_of_level_0;
+        return static_cast<std::size_t>(fault.what) >= known.at(level);
     });
-    shorten(fitness.faults, vm_faults_told_max);
+    shorten(fitness.faults, level < 2 ? vm_faults_told_at_level_1 : vm_faults_told_max);
+    for (PeerConnection& connection : fitness.connections)
+        fit(connection.error, vm_fault_bytes_max);
     for (VmFault& fault : fitness.faults) fit(fault.about, vm_fault_bytes_max);
     fit(fitness.storages, storages_told_max, storage_name_bytes_max);
     return fitness;
@@ -326,6 +418,11 @@ bool reads_as(std::span<const std::byte> bytes, std::optional<Message>& message)
 }
 
 }  // namespace
+
+bool fit_to_level_2(VmFailureSeen& failure) {
+    if (failure.what == VmFailure::What::lacking) failure.what = VmFailure::What::start_failed;
+    return failure.what <= VmFailure::What::shut_down;
+}
 
 Duration remaining(const LeaseTold& lease, const Reading& now) {
     return std::max(Duration::zero(), lease.left - at_most_between(lease.read, now));

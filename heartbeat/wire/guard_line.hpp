@@ -1,6 +1,6 @@
 // What inquestd and inquest-guardd say to each other: the one says what shall be true of the
 // guarded VMs on this node, the other sees to it and says what is true. SOCK_SEQPACKET in
-// /run/inquest/guard.sock, where inquestd listens; one message a packet.
+// /run/inquest/guard.sock, where inquestd listens; guard_packets.hpp puts messages into packets.
 //
 //   inquestd -> guard   Duty          what shall be: on every change, and at least each second
 //                       LeaseTold     the lease alone, while inquestd's ledger is not current
@@ -23,6 +23,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/base/words.hpp"
+#include "heartbeat/core/cluster/host_memory.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/disk_news.hpp"
@@ -42,7 +43,7 @@ namespace inquest::wire {
 
 inline constexpr std::uint8_t guard_line_level = 2;
 /// A message longer than this is refused unread.
-inline constexpr std::size_t guard_message_bytes_max = std::size_t{768} * 1024;
+inline constexpr std::size_t guard_message_bytes_max = std::size_t{8} * 1024 * 1024;
 inline constexpr std::size_t guard_why_bytes_max = 120;
 inline constexpr std::size_t guard_storage_bytes_max = 60;
 inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024;
@@ -87,6 +88,31 @@ enum class Vetoes : std::uint8_t {
     overridden,  ///< a person said so, for this epoch
 };
 
+/// What the source of a move knows of its target.
+enum class MoveTarget : std::uint8_t {
+    ready,        ///< it expects the VM, has examined it, and fits
+    unconfirmed,  ///< it has not reported its examination yet
+    unfit,
+    silent,  ///< it has sent no report lately
+};
+inline constexpr std::size_t move_targets = 4;
+
+/// The terms of a VmPart::leave. The defaults are those of release 0.3.
+struct MoveTerms {
+    VmMove agreed{};
+    MoveTarget target = MoveTarget::ready;
+    std::string obstacle{};  ///< why the target is unfit; cut to vm_failure_why_bytes_max
+    Duration report_age{};   ///< of the target's newest report, when the Duty's lease was read
+    Duration timeout = std::chrono::hours(24);  ///< of one migration
+    bool can_end = false;  ///< the ledger takes the owner's word that the move has failed
+
+    friend bool operator==(const MoveTerms&, const MoveTerms&) = default;
+};
+
+/// The ledger's word that the last owner has migrated the guest to this node.
+enum class Arrived : std::uint8_t { no, running, paused };
+inline constexpr std::size_t ways_to_arrive = 3;
+
 struct VmDuty {
     VmUuid uuid{};
     std::string name;
@@ -104,6 +130,12 @@ struct VmDuty {
     std::vector<AgreedDisk> disks{};            ///< as agreed
     Duration shutdown_timeout{};                ///< zero: the guard's default
     std::string to_node{};                      ///< with `leave`: the name of that node
+    MoveTerms move{};                           ///< with `leave`
+    Arrived arrived = Arrived::no;              ///< for this epoch
+    bool is_allowed = true;  ///< false: the VM may run on here, but not start here again
+    bool stays_off = false;  ///< after a shutdown from inside or a power-off by hand
+    bool is_saved = false;  ///< a person has saved its memory here, and not asked for a start since
+    bool is_stopped = false;  ///< a person wants it stopped
 
     friend bool operator==(const VmDuty&, const VmDuty&) = default;
 };
@@ -135,6 +167,14 @@ struct HandBack {
     friend bool operator==(const HandBack&, const HandBack&) = default;
 };
 
+/// Another node that could take VMs.
+struct MigrationPeer {
+    std::string node;
+    std::string address;
+
+    friend auto operator<=>(const MigrationPeer&, const MigrationPeer&) = default;
+};
+
 struct Duty {  // NOLINT(clang-analyzer-optin.performance.Padding): a process has only one
     MemberId member;
     std::string node;  ///< its name
@@ -151,6 +191,9 @@ struct Duty {  // NOLINT(clang-analyzer-optin.performance.Padding): a process ha
     std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
     std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level
     std::vector<HandBack> hand_backs{};
+    /// Of one VM, at the cluster's level.
+    std::uint32_t definition_bytes_max = limits_at(2).definition_bytes_of_vm;
+    std::vector<MigrationPeer> peers{};  ///< those whose hypervisors are ready
 
     friend bool operator==(const Duty&, const Duty&) = default;
 };
@@ -186,6 +229,7 @@ enum class VmState : std::uint8_t {
            ///< committed as VmReleased. Told until no Duty names that ownership any more
     failed,  ///< it could not be started, or has crashed; tried again here until the Duty says stop
     vetoed,  ///< it gives signs of life elsewhere
+    unknown,  ///< the hypervisor does not answer; the VM may run
 };
 
 constexpr std::string_view word(VmState state) {
@@ -198,6 +242,7 @@ constexpr std::string_view word(VmState state) {
         case VmState::gone: return "gone";
         case VmState::failed: return "failed";
         case VmState::vetoed: return "vetoed";
+        case VmState::unknown: return "unknown";
     }
     return "?";
 }
@@ -206,7 +251,7 @@ inline constexpr std::size_t vm_states = word_count<VmState>();
 /// Does it count as running to a watchdog?
 constexpr bool may_run(VmState state) {
     return state == VmState::starting || state == VmState::running || state == VmState::paused ||
-           state == VmState::stopping;
+           state == VmState::stopping || state == VmState::unknown;
 }
 
 struct VmSeen {
@@ -231,12 +276,27 @@ struct VmFailureSeen {
     friend bool operator==(const VmFailureSeen&, const VmFailureSeen&) = default;
 };
 
+/// Gives the report a kind that release 0.3 knows. False: that release has none for it.
+bool fit_to_level_2(VmFailureSeen& failure);
+
+/// How a move of this node's VM has ended; told for as long as the Duty names that ownership.
+struct MoveEnd {
+    VmUuid uuid{};
+    std::uint64_t epoch = 0;
+    std::string migrated_to{};  ///< the node that has the guest now; empty: the move has failed
+    bool is_paused = false;     ///< of a guest that has migrated
+    std::uint64_t move = 0;     ///< VmMove::index of a move that has failed
+    FailedMove::Cause cause = FailedMove::Cause::error;
+    std::string why{};  ///< cut to vm_failure_why_bytes_max
+
+    friend bool operator==(const MoveEnd&, const MoveEnd&) = default;
+};
+
 struct Presence {
     RunningVms guests =
-        RunningVms::unknown;       ///< for the watchdog; unknown while the hypervisor is silent
-    std::string trouble;           ///< why the hypervisor cannot be reached; empty: it can
-    std::uint32_t memory_mib = 0;  ///< of this machine; 0: not known
-    std::uint32_t memory_free_mib = 0;
+        RunningVms::unknown;  ///< for the watchdog; unknown while the hypervisor is silent
+    std::string trouble;      ///< why the hypervisor cannot be reached; empty: it can
+    HostMemory memory{};
     std::uint16_t vcpus = 0;  ///< processors of this machine
     std::vector<VmSeen> vms;  ///< ascending by uuid; those that a Duty named or that run
     std::vector<VmFailureSeen> failures;  ///< ascending by number
@@ -246,6 +306,7 @@ struct Presence {
     /// `inquest vm guard` has asked for a running VM. The cluster may have made this node its owner
     /// before a Duty says so.
     bool has_offer = false;
+    std::vector<MoveEnd> moves{};
 
     friend bool operator==(const Presence&, const Presence&) = default;
 };
@@ -305,6 +366,11 @@ struct VmFault {
         own_path,            ///< a folder or a log of it is this node's alone
         no_firmware_state,   ///< its NVRAM or TPM state does not reach this node
         unfit,               ///< `about` has the finding, `; ` and the remedy
+        // Of line level 2. Unless noted, `about` is as of `unfit`.
+        unusable,       ///< like `unfit`, and a start here would fail
+        no_answer,      ///< a disk or the hypervisor hangs or fails when it is examined
+        resting,        ///< a start has just failed here for a missing thing
+        needs_restart,  ///< it runs here and cannot migrate live; `about` is the reason alone
     };
     What what = What::no_network;
     std::string about;  ///< cut to guest_fault_bytes_max
@@ -312,17 +378,39 @@ struct VmFault {
 
     friend auto operator<=>(const VmFault&, const VmFault&) = default;
 };
-inline constexpr std::size_t vm_faults = 21;
+inline constexpr std::size_t vm_faults = 25;
+inline constexpr std::size_t vm_faults_of_level_1 = 21;
 inline constexpr std::size_t vm_faults_of_level_0 = 14;
 inline constexpr std::size_t storages_told_max = 512;
 inline constexpr std::size_t storage_name_bytes_max = 127;
-inline constexpr std::size_t vm_faults_told_max = 128;
+inline constexpr std::size_t vm_faults_told_max = 4096;
+inline constexpr std::size_t vm_faults_told_at_level_1 = 128;
 inline constexpr std::size_t vm_fault_bytes_max = 200;
 
-/// The hypervisor was asked of every VM that the last Duty named, and has answered.
+/// A VM whose memory lies on huge pages.
+struct HugePageUse {
+    VmUuid vm{};
+    std::uint32_t page_kib = 0;
+
+    friend auto operator<=>(const HugePageUse&, const HugePageUse&) = default;
+};
+
+/// The guard's test whether its hypervisor can connect to that of another node.
+struct PeerConnection {
+    std::string node;
+    std::string error;  ///< empty: it can; cut to vm_fault_bytes_max
+
+    friend auto operator<=>(const PeerConnection&, const PeerConnection&) = default;
+};
+
+/// What the guard has found by examining its node for every guarded VM.
 struct Fitness {
     std::vector<VmFault> faults;
     std::vector<std::string> storages{};  ///< the names of those that the VMs' disks lie on
+    std::vector<HugePageUse> huge_pages{};
+    /// The VMs that move here, and that an examination has covered since their moves began.
+    std::vector<VmUuid> arrivals{};
+    std::vector<PeerConnection> connections{};
 
     friend bool operator==(const Fitness&, const Fitness&) = default;
 };
@@ -338,6 +426,7 @@ struct DefinitionProposal {
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
     std::vector<AgreedDisk> disks;
+    std::string name{};  ///< that `definition` gives the VM; empty: the agreed one
 
     friend bool operator==(const DefinitionProposal&, const DefinitionProposal&) = default;
 };

@@ -61,6 +61,15 @@ bool is_printable_name(const std::string& name) {
     return true;
 }
 
+/// The same of a VM, whose name is longer and may have spaces.
+bool is_vm_name(const Json& value) {
+    if (!value.is_string()) return false;
+    const auto& name = value.get_ref<const std::string&>();
+    const auto is_control = [](unsigned char byte) { return byte < 0x20 || byte == 0x7f; };
+    return !name.empty() && name.size() <= vm_name_bytes_max &&
+           std::none_of(name.begin(), name.end(), is_control);
+}
+
 using Read = tl::expected<void, Complaint>;
 
 Read read_verb(const Json& value, Request& request) {
@@ -74,10 +83,13 @@ Read read_verb(const Json& value, Request& request) {
     return {};
 }
 
+tl::unexpected<Complaint> no_node_name() {
+    return refused("`node` is not the name of a node", "give the name as cluster.toml has it");
+}
+
+/// `explain` takes the name of a VM here; fields_fit() checks the other verbs.
 Read read_node(const Json& value, Request& request) {
-    if (!value.is_string() || !is_printable_name(value.get_ref<const std::string&>())) {
-        return refused("`node` is not the name of a node", "give the name as cluster.toml has it");
-    }
+    if (!is_vm_name(value)) return no_node_name();
     request.node = value.get<std::string>();
     return {};
 }
@@ -173,7 +185,7 @@ Read read_recovery(const Json& value, Request& request) {
 }
 
 Read read_vm(const Json& value, Request& request) {
-    if (!value.is_string() || !is_printable_name(value.get_ref<const std::string&>()))
+    if (!is_vm_name(value))
         return refused("`vm` is not the name of a VM", "give the name as the hypervisor lists it");
     request.vm = value.get<std::string>();
     return {};
@@ -190,7 +202,7 @@ Read read_person(const Json& value, Request& request) {
 struct FieldRule {
     std::string_view name;
     Read (*read)(const Json&, Request&);
-    std::array<Verb, 2> verbs;
+    std::array<std::optional<Verb>, 4> verbs;
     std::string_view called;  ///< those verbs, for people
     enum class Must : std::uint8_t { no, yes } must;
     std::string_view remedy;  ///< where it is missing
@@ -201,41 +213,36 @@ using Must = FieldRule::Must;
 constexpr std::array<FieldRule, 10> field_rules{{
     {"node",
      read_node,
-     {Verb::explain, Verb::token},
-     "explain and token",
+     {Verb::explain, Verb::token, Verb::fit, Verb::drain},
+     "explain, token, fit and drain",
      Must::yes,
      "say which node is meant"},
-    {"since_ms", read_since, {Verb::events, Verb::events}, "events", Must::no, ""},
-    {"within_ms", read_within, {Verb::ask, Verb::ask}, "ask", Must::no, ""},
-    {"follow", read_follow, {Verb::events, Verb::events}, "events", Must::no, ""},
-    {"change", read_change, {Verb::ask, Verb::ask}, "ask", Must::yes, "say what is to be changed"},
+    {"since_ms", read_since, {Verb::events}, "events", Must::no, ""},
+    {"within_ms", read_within, {Verb::ask}, "ask", Must::no, ""},
+    {"follow", read_follow, {Verb::events}, "events", Must::no, ""},
+    {"change", read_change, {Verb::ask}, "ask", Must::yes, "say what is to be changed"},
     {"request",
      read_request,
-     {Verb::handling, Verb::handling},
+     {Verb::handling},
      "handling",
      Must::yes,
      "say which request is meant"},
-    {"secret",
-     read_secret,
-     {Verb::token, Verb::token},
-     "token",
-     Must::yes,
-     "show the secret of the invitation"},
+    {"secret", read_secret, {Verb::token}, "token", Must::yes, "show the secret of the invitation"},
     {"recovery",
      read_recovery,
-     {Verb::recover, Verb::recover},
+     {Verb::recover},
      "recover",
      Must::yes,
      "say what is to be given up"},
     {"vm",
      read_vm,
-     {Verb::domain, Verb::override_veto},
-     "domain and override-veto",
+     {Verb::domain, Verb::override_veto, Verb::fit},
+     "domain, override-veto and fit",
      Must::yes,
      "say which VM is meant"},
     {"person",
      read_person,
-     {Verb::override_veto, Verb::override_veto},
+     {Verb::override_veto},
      "override-veto",
      Must::yes,
      "say whose word it is"},
@@ -262,6 +269,8 @@ Read fields_fit(const Json& fields, const Request& request) {
         if (!there && goes && rule.must == Must::yes)
             return refused(name + " is missing", std::string(rule.remedy));
     }
+    if (request.verb != Verb::explain && !request.node.empty() && !is_printable_name(request.node))
+        return no_node_name();
     return {};
 }
 

@@ -24,9 +24,9 @@ namespace inquest::wire {
 /// A request longer than this is refused unread.
 inline constexpr std::size_t request_bytes_max = 64 * 1024;
 
-/// The longest name that a request may carry, in bytes.
 /// No change is waited for longer than that.
 inline constexpr Duration within_max = std::chrono::hours(24);
+/// The longest name of a node or a person that a request may carry, in bytes.
 inline constexpr std::size_t request_name_bytes_max = 64;
 
 /// The message behind the last event, where nobody follows what is yet to happen.
@@ -52,6 +52,8 @@ enum class Verb : std::uint8_t {
     domain,         ///< a VM of this node's hypervisor, `vm`: what it would be guarded with
     override_veto,  ///< `person` has seen that `vm`, which this node owns, runs nowhere else
     health,         ///< what is counted for machines to watch
+    fit,            ///< whether `vm` can move to `node`, and whether that takes a restart
+    drain,          ///< where the VMs of `node` would go, and which ones would return to it
 };
 
 constexpr std::string_view word(Verb verb) {
@@ -72,6 +74,8 @@ constexpr std::string_view word(Verb verb) {
         case Verb::domain: return "domain";
         case Verb::override_veto: return "override-veto";
         case Verb::health: return "health";
+        case Verb::fit: return "fit";
+        case Verb::drain: return "drain";
     }
     return "?";
 }
@@ -85,6 +89,8 @@ constexpr bool only_looks(Verb verb) {
         case Verb::explain:
         case Verb::events:
         case Verb::vms:
+        case Verb::fit:
+        case Verb::drain:
         case Verb::health: return true;
         case Verb::doctor:
         case Verb::ledger:
@@ -114,7 +120,7 @@ enum class Exit : std::uint8_t {
 
 struct Request {
     Verb verb = Verb::status;
-    std::string node;  ///< explain, token: whom; needed there, empty elsewhere
+    std::string node;  ///< explain, token, fit, drain; for explain also a VM
     std::optional<Duration>
         since;                   ///< events: only those at most this old, in whole ms, 0..since_max
     Follow follow = Follow::no;  ///< events: stay and report what happens from now on
@@ -123,7 +129,7 @@ struct Request {
     RequestId request;                      ///< handling
     std::optional<Secret> secret;           ///< token
     std::optional<RecoveryOrder> recovery;  ///< recover
-    std::string vm;                         ///< domain, override_veto: its name
+    std::string vm;                         ///< domain, override_veto, fit: its name
     std::string person;                     ///< override_veto
 
     friend bool operator==(const Request&, const Request&) = default;

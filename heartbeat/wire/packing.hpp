@@ -19,6 +19,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <vector>
 
@@ -59,6 +60,12 @@ class Writer {
     /// Of up to 65,535 bytes.
     void long_text(const std::string& value, std::size_t) {
         number(static_cast<std::uint16_t>(value.size()));
+        const auto bytes = std::as_bytes(std::span(value));
+        to_.insert(to_.end(), bytes.begin(), bytes.end());
+    }
+    /// Of up to 4 GiB.
+    void huge_text(std::string_view value, std::size_t) {
+        number(static_cast<std::uint32_t>(value.size()));
         const auto bytes = std::as_bytes(std::span(value));
         to_.insert(to_.end(), bytes.begin(), bytes.end());
     }
@@ -128,6 +135,13 @@ class Reader {
     }
     void long_text(std::string& value, std::size_t most) {
         std::uint16_t size = 0;
+        number(size);
+        must(size <= most);
+        const auto bytes = take(size);
+        value.assign(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+    }
+    void huge_text(std::string& value, std::size_t most) {
+        std::uint32_t size = 0;
         number(size);
         must(size <= most);
         const auto bytes = take(size);

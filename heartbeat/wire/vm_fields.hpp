@@ -18,28 +18,47 @@ inline constexpr std::size_t two = 2;  ///< enumerators of a yes or no
 
 // ---- The state's parts --------------------------------------------------------------------------
 
+/// A length or an offset in a definition: two bytes below level 3.
+inline void text_position(Writer& writer, std::uint32_t position) {
+    if (writer.level() >= 3) return writer.number(position);
+    writer.number(static_cast<std::uint16_t>(position));
+}
+
+inline void text_position(Reader& reader, std::uint32_t& position) {
+    if (reader.level() >= 3) return reader.number(position);
+    std::uint16_t narrow = 0;
+    reader.number(narrow);
+    position = narrow;
+}
+
+template <typename Pack>
+void definition_text(Pack& pack, typename Pack::template Of<std::string>& text) {
+    const std::size_t most = limits_at(pack.level()).definition_bytes_of_vm;
+    pack.level() >= 3 ? pack.huge_text(text, most) : pack.long_text(text, most);
+}
+
 /// In a sentence, and of what has not come yet: the text is elsewhere.
 inline void named(Writer& writer, const VmDefinition& definition) {
     writer.number(definition.digest());
-    writer.number(definition.bytes());
+    text_position(writer, definition.bytes());
 }
 
 inline void named(Reader& reader, VmDefinition& definition) {
     std::uint64_t digest = 0;
-    std::uint16_t bytes = 0;
+    std::uint32_t bytes = 0;
     reader.number(digest);
-    reader.number(bytes);
-    reader.must(bytes <= definition_bytes_max);
+    text_position(reader, bytes);
+    reader.must(bytes <= limits_at(reader.level()).definition_bytes_of_vm);
     definition = VmDefinition::named(digest, bytes);
 }
 
 inline void whole(Writer& writer, const VmDefinition& definition) {
-    writer.long_text(std::string(definition.text()), definition_bytes_max);
+    definition_text(writer, std::string(definition.text()));
 }
 
 inline void whole(Reader& reader, VmDefinition& definition) {
     std::string text;
-    reader.long_text(text, definition_bytes_max);
+    definition_text(reader, text);
     definition = VmDefinition(std::move(text));
 }
 
@@ -80,7 +99,7 @@ void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.fixed(vm.uuid);
-    pack.text(vm.name, name_bytes_max);
+    pack.text(vm.name, limits_at(pack.level()).vm_name_bytes);
     fields(pack, vm.settings);
     if (pack.level() >= 1) {
         disks(pack, vm.settings.disks, limits_at(pack.level()).disks_of_vm);
@@ -98,11 +117,12 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     });
     pack.number(vm.epoch);
     pack.list(vm.failures, vm_failures_max, [&](auto& failure) {
-        pack.word(failure.what, vm_failure_kinds);
+        pack.word(failure.what, vm_failure_kinds(pack.level()));
         pack.number(failure.member);
         pack.number(failure.epoch);
         pack.number(failure.wall_seconds);
         if (pack.level() >= 1) pack.text(failure.why, vm_failure_why_bytes_max);
+        if (pack.level() >= 3) pack.word(failure.uses_restart, two);
     });
     if (pack.level() < 1) return;
     pack.word(vm.drift.what, vm_drifts);
@@ -115,6 +135,20 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         pack.text(option.value, vm_option_value_bytes_max);
     });
     pack.word(vm.is_released, two);
+    pack.word(vm.is_started_by_hand, two);
+    pack.number(vm.move.index);
+    pack.word(vm.move.is_live_only, two);
+    pack.word(vm.move.is_cancelled, two);
+    pack.optional(vm.failed_move, [&](auto& failed) {
+        pack.number(failed.to);
+        pack.word(failed.cause, word_count<FailedMove::Cause>());
+        pack.text(failed.why, vm_failure_why_bytes_max);
+    });
+    pack.optional(vm.arrival, [&](auto& arrival) {
+        pack.number(arrival.member);
+        pack.number(arrival.epoch);
+        pack.word(arrival.is_paused, two);
+    });
 }
 
 template <typename Pack>
@@ -122,12 +156,12 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
     pack.list(vms.list, limits_at(pack.level()).vms, [&](auto& vm) { fields(pack, vm); });
     pack.list(vms.arriving, limits_at(pack.level()).texts_arriving, [&](auto& one) {
         named(pack, one.whole);
-        pack.long_text(one.text, definition_bytes_max);
+        definition_text(pack, one.text);
     });
     if (pack.level() < 3) return;
     pack.list(vms.unguarded, guarded_vms_max, [&](auto& vm) {
         pack.fixed(vm.uuid);
-        pack.text(vm.name, name_bytes_max);
+        pack.text(vm.name, limits_at(pack.level()).vm_name_bytes);
         pack.number(vm.index);
         pack.number(vm.keeper);
         whole_if_any(pack, vm.definition);
@@ -140,14 +174,14 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<DefinitionPart>& part) {
     named(pack, part.whole);
-    pack.number(part.offset);
+    text_position(pack, part.offset);
     pack.long_text(part.text, definition_part_bytes_max);
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
     pack.fixed(guarded.uuid);
-    pack.text(guarded.name, name_bytes_max);
+    pack.text(guarded.name, limits_at(pack.level()).vm_name_bytes);
     fields(pack, guarded.settings);
     if (pack.level() >= 1) {
         disks_or_annex(pack, guarded.settings.disks, guarded.annex);
@@ -158,6 +192,7 @@ void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
         pack.number(running.member);
         pack.number(running.incarnation);
     });
+    if (pack.level() >= 3) pack.word(guarded.keeps_definition, two);
 }
 
 template <typename Pack>
@@ -180,7 +215,9 @@ void fields(Pack& pack, typename Pack::template Of<VmWanted>& wanted) {
     pack.word(wanted.wanted, word_count<Wanted>());
     pack.number(wanted.at);
     if (pack.level() >= 1) pack.word(wanted.from_agreed, two);
-    if (pack.level() >= 3) pack.number(wanted.from);
+    if (pack.level() < 3) return;
+    pack.number(wanted.from);
+    pack.word(wanted.is_live_only, two);
 }
 
 template <typename Pack>
@@ -189,6 +226,7 @@ void fields(Pack& pack, typename Pack::template Of<VmGiven>& given) {
     pack.number(given.member);
     pack.number(given.incarnation);
     pack.number(given.epoch);
+    if (pack.level() >= 3) pack.word(given.has_copy, two);
 }
 
 template <typename Pack>
@@ -198,6 +236,25 @@ void fields(Pack& pack, typename Pack::template Of<VmReleased>& released) {
     pack.number(released.incarnation);
     pack.number(released.epoch);
     if (pack.level() >= 1) pack.text(released.how, last_stop_bytes_max);
+    if (pack.level() < 3) return;
+    pack.number(released.migrated_to);
+    pack.word(released.is_paused, two);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmMoveFailed>& failed) {
+    pack.fixed(failed.uuid);
+    pack.number(failed.member);
+    pack.number(failed.incarnation);
+    pack.number(failed.epoch);
+    pack.number(failed.move);
+    pack.word(failed.cause, word_count<FailedMove::Cause>());
+    pack.text(failed.why, vm_failure_why_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<OvercommitSet>& set) {
+    pack.number(set.percent);
 }
 
 template <typename Pack>
@@ -206,7 +263,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFailed>& failed) {
     pack.number(failed.member);
     pack.number(failed.incarnation);
     pack.number(failed.epoch);
-    pack.word(failed.what, vm_failure_kinds);
+    pack.word(failed.what, vm_failure_kinds(pack.level()));
     pack.number(failed.wall_seconds);
     if (pack.level() >= 1) pack.text(failed.why, vm_failure_why_bytes_max);
 }
@@ -221,6 +278,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFollowed>& followed) {
     pack.number(followed.vcpus);
     named(pack, followed.definition);
     disks_or_annex(pack, followed.disks, followed.annex);
+    if (pack.level() >= 3) pack.text(followed.name, vm_name_bytes_max);
 }
 
 template <typename Pack>

@@ -13,7 +13,7 @@ from pathlib import Path
 import entries
 
 FOLDERS = (
-    "heartbeat/base", "heartbeat/core", "heartbeat/ledger", "heartbeat/wire",
+    "heartbeat/base", "heartbeat/core", "heartbeat/ledger", "heartbeat/placement", "heartbeat/wire",
     "heartbeat/agreement", "heartbeat/config", "heartbeat/fencing", "heartbeat/guests",
     "vmguard/domain", "vmguard/rules", "vmguard/libvirt/xml", "tests/sim",
 )

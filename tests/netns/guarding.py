@@ -81,9 +81,10 @@ def boot_script(record: Record) -> str:
 
 def start_services(record: Record, node: str) -> None:
     """Those that do not run, as systemd would; neither waits for inquestd, nor that for them."""
-    for program in ("inquest-fenced", "inquest-guardd"):
+    moves = " --move 'qemu+tcp://{}/system'" if record.plan.live_moves else ""
+    for program, options in (("inquest-fenced", ""), ("inquest-guardd", moves)):
         if not power.program_ids(record, node, program):
-            power.launch(record, node, program, f"/var/log/{program}.log")
+            power.launch(record, node, program + options, f"/var/log/{program}.log")
 
 
 def name_watchdog(record: Record, node: str) -> None:

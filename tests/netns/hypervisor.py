@@ -38,6 +38,8 @@ host_uuid = "{uuid}"
 log_outputs = "3:file:/var/log/libvirtd.log"
 """
 
+LISTENING = 'listen_tls = 0\nlisten_tcp = 1\nauth_tcp = "none"\n'
+
 QEMU_CONF = """\
 user = "root"
 group = "root"
@@ -92,7 +94,8 @@ def write_config(record: Record, node: str) -> None:
     for name in ("libvirt/etc/hooks/qemu.d", "libvirt/state"):
         (place / name).mkdir(parents=True, exist_ok=True)
     host_uuid = f"00000000-0000-4000-9000-{number(node):012x}"
-    (place / "libvirt/etc/libvirtd.conf").write_text(LIBVIRTD_CONF.format(uuid=host_uuid))
+    conf = LIBVIRTD_CONF.format(uuid=host_uuid) + (LISTENING if record.plan.live_moves else "")
+    (place / "libvirt/etc/libvirtd.conf").write_text(conf)
     (place / "libvirt/etc/qemu.conf").write_text(QEMU_CONF)
     for guest in record.plan.guest_names():
         (place / f"libvirt/etc/{guest}.xml").write_text(domain_xml(guest))
@@ -109,6 +112,7 @@ def boot_script(record: Record, node: str) -> str:
         # libvirtd wants to know them before it reads that it shall use neither; /etc is the node's.
         "echo libvirt-qemu:x:64055:64055::/:/usr/sbin/nologin >>/etc/passwd",
         "echo libvirt-qemu:x:64055: >>/etc/group",
+        f"[ ! -e /var/log/meminfo ] || mount --bind /var/log/meminfo /proc/meminfo",
         f"mkdir $stage{DISKS_INSIDE}",
         f"bindfs -o attr_timeout=0,entry_timeout=0 {ticker.shared_folder(record.name)} "
         + SHARED_INSIDE,
@@ -127,7 +131,8 @@ def start(record: Record, node: str) -> None:
     """Returns when it answers; if it ends instead, its own last words are reported."""
     if record.plan.proxmox:
         return proxmox.start(record, node)
-    inner_id = power.launch(record, node, "libvirtd", "/var/log/libvirtd.out")
+    command = "libvirtd --listen" if record.plan.live_moves else "libvirtd"
+    inner_id = power.launch(record, node, command, "/var/log/libvirtd.out")
     deadline = time.monotonic() + START_LIMIT
     while virsh(record, node, "version").returncode != 0:
         if not power.lives(record, node, inner_id):
@@ -166,6 +171,28 @@ def hosts(record: Record, guest: str) -> list[str]:
         for node in record.plan.node_names()
         if any(f"guest={guest}," in words(pid) for pid in power.program_ids(record, node, QEMU))
     ]
+
+
+def copies(record: Record) -> dict[str, tuple[str, ...]]:
+    """`hosts` of every guest, from one pass over the processes."""
+    found = [
+        (node, words(pid))
+        for node in record.plan.node_names()
+        for pid in power.program_ids(record, node, QEMU)
+    ]
+    return {
+        guest: tuple(dict.fromkeys(node for node, line in found if f"guest={guest}," in line))
+        for guest in record.plan.guest_names()
+    }
+
+
+def write_meminfo(record: Record, node: str, total_mib: int, free_mib: int) -> None:
+    """All nodes share one kernel. A node that boots mounts this, its /var/log/meminfo, over
+    /proc/meminfo."""
+    text = f"MemTotal: {total_mib << 10:12} kB\nMemAvailable: {free_mib << 10:12} kB\n"
+    file = os.open(power.home(record, node) / "log/meminfo", os.O_WRONLY | os.O_CREAT, 0o644)
+    os.write(file, text.encode())  # in place, so that no reader finds it empty
+    os.close(file)
 
 
 def words(pid: int) -> str:

@@ -63,6 +63,7 @@ class Plan:
     disk: bool = False
     vms: int = 0  # guests; with any, each node has a hypervisor
     proxmox: bool = False  # that hypervisor is the stand-in for Proxmox VE
+    live_moves: bool = False  # the libvirt daemons answer each other, also after a restart
     ceph: str = ""  # the layout of a Ceph that holds the guests' disks; see ceph_lab.py
     strip: bool = False  # a power strip even where the nodes guard no VMs
     off_seconds: float = 0.0  # how long the power strip needs to switch a node off

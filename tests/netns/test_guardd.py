@@ -168,8 +168,12 @@ def test_hook_refuses_a_second_start(lab: Lab) -> None:
 
         code, said = guardd.virsh("managedsave", "vm1")
         expect(code == 0, f"its memory is saved: {said}")
+        inquestd.await_state("vm1", "paused")
+        code, said = guardd.virsh("start", "vm1")
+        expect(code == 0, f"its owner may restore it: {said}")
         inquestd.await_state("vm1", "running")
-        eventually(lambda: boots(lab, "vm1") == 2, "it begins afresh, not with its old memory")
+        await_ticks(lab, "vm1")
+        expect(boots(lab, "vm1") == 1, "it goes on with its memory")
 
         guardd.kill(signal.SIGSTOP)
         code, said = guardd.virsh("create", "/etc/libvirt/own.xml")

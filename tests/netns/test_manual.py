@@ -142,7 +142,11 @@ def test_fencing_monitoring_and_vms(lab):
     follow(lab, "docs/reference/json.md")
     virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")
     expect(create(lab, "n1", "vm1").code == 0, "the VM runs before it is guarded")
-    follow(lab, "docs/guides/vms.md", {"inquest vm unguard": lambda: expect_json_fields(lab)})
+    moves = functools.partial(follow, lab, "docs/guides/moves.md")
+    follow(lab, "docs/guides/vms.md", {
+        "inquest vm stop": moves,
+        "inquest vm unguard": lambda: expect_json_fields(lab),
+    })
     expect_no_twins(lab)
 
 

@@ -13,9 +13,11 @@ from check import ask, await_all, eventually, expect, needs, stays
 from console import tokens_on
 from guests import await_boot, expect_no_twins, hosts, start_guarded, ticks
 from laboratory import Lab
+from test_moving import TRICKLE
 from test_setup import PASSWORD, at_terminal, bmcs
 
 HOLD = "/run/hold-before-rename"
+BY_HAND = "qm start 101 --skiplock 1 --migratedfrom n1"
 
 
 def said(lab: Lab, node: str, command: str) -> str:
@@ -30,8 +32,12 @@ def await_words(lab: Lab, node: str, command: str, *wanted: str) -> None:
     )
 
 
-def guard(lab: Lab, node: str) -> None:
-    start_guarded(lab, node, "vm1")
+def await_fit(lab: Lab, node: str) -> None:
+    eventually(lambda: node in ask(lab, "n2", "vm", "show", "101")["fits"], f"{node} fits")
+
+
+def guard(lab: Lab, node: str, *terms: str) -> None:
+    start_guarded(lab, node, "vm1", *terms)
     await_words(lab, node, "cat /etc/pve/qemu-server/101.conf", "snippets/inquest")
 
 
@@ -44,7 +50,7 @@ def settled(lab: Lab, boot: int) -> str:
         if "memory" not in text or "lock" in text or not ticks(lab, "vm1"):
             return ""
         vm = ask(lab, where[0], "vm", "show", "101")
-        return where[0] if vm["state"] == "running" and "move" not in vm["why"] else ""
+        return where[0] if vm["state"] == "running" and not vm["moving_to"] else ""
 
     found = eventually(node, "vm1 settles", 120, lambda: said(lab, "n2", "inquest vm list"))
     await_boot(lab, "vm1", boot)
@@ -100,13 +106,12 @@ def test_a_target_admits_only_the_migration_past_a_foreign_hook_script(lab: Lab)
     with proxmox.file_of(lab.name, "vm1").open("a") as file:
         file.write("hookscript: /bin/true\n")
     start_guarded(lab, "n1", "vm1")
-    lab.must("n1", "qm", "set", "101", "--lock", "snapshot")
-    eventually(lambda: "n2" in ask(lab, "n2", "vm", "show", "101")["fits"], "n2 is ready")
-    lab.run("n2", "inquest", "vm", "move", "101", "n2", "--timeout", "2s")
-    await_words(lab, "n1", "cat /var/log/inquest-guardd.log", "it is locked (snapshot)")
-    by_hand = said(lab, "n2", "qm start 101 --skiplock 1 --migratedfrom n1")
+    await_fit(lab, "n2")
+    # n2 expects the VM while the move waits for the guard to clear this stale lock.
+    lab.must("n1", "qm", "set", "101", "--lock", "migrate")
+    lab.run("n2", "inquest", "vm", "move", "101", "n2", "--live", "--timeout", "1s")
+    by_hand = said(lab, "n2", BY_HAND)
     expect("systemd job failed" in by_hand, f"a start by hand is refused: {by_hand}")
-    lab.must("n1", "qm", "unlock", "101")
     eventually(lambda: hosts(lab, "vm1") == ["n2"], "the migration is admitted")
     settled(lab, 1)
     await_words(lab, "n2", "ls /run/inquest/starts | wc -l", "0")
@@ -151,25 +156,20 @@ def test_two_nodes_lower_their_votes(lab):
 def half_way(lab: Lab, source: str, target: str) -> None:
     """The memory is at the target, and the file is not."""
     lab.must(source, "touch", HOLD)
-    power.launch(lab.record(), "n2", f"inquest vm move 101 {target}", "/dev/null")
+    power.launch(lab.record(), "n2", f"inquest vm move 101 {target} --live", "/dev/null")
     await_words(lab, source, "qm status 101", "postmigrate")
 
 
 @needs(nodes=3, vms=1, proxmox=True, members="ledger", bound=420)
 def test_moves_that_break_off(lab):
     guard(lab, "n3")
-    lab.must("n3", "qm", "set", "101", "--lock", "backup")
-    lab.run("n3", *"inquest vm move 101 n1 --timeout 12s".split())
-    expect(hosts(lab, "vm1") == ["n3"] and ticks(lab, "vm1"), "the move waits for the backup")
-    said = lab.run("n1", *"qm start 101 --migratedfrom n3 --skiplock 1".split())
-    expect("hookscript error" in said.err, f"the target admits only a real migration: {said}")
-    lab.must("n3", "sh", "-ec", f"touch {HOLD}; qm unlock 101")
+    await_fit(lab, "n1")
     half_way(lab, "n3", "n1")
     lab.kill("n1")
     expect(settled(lab, 1) == "n3", "without its target it runs on")
     lab.start("n1")
     await_all(lab, "alive")
-    eventually(lambda: "n1" in ask(lab, "n2", "vm", "show", "101")["fits"], "n1 is ready")
+    await_fit(lab, "n1")
 
     half_way(lab, "n3", "n1")
     hypervisor.send(lab.record(), "n3", "inquest-guardd", signal.SIGKILL)
@@ -181,6 +181,53 @@ def test_moves_that_break_off(lab):
     half_way(lab, "n1", "n3")
     lab.kill("n1")
     settled(lab, 2)
+
+
+def refused_move(lab: Lab, how: str, words: str) -> None:
+    done = lab.run("n1", *f"inquest vm move 101 n2 {how}".split(), timeout=90)
+    expect(done.code != 0 and words in " ".join((done.out + done.err).split()), f"{words}: {done}")
+    expect(settled(lab, 1) == "n1", "it runs on")
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_move_that_proxmox_refuses_costs_nothing(lab):
+    storages = proxmox.store(lab.name) / "storage.cfg"
+    storages.write_text(f"{proxmox.STORAGES}\tnodes n1\n")
+    guard(lab, "n1")
+    refused_move(lab, "--restart", "is limited to n1")
+    storages.write_text(proxmox.STORAGES)
+    lab.must("n1", "qm", "set", "101", "--lock", "backup")
+    await_fit(lab, "n2")
+    power.launch(lab.record(), "n2", f"sh -c 'sleep 1; {BY_HAND}'", "/tmp/by-hand")
+    refused_move(lab, "--restart", "it is locked (backup)")
+    await_words(lab, "n2", "cat /tmp/by-hand", "hookscript error")
+    lab.must("n1", "qm", "set", "101", "--skiplock", "1", "--lock", "", "--serial0", "/dev/null")
+    refused_move(lab, "--live", "serial0")
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_cancel_a_paused_move_and_a_shutdown_from_inside(lab):
+    guard(lab, "n1", "--on-shutdown", "stay-off")
+    await_fit(lab, "n2")
+    lab.must("n1", "qm", "suspend", "101")
+    lab.must("n2", "nft", TRICKLE.replace("49152-49215", "60101"))
+    power.launch(lab.record(), "n1", "inquest vm move 101 n2 --live", "/dev/null")
+    await_words(lab, "n2", "inquest vm list", "migrating to")
+    await_words(lab, "n1", "echo info migrate | qm monitor 101", "active")
+    lab.must("n2", "inquest", "vm", "move", "101", "--cancel")
+    eventually(lambda: hosts(lab, "vm1") == ["n1"], "the copy has ended")
+    lab.must("n2", "nft", "delete table inet trickle")
+    expect(not ticks(lab, "vm1"), "it stays paused after the cancel")
+    lab.must("n1", "inquest", "vm", "move", "101", "n2", "--live")
+    expect(hosts(lab, "vm1") == ["n2"] and not ticks(lab, "vm1", 2), "it has moved paused")
+    lab.must("n2", "qm", "resume", "101")
+    settled(lab, 1)
+
+    hypervisor.send(lab.record(), "n2", hypervisor.QEMU, signal.SIGKILL)
+    node = settled(lab, 2)
+    lab.must(node, "sh", "-c", "echo system_powerdown | qm monitor 101")
+    eventually(lambda: ask(lab, "n1", "vm", "show", "101")["state"] == "stopped", "it stays off")
+    await_boot(lab, "vm1", 2)
 
 
 def set_up(lab: Lab, bmc: dict[str, str]) -> None:

@@ -160,7 +160,7 @@ def test_a_hypervisor_that_is_away_is_no_failure_of_its_guest(lab: Lab) -> None:
     # Before the second restart the guard waits for a second, and then it finds nobody.
     eventually(lambda: "->failed" in log.read_text(), "it is seen that it has crashed")
     hypervisor.send(record, "n3", "libvirtd", signal.SIGKILL)
-    eventually(lambda: "deed=start failed" in log.read_text(), "its start is tried in vain")
+    eventually(lambda: "action=start failed" in log.read_text(), "its start is tried in vain")
     hypervisor.start(record, "n3")
     await_boot(lab, "vm1", 3)
     expect(hosts(lab, "vm1") == ["n3"], f"it runs where it was: {hosts(lab, 'vm1')}")

@@ -24,7 +24,6 @@ from shell import LabError, run
 
 SOURCE = FilePath(__file__).with_name("ticker.S")
 SECTOR = 512
-CLUSTER = 1 << 16  # of qcow2
 DISK_BYTES = 1 << 20
 TICK = struct.Struct("<4sI8sII")
 
@@ -127,19 +126,30 @@ def lost_writes(ticks: list[Tick]) -> tuple[Tick, Tick] | None:
 
 
 def sectors(lab: str, guest: str, place: int) -> list[bytes]:
-    """Of its disk and of each of its images. In qcow2 the boot sector shows where the data is."""
+    """Of its disk and of each of its images."""
     if not disk_file(lab, guest).exists():
         raise LabError(f"no disk of {guest}: this lab has no such guest")
     on_ceph = ceph_line.image_start(lab, guest, 3 * SECTOR)
     found = [on_ceph[place * SECTOR : (place + 1) * SECTOR]] if on_ceph else []
     for image in (disk_file(lab, guest), *shared_folder(lab).glob(f"{guest}.*")):
         with image.open("rb", buffering=0) as file:
-            for offset in range(0, DISK_BYTES, CLUSTER):
-                head = os.pread(file.fileno(), 3 * SECTOR, offset)
-                if head[SECTOR - 2 : SECTOR] == b"\x55\xaa":
-                    found.append(head[place * SECTOR : (place + 1) * SECTOR])
-                    break
+            head = first_sectors(file.fileno())
+        if head[SECTOR - 2 : SECTOR] == b"\x55\xaa":
+            found.append(head[place * SECTOR : (place + 1) * SECTOR])
     return found
+
+
+def first_sectors(image: int) -> bytes:
+    """In qcow2 two tables lead to them. An internal snapshot keeps an older copy elsewhere."""
+    head = os.pread(image, 3 * SECTOR, 0)
+    if not head.startswith(b"QFI\xfb"):
+        return head
+    offset = 40  # of the header's field that points to the first table
+    for _ in range(3):
+        offset = int.from_bytes(os.pread(image, 8, offset), "big") & 0x00FF_FFFF_FFFF_FE00
+        if not offset:
+            return b""
+    return os.pread(image, 3 * SECTOR, offset)
 
 
 def as_tick(raw: bytes, mark: bytes) -> Tick | None:

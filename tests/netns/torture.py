@@ -1,8 +1,9 @@
 #!/usr/bin/python3
 """./dev torture: real guests, and one fault after the other, drawn from a seed. At no time may a
 disk see two tickers, no boot may miss a write of the one before, and after each fault every guest
-has to run again. Before the faults a guest is backed up, pivoted, edited or copied. After each
-round the judges Runs, No harm and Truth read the whole history.
+has to run again. Before the faults a guest is moved live, backed up, reverted, pivoted, edited or
+copied, or its node is drained; memory is tight. After each round the judges Runs, No harm and Truth
+read the whole history.
 
 Some faults are mended after seconds; the others stay until the cluster has recovered the guests, or
 must have raised its alert. The torture does what a person would have to do: it releases a held
@@ -30,7 +31,7 @@ from laboratory import Lab
 from plan import Plan
 from shell import LabError
 from ticker import Tick, last_tick, last_ticks, lost_writes
-from torture_chores import Chores, ProxmoxChores
+from torture_chores import LibvirtChores, ProxmoxChores
 from torture_history import By, Circumstances, Fault, Kind, PowerLoss
 from torture_judges import alert_bound, judge
 from torture_observer import RESTART_WINDOW, Observer
@@ -210,9 +211,9 @@ def release_held_nodes(lab: Lab, held_since: dict[str, float], observer: Observe
                     print(f"; {node} is released at {now:.0f} s", end="", flush=True)
 
 
-def note_ended(observer: Observer, *, but: Kind | None = None) -> None:
+def note_ended(observer: Observer, *but: Kind) -> None:
     for fault in observer.history.faults:
-        if fault.end == math.inf and fault.kind is not but:
+        if fault.end == math.inf and fault.kind not in but:
             fault.end = observer.now()
 
 
@@ -244,25 +245,26 @@ def torture(lab: Lab, minutes: float, chance: random.Random, observer: Observer)
     # No time at all; beyond a condemnation; beyond the end of a lease.
     stays = (0, 0, settings.condemn_after + 5, settings.condemn_after + 5, settings.lease + 10)
     rounds = 0
-    chores = (ProxmoxChores if lab.record().plan.proxmox else Chores)(lab, chance, observer)
+    chores = (ProxmoxChores if lab.record().plan.proxmox else LibvirtChores)(lab, chance, observer)
     written: dict[str, list[Tick]] = {guest: [] for guest in guests}
     while observer.now() < 60 * minutes:
         rounds += 1
         begun = observer.now()
         guest = chance.choice(guests)
         busy = hosts(lab, guest)[0]
-        chore = chores.start_copy(guest) if chance.random() < 0.2 else chores.do_one(guest)
+        chore = chores.do_one(guest)
         print(f"{time.strftime('%H:%M:%S')} {rounds}. {chore}", end="", flush=True)
-        strike_some(lab, chance, (hosts(lab, guest) or [busy])[0], observer)
-        if stay := chance.choice(stays):
-            leave_unrepaired(lab, stay, observer)
+        # A chore without a fault must not cost a boot either.
+        if chance.random() < 0.75:
+            strike_some(lab, chance, chance.choice(hosts(lab, guest) or [busy]), observer)
+            if stay := chance.choice(stays):
+                leave_unrepaired(lab, stay, observer)
         expect_nothing_lost(lab, written)
         print(f"; mended at {observer.now():.0f} s", end=" ", flush=True)
         mend(lab)
-        note_ended(observer, but=Kind.DISK_WORK)
+        note_ended(observer, Kind.DISK_WORK, Kind.MAINTENANCE)
         recovered(lab, observer)
-        for guest in guests:
-            chores.finish(guest)
+        chores.finish_all()
         note_ended(observer)
         expect_no_twins(lab)
         expect_nothing_lost(lab, written)
@@ -282,11 +284,11 @@ def main() -> int:
     parser.add_argument("--proxmox", action="store_true", help="on the stand-in for Proxmox VE")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    lab = Lab(NAME)
+    lab = Lab(f"{NAME}pve" if args.proxmox else NAME)
     keep = False
     try:
         shape = {"nodes": args.nodes, "vms": args.vms, "proxmox": args.proxmox}
-        lab.up(Plan(**shape, members="ledger", binaries=args.bin))
+        lab.up(Plan(**shape, live_moves=not args.proxmox, members="ledger", binaries=args.bin))
         print(f"seed {args.seed}: {args.nodes} nodes, {args.vms} guests, {args.minutes:g} minutes")
         start_guests(lab)
         with Observer(lab) as observer:

@@ -1,57 +1,141 @@
-"""The everyday work that `./dev torture` does to a guest before the faults of a round."""
+"""The everyday work that `./dev torture` does before the faults of a round."""
 
 from __future__ import annotations
 
 import random
 import time
 from collections.abc import Callable
+from typing import Any
 
 import chores
+import hypervisor
 import power
 import proxmox
 from check import eventually, expect
-from guests import virsh
-from hypervisor import SHARED_INSIDE
+from guests import ticks, virsh
 from laboratory import Lab
-from torture_history import Fault, Kind, Move
-from torture_observer import Observer
+from torture_history import Fault, Kind
+from torture_observer import GUEST_MIB, Observer
 
-
-def new_image(guest: str, kind: str) -> str:
-    return f"{SHARED_INSIDE}/{guest}.{time.time_ns()}.{kind}"
-
-
-def back_up(lab: Lab, guest: str, chance: random.Random) -> str:
-    if chores.disks_of(lab, guest)["vda"].endswith(".qcow2") and chance.random() < 0.7:
-        chores.commit(lab, guest)
-        return "has its snapshots committed"
-    chores.snapshot(lab, guest, new_image(guest, "qcow2"))
-    return "gets a snapshot"
-
-
-def move_disk(lab: Lab, guest: str, chance: random.Random) -> str:
-    if chance.random() < 0.4:
-        chores.copy_disk(lab, guest, new_image(guest, "raw"))
-        return "has a block job running"
-    chores.copy_disk(lab, guest, new_image(guest, "raw"), "--pivot")
-    return "is pivoted"
+#: Takes a guest, and returns what it has done.
+Chore = Callable[[str], str]
+SMALLEST_MIB = 16
+COMMANDS_LOG = "/var/log/torture-commands.log"
+#: A migration then takes some seconds, so that faults and cancels meet it.
+SLOW_MIGRATIONS = """
+add table inet slow
+add chain inet slow in { type filter hook input priority 0; }
+add rule inet slow in tcp dport { 49152-49215, 60100-60999 } limit rate over 150 kbytes/second drop
+"""
+FAST_MIGRATIONS = "add table inet slow; delete table inet slow"
 
 
 class Chores:
+    """Those of both back ends: moves that the faults interrupt, cancels and drains."""
+
     def __init__(self, lab: Lab, chance: random.Random, observer: Observer) -> None:
         self.lab, self.chance, self.observer = lab, chance, observer
-        self.memory_mib = dict.fromkeys(lab.record().plan.guest_names(), 16)
+        self.nodes = observer.history.nodes
+        self.memory_mib = dict.fromkeys(observer.history.looks, SMALLEST_MIB)
+        self.drained = ""
+        self.is_slow = False
+
+    def own_chores(self) -> list[Chore]:
+        raise NotImplementedError
+
+    def name(self, guest: str) -> str:
+        """By which Inquest knows it."""
+        return guest
+
+    def is_settled(self, guest: str, vm: dict[str, Any]) -> bool:
+        """Of a guest that runs, and does not move."""
+        raise NotImplementedError
 
     def do_one(self, guest: str) -> str:
+        moves: list[Chore] = [self.move, self.move, self.cancel, self.drain]
+        return self.chance.choice(self.chance.choice((moves, self.own_chores())))(guest)
+
+    def note(self, kind: Kind, subject: str) -> Fault:
+        fault = Fault(kind, subject, self.observer.now())
+        self.observer.history.faults.append(fault)
+        return fault
+
+    def next_size(self, guest: str) -> int:
+        size = self.memory_mib[guest] + 1
+        self.memory_mib[guest] = size if size < GUEST_MIB else SMALLEST_MIB
+        return self.memory_mib[guest]
+
+    def other_node(self, guest: str) -> str:
+        host = chores.host_of(self.lab, guest)
+        return self.chance.choice([node for node in self.nodes if node != host])
+
+    def begin_migration(self, node: str, command: str) -> None:
+        self.is_slow = self.chance.random() < 0.7
+        for one in self.nodes if self.is_slow else ():
+            self.lab.must(one, "nft", SLOW_MIGRATIONS)
+        power.launch(self.lab.record(), node, f"{command} --live --timeout 5s", COMMANDS_LOG)
+        time.sleep(self.chance.uniform(0.5, 5))
+
+    def move(self, guest: str) -> str:
+        """A target that is full refuses it."""
+        node, target = chores.host_of(self.lab, guest), self.other_node(guest)
+        self.begin_migration(node, f"inquest vm move {self.name(guest)} {target}")
+        return f"{guest} moves from {node} to {target}"
+
+    def cancel(self, guest: str) -> str:
+        told = self.move(guest)
+        command = f"inquest vm move {self.name(guest)} --cancel --timeout 5s"
+        power.launch(self.lab.record(), self.chance.choice(self.nodes), command, COMMANDS_LOG)
+        time.sleep(self.chance.uniform(0.2, 2))
+        return f"{told}, which is cancelled"
+
+    def drain(self, guest: str) -> str:
+        self.drained = chores.host_of(self.lab, guest)
+        self.note(Kind.MAINTENANCE, self.drained)
+        self.begin_migration(self.drained, f"inquest maintenance on {self.drained}")
+        return f"{self.drained} is drained"
+
+    def finish_all(self) -> None:
+        """Ends what has outlived the faults, and sees that no edit is lost."""
+        for node in self.nodes if self.is_slow else ():
+            self.lab.must(node, "nft", FAST_MIGRATIONS)
+        self.is_slow = False
+        self.await_settled()
+        if self.drained:
+            self.lab.must("n1", "inquest", "maintenance", "off", self.drained, "--live")
+            self.drained = ""
+            self.await_settled()
+
+    def await_settled(self) -> None:
+        def shown() -> dict[str, dict[str, Any]]:
+            return {g: chores.shown(self.lab, "n1", self.name(g)) for g in self.memory_mib}
+
+        def are_settled() -> bool:
+            vms, copies = shown(), hypervisor.copies(self.lab.record())
+            return all(
+                (vm["state"], vm["moving_to"], (vm["owner"],)) == ("running", None, copies[guest])
+                and self.is_settled(guest, vm)
+                and vm["memory_mib"] == self.memory_mib[guest]
+                for guest, vm in vms.items()
+            )
+
+        eventually(are_settled, "each guest runs on its owner, as last edited", seen=shown)
+
+
+def new_image(guest: str, kind: str) -> str:
+    return f"{hypervisor.SHARED_INSIDE}/{guest}.{time.time_ns()}.{kind}"
+
+
+class LibvirtChores(Chores):
+    def own_chores(self) -> list[Chore]:
+        return [self.back_up, self.move_disk, self.edit, self.start_copy, self.revert, self.revert]
+
+    def change(self, guest: str, work: Callable[[], object], told: str) -> str:
         """Returns at the first sign that the cluster knows of it: docs/internals/safety.md names
         the second before that as one in which a node must not die."""
         lab, node = self.lab, chores.host_of(self.lab, guest)
-        work: list[Callable[[Lab, str, random.Random], str]] = [back_up, back_up, move_disk]
         before = chores.shown(lab, node, guest)["domain"]
-        chore = self.chance.choice([*work, self.edit])
-        if chore in work:
-            self.observer.history.faults.append(Fault(Kind.DISK_WORK, guest, self.observer.now()))
-        told = chore(lab, guest, self.chance)
+        work()
         eventually(
             lambda: "changing" in chores.findings(lab, node, guest)
             or chores.shown(lab, node, guest)["domain"] != before,
@@ -59,71 +143,79 @@ class Chores:
         )
         return f"{guest} {told}"
 
-    def edit(self, lab: Lab, guest: str, _: random.Random) -> str:
-        self.memory_mib[guest] += 1
-        size = f"{self.memory_mib[guest]}M"
-        chores.must(lab, chores.host_of(lab, guest), "setmaxmem", guest, size, "--config")
-        return "is edited"
+    def has_overlay(self, guest: str) -> bool:
+        return chores.disks_of(self.lab, guest)["vda"].endswith(".qcow2")
+
+    def back_up(self, guest: str) -> str:
+        lab, image = self.lab, new_image(guest, "qcow2")
+        self.note(Kind.DISK_WORK, guest)
+        if self.has_overlay(guest) and self.chance.random() < 0.7:
+            told = "has its snapshots committed"
+            return self.change(guest, lambda: chores.commit(lab, guest), told)
+        return self.change(guest, lambda: chores.snapshot(lab, guest, image), "gets a snapshot")
+
+    def move_disk(self, guest: str) -> str:
+        lab, image = self.lab, new_image(guest, "raw")
+        self.note(Kind.DISK_WORK, guest)
+        pivot = () if self.chance.random() < 0.4 else ("--pivot",)
+        told = "is pivoted" if pivot else "has a block job running"
+        return self.change(guest, lambda: chores.copy_disk(lab, guest, image, *pivot), told)
+
+    def edit(self, guest: str) -> str:
+        words = ("setmaxmem", guest, f"{self.next_size(guest)}M", "--config")
+        node = chores.host_of(self.lab, guest)
+        return self.change(guest, lambda: chores.must(self.lab, node, *words), "is edited")
+
+    def revert(self, guest: str) -> str:
+        """To a snapshot with memory, so the same boot ticks on from an earlier count."""
+        lab, node = self.lab, chores.host_of(self.lab, guest)
+        if not self.has_overlay(guest):
+            self.back_up(guest)
+            self.await_settled()
+        span = self.note(Kind.REVERT, guest)
+        chores.must(lab, node, "snapshot-create-as", guest, "before")
+        time.sleep(self.chance.uniform(0.5, 2))
+        chores.must(lab, node, "snapshot-revert", guest, "before", "--force")
+        expect(ticks(lab, guest, 10), f"{guest} runs from its snapshot")
+        chores.must(lab, node, "snapshot-delete", guest, "before")
+        time.sleep(1)  # for the observer's next look
+        span.end = self.observer.now()
+        return f"{guest} is reverted"
 
     def start_copy(self, guest: str) -> str:
-        node = self.chance.choice(self.lab.record().plan.node_names())
+        node = self.chance.choice(self.nodes)
         source = chores.source_of(chores.disks_of(self.lab, guest)["vda"])
         said = chores.start_copy(self.lab, node, *source).err
         expect("the same disk" in said, f"{node} refuses a copy of {guest}: {said}")
         return f"{guest} is copied on {node}"
 
-    def finish(self, guest: str) -> None:
-        """Pivots a block job that has outlived the faults, and sees that no edit is lost."""
-        lab, node = self.lab, chores.host_of(self.lab, guest)
-
-        def is_settled() -> bool:
-            vm = chores.shown(lab, node, guest)
-            expect(vm["memory_mib"] == self.memory_mib[guest], f"an edit is lost: {vm}")
-            if "changing" not in [finding["kind"] for finding in vm["findings"]]:
-                return bool(vm["state"] == "running")
-            virsh(lab, node, "blockjob", guest, "vda", "--pivot")
-            return False
-
-        eventually(is_settled, f"{guest} is agreed", seen=lambda: chores.shown(lab, node, guest))
+    def is_settled(self, guest: str, vm: dict[str, Any]) -> bool:
+        """Pivots a block job that has outlived the faults."""
+        if "changing" not in [finding["kind"] for finding in vm["findings"]]:
+            return True
+        virsh(self.lab, vm["owner"], "blockjob", guest, "vda", "--pivot")
+        return False
 
 
 class ProxmoxChores(Chores):
-    """Edits, moves that the faults interrupt, and starts on the wrong node."""
+    def own_chores(self) -> list[Chore]:
+        return [self.edit, self.start_copy, self.move]
 
-    def other_node(self, guest: str) -> str:
-        host = chores.host_of(self.lab, guest)
-        return self.chance.choice([n for n in self.lab.record().plan.node_names() if n != host])
+    def name(self, guest: str) -> str:
+        return proxmox.vm_id(guest)
 
-    def do_one(self, guest: str) -> str:
-        node, vm = chores.host_of(self.lab, guest), proxmox.vm_id(guest)
-        if self.chance.random() < 0.3:
-            self.memory_mib[guest] += 1
-            self.lab.must(node, "qm", "set", vm, "--memory", str(self.memory_mib[guest]))
-            return f"{guest} is edited"
-        target = self.other_node(guest)
-        command = f"inquest vm move {vm} {target} --timeout 5s"
-        self.observer.history.moves.append(Move(self.observer.now(), guest, node, target))
-        power.launch(self.lab.record(), node, command, "/dev/null")
-        time.sleep(self.chance.uniform(0.5, 4))
-        return f"{guest} moves from {node} to {target}"
+    def edit(self, guest: str) -> str:
+        node, size = chores.host_of(self.lab, guest), str(self.next_size(guest))
+        self.lab.must(node, "qm", "set", self.name(guest), "--memory", size)
+        return f"{guest} is edited"
 
     def start_copy(self, guest: str) -> str:
         node = self.other_node(guest)
         source = ("--migratedfrom", chores.host_of(self.lab, guest))
-        said = self.lab.run(node, "qm", "start", proxmox.vm_id(guest), *source)
+        said = self.lab.run(node, "qm", "start", self.name(guest), *source)
         expect(said.code != 0, f"{node} refuses {guest}: {said}")
         return f"{guest} is started on {node}"
 
-    def finish(self, guest: str) -> None:
-        def shown() -> dict:
-            return chores.shown(self.lab, "n1", proxmox.vm_id(guest))
-
-        def is_settled() -> bool:
-            vm = shown()
-            if vm["state"] != "running" or vm["why"] or vm["findings"]:
-                return False
-            file = self.lab.run(vm["owner"], "cat", f"/etc/pve/qemu-server/{vm['name']}.conf")
-            is_filed = file.code == 0 and "lock:" not in file.out
-            return is_filed and bool(vm["memory_mib"] == self.memory_mib[guest])
-
-        eventually(is_settled, f"{guest} runs, unlocked, where its file is", seen=shown)
+    def is_settled(self, guest: str, vm: dict[str, Any]) -> bool:
+        file = self.lab.run(vm["owner"], "cat", f"/etc/pve/qemu-server/{vm['name']}.conf")
+        return file.code == 0 and "lock:" not in file.out and not vm["findings"]

@@ -10,7 +10,7 @@ import bisect
 import itertools
 import math
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 
 TICK_INTERVAL = 0.1
@@ -48,6 +48,8 @@ class Kind(Enum):
     NO_HYPERVISOR = auto()
     GUESTS_KILLED = auto()
     DISK_WORK = auto()  # a guest: a snapshot or a block job, which is no fault
+    REVERT = auto()  # a guest: from an internal snapshot until the revert to it; no fault either
+    MAINTENANCE = auto()
 
 
 @dataclass
@@ -72,16 +74,6 @@ class PowerLoss:
 
 
 @dataclass(frozen=True)
-class Move:
-    """A person has asked for a live migration."""
-
-    time: float
-    guest: str
-    source: str
-    target: str
-
-
-@dataclass(frozen=True)
 class Look:
     """A guest's last tick, and the node that has its QEMU: the source during a migration."""
 
@@ -89,6 +81,7 @@ class Look:
     boot: int
     count: int
     host: str  # empty: no node has one
+    copies: tuple[str, ...] = ()  # all nodes that have one
 
 
 @dataclass(frozen=True)
@@ -137,7 +130,12 @@ class History:
     power_losses: list[PowerLoss] = field(default_factory=list)
     boots: list[tuple[float, str]] = field(default_factory=list)  # when its daemons answered
     releases: list[tuple[float, str]] = field(default_factory=list)
-    moves: list[Move] = field(default_factory=list)
+    places: float = math.inf  # so many guests fit into the memory of one node
+    corosync_switch: str = ""  # carries the only link of Proxmox VE; empty: the nodes run libvirt
+
+    def is_reverted(self, guest: str, begin: float, end: float) -> bool:
+        reverts = (f for f in self.faults if f.kind is Kind.REVERT and f.subject == guest)
+        return any(fault.begin <= end and fault.end >= begin for fault in reverts)
 
     def gaps(self, guest: str) -> list[Gap]:
         """Each new boot has one, however short. A late look makes none: the count shows that the
@@ -148,6 +146,9 @@ class History:
         last, newest = self.looks[guest][0], self.looks[guest][-1]
         host = last.host
         for previous, look in itertools.pairwise(self.looks[guest]):
+            went_back = look.boot == last.boot and look.count < last.count
+            if went_back and self.is_reverted(guest, previous.time, look.time):
+                last = replace(last, count=look.count)
             if (look.boot, look.count) <= (last.boot, last.count):
                 continue
             is_new = look.boot != last.boot
@@ -213,6 +214,25 @@ class Circumstances:
         able = [n for n in nodes if self.is_connected(n, time)]
         able = [n for n in able if not self.has(n, time, Kind.LOSSY)]
         return able if 2 * len(able) > len(nodes) else []
+
+    def copies(self, guest: str, time: float) -> tuple[str, ...]:
+        looks = self.history.looks_between(guest, time, time)
+        return looks[0].copies if looks else ()
+
+    def is_full(self, node: str, guest: str, time: float) -> bool:
+        """The QEMUs of the other guests leave too little memory for this one."""
+        others = [one for one in self.history.looks if one != guest]
+        return sum(node in self.copies(one, time) for one in others) >= self.history.places
+
+    def can_start_guests(self, node: str, time: float) -> bool:
+        """Proxmox VE also needs corosync's quorum."""
+        if self.has(node, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR):
+            return False
+        switch, nodes = self.history.corosync_switch, self.history.nodes
+        if not switch:
+            return True
+        voters = [n for n in self.quorum(time) if not self.has(n, time, Kind.NO_HYPERVISOR)]
+        return 2 * len(voters) > len(nodes) and not self.has(switch, time, Kind.SWITCH_DEAD)
 
     def lasted(
         self, is_so: Callable[[float], bool], length: float, begin: float, end: float

@@ -37,9 +37,6 @@ MAY_LAG = 10.0
 PRECISION = 2.0
 #: An order that was given for a good reason may take effect so long after the reason has ended.
 ORDER_TAKES = 15.0
-#: The guard's default, from the power button to the power cut.
-SHUTDOWN_TIMEOUT = 60.0
-MOVE_TAKES = 30.0
 
 
 class Downtime(Enum):
@@ -57,9 +54,6 @@ class Reason(Enum):
     CONDEMNED = "the host was silent for condemn_after"
     LEASE_ENDED = "the host's lease had to end"
     HOST_STOOD_STILL = "the host stood still"
-    # Open faults of the guard and of placement: see tests/seeds/README.md.
-    FAILED_MOVE = "open fault failed-move-restarts-the-guest"
-    MIGRATED_GUEST = "open fault migrated-guest-is-destroyed"
     NONE = "without a reason"
 
 
@@ -179,13 +173,22 @@ def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime
     unfit = [node for node in quorum if truth.has(node, time, Kind.NO_GUARD, Kind.NO_HYPERVISOR)]
     # Only a release or a receipt takes a VM from an owner that has its lease.
     is_stuck = owner in unfit or (owner not in quorum and truth.can_renew_lease(owner, time))
+    # A guest that has migrated waits for its target, since a start elsewhere would boot it.
+    copies = truth.copies(guest, time)
+    is_stuck = is_stuck or (len(copies) == 1 and copies[0] in unfit)
     if is_stuck or truth.is_rightly_held(owner, time):
         return Downtime.PERSONS_TURN
     # Only the node of an interrupted block job, or a person, can tell which disks are whole.
     claim = ledger_claim(truth, guest, time)
     if claim and claim.has_unsettled_disks and truth.has(guest, time, Kind.DISK_WORK):
         return Downtime.PERSONS_TURN
-    return Downtime.NO_NODE_FITS if unfit == quorum else None
+    has_place = any(fits(truth, guest, node, time) for node in quorum)
+    return None if has_place else Downtime.NO_NODE_FITS
+
+
+def fits(truth: Circumstances, guest: str, node: str, time: float) -> bool:
+    is_closed = truth.has(node, time, Kind.MAINTENANCE) or truth.is_full(node, guest, time)
+    return truth.can_start_guests(node, time) and not is_closed
 
 
 def outage_bound(truth: Circumstances, owner: str, since: float, time: float) -> float:
@@ -224,9 +227,8 @@ def judge_boots(truth: Circumstances, gap: Gap, report: Report) -> None:
     if not gap.after or gap.after.boot == gap.before.boot:
         return
     boots = gap.after.boot - gap.before.boot
-    hosts = [gap.host] if boots == 1 else truth.history.nodes
+    hosts = [gap.host, *targets_reached(truth, gap)] if boots == 1 else truth.history.nodes
     reasons = [reason for host in hosts for reason in reasons_to_end(truth, host, gap)]
-    reasons = reasons or open_faults(truth, gap)
     report.boots.update((reasons + boots * [Reason.NONE])[:boots])
     if len(reasons) < boots:
         report.violations.append(
@@ -279,23 +281,13 @@ def reason_to_lose_lease(
     return None
 
 
-def open_faults(truth: Circumstances, gap: Gap) -> list[Reason]:
-    """A move that no fault has touched, and whose guest ends on the source, is in neither kind."""
-    history = truth.history
-    moves = [move for move in history.moves if move.guest == gap.guest and move.time <= gap.begin]
-    if not moves or gap.begin - moves[-1].time > MOVE_TAKES + SHUTDOWN_TIMEOUT:
-        return []
-    move = moves[-1]
-    if gap.host != move.source:
-        return []
-    # The source's QEMU went first, and the target's copy ended without a tick.
-    looks = history.looks_between(gap.guest, gap.begin, gap.end)
-    hosts = [host for host, _ in itertools.groupby(look.host for look in looks)]
-    if hosts[:3] == [move.source, move.target, ""]:
-        return [Reason.MIGRATED_GUEST]
-    involved = [move.source, move.target, *history.switches]
-    was_hit = truth.between(involved, move.time, min(gap.begin, move.time + MOVE_TAKES))
-    return [Reason.FAILED_MOVE] if was_hit else []
+def targets_reached(truth: Circumstances, gap: Gap) -> list[str]:
+    """The nodes to which the guest may have migrated with its last tick. A guest that has ticked on
+    after its target was lost has not."""
+    begin = gap.begin - PRECISION
+    looks = truth.history.looks_between(gap.guest, begin, gap.begin + PRECISION)
+    targets = {node for look in looks if gap.host in look.copies for node in look.copies}
+    return [node for node in sorted(targets - {gap.host}) if truth.is_connected(node, begin)]
 
 
 def judge_power_loss(truth: Circumstances, loss: PowerLoss, report: Report) -> None:
@@ -363,6 +355,7 @@ def judge_claim(
         is_true = any(claim.owner in hosts or not claim.owner for hosts in ticked)
     else:
         was_down = gap is not None and gap.end >= since
+        was_down = was_down or history.is_reverted(claim.guest, since, answer.time)
         # The new owner of a migrated guest is `starting` until it has looked.
         is_true = was_down or len({look.host for look in looks}) > 1
     if not is_true:

@@ -8,7 +8,7 @@ import unittest
 from dataclasses import replace
 from typing import Any
 
-from torture_history import Answer, By, Claim, Fault, History, Kind, Look, Move, PowerLoss, Settings
+from torture_history import Answer, By, Claim, Fault, History, Kind, Look, PowerLoss, Settings
 from torture_judges import Downtime, Reason, judge
 
 SETTINGS = Settings(
@@ -35,7 +35,7 @@ def history_of(*boots: tuple[str, float, float]) -> History:
         for number, (node, begin, end) in enumerate(boots, start=1):
             if begin <= second <= end:
                 boot, count, host = number, 1 + int(10 * (second - begin)), node
-        looks.append(Look(second, boot, count, host))
+        looks.append(Look(second, boot, count, host, (host,) if host else ()))
     return History(SETTINGS, ["n1", "n2", "n3"], ["sw-a", "sw-b"], {"vm1": looks})
 
 
@@ -84,6 +84,20 @@ class Runs(unittest.TestCase):
     def test_one_dead_switch_is_no_cause(self):
         switch = Fault(Kind.SWITCH_DEAD, "sw-a", 120, 200)
         self.assertEqual(broken(with_faults(power_cut(40), switch)), ["runs"])
+
+    def test_no_node_fits_only_while_each_is_full_or_in_maintenance(self):
+        history = with_faults(power_cut(100), Fault(Kind.MAINTENANCE, "n2", 50, 190))
+        history.looks["vm2"] = history_of(("n3", 0, math.inf)).looks["vm1"]
+        report = judge(replace(history, places=1))
+        self.assertEqual((report.violations, report.downtime[Downtime.NO_NODE_FITS]), ([], 90))
+        self.assertEqual(broken(replace(history, places=2)), ["runs"])
+
+    def test_only_a_revert_may_set_the_ticks_back(self):
+        history = history_of(("n1", 0, math.inf))
+        looks = history.looks["vm1"]
+        looks[100:] = [replace(look, count=look.count - 500) for look in looks[100:]]
+        self.assertEqual(broken(history), ["runs"])
+        self.assertEqual(broken(with_faults(history, Fault(Kind.REVERT, "vm1", 50, 101))), [])
 
     def test_a_hold_is_a_persons_turn_only_for_a_true_reason(self):
         def held_after_a_fence_at(time: float) -> History:
@@ -147,13 +161,19 @@ class NoHarm(unittest.TestCase):
         self.assertEqual(broken(reset(failover(5), "n1")), [])
         self.assertEqual(broken(reset(history_of(("n1", 0, math.inf)), "n3")), ["no-harm"])
 
-    def test_open_faults_are_counted_narrowly(self):
-        moved = replace(failover(5), moves=[Move(95, "vm1", "n1", "n3")])
-        self.assertEqual(broken(moved), ["no-harm"])
-        report = judge(with_faults(moved, Fault(Kind.NO_HYPERVISOR, "n3", 96, 99)))
-        self.assertEqual((report.violations, report.boots), ([], {Reason.FAILED_MOVE: 1}))
-        moved.looks["vm1"][101] = replace(moved.looks["vm1"][101], host="n3")
-        self.assertEqual(judge(moved).boots, {Reason.MIGRATED_GUEST: 1})
+    def test_a_lost_target_is_a_reason_only_if_the_guest_had_migrated(self):
+        def target_lost_at(time: int) -> History:
+            history = replace(failover(5), power_losses=[PowerLoss(time, "n3", By.TORTURE)])
+            looks = history.looks["vm1"]
+            looks[90:time] = [replace(look, copies=("n1", "n3")) for look in looks[90:time]]
+            return history
+
+        self.assertEqual(judge(target_lost_at(101)).boots, {Reason.HOST_LOST_POWER: 1})
+        self.assertEqual(broken(target_lost_at(97)), ["no-harm"])
+
+    def test_a_revert_is_no_reason(self):
+        history = with_faults(failover(5), Fault(Kind.REVERT, "vm1", 95, 105))
+        self.assertEqual(broken(history), ["no-harm"])
 
 
 class Truth(unittest.TestCase):

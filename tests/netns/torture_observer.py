@@ -1,9 +1,11 @@
-"""Keeps the history of a torture: one thread reads the guests' disks, another asks the nodes."""
+"""Keeps the history of a torture: one thread reads the guests' disks and keeps the nodes' memory
+figures, another asks the nodes."""
 
 from __future__ import annotations
 
 import itertools
 import json
+import math
 import subprocess
 import threading
 import time
@@ -14,8 +16,8 @@ from dataclasses import replace
 from typing import Any
 
 import guarding
+import hypervisor
 import proxmox
-from guests import hosts
 from laboratory import Lab
 from plan import WATCHDOG_CLIENT, seconds
 from ticker import last_tick
@@ -25,6 +27,10 @@ LOOK_EVERY = 0.4
 ASK_EVERY = 1.0
 ANSWER_LIMIT = 5.0
 RESTART_WINDOW = 60
+#: Each QEMU takes this from its node. The guests ask for 16 to 19 MiB, so the last one that fits
+#: takes over half of what is free.
+GUEST_MIB = 20
+SPARE_MIB = 5
 
 
 def agreed_settings(lab: Lab) -> Settings:
@@ -53,6 +59,10 @@ class Observer:
         plan = lab.record().plan
         looks: dict[str, list[Look]] = {guest: [] for guest in plan.guest_names()}
         self.history = History(agreed_settings(lab), plan.node_names(), plan.switch_names(), looks)
+        # The other nodes have just enough room for the guests of one.
+        self._places = max(2, math.ceil(plan.vms / (plan.nodes - 1)))
+        self.history.places = self._places
+        self.history.corosync_switch = plan.switch_names()[0] if plan.proxmox else ""
         self._guests = {proxmox.vm_id(guest) if plan.proxmox else guest: guest for guest in looks}
         self._turns = itertools.cycle(plan.node_names())
         self.origin = time.time()  # the machine room's notes go by the clock of day too
@@ -61,6 +71,9 @@ class Observer:
         self._running: list[Future[None]] = []
 
     def __enter__(self) -> Observer:
+        self._look()
+        for node in self.history.nodes:
+            self.lab.must(node, "mount", "--bind", "/var/log/meminfo", "/proc/meminfo")
         for work, pause in ((self._look, LOOK_EVERY), (self._ask_next, ASK_EVERY)):
             self._running.append(self._threads.submit(self._repeat, work, pause))
         return self
@@ -90,13 +103,19 @@ class Observer:
             self._ends.wait(pause)
 
     def _look(self) -> None:
+        record = self.lab.record()
+        newest = {guest: last_tick(self.lab.name, guest) for guest in self.history.looks}
+        at, copies = self.now(), hypervisor.copies(record)
+        total = self._places * GUEST_MIB + SPARE_MIB
+        for node in self.history.nodes:
+            taken = GUEST_MIB * sum(node in found for found in copies.values())
+            hypervisor.write_meminfo(record, node, total, max(total - taken, 0))
         for guest, looks in self.history.looks.items():
-            tick, at = last_tick(self.lab.name, guest), self.now()
-            found = hosts(self.lab, guest)
+            tick, found = newest[guest], copies[guest]
             # A migration's target has a QEMU long before it runs the guest.
             host = looks[-1].host if looks and looks[-1].host in found else "".join(found[:1])
             if tick:
-                looks.append(Look(at, tick.boot, tick.count, host))
+                looks.append(Look(at, tick.boot, tick.count, host, found))
 
     def _ask_next(self) -> None:
         node, asked = next(self._turns), self.now()

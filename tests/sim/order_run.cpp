@@ -62,20 +62,6 @@ std::string log_fault(const Loaded& loaded, const Outcome& outcome) {
                : "  the log is not as expect.log says (-: expected, +: got):\n" + differs;
 }
 
-/// What differs between the open faults of a run and its `breaks` lines; empty: nothing.
-std::string open_faults_fault(const Scenario& scenario, const Outcome& outcome) {
-    std::string text;
-    auto missing = scenario.breaks;
-    for (const OpenFault& open : outcome.open_faults) {
-        if (missing.erase({open.violation.rule, open.kind}) == 0)
-            text += fmt::format("  no line `breaks {} {}` announces that open fault\n",
-                                open.violation.rule, open.kind);
-    }
-    for (const auto& [judge, kind] : missing)
-        text += fmt::format("  {} no longer breaks {}: remove its `breaks` line\n", kind, judge);
-    return text;
-}
-
 bool rewrite(const Loaded& loaded, const Outcome& outcome) {
     if (loaded.form == Loaded::Form::bare) {
         fmt::print(stderr, "inquest-sim: {}: a bare timeline has no expect.log to rewrite\n",
@@ -128,7 +114,7 @@ void Runner::run(const Loaded& loaded) {
     const Outcome outcome = sim::run(loaded.scenario, authentication_, watchers);
     totals_.add(outcome);
 
-    std::string faults = violations_text(outcome) + open_faults_fault(loaded.scenario, outcome);
+    std::string faults = violations_text(outcome);
     bool good = faults.empty();
     if (order_.rewrite) {
         good = rewrite(loaded, outcome) && good;
@@ -144,8 +130,8 @@ void Runner::run(const Loaded& loaded) {
         return;
     }
     if (order_.log) fmt::print("{}", outcome.log);
-    fmt::print("{} {}\n{}{}{}", good ? "ok    " : "FAILED", loaded.scenario.name, faults,
-               breaches_text(outcome), open_faults_text(outcome));
+    fmt::print("{} {}\n{}{}", good ? "ok    " : "FAILED", loaded.scenario.name, faults,
+               breaches_text(outcome));
 }
 
 int Runner::end() const {

@@ -83,8 +83,6 @@ class Tally {
             fmt::print("{}", trace(scenario, outcome));
         }
         availability_.add(outcome.availability);
-        for (const OpenFault& open : outcome.open_faults)
-            open_faults_[open.kind].push_back(scenario.seed);
         for (const Violation& violation : outcome.violations) ++worlds_by_rule_[violation.rule];
         if (outcome.violations.empty()) return;
         ++broken_;
@@ -98,9 +96,6 @@ class Tally {
         fmt::print(stderr, "{}", figures(simulated_s_, wall_s, steps_, datagrams_, authenticated_));
         if (!order_.trace) {
             fmt::print("{}", availability_text(availability_));
-            for (const auto& [kind, seeds] : open_faults_)
-                fmt::print("open fault {}: {} worlds, first seed {}\n", kind, seeds.size(),
-                           seeds.front());
             for (const auto& [rule, worlds] : worlds_by_rule_)
                 fmt::print("broken {}: {} worlds\n", rule, worlds);
             fmt::print("{}{} seeds from {}: {} broke an invariant\n", vacuous_text(), order_.seeds,
@@ -122,7 +117,6 @@ class Tally {
     std::uint64_t datagrams_ = 0;
     std::uint64_t authenticated_ = 0;
     Availability availability_;
-    std::map<std::string, std::vector<std::uint64_t>> open_faults_;  ///< the seeds of each kind
     std::map<std::string, int> worlds_by_rule_;
     int broken_ = 0;
 };

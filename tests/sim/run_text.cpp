@@ -53,13 +53,6 @@ std::string breaches_text(const Outcome& outcome) {
     return lines_of("assumption broken", outcome.breaches);
 }
 
-std::string open_faults_text(const Outcome& outcome) {
-    std::string text;
-    for (const OpenFault& open : outcome.open_faults)
-        text += lines_of("open fault " + open.kind, {open.violation});
-    return text;
-}
-
 std::string outcome_json(const Scenario& scenario, const Outcome& outcome) {
     ordered_json transitions = ordered_json::array();
     for (const Told& told : outcome.told) transitions.push_back(json_of(told));

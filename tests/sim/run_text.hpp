@@ -19,9 +19,6 @@ std::string outcome_json(const Scenario& scenario, const Outcome& outcome);
 /// One line each: `  assumption broken at 12.345s: devices-tell-the-truth: ...`.
 std::string breaches_text(const Outcome& outcome);
 
-/// One line each: `  open fault KIND at 12.345s: no-harm: ...`.
-std::string open_faults_text(const Outcome& outcome);
-
 /// What a green run does not prove, a line each: invariants that nothing can break yet.
 std::string vacuous_text();
 

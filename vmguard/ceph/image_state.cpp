@@ -49,4 +49,9 @@ std::string finding_of(const ImageState& state) {
            "rbd'";
 }
 
+/// A full pool is full on every node, and the guard may be denied with another key than QEMU's.
+bool fails_start(const ImageState& state) {
+    return state.is == Is::silent || state.is == Is::missing || state.is == Is::blocked;
+}
+
 }  // namespace inquest::ceph

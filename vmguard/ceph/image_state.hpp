@@ -39,4 +39,7 @@ bool is_shut_out(const std::vector<ImageState>& images);
 /// A finding, `; ` and its remedy; empty: all is well.
 std::string finding_of(const ImageState& state);
 
+/// Is that finding one for which placement is to prefer another node?
+bool fails_start(const ImageState& state);
+
 }  // namespace inquest::ceph

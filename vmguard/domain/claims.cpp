@@ -99,7 +99,8 @@ Claims parse_claims(std::string_view text) {
         std::istringstream words(line);
         Claim claim;
         std::string said;
-        if (!std::getline(words >> claim.uuid >> claim.key >> said >> std::ws, claim.name))
+        // A name may begin with a space.
+        if (!std::getline((words >> claim.uuid >> claim.key >> said).ignore(), claim.name))
             continue;
         for (const auto& [use, word] : uses) {
             if (word == said) claim.use = use;

@@ -33,11 +33,12 @@ struct XmlDocument {
     explicit XmlDocument(std::string_view xml)
         : parsed(document.load_buffer(xml.data(), xml.size())), root(document.document_element()) {}
 
-    /// A text that is too long for the ledger loses its layout and the defaults of its disks.
+    /// A text that is too long for the ledger of level 2 loses its layout and the defaults of its
+    /// disks. The threshold stays at higher levels, because the digests of definitions rest on it.
     std::string text() const {
         std::ostringstream indented, compact;
         document.save(indented, "  ", pugi::format_indent | pugi::format_no_declaration);
-        if (indented.view().size() <= definition_bytes_max) return indented.str();
+        if (indented.view().size() <= limits_at(2).definition_bytes_of_vm) return indented.str();
         pugi::xml_document copy;
         copy.reset(document);
         remove_disk_defaults(copy.child("domain").child("devices"));

@@ -2,9 +2,13 @@
 
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/binary_text.hpp"
+#include "vmguard/libvirt/move.hpp"
+#include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/rules/hook_question.hpp"
+#include "vmguard/storage/host_memory.hpp"
 
 #include <algorithm>
 #include <array>
@@ -39,6 +43,7 @@ Is judged(int state, int reason, bool has_id) {
         return migrated ? Is::migrated : Is::off;
     }
     if (state == VIR_DOMAIN_CRASHED) return Is::crashed;
+    if (state == VIR_DOMAIN_PMSUSPENDED) return Is::asleep;
     if (state != VIR_DOMAIN_PAUSED) return Is::running;
     switch (reason) {
         case VIR_DOMAIN_PAUSED_IOERROR: return Is::stuck;
@@ -49,6 +54,16 @@ Is judged(int state, int reason, bool has_id) {
         case VIR_DOMAIN_PAUSED_SAVE:
         case VIR_DOMAIN_PAUSED_DUMP: return Is::running;
         default: return Is::paused;
+    }
+}
+
+ListedVm::End end_by_reason(int reason) {
+    switch (reason) {
+        case VIR_DOMAIN_SHUTOFF_SHUTDOWN: return ListedVm::End::shut_down;
+        case VIR_DOMAIN_SHUTOFF_DESTROYED: return ListedVm::End::destroyed;
+        case VIR_DOMAIN_SHUTOFF_SAVED: return ListedVm::End::saved;
+        case VIR_DOMAIN_SHUTOFF_FROM_SNAPSHOT: return ListedVm::End::reverted;
+        default: return ListedVm::End::unknown;
     }
 }
 
@@ -81,31 +96,44 @@ int parameter(const virDomainStatsRecord& record, std::string_view name) {
     return 0;
 }
 
-/// libvirt's figures count the memory of guests with shared access as cache, and so as free.
+/// libvirt's own figures count the memory of guests with shared access as cache, and so as free.
 void weigh(const Connection& connection, Listing& listing) {
-    constexpr std::uint64_t kib_per_mib = 1024;
-    std::ifstream figures("/proc/meminfo");
-    std::string name, unit;
-    for (std::uint64_t kib = 0; std::getline(figures >> name >> kib, unit);) {
-        const auto mib = static_cast<std::uint32_t>(kib / kib_per_mib);
-        if (name == "MemTotal:") listing.memory_mib = mib;
-        if (name == "MemAvailable:") listing.memory_free_mib = mib;
+    std::vector<storage::GuestMemory> guests;
+    for (const ListedVm& vm : listing.domains) {
+        if (!vm.live.empty() && !huge_page_kib_of(vm.live))
+            guests.push_back({vm.pid, size_of(vm.live).memory_mib});
     }
+    listing.memory = storage::host_memory(guests);
     virNodeInfo info{};
     if (virNodeGetInfo(connection.get(), &info) == 0)
         listing.vcpus = static_cast<std::uint16_t>(info.cpus);
 }
 
-}  // namespace
-
-VmUuid uuid_of(virDomainPtr domain) {
-    VmUuid uuid{};
-    virDomainGetUUID(domain, reinterpret_cast<unsigned char*>(uuid.data()));
-    return uuid;
+/// After the states: libvirt notes an image only when the domain has ended. False: a call has
+/// failed.
+bool add_images(const Connection& connection, std::vector<ListedVm>& vms) {
+    const auto saved = all_domains(connection, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
+    const auto with_snapshots =
+        saved ? all_domains(connection, VIR_CONNECT_LIST_DOMAINS_HAS_SNAPSHOT) : std::nullopt;
+    if (!with_snapshots) return false;
+    std::map<VmUuid, ListedVm*> by_uuid;
+    for (ListedVm& vm : vms) by_uuid[vm.uuid] = &vm;
+    for (const Domain& domain : *saved) {
+        if (ListedVm* vm = by_uuid[uuid_of(domain.get())]) vm->has_saved_memory = true;
+    }
+    for (const Domain& domain : *with_snapshots) {
+        if (ListedVm* vm = by_uuid[uuid_of(domain.get())])
+            vm->snapshots =
+                static_cast<std::uint32_t>(std::max(0, virDomainSnapshotNum(domain.get(), 0)));
+    }
+    return true;
 }
+
+}  // namespace
 
 Listing Census::take(const Connection& connection) {
     Listing listing{.asked = read_clocks().now};
+    const std::set<VmUuid> launched = migrations_->launched();
     virDomainStatsRecordPtr* records = nullptr;
     const int count =
         virConnectGetAllDomainStats(connection.get(), VIR_DOMAIN_STATS_STATE, &records, 0);
@@ -118,26 +146,61 @@ Listing Census::take(const Connection& connection) {
         ListedVm seen{.uuid = uuid_of(record.dom), .name = virDomainGetName(record.dom)};
         if (wire::uuid_text(seen.uuid) == trial_uuid) continue;
         const bool has_id = virDomainGetID(record.dom) != static_cast<unsigned>(-1);
-        seen.is =
-            judged(parameter(record, "state.state"), parameter(record, "state.reason"), has_id);
+        const int reason = parameter(record, "state.reason");
+        seen.is = judged(parameter(record, "state.state"), reason, has_id);
         if (seen.is == Is::stuck) seen.storage = failed_disks_of(seen.uuid, listing.asked);
-        seen.interrupted =
-            seen.is == Is::paused && parameter(record, "state.reason") == paused_by_failed_call;
-        seen.shut_down =
-            seen.is == Is::off && parameter(record, "state.reason") == VIR_DOMAIN_SHUTOFF_SHUTDOWN;
+        seen.interrupted = seen.is == Is::paused && reason == paused_by_failed_call;
+        if (seen.is == Is::off) seen.end = end_by_reason(reason);
         // What is handed over is paused, and no event tells when that is done.
         if (seen.is == Is::paused) look_again_at(seen.uuid);
         if (!describe(record.dom, seen, listing.asked))
             listing.trouble = "libvirt cannot describe " + seen.name + ": " + libvirt_trouble();
+        follow_migration(seen, launched.contains(seen.uuid), listing.asked);
+        // QEMU stops the guest to send the last pages, and libvirt resumes it if that fails.
+        if (seen.migration && seen.is == Is::paused && reason == VIR_DOMAIN_PAUSED_MIGRATION)
+            seen.is = Is::running;
         listing.domains.push_back(std::move(seen));
     }
     virDomainStatsRecordListFree(records);
     std::sort(listing.domains.begin(), listing.domains.end(),
               [](const ListedVm& a, const ListedVm& b) { return a.uuid < b.uuid; });
+    if (!add_images(connection, listing.domains)) listing.trouble = libvirt_trouble();
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
         listing.trouble = "libvirt disconnected during the query";
+    if (listing.trouble.empty()) lifecycles_.complete(listing);
     return listing;
+}
+
+/// The migration of an earlier guard shows by the mark that it has left.
+void Census::follow_migration(ListedVm& vm, bool is_launched, Instant now) {
+    const bool is_marked = vm.handover && !vm.handover->complete;
+    if (!is_active(vm.is) || (!is_launched && !is_marked)) return forget_migration(vm.uuid);
+    vm.migration = progress_of(vm.uuid, now);
+    if (is_launched && !vm.migration) vm.migration.emplace();
+}
+
+/// Returns the last answer, and asks for the next.
+std::optional<MigrationProgress> Census::progress_of(const VmUuid& uuid, Instant now) {
+    const std::lock_guard lock(mutex_);
+    Progress& progress = progress_[uuid];
+    if (progress.asked) return progress.last;
+    progress.asked = now;
+    asking_.take(
+        [self = shared_from_this(), uuid, now](const Connection& connection, const std::string&) {
+            const Domain domain = domain_of(connection, uuid);
+            const OutgoingJob job = outgoing_job(domain.get());
+            const std::lock_guard answered(self->mutex_);
+            const auto found = self->progress_.find(uuid);
+            if (found != self->progress_.end() && found->second.asked == now)
+                found->second = {job.value_or(found->second.last), std::nullopt};
+        });
+    return progress.last;
+}
+
+void Census::forget_migration(const VmUuid& uuid) {
+    const std::lock_guard lock(mutex_);
+    progress_.erase(uuid);
 }
 
 std::string Census::failed_disks_of(const VmUuid& uuid, Instant now) {

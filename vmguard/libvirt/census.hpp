@@ -2,7 +2,9 @@
 // the XML of each. No call of a listing waits for a guest: one hung QEMU would hide all others.
 #pragma once
 
+#include "vmguard/libvirt/lifecycles.hpp"
 #include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <map>
@@ -14,11 +16,15 @@ namespace inquest::vmguard {
 
 class Census : public std::enable_shared_from_this<Census> {
  public:
-    explicit Census(const std::string& uri) : asking_(uri, 2) {}
+    Census(const std::string& uri, std::shared_ptr<const Migrations> migrations)
+        : migrations_(std::move(migrations)), asking_(uri, 2 + migrations_max) {}
 
     Listing take(const Connection& connection);
     /// Something has happened to it: it is looked at anew.
     void look_again_at(const VmUuid& uuid);
+    /// A move of it has ended, so its progress is outdated.
+    void forget_migration(const VmUuid& uuid);
+    Lifecycles& lifecycles() { return lifecycles_; }
     /// The console passwords of a domain when it was listed last, as passwords_of() returns them.
     std::string passwords(const VmUuid& uuid);
 
@@ -36,6 +42,13 @@ class Census : public std::enable_shared_from_this<Census> {
         std::string names;
         std::optional<Instant> asked;  ///< and not answered yet
     };
+    /// QEMU itself tells how far a migration is.
+    struct Progress {
+        std::optional<MigrationProgress> last;
+        std::optional<Instant> asked;  ///< and not answered yet
+    };
+    std::optional<MigrationProgress> progress_of(const VmUuid& uuid, Instant now);
+    void follow_migration(ListedVm& vm, bool is_launched, Instant now);
     std::string failed_disks_of(const VmUuid& uuid, Instant now);
     std::optional<Traits> traits_of(virDomainPtr domain, const VmUuid& uuid, Instant now);
     /// False: a call has failed.
@@ -45,10 +58,10 @@ class Census : public std::enable_shared_from_this<Census> {
     std::map<VmUuid, Traits> known_;
     std::map<VmUuid, FailedDisks> failed_;
     std::map<VmUuid, std::string> passwords_;
+    std::map<VmUuid, Progress> progress_;
+    std::shared_ptr<const Migrations> migrations_;
+    Lifecycles lifecycles_;
     LibvirtLine asking_;
 };
-
-/// The uuid of a domain that libvirt has given us.
-VmUuid uuid_of(virDomainPtr domain);
 
 }  // namespace inquest::vmguard

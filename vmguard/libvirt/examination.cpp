@@ -1,11 +1,18 @@
 #include "vmguard/libvirt/examination.hpp"
 
+#include "heartbeat/files/own_file.hpp"
 #include "vmguard/libvirt/console_store.hpp"
 #include "vmguard/libvirt/firmware_state.hpp"
+#include "vmguard/libvirt/xml/comparing.hpp"
+#include "vmguard/libvirt/xml/migration.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
 #include "vmguard/rules/note.hpp"
+#include "vmguard/storage/disk_read.hpp"
+#include "vmguard/storage/host_memory.hpp"
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/shared_file.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -54,7 +61,9 @@ bool has_volume(virConnectPtr connection, const std::string& name) {
 
 bool has_secret(virConnectPtr connection, const std::string& name) {
     const auto [type, usage] = halves(name);
-    const int kind = type == "iscsi" ? VIR_SECRET_USAGE_TYPE_ISCSI : VIR_SECRET_USAGE_TYPE_CEPH;
+    const int kind = type == "iscsi"        ? VIR_SECRET_USAGE_TYPE_ISCSI
+                     : type == "passphrase" ? VIR_SECRET_USAGE_TYPE_VOLUME
+                                            : VIR_SECRET_USAGE_TYPE_CEPH;
     const std::unique_ptr<virSecret, decltype(&virSecretFree)> secret(
         parse_uuid(name) ? virSecretLookupByUUIDString(connection, name.c_str())
                          : virSecretLookupByUsage(connection, kind, usage.c_str()),
@@ -93,12 +102,18 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
     const std::vector<domain::Disk> disks = domain::disks_of(vm.definition);
     const auto is_rbd = [](const domain::Disk& disk) { return disk.source.protocol == "rbd"; };
     if (std::any_of(disks.begin(), disks.end(), is_rbd) && lacks_rbd_driver())
-        faults.push_back(
-            {What::unfit, "this node's QEMU has no RBD driver; install qemu-block-extra", vm.uuid});
+        faults.push_back({What::unusable,
+                          "this node's QEMU has no RBD driver; install qemu-block-extra", vm.uuid});
     for (const domain::Disk& disk : disks) {
         if (!disk.is_written()) continue;
         const domain::Identity identity = storage::identify(disk.source);
         const std::string name = disk.source.path.empty() ? text_of(disk.source) : disk.source.path;
+        if (const std::string error = storage::read_error(disk.source); !error.empty())
+            faults.push_back({What::no_answer,
+                              fmt::format("this node cannot read its disk {}: {}; check the "
+                                          "node's connection to the storage",
+                                          disk.target, error),
+                              vm.uuid});
         if (domain::is_agreed(identity, vm.disks))
             storages.insert(identity.storage);
         else if (identity.kind == domain::Identity::Kind::local_file)
@@ -150,26 +165,107 @@ std::optional<wire::VmFault> fault_of(virConnectPtr connection, const Machine& m
     return wire::VmFault{What::no_processor, virGetLastErrorMessage()};
 }
 
+/// The filter, or one that it refers to, that libvirt lacks; empty: it has all of them.
+std::string missing_filter(virConnectPtr connection, const std::string& name) {
+    std::set<std::string> seen;
+    for (std::set<std::string> wanted{name}; !wanted.empty();) {
+        const std::string next = wanted.extract(wanted.begin()).value();
+        if (!seen.insert(next).second) continue;
+        const std::unique_ptr<virNWFilter, decltype(&virNWFilterFree)> filter(
+            virNWFilterLookupByName(connection, next.c_str()), virNWFilterFree);
+        if (!filter) return next;
+        const std::unique_ptr<char, decltype(&std::free)> xml(
+            virNWFilterGetXMLDesc(filter.get(), 0), std::free);
+        if (xml) wanted.merge(filters_of(xml.get()));
+    }
+    return "";
+}
+
+/// Why the VM, which runs here, cannot migrate; empty: nothing says so.
+std::string restart_reason(const Connection& connection, const Examined& vm) {
+    const Domain domain = domain_of(connection, vm.uuid);
+    if (domain && virDomainSnapshotNum(domain.get(), 0) > 0)
+        return "libvirt migrates no VM that has snapshots";
+    unsigned long version = 0;
+    if (virConnectGetLibVersion(connection.get(), &version) != 0) return "";
+    return migration_obstacle(vm.live, version);
+}
+
+/// Asks libvirt once for what many VMs need.
+class Examiner {
+ public:
+    Examiner(const Connection& connection, const std::vector<Domain>& domains)
+        : connection_(connection),
+          qemu_conf_(files::read_private("/etc/libvirt/qemu.conf").value_or("")) {
+        for (const Domain& domain : domains)
+            uuids_[virDomainGetName(domain.get())] = uuid_of(domain.get());
+    }
+
+    void examine_needs(const Examined& vm, std::vector<wire::VmFault>& faults) {
+        Needs needs = needs_of(vm.definition);
+        for (const std::string& secret : tls_secrets_of(vm.definition, qemu_conf_))
+            needs.things.push_back({Need::Kind::secret, secret});
+        const auto [machine, is_new_machine] = machines_.try_emplace(needs.machine);
+        if (is_new_machine) machine->second = fault_of(connection_.get(), needs.machine);
+        if (const auto& fault = machine->second)
+            faults.push_back({fault->what, fault->about, vm.uuid});
+        for (const Need& need : needs.things) {
+            const auto [thing, is_new] = things_.try_emplace(need);
+            if (is_new) thing->second = fault_of(connection_.get(), need);
+            if (thing->second) faults.push_back({*thing->second, need.name, vm.uuid});
+        }
+    }
+
+    void examine_filters(const Examined& vm, std::vector<wire::VmFault>& faults) {
+        for (const std::string& name : filters_of(vm.definition)) {
+            const auto [filter, is_new] = filters_.try_emplace(name);
+            if (is_new) filter->second = missing_filter(connection_.get(), name);
+            if (filter->second.empty()) continue;
+            faults.push_back({What::unusable,
+                              fmt::format("this node lacks the network filter {}; define it with "
+                                          "`virsh nwfilter-define`",
+                                          filter->second),
+                              vm.uuid});
+        }
+    }
+
+    void examine_name(const Examined& vm, std::vector<wire::VmFault>& faults) const {
+        const auto namesake = uuids_.find(name_of(vm.definition));
+        if (namesake == uuids_.end() || namesake->second == vm.uuid) return;
+        faults.push_back({What::unusable,
+                          fmt::format("another domain here has the same name and the uuid {}; "
+                                      "rename that one with `virsh domrename`, or undefine it",
+                                      uuid_text(namesake->second)),
+                          vm.uuid});
+    }
+
+ private:
+    Connection connection_;
+    std::string qemu_conf_;
+    std::map<std::string, VmUuid> uuids_;  ///< of this node's domains, by name
+    std::map<Machine, std::optional<wire::VmFault>> machines_;
+    std::map<Need, std::optional<What>> things_;
+    std::map<std::string, std::string> filters_;
+};
+
 }  // namespace
 
 ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
                                    const std::filesystem::path& state, Census& census) {
-    // Many VMs need the same.
-    std::map<Machine, std::optional<wire::VmFault>> machines;
-    std::map<Need, std::optional<What>> things;
+    const auto domains = all_domains(connection);
+    if (!domains) return std::nullopt;
+    Examiner examiner(connection, *domains);
     std::vector<wire::VmFault> faults;
+    std::vector<wire::HugePageUse> huge_pages;
     std::set<std::string> storages;
     for (const Examined& vm : vms) {
-        const Needs needs = needs_of(vm.definition);
-        const auto [machine, is_new_machine] = machines.try_emplace(needs.machine);
-        if (is_new_machine) machine->second = fault_of(connection.get(), needs.machine);
-        if (const auto& fault = machine->second)
-            faults.push_back({fault->what, fault->about, vm.uuid});
-        for (const Need& need : needs.things) {
-            const auto [thing, is_new] = things.try_emplace(need);
-            if (is_new) thing->second = fault_of(connection.get(), need);
-            if (thing->second) faults.push_back({*thing->second, need.name, vm.uuid});
-        }
+        examiner.examine_needs(vm, faults);
+        examiner.examine_filters(vm, faults);
+        examiner.examine_name(vm, faults);
+        if (const auto kib = huge_page_kib_of(vm.definition))
+            huge_pages.push_back({vm.uuid, *kib != 0 ? *kib : storage::default_huge_page_kib()});
+        if (std::string why = vm.live.empty() ? "" : restart_reason(connection, vm); !why.empty())
+            faults.push_back({What::needs_restart, std::move(why), vm.uuid});
         examine_disks(vm, faults, storages);
         if (std::string missing = FirmwareState(state, vm.definition).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
@@ -179,7 +275,8 @@ ExaminedFaults libvirt_examination(const Connection& connection, const std::vect
         for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
     }
     if (virConnectIsAlive(connection.get()) != 1) return std::nullopt;
-    return wire::Fitness{std::move(faults), {storages.begin(), storages.end()}};
+    return wire::Fitness{
+        std::move(faults), {storages.begin(), storages.end()}, std::move(huge_pages)};
 }
 
 }  // namespace inquest::vmguard

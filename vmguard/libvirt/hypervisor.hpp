@@ -1,16 +1,17 @@
 // Guests of libvirt, through its C API.
 //
-// Six lines, so that nothing waits for what may take long: one sees what is there, one ends
+// Seven lines, so that nothing waits for what may take long: one sees what is there, one ends
 // guests, one asks a QEMU that may hang to pause, resume or shut down, one starts them and one
-// moves them, a few at a time; one looks at what those would need that do not run here, and at
-// storage that may not answer. A start waits for libvirt's hook, and the hook waits for the guard:
-// its answer comes from a thread that never calls libvirt.
+// moves them, a few at a time; one aborts moves; one looks at what those would need that do not run
+// here, and at storage that may not answer. A start waits for libvirt's hook, and the hook waits
+// for the guard: its answer comes from a thread that never calls libvirt.
 #pragma once
 
 #include "vmguard/libvirt/census.hpp"
 #include "vmguard/libvirt/hook_proof.hpp"
 #include "vmguard/libvirt/launches.hpp"
 #include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -37,7 +38,9 @@ class LibvirtHypervisor : public Hypervisor {
     void look() override;
     void carry_out(const Order& order) override;
     void find(const std::string& name) override;
-    void examine(const std::vector<Examined>& vms) override;
+    void examine(const std::vector<Examined>& vms,
+                 std::function<void(const ExaminedFaults&)> done) override;
+    StorageJob connection_test(const std::string& address) const override;
     StorageJob firmware_saver(const std::string& definition) const override;
     Adoption firmware_adopter(const std::string& definition, Guarded guarded) const override;
     domain::ImageFinder image_finder() const override;
@@ -49,6 +52,7 @@ class LibvirtHypervisor : public Hypervisor {
 
     Settings settings_;
     std::shared_ptr<Ear> ear_;
+    std::shared_ptr<Migrations> migrations_ = std::make_shared<Migrations>();
     std::shared_ptr<Census> census_;
     std::shared_ptr<HookProof> proof_ = std::make_shared<HookProof>();
     std::shared_ptr<Launches> launches_ = std::make_shared<Launches>();
@@ -57,6 +61,7 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtLine tending_;
     LibvirtLine starting_;
     LibvirtLine moving_;
+    LibvirtLine aborting_;
     LibvirtLine examining_;
 };
 

@@ -1,5 +1,7 @@
 #include "vmguard/libvirt/line.hpp"
 
+#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/fence_line.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"
 
@@ -128,6 +130,29 @@ Domain domain_of(const Connection& connection, const VmUuid& uuid) {
 }
 
 bool is_no_such_domain() { return virGetLastErrorCode() == VIR_ERR_NO_DOMAIN; }
+
+std::optional<std::vector<Domain>> all_domains(const Connection& connection, unsigned flags) {
+    virDomainPtr* listed = nullptr;
+    const int count = virConnectListAllDomains(connection.get(), &listed, flags);
+    if (count < 0) return std::nullopt;
+    std::vector<Domain> all;
+    for (int i = 0; i < count; ++i) all.emplace_back(listed[i], virDomainFree);
+    std::free(listed);
+    return all;
+}
+
+VmUuid uuid_of(virDomainPtr domain) {
+    VmUuid uuid{};
+    virDomainGetUUID(domain, reinterpret_cast<unsigned char*>(uuid.data()));
+    return uuid;
+}
+
+std::string file_stem_of(virDomainPtr domain) {
+    constexpr std::size_t bytes_max = 160;
+    const std::string name = virDomainGetName(domain);
+    if (name.size() <= bytes_max) return name;
+    return wire::presentable(name, bytes_max) + "." + wire::uuid_text(uuid_of(domain));
+}
 
 /// Without VIR_DOMAIN_XML_SECURE libvirt would not even show that a console has a password.
 std::string xml_of(virDomainPtr domain, unsigned flags) {

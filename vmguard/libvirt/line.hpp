@@ -13,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace inquest::vmguard {
 
@@ -47,6 +48,13 @@ using Domain = std::unique_ptr<virDomain, decltype(&virDomainFree)>;
 Domain domain_of(const Connection& connection, const VmUuid& uuid);
 /// After domain_of() has found nothing: true if libvirt has none, false if the call has failed.
 bool is_no_such_domain();
+
+/// The domains that match `flags` of virConnectListAllDomains(); nothing where the call has failed.
+std::optional<std::vector<Domain>> all_domains(const Connection& connection, unsigned flags = 0);
+VmUuid uuid_of(virDomainPtr domain);
+/// The domain's name as the beginning of a file's name: one that is too long is cut, and its uuid
+/// follows.
+std::string file_stem_of(virDomainPtr domain);
 
 /// Waits for no guest. Console passwords are masked, unless `flags` has VIR_DOMAIN_XML_SECURE.
 /// Empty where the call has failed.

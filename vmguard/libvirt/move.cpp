@@ -1,69 +1,192 @@
 #include "vmguard/libvirt/move.hpp"
 
-#include "vmguard/libvirt/line.hpp"
+#include "heartbeat/service/clocks.hpp"
+#include "vmguard/libvirt/peer.hpp"
+#include "vmguard/libvirt/start.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
+#include "vmguard/libvirt/xml/migration.hpp"
 
-#include <memory>
+#include <algorithm>
+#include <chrono>
+#include <libvirt/virterror.h>
+#include <thread>
 
 namespace inquest::vmguard {
 namespace {
 
-/// An IPv6 address stands in brackets.
-std::string host_of(const std::string& address) {
-    return address.find(':') == std::string::npos ? address : "[" + address + "]";
-}
+using Cause = FailedMove::Cause;
 
-std::string filled(std::string uri, const std::string& address) {
-    const std::size_t place = uri.find("{}");
-    return place == std::string::npos ? uri : uri.replace(place, 2, host_of(address));
-}
+constexpr Duration job_asked_each = std::chrono::milliseconds(200);
+/// An aborted job lasts until libvirtd has given a lost target up, by default after 30 s.
+constexpr Duration abort_patience = std::chrono::seconds(90);
 
 /// On the running guest alone: with it the mark ends.
-bool set(virDomainPtr domain, const char* element) {
-    const char* const key = element == nullptr ? nullptr : mark_key;
-    return virDomainSetMetadata(domain, VIR_DOMAIN_METADATA_ELEMENT, element, key, handover_uri,
-                                VIR_DOMAIN_AFFECT_LIVE) == 0;
+bool set_handover(virDomainPtr domain, const std::optional<Handover>& handover) {
+    const std::string element = handover ? to_text(*handover) : "";
+    return virDomainSetMetadata(domain, VIR_DOMAIN_METADATA_ELEMENT,
+                                handover ? element.c_str() : nullptr, handover ? mark_key : nullptr,
+                                handover_uri, VIR_DOMAIN_AFFECT_LIVE) == 0;
 }
 
-bool migrate(virDomainPtr domain, const std::string& to, const std::string& address) {
+bool has_migrated(virDomainPtr domain) {
+    int state = 0, reason = 0;
+    return virDomainGetState(domain, &state, &reason, 0) == 0 && state == VIR_DOMAIN_SHUTOFF &&
+           reason == VIR_DOMAIN_SHUTOFF_MIGRATED;
+}
+
+Outcome failed_move(const Order& order, std::string why, Cause cause = Cause::error) {
+    return {.action = order.action, .uuid = order.uuid, .trouble = std::move(why), .cause = cause};
+}
+
+Outcome aborted_move(const Order& order) {
+    return failed_move(order, "the migration was aborted", Cause::cancelled);
+}
+
+Outcome unanswered_move(const Order& order, std::string why) {
+    Outcome outcome = failed_move(order, std::move(why));
+    outcome.unanswered = true;
+    return outcome;
+}
+
+/// Of this thread's last call.
+Outcome refused_move(const Order& order) {
+    const int code = virGetLastErrorCode();
+    if (code == VIR_ERR_OPERATION_ABORTED) return aborted_move(order);
+    const bool is_lasting = code == VIR_ERR_MIGRATE_UNSAFE || code == VIR_ERR_CPU_INCOMPATIBLE ||
+                            says_unmigratable(virGetLastErrorMessage());
+    return failed_move(order, libvirt_trouble(), is_lasting ? Cause::needs_restart : Cause::error);
+}
+
+Outcome migrate(virDomainPtr domain, const Order& order, const std::string& to) {
     virTypedParameterPtr parameters = nullptr;
     int count = 0;
     int room = 0;
     // Its memory goes where the node is known to be, not to what its host name means here.
     virTypedParamsAddString(&parameters, &count, &room, VIR_MIGRATE_PARAM_URI,
-                            ("tcp://" + host_of(address)).c_str());
+                            ("tcp://" + uri_host(order.to)).c_str());
     constexpr unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED |
                                VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_ABORT_ON_ERROR |
                                VIR_MIGRATE_AUTO_CONVERGE;
-    const bool done = virDomainMigrateToURI3(domain, to.c_str(), parameters,
-                                             static_cast<unsigned>(count), flags) == 0;
+    const bool is_done = virDomainMigrateToURI3(domain, to.c_str(), parameters,
+                                                static_cast<unsigned>(count), flags) == 0;
+    const Outcome outcome = is_done ? Outcome{order.action, order.uuid} : refused_move(order);
     virTypedParamsFree(parameters, count);
-    return done;
+    return outcome;
 }
 
-/// The guest is gone here, so that the copy there is all there is of it.
-bool complete(const std::string& to, const Order& order) {
-    const Connection there(virConnectOpen(to.c_str()),
-                           [](virConnectPtr open) { open == nullptr ? 0 : virConnectClose(open); });
-    if (!there) return false;
-    const std::unique_ptr<virDomain, decltype(&virDomainFree)> copy(
-        virDomainLookupByUUID(there.get(),
-                              reinterpret_cast<const unsigned char*>(order.uuid.data())),
-        virDomainFree);
-    return copy && set(copy.get(), to_text(Handover{order.epoch, true}).c_str());
+/// The guest is gone here, so the copy there is all there is of it.
+bool complete_handover(const Connection& there, const std::string& to, const Order& order) {
+    const Connection alive =
+        virConnectIsAlive(there.get()) == 1 ? there : connect_to_peer(to).value_or(nullptr);
+    if (!alive) return false;
+    const Domain copy = domain_of(alive, order.uuid);
+    return copy && set_handover(copy.get(), Handover{order.epoch, true});
+}
+
+/// libvirtd goes on with the migration of a guard that has died. Returns how that one ends;
+/// nothing if there is none, or if it fails.
+std::optional<Outcome> await_earlier_job(virDomainPtr domain, const Order& order,
+                                         const std::string& to, const Migrations& migrations) {
+    OutgoingJob job = outgoing_job(domain);
+    if (job && !*job) return std::nullopt;
+    for (; job && *job; job = outgoing_job(domain)) std::this_thread::sleep_for(job_asked_each);
+    if (!job) return unanswered_move(order, job.error());
+    if (!has_migrated(domain))
+        return migrations.is_aborted(order.uuid) ? std::optional(aborted_move(order))
+                                                 : std::nullopt;
+    // Only the copy proves that the earlier job had the same target.
+    const auto there = connect_to_peer(to);
+    if (there && complete_handover(*there, to, order)) return Outcome{order.action, order.uuid};
+    return unanswered_move(order, "an earlier migration has completed, and its copy is not found");
 }
 
 }  // namespace
 
-std::string libvirt_move(virDomainPtr domain, const Order& order, const std::string& uri) {
-    const std::string to = filled(uri, order.to);
-    if (!set(domain, to_text(Handover{order.epoch, false}).c_str())) return libvirt_trouble();
-    if (!migrate(domain, to, order.to)) {
+OutgoingJob outgoing_job(virDomainPtr domain) {
+    int type = VIR_DOMAIN_JOB_NONE, count = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
+    virTypedParameterPtr figures = nullptr;
+    if (virDomainGetJobStats(domain, &type, &figures, &count, 0) != 0) {
+        // libvirt has no figures of an incoming migration.
+        if (is_no_such_domain() || virGetLastErrorCode() == VIR_ERR_OPERATION_UNSUPPORTED)
+            return std::nullopt;
         const std::string trouble = libvirt_trouble();
-        set(domain, nullptr);
-        return trouble;
+        if (virDomainIsActive(domain) == 0 || is_no_such_domain()) return std::nullopt;
+        return tl::unexpected(trouble);
     }
-    return complete(to, order) ? "" : "moved, and not handed over: " + libvirt_trouble();
+    const auto figure = [&](const char* name) {
+        unsigned long long value = 0;
+        virTypedParamsGetULLong(figures, count, name, &value);
+        return std::uint64_t{value};
+    };
+    virTypedParamsGetInt(figures, count, VIR_DOMAIN_JOB_OPERATION, &operation);
+    const MigrationProgress progress{figure(VIR_DOMAIN_JOB_DATA_PROCESSED),
+                                     figure(VIR_DOMAIN_JOB_DATA_REMAINING),
+                                     figure(VIR_DOMAIN_JOB_MEMORY_BPS)};
+    virTypedParamsFree(figures, count);
+    if (type == VIR_DOMAIN_JOB_NONE || operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
+        return std::nullopt;
+    return progress;
+}
+
+Outcome libvirt_move(const Connection& connection, const Order& order, const std::string& uri,
+                     Migrations& migrations) {
+    const auto is_aborted = [&] { return migrations.is_aborted(order.uuid); };
+    const Domain domain = domain_of(connection, order.uuid);
+    if (!domain) return failed_move(order, libvirt_trouble());
+    const std::string to = peer_uri(uri, order.to);
+    if (const auto earlier = await_earlier_job(domain.get(), order, to, migrations))
+        return *earlier;
+
+    const auto there = connect_to_peer(to, is_aborted);
+    if (is_aborted()) return aborted_move(order);
+    if (!there) return failed_move(order, there.error(), Cause::needs_restart);
+    // libvirt refuses a VM that the target still has under an earlier name.
+    if (const Domain old = domain_of(*there, order.uuid)) {
+        std::string trouble = rename_inactive(old.get(), virDomainGetName(domain.get()));
+        if (!trouble.empty()) return failed_move(order, std::move(trouble));
+    }
+    if (!migrations.launch(order.uuid)) return aborted_move(order);
+    if (!set_handover(domain.get(), Handover{order.epoch, false}))
+        return failed_move(order, libvirt_trouble());
+
+    const Outcome outcome = migrate(domain.get(), order, to);
+    if (!outcome.trouble.empty()) {
+        const OutgoingJob job = outgoing_job(domain.get());
+        if (!job || *job) return unanswered_move(order, outcome.trouble);
+        if (!has_migrated(domain.get())) {
+            set_handover(domain.get(), std::nullopt);
+            return is_aborted() ? aborted_move(order) : outcome;
+        }
+    }
+    // From level 3 on the ledger tells the target too.
+    complete_handover(*there, to, order);
+    return {order.action, order.uuid};
+}
+
+/// Asks again and again: libvirt takes no abort for a job that it is just about to begin.
+Outcome libvirt_abort_move(const Connection& connection, const Order& order,
+                           const Migrations& migrations) {
+    const Domain domain = domain_of(connection, order.uuid);
+    if (!domain)
+        return is_no_such_domain() ? Outcome{order.action, order.uuid}
+                                   : unanswered_move(order, libvirt_trouble());
+    const Instant end = after(read_clocks().now, abort_patience);
+    bool is_inherited = false;
+    for (; read_clocks().now < end; std::this_thread::sleep_for(job_asked_each)) {
+        const bool is_own = migrations.launched().contains(order.uuid);
+        // The guard has ordered a new move since.
+        if (is_own && !migrations.is_aborted(order.uuid)) return {order.action, order.uuid};
+        const OutgoingJob job = outgoing_job(domain.get());
+        if (!job) return unanswered_move(order, job.error());
+        if (*job) {
+            is_inherited = !is_own;
+            virDomainAbortJob(domain.get());
+        } else if (!is_own) {
+            if (is_inherited) set_handover(domain.get(), std::nullopt);
+            return {order.action, order.uuid};
+        }
+    }
+    return unanswered_move(order, "libvirt has not ended the migration");
 }
 
 }  // namespace inquest::vmguard

@@ -7,15 +7,29 @@
 // gone.
 #pragma once
 
+#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
-#include <libvirt/libvirt.h>
+#include <tl/expected.hpp>
+
+#include <optional>
 #include <string>
 
 namespace inquest::vmguard {
 
-/// `uri` leads to libvirt there, with {} for the address. Result: why it still is here, or could
-/// not be handed over and has to start afresh; empty: it is moved.
-std::string libvirt_move(virDomainPtr domain, const Order& order, const std::string& uri);
+/// The migration away from here; nothing where none runs; or why libvirt does not tell.
+using OutgoingJob = tl::expected<std::optional<MigrationProgress>, std::string>;
+/// Waits for the domain's QEMU.
+OutgoingJob outgoing_job(virDomainPtr domain);
+
+/// `uri` leads to libvirt there, with {} for the address. After a failure no migration job runs,
+/// unless the outcome is `unanswered`.
+Outcome libvirt_move(const Connection& connection, const Order& order, const std::string& uri,
+                     Migrations& migrations);
+
+/// Pre: Migrations::abort() has been called. Aborts no other kind of job.
+Outcome libvirt_abort_move(const Connection& connection, const Order& order,
+                           const Migrations& migrations);
 
 }  // namespace inquest::vmguard

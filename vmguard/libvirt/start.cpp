@@ -24,15 +24,26 @@ bool has_met_a_lock() {
 std::string keep_aside(virDomainPtr domain, const Order& order,
                        const std::filesystem::path& state) {
     if (!order.keeps_replaced || is_same_definition(order.replaces, order.definition)) return "";
-    const std::string name = fmt::format("{}.{}.xml", virDomainGetName(domain), std::time(nullptr));
+    const std::string name = fmt::format("{}.{}.xml", file_stem_of(domain), std::time(nullptr));
     return files::write_private(state / "replaced" / name, order.replaces);
 }
 
 }  // namespace
 
+std::string discard_saved_memory(virDomainPtr domain) {
+    const bool has_saved_memory = virDomainHasManagedSaveImage(domain, 0) == 1;
+    return has_saved_memory && virDomainManagedSaveRemove(domain, 0) != 0 ? libvirt_trouble() : "";
+}
+
+std::string rename_inactive(virDomainPtr domain, const std::string& name) {
+    if (name == virDomainGetName(domain) || virDomainIsActive(domain) != 0) return "";
+    if (std::string trouble = discard_saved_memory(domain); !trouble.empty()) return trouble;
+    return virDomainRename(domain, name.c_str(), 0) == 0 ? "" : libvirt_trouble();
+}
+
 Outcome libvirt_start(const Connection& connection, const Order& order,
                       const std::filesystem::path& state, Launches& launches) {
-    Outcome outcome{.deed = Deed::start, .uuid = order.uuid};
+    Outcome outcome{.action = VmAction::start, .uuid = order.uuid};
     const Domain before = domain_of(connection, order.uuid);
     if (!before && !is_no_such_domain())
         return {.uuid = order.uuid, .trouble = libvirt_trouble(), .unanswered = true};
@@ -50,14 +61,15 @@ Outcome libvirt_start(const Connection& connection, const Order& order,
 
     const std::string xml =
         ConsoleStore(state, order.definition).unmasked(passwords_of(before.get()));
+    if (before) outcome.trouble = rename_inactive(before.get(), name_of(xml));
+    if (!outcome.trouble.empty()) return outcome;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
     if (domain) outcome.defined = definition_of(domain.get()).value_or("");
     constexpr int no = 0;
-    // Its disks have gone on since its memory was saved here.
-    constexpr unsigned afresh = VIR_DOMAIN_START_FORCE_BOOT;
+    const unsigned how = order.restores ? VIR_DOMAIN_NONE : VIR_DOMAIN_START_FORCE_BOOT;
     launches.begin(order.uuid);
     const bool has_started = domain && virDomainSetAutostart(domain.get(), no) == 0 &&
-                             virDomainCreateWithFlags(domain.get(), afresh) == 0;
+                             virDomainCreateWithFlags(domain.get(), how) == 0;
     launches.end(order.uuid);
     if (has_started) return outcome;
     outcome.trouble = libvirt_trouble();
@@ -77,12 +89,11 @@ std::string libvirt_define(const Connection& connection, const Order& order,
     if (!trouble.empty()) return trouble;
     const std::string xml =
         ConsoleStore(state, order.definition).unmasked(passwords_of(before.get()));
+    if (before) trouble = rename_inactive(before.get(), name_of(xml));
+    if (!trouble.empty()) return trouble;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
-    if (!domain) return libvirt_trouble();
     // The disks have gone on since a memory was saved here.
-    const bool has_saved_memory = virDomainHasManagedSaveImage(domain.get(), 0) == 1;
-    return has_saved_memory && virDomainManagedSaveRemove(domain.get(), 0) != 0 ? libvirt_trouble()
-                                                                                : "";
+    return domain ? discard_saved_memory(domain.get()) : libvirt_trouble();
 }
 
 }  // namespace inquest::vmguard

@@ -18,4 +18,11 @@ Outcome libvirt_start(const Connection& connection, const Order& order,
 std::string libvirt_define(const Connection& connection, const Order& order,
                            const std::filesystem::path& state);
 
+/// Gives an inactive domain the name that its VM has by now. NVRAM, TPM state and snapshots stay;
+/// saved memory is outdated, and is removed. Returns the error, if any.
+std::string rename_inactive(virDomainPtr domain, const std::string& name);
+
+/// Returns the error, if any.
+std::string discard_saved_memory(virDomainPtr domain);
+
 }  // namespace inquest::vmguard

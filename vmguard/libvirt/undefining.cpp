@@ -28,12 +28,9 @@ void save_xml(const std::filesystem::path& file, const std::string& xml) {
 }
 
 std::vector<Domain> guarded_domains(const Connection& connection, const std::string& list) {
-    virDomainPtr* listed = nullptr;
-    const int count = virConnectListAllDomains(connection.get(), &listed, 0);
-    must_succeed(count >= 0, "cannot list the domains");
-    std::vector<Domain> all;
-    for (int i = 0; i < count; ++i) all.emplace_back(listed[i], virDomainFree);
-    std::free(listed);
+    auto listed = all_domains(connection);
+    must_succeed(listed.has_value(), "cannot list the domains");
+    std::vector<Domain> all = std::move(listed).value();
     std::erase_if(all, [&](const Domain& domain) {
         const std::string xml = xml_of(domain.get(), 0);
         must_succeed(!xml.empty(), "cannot read a domain");
@@ -67,7 +64,7 @@ std::filesystem::path save_and_undefine(const Domain& domain, const std::filesys
                                VIR_DOMAIN_UNDEFINE_CHECKPOINTS_METADATA |
                                VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | VIR_DOMAIN_UNDEFINE_KEEP_TPM;
     const std::string name = virDomainGetName(domain.get());
-    std::filesystem::path kept = folder / fmt::format("{}.{}", name, suffix);
+    std::filesystem::path kept = folder / fmt::format("{}.{}", file_stem_of(domain.get()), suffix);
     save_xml(kept / "domain.xml", xml_of(domain.get(), VIR_DOMAIN_XML_SECURE));
     save_snapshots(domain, kept);
     must_succeed(virDomainUndefineFlags(domain.get(), flags) == 0, "cannot undefine " + name);

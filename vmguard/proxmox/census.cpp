@@ -5,9 +5,9 @@
 #include "vmguard/proxmox/task.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 #include "vmguard/rules/local_vm.hpp"
+#include "vmguard/storage/host_memory.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <future>
 #include <thread>
 
@@ -16,14 +16,19 @@ namespace {
 
 using namespace std::chrono_literals;
 using Is = vmguard::ListedVm::Is;
+using End = vmguard::ListedVm::End;
 
 /// pmxcfs holds a write for up to 8 s after a node has died.
 constexpr Duration survey_lasts = 12s;
 
 constexpr Duration mark_lags = 3s;
 
+/// qmeventd ends the QEMU of a guest that has powered off, unless a backup still reads from it.
+constexpr Duration qmeventd_takes = 3s;
+
 Is is_of(const std::string& status) {
     if (status == "io-error") return Is::stuck;
+    if (status == "suspended") return Is::asleep;
     if (status == "shutdown" || status == "guest-panicked" || status == "internal-error")
         return Is::crashed;
     const bool is_paused = status == "paused" || status == "postmigrate" || status == "inmigrate" ||
@@ -31,15 +36,17 @@ Is is_of(const std::string& status) {
     return is_paused ? Is::paused : Is::running;
 }
 
-void add_room(vmguard::Listing& listing) {
-    std::ifstream lines("/proc/meminfo");
-    std::uint64_t kib = 0;
-    for (std::string key, rest; std::getline(lines >> key >> kib, rest);) {
-        if (key == "MemTotal:") listing.memory_mib = static_cast<std::uint32_t>(kib / 1024);
-        if (key == "MemAvailable:")
-            listing.memory_free_mib = static_cast<std::uint32_t>(kib / 1024);
+HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>& vms) {
+    std::vector<storage::GuestMemory> guests;
+    for (const vmguard::ListedVm& vm : vms) {
+        // Huge pages are all taken at the start.
+        if (vm.pid != 0 && !cluster.guest(vm.name).settings.contains("hugepages"))
+            guests.push_back({vm.pid, domain::parse_summary(vm.defined).memory_mib});
     }
-    listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
+    HostMemory memory = storage::host_memory(guests);
+    // Proxmox VE makes the pages of a VM when it starts that VM.
+    for (HugePagePool& pool : memory.pools) pool.grows = true;
+    return memory;
 }
 
 std::string hold_of(const Context::View& view, const wire::Duty& duty, Instant now) {
@@ -60,14 +67,20 @@ std::string hold_of(const Context::View& view, const wire::Duty& duty, Instant n
 
 std::string Census::find_processes(const std::set<std::string>& guarded) {
     for (auto& [id, known] : known_) {
-        if (known.qemu && known.qemu->ends_within({})) known.qemu.reset();
+        if (!known.qemu || !known.qemu->ends_within({})) continue;
+        known.qemu.reset();
+        if (known.end == End::unknown && guarded.contains(id))
+            known.end = ends_.end_of(id, known.found);
     }
     const auto ids = Qemu::ids();
     if (!ids) return ids.error();
     for (const std::string& id : *ids) {
         Known& known = known_[id];
         if (known.qemu) continue;
+        known.found = boot_now();
         known.qemu = Qemu::of(id);
+        if (known.qemu) known.end = End::unknown;
+        known.powered_off.reset();
         known.status.clear();
         known.unowned_at = {};
     }
@@ -80,8 +93,15 @@ std::string Census::find_processes(const std::set<std::string>& guarded) {
     }
     for (auto& [id, answer] : answers) {
         const std::string status = answer.get();
+        Known& known = known_[id];
         // A guest that was paused may have been resumed.
-        if (!status.empty() || known_[id].status != "prelaunch") known_[id].status = status;
+        if (!status.empty() || known.status != "prelaunch") known.status = status;
+        if (status.empty()) continue;
+        known.powered_off = status == "shutdown"
+                                ? std::optional(known.powered_off.value_or(boot_now()))
+                                : std::nullopt;
+        const bool is_kept = known.powered_off && boot_now() - *known.powered_off >= qmeventd_takes;
+        known.end = is_kept ? End::shut_down : End::unknown;
     }
     return "";
 }
@@ -93,6 +113,7 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
     const bool is_filed = guest.node == view.cluster.self;
     const auto duty = context.duty_of(id);
     vmguard::ListedVm vm{.uuid = *vmguard::parse_uuid(domain::uuid_of_id(id)), .name = id};
+    vm.end = known.end;
     vm.autostart = is_filed && is_on(guest.settings, "onboot");
     if (!guest.settings.empty() && (is_filed || known.qemu))
         vm.defined = to_text(assess(view.cluster, id).summary);
@@ -101,7 +122,12 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
     if (!known.qemu) {
         if (!duty || !vmguard::is_ours(*duty)) known.may_have_migrated = false;
         if (known.may_have_migrated && !is_filed) vm.is = Is::migrated;
-        if (orphans.has(id)) vm.is = Is::running;
+        // The survey may be older than the move, so only the move tells a hand-over from a crash.
+        if (orphans.has(id) || departures.has(id))
+            vm.is = Is::running;
+        else if (duty && vmguard::is_ours(*duty) &&
+                 departed.text(id).starts_with(std::to_string(duty->epoch) + " "))
+            vm.is = Is::migrated;
         return vm;
     }
     const bool is_held =
@@ -110,7 +136,8 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
          !known.qemu->has_option("-incoming") && duty && duty->part == wire::VmPart::unowned);
     if (is_held && value_of(guest.settings, "lock") == "backup") return vm;
 
-    vm.is = is_of(known.status);
+    const bool awaits_qmeventd = known.powered_off && known.end == End::unknown;
+    vm.is = awaits_qmeventd ? Is::running : is_of(known.status);
     vm.pid = known.qemu->pid();
     vm.live = vm.defined;
     if (vm.is == Is::stuck) vm.storage = "a disk";
@@ -126,8 +153,13 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
         vm.handover->is_known = vm.handover->complete || view.read > known.unowned_at + mark_lags;
     }
     const bool departs = departures.has(id);
-    if (departs) vm.is = Is::running;
-    vm.interrupted = vm.is == Is::paused && interruptions.has(id);
+    if (departs) {
+        vm.is = paused_departures.has(id) ? Is::paused : Is::running;
+        // qm's log has no figure for what remains.
+        const auto migration = migration_of(id, 300ms);
+        if (migration && migration->runs) vm.migration = migration->progress;
+    }
+    vm.interrupted = vm.is == Is::paused && !departs && interruptions.has(id);
     known.may_have_migrated =
         !vm.handover && (is_filed || departs || known.status == "postmigrate");
     if (!is_filed && !departs && !vm.handover) vm.filed_at = guest.node;
@@ -143,7 +175,9 @@ vmguard::Listing Census::take(const Context& context, Instant asked) {
     for (const auto& [id, guest] : view.cluster.guests) {
         if (guest.node == view.cluster.self && !guest.is_container) known_.try_emplace(id);
     }
-    for (const std::string& id : orphans.ids()) known_.try_emplace(id);
+    for (const Flags& flags : {orphans, departures, departed}) {
+        for (const std::string& id : flags.ids()) known_.try_emplace(id);
+    }
     for (const auto& [id, known] : known_) {
         vmguard::ListedVm vm = listed(context, view, id);
         const Guest& guest = view.cluster.guest(id);
@@ -155,7 +189,8 @@ vmguard::Listing Census::take(const Context& context, Instant asked) {
               [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
     const auto duty = context.duty();
     listing.hold = hold_of(view, duty ? *duty : wire::Duty{}, asked);
-    add_room(listing);
+    listing.memory = memory_of(view.cluster, listing.domains);
+    listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
     return listing;
 }
 

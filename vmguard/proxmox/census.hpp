@@ -2,6 +2,7 @@
 #pragma once
 
 #include "vmguard/proxmox/context.hpp"
+#include "vmguard/proxmox/end_watch.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 
 #include <map>
@@ -21,7 +22,10 @@ class Census {
         std::optional<Qemu> qemu;
         std::string status;  ///< QEMU's last answer
         Instant unowned_at;  ///< of a copy that came in: last seen before it was this node's
-        bool may_have_migrated = false;  ///< if it is gone next, and its file is elsewhere
+        bool may_have_migrated = false;      ///< if it is gone next, and its file is elsewhere
+        Instant found;                       ///< when its QEMU was first found
+        std::optional<Instant> powered_off;  ///< since when QEMU has had the status `shutdown`
+        vmguard::ListedVm::End end = vmguard::ListedVm::End::unknown;  ///< of its last QEMU
     };
 
     /// Returns the error, if any.
@@ -30,6 +34,7 @@ class Census {
                              const std::string& id);
 
     std::map<std::string, Known> known_;
+    EndWatch ends_;
 };
 
 }  // namespace inquest::proxmox

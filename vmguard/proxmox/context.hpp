@@ -16,6 +16,10 @@ namespace inquest::proxmox {
 
 /// A move is under way; the text is its mark.
 inline constexpr Flags departures("/run/inquest/proxmox/departures/");
+/// The guest was paused before its move, and stays paused if that fails.
+inline constexpr Flags paused_departures("/run/inquest/proxmox/paused-departures/");
+/// The guest has moved away; the text is the mark of that move.
+inline constexpr Flags departed("/run/inquest/proxmox/departed/");
 /// The guard, or a move that failed, has left the guest paused here.
 inline constexpr Flags interruptions("/run/inquest/proxmox/interruptions/");
 /// A copy may come in, or has come in and not run yet; the text is the epoch of its source.

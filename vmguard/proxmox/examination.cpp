@@ -2,52 +2,110 @@
 
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/identify.hpp"
 
+#include <algorithm>
+#include <cerrno>
+#include <fcntl.h>
 #include <net/if.h>
 #include <set>
+#include <sys/stat.h>
+#include <unistd.h>
 
 namespace inquest::proxmox {
 namespace {
 
-bool is_offered(const Survey& cluster, const std::string& name) {
-    if (!cluster.storages.contains(name)) return name == "local";
+using What = wire::VmFault::What;
+
+bool is_absent(const std::string& path) {
+    return ::access(path.c_str(), F_OK) != 0 && errno == ENOENT;
+}
+
+bool is_mounted(const std::string& path) {
+    struct statx found {};
+    return ::statx(AT_FDCWD, path.c_str(), 0, 0, &found) == 0 &&
+           (found.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
+}
+
+/// Why this node cannot use the storage; empty: it can.
+std::string storage_fault(const Survey& cluster, const std::string& name) {
+    if (!cluster.storages.contains(name))
+        return name == "local" ? "" : "does not exist; add it with `pvesm add`";
     const Keys& storage = cluster.storages.at(name);
-    const bool is_allowed =
-        !storage.contains("nodes") ||
-        ("," + storage.at("nodes") + ",").find("," + cluster.self + ",") != std::string::npos;
-    return is_allowed && !is_on(storage, "disable");
+    const std::string nodes = value_of(storage, "nodes");
+    if (!nodes.empty() && ("," + nodes + ",").find("," + cluster.self + ",") == std::string::npos)
+        return "is limited to " + nodes + "; add this node with `pvesm set " + name + " --nodes`";
+    if (is_on(storage, "disable")) return "is disabled; run `pvesm set " + name + " --disable 0`";
+    const std::string mount = mount_point(storage);
+    return mount.empty() || is_mounted(mount)
+               ? ""
+               : "is not mounted at " + mount + "; see `pvesm status`";
+}
+
+/// 0: the VM uses none.
+std::uint32_t huge_page_kib(const std::string& setting, std::uint32_t memory_mib) {
+    if (setting.empty()) return 0;
+    constexpr std::uint32_t small_kib = 2 * 1024, large_kib = 1024 * 1024;
+    const bool fits_large =
+        memory_mib % 1024 == 0 && !is_absent("/sys/kernel/mm/hugepages/hugepages-1048576kB");
+    return setting == "1024" || (setting == "any" && fits_large) ? large_kib : small_kib;
+}
+
+void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& uuid,
+                     wire::Fitness& fitness) {
+    const auto add = [&](What what, const std::string& about) {
+        fitness.faults.push_back({what, about, uuid});
+    };
+    const auto read = [&](const domain::Source& source) {
+        if (is_absent(source.path)) return add(What::no_file, source.path);
+        if (const std::string error = storage::read_error(source); !error.empty())
+            add(What::no_answer,
+                source.path + " cannot be read (" + error + "); check its storage on this node");
+    };
+    for (const std::string& name : vm.storages) {
+        if (const std::string fault = storage_fault(cluster, name); !fault.empty()) {
+            add(What::unusable, "the storage " + name + " " + fault);
+            continue;
+        }
+        for (auto [file, end] = vm.image_files.equal_range(name); file != end; ++file)
+            read(file->second);
+    }
+    for (const domain::Disk& disk : vm.summary.disks) {
+        const domain::Identity identity = storage::identify(disk.source);
+        if (identity.is_known()) fitness.storages.push_back(identity.storage);
+        if (!disk.source.path.empty()) read(disk.source);
+    }
 }
 
 void examine_one(const Survey& cluster, const vmguard::Examined& examined, wire::Fitness& fitness) {
-    using What = wire::VmFault::What;
     const auto add = [&](What what, const std::string& about) {
         fitness.faults.push_back({what, about, examined.uuid});
     };
     const std::string id = id_of(examined.uuid);
     const Keys& settings = cluster.guest(id).settings;
     if (settings.empty())
-        return add(What::unfit, "Proxmox VE has no such VM; run `inquest vm unguard`");
+        return add(What::unusable, "Proxmox VE has no such VM; run `inquest vm unguard`");
     const Assessment vm = assess(cluster, id);
+    const bool is_filed = cluster.guest(id).node == cluster.self;
     for (const auto& findings : {vm.problems, vm.notes}) {
-        for (const std::string& finding : findings) add(What::unfit, finding);
+        for (const std::string& finding : findings) {
+            const bool is_tied_elsewhere = !is_filed && std::ranges::count(vm.ties, finding) > 0;
+            add(is_tied_elsewhere ? What::unusable : What::unfit, finding);
+        }
     }
     for (const std::string& device : vm.devices) add(What::host_device, device);
+    for (const std::string& port : vm.ports) {
+        if (is_absent(port)) add(What::no_file, port);
+    }
     for (const std::string& bridge : vm.bridges) {
         if (::if_nametoindex(bridge.c_str()) == 0) add(What::no_link, bridge);
     }
-    for (const std::string& name : vm.storages) {
-        if (!is_offered(cluster, name))
-            add(What::unfit,
-                "the storage " + name + " is not enabled on this node; see `pvesm status`");
-    }
-    for (const domain::Disk& disk : vm.summary.disks) {
-        const domain::Identity identity = storage::identify(disk.source);
-        if (identity.is_known())
-            fitness.storages.push_back(identity.storage);
-        else if (!disk.source.path.empty())
-            add(What::no_file, disk.source.path);
-    }
+    examine_storage(cluster, vm, examined.uuid, fitness);
+    if (!examined.live.empty() && !vm.local_resources.empty())
+        add(What::needs_restart, "Proxmox VE does not migrate a VM with " + vm.local_resources);
+    if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
+        fitness.huge_pages.push_back({examined.uuid, kib});
     if (!settings.contains("hookscript"))
         add(What::unfit,
             "its file names no hook script; the guard sets one as soon as the file is writable");
@@ -72,6 +130,9 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
     for (const std::string& device : vm.devices)
         vm.notes.push_back("it uses the " + device +
                            " of this host; name the nodes that have one with --nodes");
+    if (!vm.local_resources.empty())
+        vm.notes.push_back("Proxmox VE does not migrate a VM with " + vm.local_resources +
+                           "; only a restart can move it");
     const std::string text = to_text(vm.summary);
     const bool runs = Qemu::of(id).has_value();
     return {

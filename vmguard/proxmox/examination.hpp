@@ -1,4 +1,4 @@
-// Looks at VMs for `inquest vm guard` and `inquest doctor`.
+// Looks at VMs for `inquest vm guard`, `inquest doctor` and placement.
 #pragma once
 
 #include "vmguard/proxmox/context.hpp"
@@ -10,6 +10,7 @@ namespace inquest::proxmox {
 
 vmguard::Candidate candidate(Context& context, const std::string& id);
 
+/// May hang with a storage.
 vmguard::ExaminedFaults examination(Context& context, const std::vector<vmguard::Examined>& vms);
 
 }  // namespace inquest::proxmox

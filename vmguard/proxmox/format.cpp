@@ -2,6 +2,7 @@
 
 #include "heartbeat/wire/fence_line.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/rules/note.hpp"
 
 #include <algorithm>
@@ -22,6 +23,7 @@ class SummaryFormat final : public vmguard::Format {
         const domain::Summary summary = parse_summary(text);
         return {summary.memory_mib, summary.vcpus};
     }
+    std::string name_of(Text text) const override { return parse_summary(text).id; }
     std::vector<vmguard::Need> things_needed(Text) const override { return {}; }
     bool has_firmware_state(Text) const override { return false; }
     std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) const override {
@@ -88,6 +90,9 @@ class SummaryFormat final : public vmguard::Format {
     bool was_handed_over(Text) const override { return false; }
     std::string cause_in(Text message, std::size_t bytes_max) const override {
         return wire::presentable(message, bytes_max);
+    }
+    bool names_missing_thing(Text message) const override {
+        return proxmox::names_missing_thing(message);
     }
     std::string unmark_command() const override { return "qm set ID --delete hookscript"; }
     std::string unasked_hook() const override { return "its hook script does not ask the guard"; }

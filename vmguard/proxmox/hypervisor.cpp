@@ -12,6 +12,7 @@
 #include "vmguard/proxmox/upkeep.hpp"
 
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -19,7 +20,7 @@ namespace inquest::proxmox {
 namespace {
 
 using namespace std::chrono_literals;
-using vmguard::Deed;
+using vmguard::VmAction;
 
 constexpr const char* backup_start = "backup";
 /// Between the hook and the scope qm activates the VM's volumes.
@@ -39,7 +40,8 @@ std::string destroy(const std::string& id) {
 }
 
 std::string resume(const std::string& id) {
-    std::string trouble = ordered(id, "cont");
+    const bool is_asleep = qmp(id, "query-status").value_or("") == "suspended";
+    std::string trouble = ordered(id, is_asleep ? "system_wakeup" : "cont");
     if (!trouble.empty()) return trouble;
     arrivals.clear(id);
     interruptions.clear(id);
@@ -52,23 +54,25 @@ std::string slowly(std::string trouble) {
     return trouble;
 }
 
-vmguard::Outcome outcome_of(Context& context, const vmguard::Order& order) {
+/// `move` is the VM's last one; null: it has had none.
+vmguard::Outcome outcome_of(Context& context, const vmguard::Order& order, MoveControl* move) {
     const std::string id = id_of(order.uuid);
     const auto done = [&](const std::string& trouble) {
-        return vmguard::Outcome{order.deed, order.uuid, trouble};
+        return vmguard::Outcome{order.action, order.uuid, trouble};
     };
-    switch (order.deed) {
-        case Deed::start: break;
-        case Deed::shut_down: return done(ordered(id, "system_powerdown"));
-        case Deed::destroy: return done(destroy(id));
-        case Deed::pause: interruptions.set(id); return done(ordered(id, "stop"));
-        case Deed::resume: return done(resume(id));
-        case Deed::move: return move_live(context, order);
-        case Deed::secure: return done(slowly(secure(context, id)));
+    switch (order.action) {
+        case VmAction::start: break;
+        case VmAction::shut_down: return done(ordered(id, "system_powerdown"));
+        case VmAction::destroy: return done(destroy(id));
+        case VmAction::pause: interruptions.set(id); return done(ordered(id, "stop"));
+        case VmAction::resume: return done(resume(id));
+        case VmAction::move: return move_live(context, order, *move);
+        case VmAction::abort_move: return abort_move(order, move);
+        case VmAction::secure: return done(slowly(secure(context, id)));
         // All nodes share one definition, so none is removed.
-        case Deed::undefine:
-        case Deed::hand_back:
-        case Deed::unmark: return done(slowly(unmark(context, id)));
+        case VmAction::undefine:
+        case VmAction::hand_back:
+        case VmAction::unmark: return done(slowly(unmark(context, id)));
     }
     return start(context, order);
 }
@@ -149,11 +153,16 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     /// A pause must not overtake a resume.
     void carry_out(const vmguard::Order& order) override {
-        if (order.deed == Deed::start) once("survey", [](Context& context) { context.read(); });
-        const Deed lane = order.deed == Deed::pause ? Deed::resume : order.deed;
+        if (order.action == VmAction::start)
+            once("survey", [](Context& context) { context.read(); });
+        std::shared_ptr<MoveControl>& move = moves_[order.uuid];
+        if (order.action == VmAction::move) move = std::make_shared<MoveControl>();
+        if (order.action == VmAction::abort_move && move) move->is_aborted = true;
+        const VmAction lane = order.action == VmAction::pause ? VmAction::resume : order.action;
         run(
             std::string(word(lane)) + " " + id_of(order.uuid),
-            [order](Context& context) { return outcome_of(context, order); }, hearers_.done);
+            [order, move](Context& context) { return outcome_of(context, order, move.get()); },
+            hearers_.done);
     }
 
     void find(const std::string& name) override {
@@ -161,10 +170,17 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
             "find", [name](Context& context) { return candidate(context, name); }, hearers_.found);
     }
 
-    void examine(const std::vector<vmguard::Examined>& vms) override {
+    void examine(const std::vector<vmguard::Examined>& vms,
+                 std::function<void(const vmguard::ExaminedFaults&)> done) override {
+        unsigned lane = 0;
+        while (!examining_.insert(lane).second) ++lane;
         run(
-            "examine", [vms](Context& context) { return examination(context, vms); },
-            hearers_.examined);
+            "examine " + std::to_string(lane),
+            [vms](Context& context) { return examination(context, vms); },
+            [this, lane, done = std::move(done)](const vmguard::ExaminedFaults& faults) {
+                examining_.erase(lane);
+                done(faults);
+            });
     }
 
     /// The EFI and TPM state are volumes, like disks.
@@ -234,6 +250,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     std::shared_ptr<Sweeper> sweeper_ = std::make_shared<Sweeper>();
     vmguard::StorageLanes lanes_;
     std::map<std::string, int> queued_;
+    std::map<VmUuid, std::shared_ptr<MoveControl>> moves_;
+    std::set<unsigned> examining_;  ///< the busy lanes
     bool looks_ = false;
     bool looks_again_ = false;
 };

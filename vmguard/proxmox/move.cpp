@@ -1,6 +1,8 @@
 #include "vmguard/proxmox/move.hpp"
 
 #include "heartbeat/service/clocks.hpp"
+#include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/qemu.hpp"
 #include "vmguard/proxmox/task.hpp"
 
@@ -15,11 +17,21 @@ namespace inquest::proxmox {
 namespace {
 
 using namespace std::chrono_literals;
+using Cause = FailedMove::Cause;
+/// Nothing: the step has succeeded.
+using Failure = std::optional<MoveFailure>;
 
 /// qm gives up on its lock after 10 s.
 constexpr Duration standstill_max = 8s;
 /// After corosync has lost the target, Inquest may still hear it; ssh would wait for ever.
 constexpr Duration silence_max = 2min;
+/// A move waits so long for a lock or for corosync.
+constexpr Duration hindrance_passes = 5s;
+/// The lock of an earlier migration lasts until the Sweeper has cleared it.
+constexpr Duration own_lock_passes = 15s;
+/// After a cancel qm unlocks the VM and ends the target's copy, unless the target is lost.
+constexpr Duration qm_cleans_up = 6s;
+constexpr Duration abort_takes_max = 30s;
 
 bool is_filed_at(const std::string& node, const std::string& id) {
     return ::access(vm_file(node, id).c_str(), F_OK) == 0;
@@ -31,143 +43,41 @@ void kill_migration(const std::string& id) {
         if (!words.empty() && words[0].starts_with("task UPID:") &&
             words[0].find(":qmigrate:" + id + ":") != std::string::npos)
             ::kill(::getpgid(pid) == pid ? -pid : pid, SIGKILL);
-        for (std::size_t i = 0; i + 2 < words.size(); ++i) {
-            if (("/" + words[i]).ends_with("/qm") && words[i + 1] == "migrate" &&
-                words[i + 2] == id)
-                ::kill(pid, SIGKILL);
-        }
+        const std::vector<std::string> call = qm_arguments(words);
+        if (call.size() >= 2 && call[0] == "migrate" && call[1] == id) ::kill(pid, SIGKILL);
     }
 }
 
-/// Nothing: qm has not moved the guest yet.
-std::optional<std::string> hand_over(const std::string& id, const std::string& mark,
-                                     const std::optional<Qemu>& qemu) {
-    if (!is_filed_at(mark.substr(mark.find(' ') + 1), id)) return std::nullopt;
+/// False: qm has not moved the guest yet, or its QEMU does not end.
+bool hand_over(const Context& context, const std::string& id, const std::optional<Qemu>& qemu) {
+    const std::string mark = departures.text(id);
+    if (!is_filed_at(mark.substr(mark.find(' ') + 1), id)) return false;
     if (qemu && !qemu->ends_within({})) {
-        if (qmp(id, "query-status").value_or("") != "postmigrate") return std::nullopt;
-        if (!qemu->end()) return "its QEMU does not end";
+        if (qmp(id, "query-status").value_or("") != "postmigrate" || !qemu->end()) return false;
     }
+    departed.set(id, mark);
+    interruptions.clear(id);
     std::ofstream file(mark_file(id));
     file << mark;
     file.close();
+    // The release in the ledger names the target too, so the move has succeeded all the same.
+    if (!file) context.log("vm=" + id + " mark=missing why=\"/etc/pve is not writable\"");
     // The target's pmxcfs should have the mark before its guard has the VM.
     std::this_thread::sleep_for(50ms);
-    return file ? "" : "moved, and not handed over: /etc/pve is not writable";
+    return true;
 }
 
-class Move {
- public:
-    Move(Context& context, const wire::VmDuty& duty, const std::string& target)
-        : context_(context), duty_(duty), id_(duty.name), target_(target), qemu_(Qemu::of(id_)) {}
-
-    std::string run(Descriptor lock) const {
-        // Without the guard qm would get the lock, find the guest running, and resume its copy.
-        Task task({"--property=BindsTo=inquest-guardd.service", "qm", "migrate", id_, target_,
-                   "--online"});
-        std::string why = await(task, "trying to acquire lock", 30s);
-        if (why.empty() && !qmp(id_, "stop")) why = "QEMU does not pause";
-        // qm must not get the lock while the guest runs.
-        if (!why.empty()) kill_migration(id_);
-        lock.close();
-        if (why.empty()) why = await(task, "starting migration of VM", standstill_max);
-        if (why.empty() && !(is_wanted() && qmp(id_, "cont", 1s)))
-            why = "the guest does not resume";
-        return why.empty() ? follow(task) : why;
-    }
-
- private:
-    bool is_wanted() const {
-        return context_.has_part(id_, wire::VmPart::leave) &&
-               context_.duty_of(id_).value_or(wire::VmDuty{}).to_node == duty_.to_node;
-    }
-
-    static std::string failure_of(Task& task) {
-        const std::string why = task.finish();
-        return why.empty() ? "qm migrate has ended without moving it" : why;
-    }
-
-    std::string await(Task& task, const std::string& words, Duration patience) const {
-        for (const Instant end = boot_now() + patience; !task.has_said(words);) {
-            if (!task.goes_on(50ms)) return failure_of(task);
-            if (boot_now() >= end || !is_wanted())
-                return "qm migrate has not said \"" + words + "\" in time";
-        }
-        return "";
-    }
-
-    std::string follow(Task& task) const {
-        const std::string mark = departures.text(id_);
-        Instant heard = boot_now();
-        while (is_wanted() && boot_now() - heard < silence_max) {
-            const std::size_t before = task.output().size();
-            const bool goes_on = task.goes_on(50ms);
-            if (const auto done = hand_over(id_, mark, qemu_)) return *done;
-            if (!goes_on) return failure_of(task);
-            if (task.output().size() != before) heard = boot_now();
-        }
-        return target_ + " no longer answers, or is no longer its destination";
-    }
-
-    const Context& context_;
-    const wire::VmDuty& duty_;
-    const std::string id_;
-    const std::string target_;
-    const std::optional<Qemu> qemu_;
-};
-
-}  // namespace
-
-vmguard::Outcome move_live(Context& context, const vmguard::Order& order) {
-    const auto result = [&](const std::string& why) {
-        return vmguard::Outcome{order.deed, order.uuid, why};
-    };
-    // Two failures would have the guest shut down. These causes pass, so the move waits.
-    const auto later = [&](const std::string& why) {
-        std::this_thread::sleep_for(2s);
-        return vmguard::Outcome{
-            .deed = order.deed, .uuid = order.uuid, .trouble = why, .unanswered = true};
-    };
-    const std::string id = id_of(order.uuid);
-    const Surveyed cluster = context.fresh();
-    const auto duty = context.duty_of(id);
-    if (!cluster) return later(cluster.error());
-    const Guest& guest = cluster->guest(id);
-    const std::string target = duty ? cluster->node_named(duty->to_node) : "";
-    if (!cluster->is_quorate || !cluster->online.contains(target))
-        return later("corosync does not reach the other node");
-    if (guest.node != cluster->self) return later("its file is not on this node");
-    if (cluster->in_ha.contains(id)) return later("Proxmox's HA manages it");
-    if (guest.settings.contains("lock"))
-        return later("it is locked (" + guest.settings.at("lock") + ")");
-    std::error_code error;
-    std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
-    std::filesystem::remove(mark_file(id), error);
-    if (error) return later(mark_file(id) + ": " + error.message());
-    if (qmp(id, "query-status").value_or("") != "running") return result("it does not run");
-    Descriptor lock = lock_vm(id, 2s);
-    if (!lock.is_open()) return later("another task of Proxmox VE works on it");
-    if (!departures.set(id, std::to_string(duty->epoch) + " " + target))
-        return result("/run is not writable");
-    const std::string why = Move(context, *duty, target).run(std::move(lock));
-    if (!why.empty()) break_off(context, id);
-    departures.clear(id);
-    // qm has now ended the copy that an earlier try left at the target.
-    return why.find("already running") == std::string::npos ? result(why) : later(why);
-}
-
-void break_off(Context& context, const std::string& id) {
+/// Returns whether the guest has moved after all.
+bool end_migration(Context& context, const std::string& id) {
     kill_migration(id);
     lock_vm(id, 10s);
     const std::optional<Qemu> qemu = Qemu::of(id);
-    const std::string mark = departures.text(id);
     for (;; std::this_thread::sleep_for(200ms)) {
-        if (!qemu || qemu->ends_within({})) {
-            hand_over(id, mark, qemu);
-            break;
-        }
+        if (!qemu || qemu->ends_within({})) return hand_over(context, id, qemu);
         qmp(id, "migrate_cancel");
+        const auto migration = migration_of(id);
         const std::string status = qmp(id, "query-status").value_or("");
-        if (status.empty() || status == "finish-migrate") continue;
+        if (!migration || migration->runs || status.empty() || status == "finish-migrate") continue;
         // All memory is at the target. Only /etc/pve knows whether qm has gone further.
         if (status == "postmigrate") {
             const Surveyed cluster = context.fresh();
@@ -177,10 +87,192 @@ void break_off(Context& context, const std::string& id) {
                 continue;
             }
         }
-        if (status != "running") interruptions.set(id);
-        break;
+        const bool is_halted = status == "paused" || status == "postmigrate";
+        if (is_halted && !paused_departures.has(id)) interruptions.set(id);
+        return false;
     }
+}
+
+void clear_departure(const std::string& id) {
     departures.clear(id);
+    paused_departures.clear(id);
+}
+
+/// What keeps Proxmox VE from migrating the VM now; empty: nothing.
+std::string hindrance(const Surveyed& cluster, const std::string& id, const std::string& node) {
+    if (!cluster) return cluster.error();
+    const Guest& guest = cluster->guest(id);
+    if (!cluster->is_quorate) return "corosync has no quorum; see `pvecm status`";
+    if (!cluster->online.contains(cluster->node_named(node)))
+        return "corosync does not reach " + node + "; see `pvecm status`";
+    if (guest.node != cluster->self) return "its file is not on this node";
+    if (cluster->in_ha.contains(id)) return ha_conflict(id);
+    if (guest.settings.contains("lock"))
+        return "it is locked (" + guest.settings.at("lock") + "); wait for that task";
+    std::error_code error;
+    std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
+    std::filesystem::remove(mark_file(id), error);
+    return error ? mark_file(id) + ": " + error.message() : "";
+}
+
+/// One `qm migrate`.
+class Move {
+ public:
+    Move(Context& context, const wire::VmDuty& duty, const MoveControl& control)
+        : context_(context), duty_(duty), control_(control), id_(duty.name), qemu_(Qemu::of(id_)) {}
+
+    Failure run() {
+        if (Failure failure = take_lock()) return failure;
+        // qm would wake the copy of a suspended guest before the hand-over.
+        if (status() == "suspended") qmp(id_, "system_wakeup");
+        const std::string before = status();
+        is_paused_ = before == "paused";
+        if (before != "running" && !is_paused_)
+            return MoveFailure{.why = before.empty() ? "its QEMU does not answer"
+                                                     : "QEMU cannot migrate in the state " +
+                                                           before + "; resume the VM first"};
+        paused_departures.clear(id_);
+        if ((is_paused_ && !paused_departures.set(id_)) ||
+            !departures.set(id_, std::to_string(duty_.epoch) + " " + target_))
+            return MoveFailure{.why = "/run is not writable"};
+        Failure failure = migrate();
+        if (failure && end_migration(context_, id_)) failure.reset();
+        clear_departure(id_);
+        return failure;
+    }
+
+ private:
+    std::string status() const { return qmp(id_, "query-status").value_or(""); }
+
+    bool is_ordered() const {
+        return context_.has_part(id_, wire::VmPart::leave) &&
+               context_.duty_of(id_).value_or(wire::VmDuty{}).to_node == duty_.to_node;
+    }
+    bool is_wanted() const {
+        return is_ordered() && !control_.is_aborted &&
+               !context_.duty_of(id_).value_or(duty_).move.agreed.is_cancelled;
+    }
+    static MoveFailure aborted() { return {Cause::cancelled, "the migration was aborted"}; }
+
+    /// A restart would break a backup, or fail for the same cause. So a hindrance is `cancelled`.
+    Failure take_lock() {
+        for (const Instant began = boot_now(); is_wanted(); std::this_thread::sleep_for(200ms)) {
+            const Surveyed cluster = context_.fresh();
+            std::string why = hindrance(cluster, id_, duty_.to_node);
+            if (why.empty()) {
+                target_ = cluster->node_named(duty_.to_node);
+                lock_ = lock_vm(id_, 1s);
+                if (lock_.is_open()) return std::nullopt;
+                why = "another task of Proxmox VE works on it";
+            }
+            const bool is_own =
+                cluster && value_of(cluster->guest(id_).settings, "lock") == "migrate";
+            if (boot_now() - began >= (is_own ? own_lock_passes : hindrance_passes))
+                return MoveFailure{Cause::cancelled, why};
+        }
+        return aborted();
+    }
+
+    Failure migrate() {
+        // Without the guard qm would get the lock, find the guest running, and resume its copy.
+        Task task({"--property=BindsTo=inquest-guardd.service", "qm", "migrate", id_, target_,
+                   "--online"});
+        Failure failure = await(task, "trying to acquire lock", 30s);
+        if (!failure && !(qmp(id_, "stop") && status() == "paused"))
+            failure = MoveFailure{.why = "QEMU does not pause"};
+        // qm must not get the lock while the guest runs.
+        if (failure) kill_migration(id_);
+        lock_.close();
+        if (!failure) failure = await(task, "starting migration of VM", standstill_max);
+        if (failure) return failure;
+        if (!is_ordered()) return aborted();
+        if (!is_paused_ && !qmp(id_, "cont", 1s))
+            return MoveFailure{.why = "the guest does not resume"};
+        return follow(task);
+    }
+
+    MoveFailure failure_of(Task& task) const {
+        task.finish();
+        return is_wanted() ? migration_failure(task.output(), target_) : aborted();
+    }
+
+    Failure await(Task& task, const std::string& words, Duration patience) const {
+        for (const Instant end = boot_now() + patience; !task.has_said(words);) {
+            if (!task.goes_on(50ms)) return failure_of(task);
+            if (!is_wanted()) return aborted();
+            if (boot_now() >= end)
+                return MoveFailure{.why = "qm migrate has not said \"" + words + "\" in time"};
+        }
+        return std::nullopt;
+    }
+
+    Failure follow(Task& task) const {
+        for (Instant heard = boot_now(); is_wanted();) {
+            const std::size_t before = task.output().size();
+            const bool goes_on = task.goes_on(50ms);
+            if (hand_over(context_, id_, qemu_)) return std::nullopt;
+            if (!goes_on) return failure_of(task);
+            if (!qemu_ || qemu_->ends_within({}))
+                return MoveFailure{.why = "its QEMU has ended during the migration"};
+            if (task.output().size() != before) heard = boot_now();
+            if (boot_now() - heard >= silence_max)
+                return MoveFailure{.why = target_ + " no longer answers"};
+        }
+        // A guest whose memory has left stands still, so it does not wait for qm.
+        for (const Instant end = boot_now() + qm_cleans_up;
+             is_ordered() && boot_now() < end && qmp(id_, "migrate_cancel") &&
+             status() != "postmigrate" && task.goes_on(200ms);)
+            continue;
+        return aborted();
+    }
+
+    Context& context_;
+    const wire::VmDuty& duty_;
+    const MoveControl& control_;
+    const std::string id_;
+    const std::optional<Qemu> qemu_;
+    std::string target_;  ///< as Proxmox VE spells it
+    Descriptor lock_;
+    bool is_paused_ = false;
+};
+
+}  // namespace
+
+vmguard::Outcome move_live(Context& context, const vmguard::Order& order, MoveControl& control) {
+    const auto duty = context.duty_of(id_of(order.uuid));
+    Failure failure = duty ? Move(context, *duty, control).run()
+                           : MoveFailure{Cause::cancelled, "it is no longer guarded"};
+    // qm has now ended the copy that an earlier migration left at the target.
+    if (duty && failure && failure->why.find("already running") != std::string::npos &&
+        !interruptions.has(duty->name))
+        failure = Move(context, *duty, control).run();
+    control.has_ended = true;
+    if (!failure) return {order.action, order.uuid, ""};
+    return {.action = order.action,
+            .uuid = order.uuid,
+            .trouble = failure->why,
+            .cause = failure->cause};
+}
+
+vmguard::Outcome abort_move(const vmguard::Order& order, const MoveControl* control) {
+    const std::string id = id_of(order.uuid);
+    for (const Instant end = boot_now() + abort_takes_max; boot_now() < end;
+         std::this_thread::sleep_for(200ms)) {
+        // The move's own thread may hang in /etc/pve.
+        qmp(id, "migrate_cancel");
+        if ((control != nullptr && !control->has_ended) || departures.has(id)) continue;
+        const auto migration = migration_of(id);
+        if (migration ? !migration->runs : !Qemu::of(id)) return {order.action, order.uuid, ""};
+    }
+    return {.action = order.action,
+            .uuid = order.uuid,
+            .trouble = "its migration has not ended yet",
+            .unanswered = true};
+}
+
+void break_off(Context& context, const std::string& id) {
+    end_migration(context, id);
+    clear_departure(id);
 }
 
 }  // namespace inquest::proxmox

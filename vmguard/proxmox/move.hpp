@@ -5,11 +5,22 @@
 
 #include "vmguard/proxmox/context.hpp"
 
+#include <atomic>
 #include <string>
 
 namespace inquest::proxmox {
 
-vmguard::Outcome move_live(Context& context, const vmguard::Order& order);
+/// Shared by one move and its aborts, which run on other threads.
+struct MoveControl {
+    std::atomic<bool> is_aborted = false;
+    std::atomic<bool> has_ended = false;
+};
+
+vmguard::Outcome move_live(Context& context, const vmguard::Order& order, MoveControl& control);
+
+/// Cancels the VM's migration until none runs. `control` is that of this guard's last move of the
+/// VM, and is already marked as aborted; null: there was none.
+vmguard::Outcome abort_move(const vmguard::Order& order, const MoveControl* control);
 
 /// Ends a move that has failed, or whose guard has died. It resumes nothing: the rules do that,
 /// and the Sweeper unlocks the VM.

@@ -21,7 +21,7 @@
 namespace inquest::proxmox {
 namespace {
 
-constexpr const char* qemu_folder = "/run/qemu-server/";
+using nlohmann::json;
 
 bool is_readable(const Descriptor& one, Duration time) {
     pollfd ready{one.get(), POLLIN, 0};
@@ -112,9 +112,10 @@ bool Qemu::end() const {
     return ends_within(30s);
 }
 
-tl::expected<std::string, std::string> qmp(const std::string& id, const std::string& command,
-                                           Duration patience) {
-    using nlohmann::json;
+namespace {
+
+tl::expected<json, std::string> execute(const std::string& id, const std::string& command,
+                                        Duration patience) {
     const Instant end = boot_now() + patience;
     const Descriptor line =
         service::connected_socket(qemu_folder + id + ".qmp", {.type = SOCK_STREAM});
@@ -131,11 +132,47 @@ tl::expected<std::string, std::string> qmp(const std::string& id, const std::str
             if (!message.contains("id") || message["id"] != "inquest") continue;
             if (message.contains("error"))
                 return tl::unexpected(message["error"].value("desc", "QEMU refuses"));
-            const json status = message.value("/return/status"_json_pointer, json());
-            return status.is_string() ? status.get<std::string>() : "";
+            return message.value("return", json());
         }
     }
     return tl::unexpected("QEMU does not answer to " + command);
+}
+
+std::string status_in(const json& answer) {
+    const bool has_one = answer.contains("status") && answer["status"].is_string();
+    return has_one ? answer["status"].get<std::string>() : "";
+}
+
+double ram_figure(const json& answer, const char* key) {
+    const bool has_one =
+        answer.contains("ram") && answer["ram"].contains(key) && answer["ram"][key].is_number();
+    return has_one ? std::max(answer["ram"][key].get<double>(), 0.0) : 0;
+}
+
+}  // namespace
+
+tl::expected<std::string, std::string> qmp(const std::string& id, const std::string& command,
+                                           Duration patience) {
+    return execute(id, command, patience).map(status_in);
+}
+
+std::optional<Migration> migration_of(const std::string& id, Duration patience) {
+    constexpr double bytes_per_megabit = 1e6 / 8;
+    const auto answer = execute(id, "query-migrate", patience);
+    if (!answer) return std::nullopt;
+    const std::string status = status_in(*answer);
+    const bool has_ended = status.empty() || status == "none" || status == "completed" ||
+                           status == "failed" || status == "cancelled";
+    return Migration{!has_ended,
+                     {static_cast<std::uint64_t>(ram_figure(*answer, "transferred")),
+                      static_cast<std::uint64_t>(ram_figure(*answer, "remaining")),
+                      static_cast<std::uint64_t>(ram_figure(*answer, "mbps") * bytes_per_megabit)}};
+}
+
+std::vector<std::string> qm_arguments(const std::vector<std::string>& words) {
+    const auto program = std::ranges::find_if(
+        words, [](const std::string& word) { return ("/" + word).ends_with("/qm"); });
+    return {program == words.end() ? program : program + 1, words.end()};
 }
 
 }  // namespace inquest::proxmox

@@ -3,6 +3,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/time.hpp"
+#include "vmguard/rules/hypervisor.hpp"
 
 #include <tl/expected.hpp>
 
@@ -12,6 +13,8 @@
 #include <vector>
 
 namespace inquest::proxmox {
+
+inline constexpr const char* qemu_folder = "/run/qemu-server/";
 
 class Qemu {
  public:
@@ -40,6 +43,17 @@ class Qemu {
 /// answer's `status`, if it has one.
 tl::expected<std::string, std::string> qmp(const std::string& id, const std::string& command,
                                            Duration patience = std::chrono::seconds(3));
+
+struct Migration {
+    bool runs = false;
+    vmguard::MigrationProgress progress{};
+};
+/// Of the VM's last migration. Nothing: QEMU does not answer.
+std::optional<Migration> migration_of(const std::string& id,
+                                      Duration patience = std::chrono::seconds(3));
+
+/// The words after `qm` in a command line; empty: it does not run qm.
+std::vector<std::string> qm_arguments(const std::vector<std::string>& words);
 
 /// Of all processes but init, by their IDs.
 std::map<int, std::vector<std::string>> all_command_lines();

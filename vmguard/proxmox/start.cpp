@@ -75,7 +75,7 @@ class Start {
 
  private:
     vmguard::Outcome result(const std::string& trouble) const {
-        return {vmguard::Deed::start, order_.uuid, trouble};
+        return {vmguard::VmAction::start, order_.uuid, trouble};
     }
     /// No fault of the VM: the guard tries again.
     vmguard::Outcome later(const std::string& why) const {
@@ -122,6 +122,7 @@ class Start {
     vmguard::Outcome permitted(const std::vector<std::string>& words) const {
         if (!is_wanted() || !permits.set(id_, own_start)) return later("it has no permit to start");
         interruptions.clear(id_);
+        departed.clear(id_);
         Task task(words);
         vmguard::Outcome outcome = result(task.finish());
         permits.clear(id_);

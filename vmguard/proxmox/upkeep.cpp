@@ -51,7 +51,7 @@ std::string unmark(Context& context, const std::string& id) {
     }
     std::error_code ignored;
     std::filesystem::remove(mark_file(id), ignored);
-    for (const Flags& flags : {arrivals, unfiled, interruptions}) flags.clear(id);
+    for (const Flags& flags : {arrivals, departed, unfiled, interruptions}) flags.clear(id);
     remove_assertion(id);
     return "";
 }

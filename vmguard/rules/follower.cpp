@@ -19,7 +19,8 @@ constexpr const char* being_agreed = "the cluster is agreeing on its new definit
 
 /// A start changes libvirt's definition itself.
 bool can_be_tracked(const LocalVm& guest) {
-    return guest.has_text() && guest.is_known() && !guest.behind && !guest.is_in_hand(Deed::start);
+    return guest.has_text() && guest.is_known() && !guest.is_duty_old() &&
+           !guest.pending.has(VmAction::start);
 }
 
 /// The disks and the images below them, without media.
@@ -79,7 +80,7 @@ Order Follower::start(const Format& format, const LocalVm& guest) const {
     const bool names_other_disks =
         definition_.rests_on == guest.duty->domain &&
         !format.differing_disks(look_.domain.defined, current(guest)).empty();
-    return {.deed = Deed::start,
+    return {.action = VmAction::start,
             .uuid = guest.uuid,
             .definition = current(guest),
             .replaces = look_.domain.defined,
@@ -162,11 +163,13 @@ wire::DefinitionProposal Follower::proposal(const LocalVm& guest, const Step& st
         if (is_refused) return next;
     }
     const bool differs = definition_.unagreed || next.disks != duty.disks;
-    if (!differs || current(guest).size() > definition_bytes_max) return next;
+    if (!differs || current(guest).size() > step.duty.definition_bytes_max) return next;
     next.definition = current(guest);
     const Size size = step.format.size_of(next.definition);
     next.memory_mib = size.memory_mib;
     next.vcpus = size.vcpus;
+    if (std::string name = step.format.name_of(next.definition); name != duty.name)
+        next.name = std::move(name);
     return next;
 }
 
@@ -212,6 +215,7 @@ void Follower::remark(const LocalVm& guest, const Step& step) const {
     if (definition_.stray_edit) say(Remark::stray_edit, "");
     if (duty.part == wire::VmPart::unowned && definition_.unagreed && duty.drift == Drift::none)
         say(Remark::edited, "");
+    if (look_.domain.snapshots > 0) say(Remark::snapshots, std::to_string(look_.domain.snapshots));
     if (!is_ours(duty)) return;
     const bool is_overdue = !step.duty.follows || step.now >= after(changed_, agreement_patience);
     if (definition_.unagreed && is_overdue && look_.jobs.empty() &&

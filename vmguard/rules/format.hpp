@@ -50,6 +50,7 @@ class Format {
 
     virtual std::vector<domain::Disk> disks_of(Text definition) const = 0;
     virtual Size size_of(Text definition) const = 0;
+    virtual std::string name_of(Text definition) const = 0;
     virtual std::vector<Need> things_needed(Text definition) const = 0;
     /// Does the host keep NVRAM, TPM state or console passwords of the VM, which the ledger lacks?
     virtual bool has_firmware_state(Text definition) const = 0;
@@ -84,6 +85,11 @@ class Format {
 
     /// The cause in the hypervisor's message about a failure, on one line.
     virtual std::string cause_in(Text message, std::size_t bytes_max) const = 0;
+    /// Does that message about a failed start name a disk, a network, a secret or memory that the
+    /// node lacks? Such a start uses up no restart.
+    virtual bool names_missing_thing(Text message) const = 0;
+    /// Does the hypervisor revert a running VM by ending it and asking the hook for a new start?
+    virtual bool reverts_by_start() const { return false; }
     /// The command that takes the guard's mark off a VM.
     virtual std::string unmark_command() const = 0;
     /// The finding and its remedy for a start about which the hook has not asked.

@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace inquest::vmguard {
@@ -33,6 +34,14 @@ struct Handover {
     friend constexpr bool operator==(const Handover&, const Handover&) = default;
 };
 
+struct MigrationProgress {
+    std::uint64_t sent_bytes = 0;
+    std::uint64_t remaining_bytes = 0;
+    std::uint64_t bytes_per_second = 0;  ///< 0: not known
+
+    friend constexpr bool operator==(const MigrationProgress&, const MigrationProgress&) = default;
+};
+
 struct ListedVm {
     enum class Is : std::uint8_t {
         off,
@@ -41,6 +50,15 @@ struct ListedVm {
         paused,   ///< by a person, or by us
         stuck,    ///< paused, because its storage did not answer
         crashed,  ///< and kept as it was: it runs no more, but holds its disks still
+        asleep,   ///< its guest has suspended itself to RAM; `resume` wakes it
+    };
+    /// How a domain that is off has ended.
+    enum class End : std::uint8_t {
+        unknown,    ///< it has crashed, or the hypervisor cannot tell
+        shut_down,  ///< its own operating system has switched it off
+        destroyed,  ///< through the hypervisor
+        saved,      ///< its memory was saved
+        reverted,   ///< for the revert to a snapshot
     };
     VmUuid uuid{};
     std::string name;
@@ -53,9 +71,12 @@ struct ListedVm {
     std::string
         live{};  ///< its definition as it runs, read after `defined`; empty: it does not run
     bool interrupted = false;  ///< the hypervisor has left it paused after a call that failed
-    bool shut_down = false;    ///< it is off because its own operating system switched it off
-    std::string filed_at{};    ///< the other node that the hypervisor's own record names for it
-    int pid = 0;               ///< of its QEMU; 0: it has none, or it is not known
+    End end = End::unknown;
+    std::string filed_at{};  ///< the other node that the hypervisor's own record names for it
+    int pid = 0;             ///< of its QEMU; 0: it has none, or it is not known
+    bool has_saved_memory = false;  ///< the hypervisor keeps an image of it for the next start
+    std::uint32_t snapshots = 0;    ///< whose metadata only this node has
+    std::optional<MigrationProgress> migration{};  ///< of a migration away from here
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };
@@ -78,14 +99,17 @@ struct Listing {
     Instant asked;
     std::string trouble;            ///< why there is no answer; empty: there is one
     std::vector<ListedVm> domains;  ///< ascending by uuid
-    std::uint32_t memory_mib = 0;   ///< of the machine
-    std::uint32_t memory_free_mib = 0;
+    HostMemory memory{};
     std::uint16_t vcpus = 0;
     HookState hook{};
     std::string hold{};  ///< why it starts nothing now, though it knows its guests
+    /// The reverts, reboots and undefines since the last listing, each told once.
+    std::vector<std::pair<VmUuid, VmFailure::What>> events{};
+    /// How transient domains have ended lately, which `domains` no longer has.
+    std::vector<std::pair<VmUuid, ListedVm::End>> vanished{};
 };
 
-enum class Deed : std::uint8_t {
+enum class VmAction : std::uint8_t {
     start,
     shut_down,  ///< asks the guest; it may take its time, or not listen
     destroy,    ///< as if its power was cut
@@ -96,12 +120,15 @@ enum class Deed : std::uint8_t {
     unmark,     ///< it is guarded no more
     hand_back,  ///< this node keeps it: defines it as given, if it is off, and removes its mark
     undefine,   ///< another node keeps it: saves its definition, and removes that
+    /// Aborts the VM's migration, also one that an earlier guard began or that has not begun yet.
+    /// It succeeds once none runs, whether the migration was aborted or has completed.
+    abort_move,
 };
-inline constexpr std::size_t deeds = 10;
-std::string_view word(Deed deed);
+inline constexpr std::size_t vm_actions = 11;
+std::string_view word(VmAction action);
 
 struct Order {
-    Deed deed = Deed::start;
+    VmAction action = VmAction::start;
     VmUuid uuid{};
     std::string definition;   ///< for a start: what it is defined as from now on
     std::string to;           ///< for a move: an address of that node
@@ -111,10 +138,13 @@ struct Order {
     std::string replaces{};
     bool keeps_replaced = false;      ///< that one has an edit: a copy of it is kept
     std::vector<AgreedDisk> disks{};  ///< for a start: those that it must find (wrong_disk)
+    /// For a start: the VM has run nowhere since this node saved its memory, so it goes on from
+    /// that. Otherwise saved memory is discarded.
+    bool restores = false;
 };
 
 struct Outcome {
-    Deed deed = Deed::start;
+    VmAction action = VmAction::start;
     VmUuid uuid{};
     std::string trouble;  ///< why it was not done; empty: it was
     bool locked = false;  ///< because somebody holds its disk
@@ -122,6 +152,8 @@ struct Outcome {
     bool unanswered = false;
     std::string
         defined{};  ///< of a start: the inactive definition that the hypervisor has made of ours
+    /// Of a move that has failed: `cancelled` where it was aborted.
+    FailedMove::Cause cause = FailedMove::Cause::error;
 };
 
 /// A domain as somebody would have it guarded.
@@ -144,9 +176,13 @@ struct Examined {
     bool is_defined = false;  ///< the hypervisor has a domain of it
     bool autostart = false;
     std::vector<AgreedDisk> disks{};  ///< as agreed
+    std::string live{};               ///< its definition as it runs here; empty: it does not
 };
 /// Nothing: the hypervisor has not answered to the end.
 using ExaminedFaults = std::optional<wire::Fitness>;
+inline constexpr unsigned examinations_max = 16;
+/// The guard orders no more migrations at a time.
+inline constexpr unsigned migrations_max = 2;
 
 enum class Guarded : std::uint8_t { not_yet, already };
 
@@ -183,7 +219,6 @@ class Hypervisor {
         std::function<void(const Listing&)> listed;
         std::function<void(const Outcome&)> done;
         std::function<void(const Candidate&)> found;
-        std::function<void(const ExaminedFaults&)> examined;
     };
 
     Hypervisor() = default;
@@ -210,8 +245,10 @@ class Hypervisor {
     virtual void carry_out(const Order& order) = 0;
     /// Exactly one Candidate follows.
     virtual void find(const std::string& name) = 0;
-    /// What keeps them from running here, or would harm them, follows once.
-    virtual void examine(const std::vector<Examined>& vms) = 0;
+    /// What keeps them from running here, or would harm them, follows once. An examination may hang
+    /// with a disk, and must not hold up the next one: up to examinations_max run at a time.
+    virtual void examine(const std::vector<Examined>& vms,
+                         std::function<void(const ExaminedFaults&)> done) = 0;
 
     /// A job that may wait for storage. The guard runs it on another thread, where it may outlive
     /// the hypervisor.
@@ -222,6 +259,9 @@ class Hypervisor {
     /// The same for `inquest vm guard`. Returns notes for the person; empty ones are left out.
     using Adoption = std::function<std::vector<std::string>()>;
     virtual Adoption firmware_adopter(const std::string& definition, Guarded guarded) const = 0;
+    /// Tests whether this hypervisor can connect to that of the node at `address`, as a migration
+    /// must. The job returns the error, if any. No job: the hypervisor needs no test.
+    virtual StorageJob connection_test(const std::string& /*address*/) const { return {}; }
     /// For one such job.
     virtual domain::ImageFinder image_finder() const = 0;
 };

@@ -35,7 +35,9 @@ std::optional<VmUuid> parse_uuid(std::string_view text) {
 std::string to_text(const Notes& notes) {
     std::string text;
     for (const auto& [uuid, note] : notes)
-        text += fmt::format("{} {} {}\n", uuid_text(uuid), note.since, word(note.what));
+        text += fmt::format("{} {} {}{}{}\n", uuid_text(uuid), note.since, word(note.what),
+                            note.to_node.empty() ? "" : " " + note.to_node,
+                            note.is_paused && !note.to_node.empty() ? " paused" : "");
     return text;
 }
 
@@ -48,7 +50,12 @@ std::optional<Notes> parse_notes(std::string_view text) {
         const std::string_view number = taken(line, ' ');
         Note note;
         const auto read = std::from_chars(number.data(), number.data() + number.size(), note.since);
-        const auto what = from_word<Noted>(line);
+        const auto what = from_word<Noted>(taken(line, ' '));
+        note.to_node = taken(line, ' ');
+        note.is_paused = line == "paused";
+        const bool may_have_target = what == Noted::leaving || what == Noted::ended;
+        if ((!line.empty() && !note.is_paused) || (!note.to_node.empty() && !may_have_target))
+            return std::nullopt;
         const bool is_number = read.ec == std::errc() && read.ptr == number.data() + number.size();
         if (!uuid || !is_number || !what) return std::nullopt;
         note.what = *what;

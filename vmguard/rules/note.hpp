@@ -6,7 +6,8 @@
 // whose ledger lags (docs/internals/safety.md). And one that was begun is known to be newer than
 // what such an inquestd says, so that its guest is not taken for somebody else's.
 //
-// The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`.
+// The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`. A migration adds
+// its target, and `paused`.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -26,6 +27,7 @@ enum class Noted : std::uint8_t {
     paused,   ///< by us, because the lease had ended
     ended,    ///< its guest is gone and its last write done
     leaving,  ///< it is being moved: found migrated, it was ours to give away
+    arrived,  ///< it has migrated in paused, and has not run since
 };
 
 constexpr std::string_view word(Noted noted) {
@@ -34,6 +36,7 @@ constexpr std::string_view word(Noted noted) {
         case Noted::paused: return "paused";
         case Noted::ended: return "ended";
         case Noted::leaving: return "leaving";
+        case Noted::arrived: return "arrived";
     }
     return "?";
 }
@@ -41,8 +44,10 @@ constexpr std::string_view word(Noted noted) {
 struct Note {
     std::uint64_t since = 0;  ///< VmDuty::since
     Noted what = Noted::begun;
+    std::string to_node{};   ///< with `leaving`, and with the `ended` that follows a migration
+    bool is_paused = false;  ///< with `to_node`: a person had paused the VM
 
-    friend constexpr bool operator==(const Note&, const Note&) = default;
+    friend bool operator==(const Note&, const Note&) = default;
 };
 
 using Notes = std::map<VmUuid, Note>;

@@ -1,13 +1,14 @@
 // Sees to it that the guarded VMs of this node are what they shall be: takes what is heard and
-// seen, and says what is to be done next. Pure: no clock, no socket, no libvirt; local_vm.hpp has
+// seen, and says what is to be done next. Pure: no clock, no socket, no libvirt; decision.hpp has
 // the rule for one VM.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/wire/guard_line.hpp"
+#include "vmguard/rules/decision.hpp"
+#include "vmguard/rules/examinations.hpp"
 #include "vmguard/rules/follower.hpp"
-#include "vmguard/rules/local_vm.hpp"
 #include "vmguard/rules/offer.hpp"
 #include "vmguard/rules/permit.hpp"
 #include "vmguard/rules/tasks.hpp"
@@ -48,6 +49,11 @@ class Reconciler {
     void checked_writes(const VmUuid& uuid, const std::string& pending, const Clocks& now);
     /// `trouble`: why its firmware state is not saved; empty: it is.
     void saved(const VmUuid& uuid, const std::string& trouble, const Clocks& now);
+
+    /// The result of the Tasks::examination of that number.
+    void examined(std::uint64_t number, const ExaminedFaults& found, const Clocks& now);
+    /// The next step sets Tasks::fitness, if anything is known.
+    void repeat_fitness() { examinations_.repeat(); }
 
     /// The line to inquestd has closed: no guest starts before the next Duty.
     void lose_daemon() { attended_ = false; }
@@ -95,16 +101,26 @@ class Reconciler {
     };
 
     Care& care(const VmUuid& uuid);
-    Ground ground(const Clocks& now) const;
+    HostContext host_context(const Clocks& now) const;
     void assign(const wire::VmDuty& duty, const Clocks& now);
-    void fail(Care& care, VmFailure::What what, const std::string& why, const Clocks& now);
-    void observe(Care& care, const Clocks& now);
-    void carry_out(Care& care, const Judgement& judgement, const Clocks& now, Tasks& tasks);
-    void order(Care& care, Deed deed, const Clocks& now, Tasks& tasks);
+    Decision decide_on(const Care& care, const HostContext& host) const;
+    void carry_out(Care& care, const Decision& decision, const Clocks& now, Tasks& tasks);
+    /// False: the hypervisor is not asked now.
+    bool order(Care& care, VmAction action, const Clocks& now, Tasks& tasks);
+    void log_state(Care& care, const Decision& decision, Tasks& tasks);
     void fetch(Care& care, const Clocks& now, Tasks& tasks);
     void fetch_ahead(const Clocks& now, Tasks& tasks);
     void write_notes(const Clocks& now, Tasks& tasks);
 
+    // reconciler_events.cpp
+    void observe(Care& care, const Listing& listing, const Clocks& now);
+    void observe_end(Care& care, ListedVm::End end, const Clocks& now);
+    void finish_start(Care& care, const Outcome& outcome, const Clocks& now);
+    void finish_move(Care& care, const Outcome& outcome, const Clocks& now);
+    /// Reports the failure, and returns the wait before the next start.
+    phase::Waiting fail(Care& care, VmFailure::What what, const std::string& why,
+                        const Clocks& now);
+    void report(const LocalVm& vm, VmFailure::What what, const std::string& why, const Clocks& now);
     // reconciler_hand_back.cpp
     void hand_back(const Clocks& now, Tasks& tasks);
     std::vector<std::uint64_t> handed_back() const;
@@ -113,7 +129,7 @@ class Reconciler {
     // reconciler_hook.cpp
     std::string admit(Care& care, const HookQuestion& question, const Clocks& now);
     // reconciler_shutdown.cpp
-    bool is_handing_over(const Ground& ground) const;
+    bool is_handing_over(const HostContext& host) const;
     void forget_offers(Instant now);
     // reconciler_disks.cpp
     void follow_disks(Instant now, Tasks& tasks);
@@ -128,6 +144,8 @@ class Reconciler {
     wire::LeaseTold lease_;  ///< the newest, of a Duty or alone
     Listing listing_;
     bool attended_ = true;
+    bool admits_vms_ = false;  ///< the newest Duty does, and its lease has not been seen to end
+    std::optional<Instant> shutdown_began_;
     std::map<std::string, Instant> offered_;  ///< running domains that no Duty has named yet
     Instant votes_until_;
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
@@ -141,6 +159,7 @@ class Reconciler {
     std::uint32_t last_failure_ = 0;
     Instant next_;
     Identities identities_;
+    Examinations examinations_;
     std::optional<domain::Claims> claims_;
     Instant claimed_at_;
     std::vector<wire::VmRemark> second_writers_;

@@ -20,18 +20,19 @@ void Reconciler::hand_back(const Clocks& now, Tasks& tasks) {
         care.forgotten.reset();
         LocalVm& guest = care.guest;
         const bool is_kept = vm.keeper == duty_->node;
-        const Deed deed = is_kept ? Deed::hand_back : Deed::undefine;
-        const bool is_busy = guest.is_in_hand(Deed::start) || guest.is_in_hand(Deed::secure) ||
-                             guest.is_in_hand(Deed::hand_back) || guest.is_in_hand(Deed::undefine);
+        const VmAction action = is_kept ? VmAction::hand_back : VmAction::undefine;
+        const bool is_busy =
+            guest.pending.has(VmAction::start) || guest.pending.has(VmAction::secure) ||
+            guest.pending.has(VmAction::hand_back) || guest.pending.has(VmAction::undefine);
         if (is_busy || !guest.is_known() || now.now < after(care.refused, hand_back_retry))
             continue;
         if (!is_kept && guest.may_run()) continue;
-        Order order{.deed = deed, .uuid = vm.uuid, .epoch = vm.index};
+        Order order{.action = action, .uuid = vm.uuid, .epoch = vm.index};
         const bool is_edited_here = guest.domain && care.follower.definition().unagreed;
         if (is_kept && !is_edited_here && !guest.is_active()) order.definition = vm.definition;
         order.replaces = guest.domain ? guest.domain->defined : "";
         care.handing_back = vm.index;
-        guest.in_hand[static_cast<std::size_t>(deed)] = true;
+        guest.pending.begin(action, now.now);
         tasks.orders.push_back(std::move(order));
     }
 }

@@ -11,6 +11,49 @@ bool is_awaited_migration(const HookQuestion& question, const wire::VmDuty& duty
            question.ticket != 0;
 }
 
+/// Why no start of the VM may pass here, whoever asks; empty: this node may run it.
+std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
+    if (!vm.duty) return "this node's ledger does not know it";
+    const wire::VmDuty& duty = *vm.duty;
+    if (vm.is_duty_old()) return "this node's ledger lags: try again in a moment";
+    if (vm.is_draining() && duty.part == wire::VmPart::arrive) return vm.writes.reason();
+    switch (duty.part) {
+        case wire::VmPart::foreign:
+            return duty.owner.empty() ? "this node has lost it" : duty.owner + " owns it";
+        case wire::VmPart::unowned: return "nobody owns it: see inquest vm start";
+        case wire::VmPart::stop: return "it is to stay stopped: see inquest vm start";
+        case wire::VmPart::leave: return "it moves to another node";
+        case wire::VmPart::arrive: return host.leased ? "" : "this node has no lease";
+        case wire::VmPart::run: break;
+    }
+    if (vm.is_ending(duty.since)) return "this node has given it back";
+    if (host.condemned) return "this node is condemned";
+    if (!host.leased) return "this node has no lease";
+    if (host.shutdown_began && !vm.pending.has(VmAction::start))
+        return "this node is shutting down";
+    return "";
+}
+
+/// The hypervisor may continue the owner's own guest: it ends the VM and starts it again for a
+/// revert, and it restores memory that was saved under this ownership.
+bool continues_guest(const LocalVm& vm, const HostContext& host) {
+    if (!host.in_touch || !host.attended || vm.pending.may_change_state()) return false;
+    const auto* running = vm.in<phase::Running>();
+    const auto* waiting = vm.in<phase::Waiting>();
+    const bool may_revert =
+        (running != nullptr && running->is_confirmed && vm.is_known()) ||
+        (waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert);
+    return vm.in<phase::Saved>() != nullptr || (may_revert && host.format.reverts_by_start());
+}
+
+/// The guard's own start asks too, while its permit is unused.
+bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
+    if (!refusal_to_start(vm, host).empty() || vm.duty->part != wire::VmPart::run) return false;
+    const auto* starting = vm.in<phase::Starting>();
+    return vm.in<phase::Saved>() != nullptr ||
+           (starting != nullptr && starting->restores && has_permit);
+}
+
 }  // namespace
 
 std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) {
@@ -31,6 +74,10 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
                        now.now, question.ticket);
             return "";
         case HookQuestion::Operation::restore:
+            if (is_named &&
+                may_restore(found->second.guest, host_context(now),
+                            found->second.permit.is_unused() && !question.precedes_own_start))
+                return "";
             return "its disks have gone on since its memory was saved";
         case HookQuestion::Operation::backup:
             if (attended_ && is_named && found->second.guest.duty->part == wire::VmPart::unowned)
@@ -48,7 +95,8 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
 /// libvirt asks twice for a VM that migrates in: `migrate`, then `prepare`. A start asks only the
 /// second. A start that is refused leaves the permit to the operation that it was given for.
 std::string Reconciler::admit(Care& care, const HookQuestion& question, const Clocks& now) {
-    const std::string refusal = refusal_to_start(care.guest, ground(now));
+    const HostContext host = host_context(now);
+    const std::string refusal = refusal_to_start(care.guest, host);
     if (!refusal.empty()) return refusal;
     const wire::VmDuty& duty = *care.guest.duty;
     if (duty.part == wire::VmPart::arrive) {
@@ -56,6 +104,16 @@ std::string Reconciler::admit(Care& care, const HookQuestion& question, const Cl
                                  care.permit.use(Permit::Operation::incoming_migration, duty.since,
                                                  now.now, question.ticket);
         return is_admitted ? "" : duty.owner + " owns it";
+    }
+    if (continues_guest(care.guest, host)) {
+        care.guest.apply(event::Started{});
+        care.guest.changed = now.now;
+        care.guest.writes.expect();
+        return "";
+    }
+    if (!care.guest.pending.has(VmAction::start)) {
+        const std::string why = decide_on(care, host).why;
+        return "inquest starts it by itself" + (why.empty() ? "" : ": " + why);
     }
     const bool is_own_start = !question.precedes_own_start &&
                               care.permit.use(Permit::Operation::own_start, duty.since, now.now);

@@ -15,17 +15,20 @@ constexpr Duration peers_awaited = std::chrono::seconds(6);
 constexpr Duration offer_lasts = std::chrono::minutes(5);
 
 /// Every step but a migration has a time limit. A QEMU that outlives them all cannot be ended.
-bool is_on_its_way(const LocalVm& guest, const Ground& ground) {
-    if (!guest.duty || !guest.evicted || !guest.may_run()) return false;
-    const Instant from = std::max({*guest.evicted, guest.shutdown_begun.value_or(Instant{}),
-                                   guest.move_again.value_or(Instant{})});
-    return guest.is_in_hand(Deed::move) ||
-           ground.now < after(from, destination_awaited + shutdown_timeout(guest, ground));
+bool is_on_its_way(const LocalVm& guest, const HostContext& host) {
+    if (!guest.duty || !guest.may_run()) return false;
+    const bool is_queued = guest.duty->part == wire::VmPart::leave && host.migrations > 0;
+    if (is_queued || guest.pending.has(VmAction::move)) return true;
+    Instant from = std::max(evicted_since(guest, host).value(), guest.wished_since);
+    if (const auto* down = guest.in<phase::ShuttingDown>()) from = std::max(from, down->began);
+    if (const auto* failed = guest.in<phase::MoveFailed>()) from = std::max(from, failed->when);
+    return host.now < after(from, destination_awaited + shutdown_timeout(guest, host));
 }
 
 }  // namespace
 
 bool admits_vms(const wire::Duty& duty) {
+    if (duty.lease.left == Duration::zero()) return false;
     return std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::VmDuty& vm) {
         return is_ours(vm) || vm.part == wire::VmPart::arrive;
     });
@@ -34,7 +37,7 @@ bool admits_vms(const wire::Duty& duty) {
 /// A silent hypervisor changes nothing: no guest begins without the answer to its hook.
 bool Reconciler::is_idle() const {
     if (!duty_ || !in_touch_ || !offered_.empty()) return false;
-    if (attended_ && admits_vms(*duty_)) return false;
+    if (attended_ && admits_vms_) return false;
     return std::none_of(cares_.begin(), cares_.end(), [](const auto& one) {
         return one.second.guest.is_guarded() && one.second.guest.may_run();
     });
@@ -58,23 +61,21 @@ void Reconciler::forget_offers(Instant now) {
 
 void Reconciler::shut_down(const Clocks& now) {
     if (handing_over_) return;
-    handing_over_ = now.now;
+    handing_over_ = shutdown_began_ = now.now;
     const auto is_foreign = [](const wire::VmDuty& vm) { return vm.part == wire::VmPart::foreign; };
     if (duty_ && std::any_of(duty_->vms.begin(), duty_->vms.end(), is_foreign))
         votes_until_ = after(now.now, peers_awaited);
     next_ = now.now;
-    for (auto& [uuid, care] : cares_) care.guest.evicted = now.now;
 }
 
-bool Reconciler::is_handing_over(const Ground& ground) const {
-    if (attended_ && ground.leased && (duty_->vote_needed || ground.now < votes_until_))
-        return true;
+bool Reconciler::is_handing_over(const HostContext& host) const {
+    if (attended_ && host.leased && (duty_->vote_needed || host.now < votes_until_)) return true;
     return std::any_of(cares_.begin(), cares_.end(),
-                       [&](const auto& one) { return is_on_its_way(one.second.guest, ground); });
+                       [&](const auto& one) { return is_on_its_way(one.second.guest, host); });
 }
 
 bool Reconciler::has_handed_over(const Clocks& now) const {
-    if (!handing_over_ || is_handing_over(ground(now))) return false;
+    if (!handing_over_ || is_handing_over(host_context(now))) return false;
     if (!duty_ || now.now >= after(*handing_over_, shutdown_lingers)) return true;
     const bool awaits_release =
         attended_ && std::any_of(duty_->vms.begin(), duty_->vms.end(), is_ours);

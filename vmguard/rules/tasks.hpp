@@ -20,6 +20,13 @@ struct Tasks {
         std::vector<std::string> addresses;
         std::string definition;  ///< its RBD images are asked for watchers
     };
+    struct Examination {
+        std::uint64_t number = 0;
+        std::vector<Examined> vms;
+    };
+    std::optional<Examination> examination;  ///< for the hypervisor; answered by `examined`
+    /// For inquestd, before the next Presence. It comes on each change, and every few seconds.
+    std::optional<wire::Fitness> fitness;
     std::vector<Order> orders;                        ///< for the hypervisor
     std::vector<wire::PieceWanted> wants;             ///< for inquestd
     std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd

@@ -18,6 +18,9 @@ class Asked {
     wire::Change operator()(const StormGuardSet& set) const {
         return wire::StormGuardChange{set.storm};
     }
+    wire::Change operator()(const OvercommitSet& set) const {
+        return wire::OvercommitChange{set.percent};
+    }
     wire::Change operator()(const FenceDeviceSet& set) const {
         const FenceDevice& device = set.device;
         wire::FenceDeviceChange change{.name = device.name,

@@ -18,6 +18,14 @@ bool is_typed(const std::string& prompt, const std::string& word) {
     return typed == word;
 }
 
+bool may_go_on(const std::string& question) {
+    if (::isatty(STDIN_FILENO) != 1 || ::isatty(STDERR_FILENO) != 1) return true;
+    say(question + " [y/N] ");
+    std::string typed;
+    std::getline(std::cin, typed);
+    return typed == "y" || typed == "Y" || typed == "yes";
+}
+
 bool is_confirmed(const Command& command, const std::string& cluster) {
     const std::string& given = command.life.confirm;
     if (!given.empty()) return given == cluster;

@@ -11,6 +11,10 @@ namespace inquest::cli {
 /// Shows `prompt`, and reads a line from standard input: is it `word`?
 bool is_typed(const std::string& prompt, const std::string& word);
 
+/// Asks a question for yes or no; Enter means no. Without a terminal it asks nothing, and the
+/// answer is yes.
+bool may_go_on(const std::string& question);
+
 /// Does the person mean the cluster of this name? It is typed, or was given with --confirm.
 bool is_confirmed(const Command& command, const std::string& cluster);
 /// Says that they did not.

@@ -1,6 +1,7 @@
 #include "heartbeat/cli/client/host_command_line.hpp"
 
 #include "heartbeat/cli/client/grammar.hpp"
+#include "heartbeat/cli/client/vm_command_line.hpp"
 
 namespace inquest::cli {
 namespace {
@@ -40,6 +41,7 @@ void describe_upkeep(CLI::App& app, Command& command) {
                       "let the guarded VMs run here meanwhile");
     upgrade->add_flag("--force", command.life.anyway, "go on even if the cluster is not healthy");
     add_step_timeout(upgrade, command, "10m");
+    add_move_flags(*upgrade, command.vm);
 
     add_verb(app, command, "bundle", Verb::bundle, "write one file for support, without secrets",
              "The text file holds this node's status, configuration, events and logs, with names "

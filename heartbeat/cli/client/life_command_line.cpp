@@ -1,6 +1,7 @@
 #include "heartbeat/cli/client/life_command_line.hpp"
 
 #include "heartbeat/cli/client/grammar.hpp"
+#include "heartbeat/cli/client/vm_command_line.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/settings/config.hpp"
 
@@ -233,7 +234,9 @@ void describe_settings(CLI::App& app, Command& command) {
         "  inquest maintenance on n2\n"
         "Moves the node's guarded VMs to other nodes and places no new ones on it; `off` moves "
         "them\n"
-        "back. Once its VMs have left, the node may be powered off at any time.");
+        "back. Once its VMs have left, the node may be powered off at any time.\n"
+        "At a terminal it asks before it restarts a VM, and when the cluster needs the node's "
+        "vote.");
     maintenance->add_flag("--keep-vms", typed.keep_vms,
                           "leave guarded VMs where they are; they are not recovered");
     maintenance
@@ -243,6 +246,7 @@ void describe_settings(CLI::App& app, Command& command) {
         ->required();
     maintenance->add_option("node", typed.name, "the node's name (default: this node)");
     add_timeout(maintenance, typed);
+    add_move_flags(*maintenance, command.vm);
 }
 
 void describe_condemned(CLI::App& app, Command& command) {

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/grammar.hpp"
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -35,6 +36,14 @@ std::string day_problem(const std::string& typed) {
 
 const CLI::Validator fits_a_day(day_problem, "", "day");
 
+std::string migration_timeout_problem(const std::string& typed) {
+    if (typed == "default") return "";
+    const std::string problem = length_problem(typed);
+    return problem.empty() ? day_problem(typed) : problem;
+}
+
+const CLI::Validator is_migration_timeout(migration_timeout_problem, "LENGTH", "length");
+
 /// An unset variable of a script must not choose the default.
 std::string name_problem(const std::string& typed) { return typed.empty() ? "names no node" : ""; }
 
@@ -60,7 +69,8 @@ void describe_guard(CLI::App& vm, Command& command) {
         "Its disks must be on storage that the other nodes reach under the same names.\n"
         "The cluster starts the VM from a copy of its inactive XML, without passwords, which "
         "follows\n"
-        "snapshots and edits. Run the command again to change options; omitted ones are kept.\n"
+        "snapshots and edits. Run it again, on any node, to change options; omitted ones are "
+        "kept.\n"
         "The hypervisor then refuses to start the VM where the cluster has not placed it:\n"
         "use `inquest vm start` and `inquest vm stop`. See docs/guides/vms.md.");
     add_name(guard, typed);
@@ -90,6 +100,16 @@ void describe_guard(CLI::App& vm, Command& command) {
                      "time to shut down before a forced power-off, up to 24h (default: 60s)")
         ->check(is_length)
         ->check(fits_a_day);
+    guard
+        ->add_option("--on-shutdown", typed.on_shutdown,
+                     "after a shutdown from inside or a power-off through the hypervisor:\n"
+                     "`restart` the VM (default), or let it `stay-off`")
+        ->check(CLI::IsMember(words_of<OnShutdown, std::string>()));
+    guard
+        ->add_option("--migration-timeout", typed.migration_timeout,
+                     "abort a live migration after this time, up to 24h;\n"
+                     "`default` is 5m, and 30s for each GiB of memory")
+        ->check(is_migration_timeout);
     add_timeout(guard, typed);
 }
 
@@ -99,7 +119,8 @@ void describe_running(CLI::App& vm, Command& command) {
         vm, command, "start", Verb::vm_start, "start a guarded VM on the most suitable node",
         "Reports what delays the start: lack of capacity, unconfirmed fencing, or a guest that "
         "still\n"
-        "answers. Also restarts a VM that has exceeded its restart limit.\n"
+        "answers. Also restarts a VM that has exceeded its restart limit, and restores a saved "
+        "one.\n"
         "--override-veto starts a VM whose address answers or whose disk shows activity.\n"
         "First verify that it runs nowhere: two instances corrupt their disk.\n"
         "--from-agreed starts a VM that switched to disks which no running node can reach. All "
@@ -116,18 +137,35 @@ void describe_running(CLI::App& vm, Command& command) {
         add_verb(vm, command, "stop", Verb::vm_stop, "shut down a guarded VM and keep it stopped",
                  "Asks the guest to shut down, and powers it off after its --shutdown-timeout.\n"
                  "The VM stays stopped until `inquest vm start`, even after a failure.");
-    CLI::App* move =
-        add_verb(vm, command, "move", Verb::vm_move, "move a guarded VM to another node",
-                 "Uses live migration if possible (see inquest-guardd --move). Otherwise shuts "
-                 "the VM down\n"
-                 "and starts it on the target node, which causes downtime.\n"
-                 "The VM never runs on two nodes at once, even if the move fails.");
+    CLI::App* move = add_verb(
+        vm, command, "move", Verb::vm_move, "move a guarded VM to another node",
+        "Migrates the VM live, and shows the progress. If that fails, the VM runs on where it is.\n"
+        "Where only a restart can move the VM, the command says so and asks at a terminal;\n"
+        "without a terminal it restarts the VM. Without --timeout it waits as long as the\n"
+        "migration makes progress. The VM never runs on two nodes at once.");
     for (CLI::App* one : {start, stop, move}) add_name(one, typed);
     for (CLI::App* one : {start, stop, move}) add_timeout(one, typed);
-    move->add_option("node", typed.to, "the node's name")->required();
+    CLI::Option* node = move->add_option("node", typed.to, "the node's name")->check(is_named);
+    add_move_flags(*move, typed);
+    move->add_flag("--cancel", typed.cancel, "abort the VM's move, and leave it where it runs")
+        ->excludes(node)
+        ->excludes("--live")
+        ->excludes("--restart");
+    move->callback([&command] {
+        if (command.vm.to.empty() && !command.vm.cancel) throw CLI::RequiredError("node");
+        command.verb = Verb::vm_move;
+    });
 }
 
 }  // namespace
+
+void add_move_flags(CLI::App& verb, VmOptions& typed) {
+    CLI::Option* live =
+        verb.add_flag("--live", typed.live, "only migrate live; never restart a VM to move it");
+    verb.add_flag("--restart", typed.restart, "restart a VM that cannot migrate, without asking")
+        ->excludes(live);
+    verb.get_option("--timeout")->each([&typed](const std::string&) { typed.has_timeout = true; });
+}
 
 tl::expected<RestartLimit, std::string> restart_limit(std::string_view typed) {
     const auto wrong = [](const std::string& why) {
@@ -175,8 +213,8 @@ void describe_vms(CLI::App& app, Command& command) {
     CLI::App* capacity =
         app.add_subcommand("capacity", "check that all guarded VMs still fit if one node fails");
     capacity->footer(
-        "Lists, for each node, the VMs that could not be placed without it, given memory, groups\n"
-        "and allowed nodes. Exits with 3 if there are any.");
+        "Lists, for each node, the VMs that could not be placed without it, given memory, groups,\n"
+        "allowed nodes and what each node lacks. Exits with 3 if there are any.");
     capacity->callback([&command] { command.verb = Verb::capacity; });
 }
 

@@ -17,6 +17,9 @@ namespace inquest::cli {
 
 void describe_vms(CLI::App& app, Command& command);
 
+/// --live and --restart, for a verb that moves VMs and has its --timeout already.
+void add_move_flags(CLI::App& verb, VmOptions& typed);
+
 /// "3/1h": three in an hour; "3/1" is the same. Error: what is wrong with it.
 tl::expected<RestartLimit, std::string> restart_limit(std::string_view typed);
 

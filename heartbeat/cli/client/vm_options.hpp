@@ -16,12 +16,23 @@ struct VmOptions {
     std::optional<std::string> on_isolation;  ///< guard
     std::optional<std::string> max_restarts;  ///< guard: so many in such a time, "3/1h"
     std::vector<std::string> probes;          ///< guard: the guest's own addresses, or "none" alone
-    std::optional<std::string> shutdown_timeout;  ///< guard
-    std::string to;                               ///< move: the node
-    std::string keep_on;                          ///< unguard: the node that keeps its definition
+    std::optional<std::string> shutdown_timeout;   ///< guard
+    std::optional<std::string> on_shutdown;        ///< guard
+    std::optional<std::string> migration_timeout;  ///< guard: a duration, or "default"
+    std::string to;                                ///< move: the node
+    std::string keep_on;                           ///< unguard: the node that keeps its definition
     bool override_veto = false;  ///< start: though it gives signs of life elsewhere
     bool from_agreed = false;    ///< start: though it has gone on to other disks
+    bool live = false;           ///< every command that moves VMs: never restart one
+    bool restart = false;      ///< the same: restart without asking where a migration is impossible
+    bool cancel = false;       ///< move
+    bool has_timeout = false;  ///< the same: --timeout was typed, so it ends a migration's wait too
     std::string timeout = "2m";
+
+    bool sets_option() const {
+        return priority || group || nodes || on_isolation || max_restarts || !probes.empty() ||
+               shutdown_timeout || on_shutdown || migration_timeout;
+    }
 };
 
 }  // namespace inquest::cli

@@ -12,12 +12,19 @@ namespace inquest::cli {
 namespace {
 
 /// Most answers come within a commit's time, so the first pauses are short.
-constexpr std::chrono::milliseconds first_poll{5};
+constexpr std::chrono::milliseconds first_poll{1};
 constexpr std::chrono::milliseconds poll{100};
 constexpr std::chrono::seconds moment_after{2};
 constexpr std::chrono::seconds worth_showing{1};
 /// For a wait whose reason keeps changing.
 constexpr std::chrono::seconds silence_max{5};
+/// A reason in which only the figures have changed is shown again after this time.
+constexpr std::chrono::seconds figures_kept{10};
+
+std::string without_figures(std::string text) {
+    std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });
+    return text;
+}
 
 }  // namespace
 
@@ -34,16 +41,26 @@ bool Waiting::goes_on(const std::string& blocker) {
     const auto now = std::chrono::steady_clock::now();
     if (blocker_ == shown_) unshown_since_ = now;
     if (std::exchange(blocker_, blocker) != blocker) since_ = now;
-    if (blocker_ != shown_ &&
+    const bool is_repeat =
+        now - shown_at_ < figures_kept && without_figures(blocker_) == without_figures(shown_);
+    if (blocker_ != shown_ && !is_repeat &&
         (now - since_ >= worth_showing || now - unshown_since_ >= silence_max)) {
         shown_ = blocker_;
+        shown_at_ = now;
         say("waiting for " + clean(blocker_) + " (at most " + phrase(left()) + " more)\n");
     }
     if (left() == Duration::zero()) return false;
-    const Duration waited = timeout_ - left();
+    const Duration waited = (now - step_began_) / 2;
     std::this_thread::sleep_for(std::min(std::clamp<Duration>(waited, first_poll, poll), left()));
     return true;
 }
+
+void Waiting::begin_step() {
+    step_began_ = std::chrono::steady_clock::now();
+    blocker_ = shown_;
+}
+
+void Waiting::renew() { deadline_ = std::chrono::steady_clock::now() + timeout_; }
 
 bool Waiting::lingers() const {
     if (std::chrono::steady_clock::now() > deadline_ + moment_after) return false;

@@ -18,6 +18,11 @@ class Waiting {
     /// deadline has passed.
     bool goes_on(const std::string& blocker);
 
+    /// A new step begins, whose answer may come at once: the pauses are short again.
+    void begin_step();
+    /// The whole timeout begins again, because the awaited work makes progress.
+    void renew();
+
     /// The moment after the deadline, for an answer that comes at it: waits 100 ms. False when that
     /// has passed as well.
     bool lingers() const;
@@ -34,6 +39,8 @@ class Waiting {
     std::string shown_;
     std::chrono::steady_clock::time_point since_;  ///< of `blocker_`
     std::chrono::steady_clock::time_point unshown_since_;
+    std::chrono::steady_clock::time_point shown_at_;
+    std::chrono::steady_clock::time_point step_began_ = std::chrono::steady_clock::now();
 };
 
 /// The refusal of a wait that has ended; `why` of the complaint is what it waited for.

@@ -111,9 +111,10 @@ void note_founding_timing(const Difference& found) {
 wire::Exit ask_for_all(const Command& command, const Difference& found, Waiting& waiting) {
     const config::Wanted& wanted = found.wanted;
     for (const config::Wanted::Change& change : wanted.changes) {
-        const Or<Agreed> agreed =
-            agree(command, request_for(found.state, change),
-                  "the configuration is not changed, or only in part", waiting);
+        const char* what = std::holds_alternative<OvercommitSet>(change)
+                               ? "overcommit_percent is not changed, but everything else is"
+                               : "the configuration is not changed, or only in part";
+        const Or<Agreed> agreed = agree(command, request_for(found.state, change), what, waiting);
         if (!agreed) return refused(agreed.error());
     }
     if (!wanted.changes.empty()) say("agreed; every node applies it automatically\n");

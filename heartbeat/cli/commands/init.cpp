@@ -28,6 +28,7 @@ ClusterState founded(const Command& command, const std::vector<PlacedAddress>& a
     const LifeOptions& typed = command.life;
     ClusterState state{.name = typed.cluster, .uuid = uuid, .generation = 1};
     state.timing = typed.profile == "fast" ? Timing::fast() : Timing::founding();
+    state.overcommit_percent = 0;
     AgreedMember first{.id = MemberId(1),
                        .name = typed.name,
                        .role = from_word<Role>(typed.role).value(),

@@ -4,9 +4,11 @@
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
+#include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/commands/vm_drain.hpp"
+#include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/files/own_file.hpp"
@@ -94,6 +96,14 @@ wire::Exit report_disarmed(const Command& command, const Agreed& agreed) {
     return wire::Exit::healthy;
 }
 
+/// False: the person at the terminal has said no.
+bool may_lose_vote(const Command& command, const std::string& node) {
+    const std::string warning = vote_warning(ledger(command).value_or(Json::object()), node);
+    if (warning.empty()) return true;
+    say("warning: " + warning + "\n");
+    return may_go_on("Put " + node + " into maintenance mode anyway?");
+}
+
 }  // namespace
 
 wire::Exit run_armed(const Command& command) {
@@ -132,6 +142,14 @@ wire::Exit run_maintenance(const Command& command) {
     const std::string state =
         node + (command.life.on ? " is in maintenance" : " is not in maintenance");
     const bool keeps_vms = command.life.on && command.life.keep_vms && cluster_level(command) >= 3;
+    if (command.life.on && !may_lose_vote(command, node))
+        return refused(not_agreed(state), "the cluster needs its vote",
+                       "bring the other voters back first: see `inquest status`");
+    Drain drain(command, node);
+    const Drain::Way way = command.life.on ? Drain::Way::away : Drain::Way::back;
+    if (!command.life.keep_vms) {
+        if (const auto refusal = drain.confirm(way, not_agreed(state))) return refused(*refusal);
+    }
     Waiting agreeing(command.life.timeout);
     const Or<Agreed> agreed =
         agree_about(command, node, wire::MaintenanceChange{node, wanted, keeps_vms},
@@ -144,7 +162,7 @@ wire::Exit run_maintenance(const Command& command) {
     // A guest takes longer to shut down than the cluster to agree.
     const bool is_default = command.life.timeout == LifeOptions().timeout;
     Waiting waiting(is_default ? command.vm.timeout : command.life.timeout);
-    return command.life.on ? drain(command, node, waiting) : take_back(command, node, waiting);
+    return drain.run(way, waiting);
 }
 
 }  // namespace inquest::cli

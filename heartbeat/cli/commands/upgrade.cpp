@@ -30,7 +30,8 @@ class Upgrade {
         : command_(command),
           before_(std::move(before)),
           node_(text_of(before_, "node")),
-          mark_(command.state / "upgrading") {}
+          mark_(command.state / "upgrading"),
+          drain_(command, node_) {}
 
     wire::Exit run() {
         if (const auto done = rehearse()) return *done;
@@ -102,6 +103,10 @@ class Upgrade {
     }
 
     wire::Exit empty() {
+        if (!command_.life.keep_vms) {
+            if (const auto refusal = drain_.confirm(Drain::Way::away, node_ + " is not upgraded"))
+                return refused(*refusal);
+        }
         if (!flag_of(before_, "maintenance")) {
             if (const auto written = write_file({mark_, ""}); !written)
                 return refused({written.error(), wire::Exit::failed});
@@ -115,7 +120,7 @@ class Upgrade {
         }
         if (command_.life.keep_vms) return wire::Exit::healthy;
         Waiting waiting(command_.life.timeout);
-        return drain(command_, node_, waiting);
+        return drain_.run(Drain::Way::away, waiting);
     }
 
     std::vector<std::string> apt(const char* option) const {
@@ -191,13 +196,14 @@ class Upgrade {
             return exit;
         std::filesystem::remove(mark_);
         Waiting waiting(command_.life.timeout);
-        return take_back(command_, node_, waiting);
+        return drain_.run(Drain::Way::back, waiting);
     }
 
     const Command& command_;
     const Json before_;
     const std::string node_;
     const std::filesystem::path mark_;
+    Drain drain_;
     Json after_;
 };
 

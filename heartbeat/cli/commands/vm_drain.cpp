@@ -1,144 +1,116 @@
 #include "heartbeat/cli/commands/vm_drain.hpp"
 
-#include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
-#include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
-#include <algorithm>
-#include <cstdint>
 #include <map>
+#include <utility>
 
 namespace inquest::cli {
 namespace {
 
-/// Of those that fit the VM, the node with the most memory; it has less afterwards.
-std::string place_for(const Json& vm, std::map<std::string, std::int64_t>& free_mib) {
-    std::string best;
-    for (const Json& one : list_of(vm, "fits")) {
-        const std::string node = one.is_string() ? one.get<std::string>() : "";
-        if (!free_mib.contains(node)) continue;
-        if (best.empty() || free_mib[node] > free_mib[best]) best = node;
-    }
-    const std::int64_t needed = number_of(vm, "memory_mib").value_or(0);
-    if (best.empty() || free_mib[best] < needed) return "";
-    free_mib[best] -= needed;
-    return best;
-}
-
-/// The first VM that has not arrived yet, as a wait names it; empty: they all have.
-std::string still_there(const Json& reply, const std::vector<Departure>& leaving) {
-    for (const Departure& one : leaving) {
-        const Json* vm = vm_of(reply, one.vm);
-        if (one.to.empty() || vm == nullptr) continue;
-        const std::string state = text_of(*vm, "state");
-        const bool is_settled = state == "running" || state == "stopped";
-        if (text_of(*vm, "owner") != one.from && is_settled) continue;
-        const std::string blocker = vm_blocker(*vm, {Awaited::State::runs, one.to}).value_or("");
-        return blocker.empty() ? one.vm + " to leave " + one.from : blocker;
-    }
-    return "";
-}
-
-void warn_of_restarts(const Command& command, const std::vector<Departure>& moved) {
-    const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-    for (const Departure& one : moved) {
-        const Json* vm = reply && !one.to.empty() ? vm_of(*reply, one.vm) : nullptr;
-        const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
-        if (!last.empty()) say("warning: " + one.vm + ": " + last + "\n");
-    }
-}
-
-/// What cannot go now is said at the end. `what`: that not all have gone.
-wire::Exit move(const Command& command, const std::vector<Departure>& leaving,
-                const std::string& what, Waiting& waiting) {
-    std::string stay;
-    const bool is_conditional = !leaving.empty() && cluster_level(command) >= 3;
-    for (const Departure& one : leaving) {
-        if (one.to.empty()) {
-            stay += (stay.empty() ? "" : ", ") + one.vm;
-            continue;
-        }
-        // The drain yields to a `vm stop` or `vm move` that commits first.
-        const wire::VmWantChange change{
-            .vm = one.vm, .node = one.to, .from = is_conditional ? one.from : ""};
-        const Or<Agreed> agreed = agree(command, change, what, waiting,
-                                        {EntryRefusal::not_wanted, EntryRefusal::not_owner});
-        if (!agreed) return refused(agreed.error());
-    }
-    for (;;) {
-        const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-        const std::string blocker = reply ? still_there(*reply, leaving) : reply.error().error.what;
-        if (blocker.empty()) break;
-        if (!waiting.goes_on(blocker))
-            return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
-    }
-    warn_of_restarts(command, leaving);
-    if (stay.empty()) return wire::Exit::healthy;
-    return refused(
-        what, stay + " could not move now",
-        "`inquest explain VM` says why; then run the command again, or `inquest vm stop VM`",
-        wire::Exit::degraded);
-}
-
-using Planner = std::vector<Departure> (*)(const Json&, const std::string&);
+using Stage = MoveState::Stage;
 
 /// A node's room is unknown for a moment after a restart or a change of the coordinator.
-Or<std::vector<Departure>> planned(const Command& command, const std::string& node, Planner plan,
-                                   Waiting& waiting) {
-    const Waiting patience("15s");
-    for (;;) {
-        const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-        if (!reply) return tl::unexpected(reply.error());
-        std::vector<Departure> all = plan(*reply, node);
-        const auto stays = std::find_if(all.begin(), all.end(),
-                                        [](const Departure& one) { return one.to.empty(); });
-        const bool is_over =
-            patience.left() <= Duration::zero() || waiting.left() <= patience.left();
-        if (stays == all.end() || is_over || !waiting.goes_on("a node that can take " + stays->vm))
-            return all;
-    }
+constexpr const char* room_awaited = "15s";
+
+std::vector<Move> planned(const Json& plan, Drain::Way way) {
+    return moves_of(list_of(plan, way == Drain::Way::away ? "drain" : "return"));
 }
 
 }  // namespace
 
-std::vector<Departure> departures(const Json& reply, const std::string& node) {
-    std::map<std::string, std::int64_t> free_mib;
-    for (const Json& room : list_of(reply, "rooms")) {
-        if (text_of(room, "node") != node)
-            free_mib[text_of(room, "node")] = number_of(room, "memory_free_mib").value_or(0);
-    }
-    std::vector<Departure> all;
-    for (const Json& vm : list_of(reply, "vms")) {
-        if (text_of(vm, "owner") == node && text_of(vm, "wanted") == "running")
-            all.push_back({text_of(vm, "name"), node, place_for(vm, free_mib)});
-    }
-    return all;
+Drain::Drain(const Command& command, std::string node)
+    : command_(command), node_(std::move(node)), mover_(command) {}
+
+/// `inquest upgrade --no-install` empties a node whose inquestd is still of an older release.
+Or<Json> Drain::plan() const {
+    Or<Json> reply = ask(command_, {.verb = wire::Verb::drain, .node = node_});
+    if (reply || !is_unknown_request(reply.error())) return reply;
+    return ask(command_, {.verb = wire::Verb::vms}).map([&](const Json& vms) {
+        return drain_by_fits(vms, node_);
+    });
 }
 
-std::vector<Departure> returns(const Json& reply, const std::string& node) {
-    std::vector<Departure> all;
-    for (const Json& vm : list_of(reply, "vms")) {
-        const std::string owner = text_of(vm, "owner");
-        if (text_of(vm, "home") != node || text_of(vm, "wanted") != "running" || owner.empty())
+std::optional<wire::ErrorReply> Drain::confirm(Way way, const std::string& what) {
+    if (auto refusal = mover_.check_flags(what)) return refusal;
+    // The change of the maintenance mode reports an unknown node or a missing daemon.
+    const Json moves = plan().value_or(Json::object());
+    if (mover_.confirm_restarts(planned(moves, way))) return std::nullopt;
+    wire::ErrorReply refusal = restart_declined(what);
+    refusal.error.remedy = "nothing is changed; --live moves only the VMs that can migrate";
+    return refusal;
+}
+
+std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const std::string& what,
+                                                 Stayers& stayers, Waiting& waiting) {
+    const Duration left = waiting.left();
+    if (!mover_.confirm_restarts(moves)) {
+        for (const Move& move : moves) {
+            if (!move.restart_reason.empty())
+                stayers[move.uuid] = move.vm + " (a restart was declined)";
+        }
+        std::erase_if(moves, [&](const Move& move) { return stayers.contains(move.uuid); });
+    }
+    // The time at a prompt does not count.
+    if (left - waiting.left() > std::chrono::seconds(1)) waiting.renew();
+    const auto ended = mover_.run(moves, Mover::Yields::yes, what, waiting);
+    if (!ended) return ended.error();
+    const Json vms = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());
+    for (const auto& [move, state] : *ended) {
+        const Json* vm = vm_by_uuid(vms, move.uuid);
+        const bool has_left = state.stage == Stage::arrived || state.stage == Stage::elsewhere;
+        const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
+        if (has_left && !last.empty()) say("warning: " + move.vm + ": " + last + "\n");
+        // After another command's move has failed, the drain tries its own.
+        if (state.stage != Stage::arrived && !move.is_under_way)
+            stayers[move.uuid] = move.vm + " (" + state.text + ")";
+    }
+    return std::nullopt;
+}
+
+wire::Exit Drain::run(Way way, Waiting& waiting) {
+    const std::string what = node_ + (way == Way::away ? " has not handed over all its VMs"
+                                                       : " has not got back all its VMs");
+    Stayers stayers;
+    Waiting patience(room_awaited);
+    for (;;) {
+        const Or<Json> reply = plan();
+        if (!reply) return refused(reply.error());
+        std::vector<Move> moves;
+        std::vector<std::string> staying, homeless;
+        for (const Move& move : planned(*reply, way)) {
+            if (stayers.contains(move.uuid))
+                staying.push_back(stayers[move.uuid]);
+            else if (move.to.empty())
+                homeless.push_back(move.vm);
+            else
+                moves.push_back(move);
+        }
+        if (!moves.empty()) {
+            if (const auto refusal = carry_out(std::move(moves), what, stayers, waiting))
+                return refused(*refusal);
+            if (waiting.goes_on("the next moves")) continue;
+            return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
+        }
+        if (const Json& arriving = list_of(*reply, "arriving");
+            way == Way::away && !arriving.empty()) {
+            if (waiting.goes_on("VMs that are on their way to " + node_)) continue;
+            return refused(waiting.ended(what, "see `inquest vm list`", wire::Exit::failed));
+        }
+        const bool is_patient =
+            patience.left() > Duration::zero() && waiting.left() > patience.left();
+        if (!homeless.empty() && is_patient &&
+            waiting.goes_on("a node that can take " + homeless.front()))
             continue;
-        const Json& fits = list_of(vm, "fits");
-        const bool can = std::find(fits.begin(), fits.end(), Json(node)) != fits.end();
-        all.push_back({text_of(vm, "name"), owner, can ? node : ""});
+        staying.insert(staying.begin(), homeless.begin(), homeless.end());
+        if (staying.empty()) return wire::Exit::healthy;
+        return refused(
+            what, join(staying, ", ") + " could not move now",
+            "`inquest explain VM` says why; then run the command again, or `inquest vm stop VM`",
+            wire::Exit::degraded);
     }
-    return all;
-}
-
-wire::Exit drain(const Command& command, const std::string& node, Waiting& waiting) {
-    const auto leaving = planned(command, node, departures, waiting);
-    if (!leaving) return refused(leaving.error());
-    return move(command, *leaving, node + " has not handed over all its VMs", waiting);
-}
-
-wire::Exit take_back(const Command& command, const std::string& node, Waiting& waiting) {
-    const auto leaving = planned(command, node, returns, waiting);
-    if (!leaving) return refused(leaving.error());
-    return move(command, *leaving, node + " has not got back all its VMs", waiting);
 }
 
 }  // namespace inquest::cli

@@ -1,35 +1,42 @@
 // A node that is to be worked on hands its guarded VMs to others first, and gets them back.
+// inquestd plans the moves.
 #pragma once
 
 #include "heartbeat/cli/client/command_line.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
-#include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/cli/commands/vm_mover.hpp"
 #include "heartbeat/wire/local.hpp"
 
+#include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
-#include <vector>
 
 namespace inquest::cli {
 
-struct Departure {
-    std::string vm;
-    std::string from;
-    std::string to;  ///< empty: it cannot go now
+class Drain {
+ public:
+    enum class Way : std::uint8_t { away, back };
 
-    friend bool operator==(const Departure&, const Departure&) = default;
+    Drain(const Command& command, std::string node);
+
+    /// Changes nothing. It checks the flags, names the VMs that would restart, and asks once.
+    std::optional<wire::ErrorReply> confirm(Way way, const std::string& what);
+
+    /// Moves the VMs, also those that arrive meanwhile. Degraded where one has to stay.
+    wire::Exit run(Way way, Waiting& waiting);
+
+ private:
+    /// The VMs that a move has not taken away, by uuid, each with its name and the reason.
+    using Stayers = std::map<std::string, std::string>;
+
+    Or<Json> plan() const;
+    std::optional<wire::ErrorReply> carry_out(std::vector<Move> moves, const std::string& what,
+                                              Stayers& stayers, Waiting& waiting);
+
+    const Command& command_;
+    std::string node_;
+    Mover mover_;
 };
-
-/// Where each VM that the node owns would go: to the node with the most memory left, one after the
-/// other. Pure: of the reply to `vms`.
-std::vector<Departure> departures(const Json& reply, const std::string& node);
-
-/// The VMs that have made room on the node, and run elsewhere since. Pure, as above.
-std::vector<Departure> returns(const Json& reply, const std::string& node);
-
-/// Has each VM of the node moved, and waits until they have. Degraded where one has to stay.
-wire::Exit drain(const Command& command, const std::string& node, Waiting& waiting);
-
-/// Has those that made room on the node come back, and waits until they have. Degraded as above.
-wire::Exit take_back(const Command& command, const std::string& node, Waiting& waiting);
 
 }  // namespace inquest::cli

@@ -17,6 +17,9 @@
 namespace inquest::cli {
 namespace {
 
+/// A change of options does not wait longer for this node's hypervisor.
+constexpr const char* hypervisor_awaited = "5s";
+
 OnIsolation way_of(std::string_view called) {
     return from_word<OnIsolation>(called).value_or(OnIsolation::automatic);
 }
@@ -65,6 +68,10 @@ wire::VmGuardChange wanted(const VmOptions& typed, const Json* before) {
     if (typed.on_isolation) change.on_isolation = way_of(*typed.on_isolation);
     if (typed.shutdown_timeout)
         change.shutdown_timeout = *config::parse_duration(*typed.shutdown_timeout);
+    if (typed.on_shutdown) change.on_shutdown = from_word<OnShutdown>(*typed.on_shutdown);
+    if (typed.migration_timeout)
+        change.migration_timeout =
+            config::parse_duration(*typed.migration_timeout).value_or(Duration::zero());
     if (typed.max_restarts)
         change.restarts = restart_limit(*typed.max_restarts).value_or(change.restarts);
     if (typed.probes == std::vector<std::string>{"none"})
@@ -126,10 +133,26 @@ std::optional<wire::ErrorReply> unfit_node(const std::string& what, const Json& 
     return std::nullopt;
 }
 
+/// Options alone change unless this node's definition is the newest one: a copy from an earlier run
+/// here must not replace the agreed definition. A namesake with another uuid is another VM.
+bool keeps_definition(const Json& vm, const std::string& self, const Or<Json>& domain) {
+    if (!domain || !flag_of(*domain, "there")) return true;
+    if (text_of(*domain, "uuid") != text_of(vm, "uuid")) return false;
+    if (const std::string owner = text_of(vm, "owner"); !owner.empty()) return owner != self;
+    const Json& findings = list_of(vm, "findings");
+    const auto is_edit_here = [&](const Json& finding) {
+        const std::string kind = text_of(finding, "kind");
+        return (kind == "edited" || kind == "stray-edit") && text_of(finding, "node") == self;
+    };
+    return !flag_of(*domain, "running") &&
+           std::none_of(findings.begin(), findings.end(), is_edit_here);
+}
+
 /// As many sentences as it takes: the last one guards the VM.
 Or<Agreed> agree_on_all(const Command& command, const wire::Change& change, const std::string& what,
                         Waiting& waiting) {
     for (;;) {
+        waiting.begin_step();
         Or<Agreed> agreed = agree(command, change, what, waiting);
         if (!agreed || !flag_of(agreed->answer, "more")) return agreed;
     }
@@ -170,21 +193,35 @@ wire::Exit run_vm_guard(const Command& command) {
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const Or<Json> before = ask(command, {.verb = wire::Verb::vms});
     if (!before) return refused(before.error());
-    const Or<Json> found = domain(command, what, waiting);
-    if (!found) return refused(found.error());
-    if (const auto against = objection(name, what, *found)) return refused(*against);
-    if (const auto against = unfit_node(what, *before, *found)) return refused(*against);
-    const wire::VmGuardChange change = wanted(command.vm, vm_of(*before, name));
-    const Or<Agreed> agreed = agree_on_all(command, change, what, waiting);
+    const Json* known = vm_of(*before, name);
+    const bool sets_options =
+        known != nullptr && command.vm.sets_option() && cluster_level(command) >= 3;
+    Waiting briefly(hypervisor_awaited);
+    const Or<Json> found = domain(command, what, sets_options ? briefly : waiting);
+    const bool is_options_only =
+        sets_options && keeps_definition(*known, text_of(*before, "node"), found);
+    std::vector<std::string> notes;
+    if (!is_options_only) {
+        if (!found) return refused(found.error());
+        if (const auto against = objection(name, what, *found)) return refused(*against);
+        if (const auto against = unfit_node(what, *before, *found)) return refused(*against);
+        notes = texts_of(*found, "notes");
+        // A VM that was renamed keeps its options.
+        known = vm_by_uuid(*before, text_of(*found, "uuid"));
+    }
+    wire::VmGuardChange change = wanted(command.vm, known);
+    change.keeps_definition = is_options_only;
+    const Or<Agreed> agreed = agree_on_all(
+        command, change, is_options_only ? "the options of " + name + " are not changed" : what,
+        waiting);
     if (!agreed) return refused(agreed.error());
     const bool news = agreed->news == Agreed::News::yes;
     if (command.json) {
-        print(line({{"guarded", name}, {"changed", news}, {"notes", texts_of(*found, "notes")}}) +
-              "\n");
+        print(line({{"guarded", name}, {"changed", news}, {"notes", notes}}) + "\n");
         return wire::Exit::healthy;
     }
     print(name + (news ? " is guarded\n" : " is guarded, as it was already\n"));
-    for (const std::string& note : texts_of(*found, "notes")) say(note + "\n");
+    for (const std::string& note : notes) say(note + "\n");
     const Or<Json> after = ask(command, {.verb = wire::Verb::vms});
     const Json* vm = after ? vm_of(*after, name) : nullptr;
     if (vm != nullptr) say(advice(change, *vm, *after));

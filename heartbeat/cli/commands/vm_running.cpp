@@ -4,9 +4,11 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/commands/vm_mover.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 namespace inquest::cli {
@@ -26,16 +28,17 @@ Or<Json> guarded_vm(const Command& command, const std::string& what) {
     return *vm;
 }
 
-/// The VM as it is when it has come so far. A daemon that restarts is waited for like anything
-/// else.
-Or<Json> await(const Command& command, const Awaited& awaited, const std::string& what,
-               Waiting& waiting) {
+/// The VM as it is when `blocker_of` finds nothing missing. It goes by the uuid, because a start
+/// may rename the VM. A daemon that restarts is waited for like anything else.
+template <typename BlockerOf>
+Or<Json> await(const Command& command, const Json& before, BlockerOf blocker_of,
+               const std::string& what, Waiting& waiting) {
     for (;;) {
         const Or<Json> reply = ask(command, {.verb = wire::Verb::vms});
-        const Json* vm = reply ? vm_of(*reply, command.vm.name) : nullptr;
+        const Json* vm = reply ? vm_by_uuid(*reply, text_of(before, "uuid")) : nullptr;
         if (reply && vm == nullptr) return tl::unexpected(not_guarded(what, command.vm.name));
         const std::optional<std::string> blocker =
-            vm == nullptr ? reply.error().error.what : vm_blocker(*vm, awaited);
+            vm == nullptr ? reply.error().error.what : blocker_of(*vm);
         if (!blocker) return *vm;
         if (!waiting.goes_on(*blocker))
             return tl::unexpected(waiting.ended(
@@ -46,23 +49,122 @@ Or<Json> await(const Command& command, const Awaited& awaited, const std::string
     }
 }
 
-wire::Exit have(const Command& command, const wire::VmWantChange& change, const Awaited& awaited,
-                const std::string& what, Waiting& waiting) {
+void print_result(const Command& command, const Json& vm) {
+    const std::string owner = text_of(vm, "owner");
+    const char* verb = text_of(vm, "state") == "paused" ? " is paused on " : " runs on ";
+    print(command.json ? line(vm) + "\n"
+                       : text_of(vm, "name") +
+                             (owner.empty() ? " is stopped, and stays so" : verb + owner) + "\n");
+}
+
+void warn_of_last_stop(const Json& vm) {
+    if (const std::string last = text_of(vm, "last_stop"); !last.empty())
+        say("warning: " + text_of(vm, "name") + ": " + last + "\n");
+}
+
+/// Prints the VM when it has come so far, and returns it.
+Or<Json> have(const Command& command, const wire::VmWantChange& change, const Awaited& awaited,
+              const std::string& what, Waiting& waiting) {
+    const Or<Json> before = guarded_vm(command, what);
+    if (!before) return before;
+    const Or<Agreed> agreed = agree(command, change, what, waiting);
+    if (!agreed) return tl::unexpected(agreed.error());
+    Or<Json> vm = await(
+        command, *before, [&](const Json& now) { return vm_blocker(now, awaited); }, what, waiting);
+    if (vm) print_result(command, *vm);
+    if (vm && agreed->news == Agreed::News::yes) warn_of_last_stop(*vm);
+    return vm;
+}
+
+/// The reply to `fit`. An inquestd before 0.4 only lists the nodes that fit.
+Or<Json> fit_of(const Command& command, const Json& vm, const std::string& node) {
+    wire::Request request{.verb = wire::Verb::fit, .node = node};
+    request.vm = command.vm.name;
+    Or<Json> reply = ask(command, request);
+    if (reply || !is_unknown_request(reply.error())) return reply;
+    const Json& fits = list_of(vm, "fits");
+    const bool can = std::find(fits.begin(), fits.end(), node) != fits.end();
+    return Json{{"obstacle", can ? "" : "it does not fit there"}};
+}
+
+void warn_of_overcommit(const std::string& name, const std::string& warning) {
+    if (!warning.empty()) say("warning: " + name + " overcommits memory: " + warning + "\n");
+}
+
+/// By node. They must be asked for before the start, which takes the memory.
+std::map<std::string, std::string> overcommit_warnings(const Command& command,
+                                                       const std::string& chosen) {
+    std::map<std::string, std::string> warnings;
+    const Json vms = ask(command, {.verb = wire::Verb::vms}).value_or(Json::object());
+    const Json* vm = vm_of(vms, command.vm.name);
+    if (vm == nullptr || !text_of(*vm, "owner").empty()) return warnings;
+    for (const Json& room : list_of(vms, "rooms")) {
+        const std::string node = text_of(room, "node");
+        if (chosen.empty() ? list_of(*vm, "fits").empty() : node == chosen)
+            warnings[node] = text_of(fit_of(command, *vm, node).value_or(Json()), "warning");
+    }
+    return warnings;
+}
+
+/// The VM as it is when no move of it is under way any more.
+Or<Json> cancel_move(const Command& command, const Json& vm, const std::string& what,
+                     Waiting& waiting) {
+    const std::string target = text_of(vm, "moving_to");
+    const bool is_confirmed = cluster_level(command) >= 3;
+    const wire::VmWantChange change{.vm = command.vm.name,
+                                    .from = is_confirmed ? text_of(vm, "owner") : ""};
+    const Or<Agreed> agreed =
+        agree(command, change, what, waiting, {EntryRefusal::not_wanted, EntryRefusal::not_owner});
+    if (!agreed) return tl::unexpected(agreed.error());
+    if (!is_confirmed)
+        say("warning: until all nodes are upgraded, a migration that has begun is not aborted\n");
+    const auto blocker_of = [&](const Json& now) -> std::optional<std::string> {
+        if (flag_of(now, "move_cancelled"))
+            return text_of(now, "owner") + " to abort the move to " + target;
+        const bool is_placed = !text_of(now, "owner").empty() || text_of(now, "state") == "stopped";
+        return is_placed ? std::nullopt : vm_blocker(now, {});
+    };
+    return await(command, vm, blocker_of, what, waiting);
+}
+
+wire::Exit run_cancel(const Command& command, Waiting& waiting) {
+    const std::string& name = command.vm.name;
+    const std::string what = "the move of " + name + " is not cancelled";
+    if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
     const Or<Json> before = guarded_vm(command, what);
     if (!before) return refused(before.error());
-    const Or<Agreed> agreed = agree(command, change, what, waiting);
-    if (!agreed) return refused(agreed.error());
-    const Or<Json> vm = await(command, awaited, what, waiting);
+    const std::string owner = text_of(*before, "owner");
+    const bool moves = !text_of(*before, "moving_to").empty();
+    const Or<Json> vm = moves ? cancel_move(command, *before, what, waiting) : before;
     if (!vm) return refused(vm.error());
-    const std::string owner = text_of(*vm, "owner");
+    if (const std::string now = text_of(*vm, "owner"); !now.empty() && now != owner)
+        return refused(what, "it had gone too far, and " + name + " is on " + now,
+                       "`inquest vm move " + name + " " + owner + "` moves it back");
     if (command.json)
         print(line(*vm) + "\n");
     else
-        print(change.vm +
-              (owner.empty() ? " is stopped, and stays so\n" : " runs on " + owner + "\n"));
-    if (const std::string last = text_of(*vm, "last_stop");
-        !last.empty() && agreed->news == Agreed::News::yes)
-        say("warning: " + change.vm + ": " + last + "\n");
+        print(moves ? "the move of " + name + " is cancelled\n" : name + " is not moving\n");
+    return wire::Exit::healthy;
+}
+
+wire::Exit report_move(const Command& command, const EndedMove& ended, const std::string& what,
+                       bool was_there) {
+    using Stage = MoveState::Stage;
+    const Move& move = ended.move;
+    if (ended.state.stage == Stage::elsewhere)
+        return refused(what, ended.state.text, "see `inquest explain " + move.vm + "`");
+    if (ended.state.stage != Stage::arrived)
+        return refused(
+            what, ended.state.text,
+            "it stays on " + move.from +
+                (ended.state.stage == Stage::needs_restart ? "; --restart moves it by a restart"
+                                                           : ""));
+    const Or<Json> vms = ask(command, {.verb = wire::Verb::vms});
+    if (!vms) return refused(vms.error());
+    const Json* vm = vm_by_uuid(*vms, move.uuid);
+    if (vm == nullptr) return refused(not_guarded(what, move.vm));
+    print_result(command, *vm);
+    if (!was_there) warn_of_last_stop(*vm);
     return wire::Exit::healthy;
 }
 
@@ -94,9 +196,9 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
     return std::nullopt;
 }
 
-bool fits_on(const Json& vm, const std::string& node) {
-    const Json& fits = list_of(vm, "fits");
-    return std::find(fits.begin(), fits.end(), node) != fits.end();
+bool fits_on(const Command& command, const Json& vm, const std::string& node) {
+    const Or<Json> fit = fit_of(command, vm, node);
+    return fit && text_of(*fit, "obstacle").empty();
 }
 
 /// A stopped VM starts where it was edited, and that node has the edit agreed on. Empty: it was
@@ -110,7 +212,7 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
         const std::string kind = text_of(finding, "kind"), where = text_of(finding, "node");
         if (kind != "edited" && kind != "stray-edit") continue;
         const bool is_wanted_there = command.vm.to.empty() || command.vm.to == where;
-        if (kind != "edited" || !node.empty() || !is_wanted_there || !fits_on(*vm, where))
+        if (kind != "edited" || !node.empty() || !is_wanted_there || !fits_on(command, *vm, where))
             return tl::unexpected(wire::ErrorReply{
                 {what, "it was edited on " + where + ", and would start without that edit",
                  "run `inquest vm guard " + command.vm.name +
@@ -134,8 +236,12 @@ wire::Exit run_vm_start(const Command& command) {
     }
     const Or<std::string> node = command.vm.from_agreed ? "" : node_of_edit(command, what);
     if (!node) return refused(node.error());
-    return have(command, {name, Wanted::running, *node, command.vm.from_agreed},
-                {Awaited::State::runs, ""}, what, waiting);
+    auto warnings = overcommit_warnings(command, *node);
+    const Or<Json> vm = have(command, {name, Wanted::running, *node, command.vm.from_agreed},
+                             {Awaited::State::runs, ""}, what, waiting);
+    if (!vm) return refused(vm.error());
+    warn_of_overcommit(name, warnings[text_of(*vm, "owner")]);
+    return wire::Exit::healthy;
 }
 
 wire::Exit run_vm_stop(const Command& command) {
@@ -143,7 +249,9 @@ wire::Exit run_vm_stop(const Command& command) {
     const std::string what = name + " is not stopped";
     Waiting waiting(command.vm.timeout);
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    return have(command, {name, Wanted::stopped, ""}, {Awaited::State::stopped, ""}, what, waiting);
+    const Or<Json> vm =
+        have(command, {name, Wanted::stopped, ""}, {Awaited::State::stopped, ""}, what, waiting);
+    return vm ? wire::Exit::healthy : refused(vm.error());
 }
 
 wire::Exit run_vm_move(const Command& command) {
@@ -151,16 +259,34 @@ wire::Exit run_vm_move(const Command& command) {
     const std::string& to = command.vm.to;
     const std::string what = name + " is not moved";
     Waiting waiting(command.vm.timeout);
+    if (command.vm.cancel) return run_cancel(command, waiting);
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    const Or<Json> vm = guarded_vm(command, what);
+    Or<Json> vm = guarded_vm(command, what);
     if (!vm) return refused(vm.error());
-    // Else it would be shut down for nothing.
-    if (text_of(*vm, "owner") != to && !fits_on(*vm, to))
-        return refused(what, to + " could not take it now",
-                       "`inquest explain " + name + "` says why, for each node");
+    Mover mover(command);
+    if (const auto refusal = mover.check_flags(what)) return refused(*refusal);
+    const bool is_there = text_of(*vm, "owner") == to;
+    const Or<Json> fit = is_there ? Json::object() : fit_of(command, *vm, to);
+    if (!fit) return refused(what, fit.error().error.why, fit.error().error.remedy);
+    if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
+        return refused(what, to + " could not take it now: " + obstacle,
+                       "`inquest explain " + name + "` lists each node");
     if (const auto edited = node_of_edit(command, what); !edited) return refused(edited.error());
-    return have(command, {name, Wanted::running, to}, {Awaited::State::runs, to},
-                name + " does not run on " + to, waiting);
+    warn_of_overcommit(name, text_of(*fit, "warning"));
+    Move move{text_of(*vm, "uuid"), name, "", to, text_of(*fit, "restart_reason")};
+    if (!mover.confirm_restarts({move})) return refused(restart_declined(what));
+    if (!move.restart_reason.empty()) waiting.renew();  // the time at the prompt does not count
+    if (const std::string target = text_of(*vm, "moving_to");
+        !target.empty() && (target != to || flag_of(*vm, "move_cancelled"))) {
+        say("cancelling the move of " + name + " to " + target + "\n");
+        vm = cancel_move(command, *vm, what, waiting);
+        if (!vm) return refused(vm.error());
+    }
+    move.from = text_of(*vm, "owner");
+    const std::string not_there = name + " does not run on " + to;
+    const auto ended = mover.run({move}, Mover::Yields::no, not_there, waiting);
+    return ended ? report_move(command, ended->front(), not_there, is_there)
+                 : refused(ended.error());
 }
 
 }  // namespace inquest::cli

@@ -82,6 +82,8 @@ constexpr Key keys[] = {
      {[](Text text) { return text == "none" || config::parse_address(text).has_value(); },
       "give an IP address without a prefix, dev:NAME, slot-N, or none"}},
     {"token_folder", a_file},
+    {"overcommit_percent",
+     {[](Text text) { return matches(text, "[0-9]{1,3}|1000"); }, "give a number from 0 to 1000"}},
     {"arm", yes_or_no},
     {"guard", any_text},
     {"network.card.*", any_text},

@@ -95,6 +95,18 @@ std::vector<std::string> unguarded_vms(const Session& session) {
     return names;
 }
 
+/// Commas part the names. Spaces do so too, except inside the name of a VM that `is_known`.
+template <typename IsKnown>
+std::vector<std::string> vms_in(const std::string& answer, IsKnown is_known) {
+    std::vector<std::string> names;
+    std::istringstream parts(answer);
+    for (std::string part; std::getline(parts >> std::ws, part, ',');) {
+        const std::vector<std::string> found = is_known(part) ? std::vector{part} : items_of(part);
+        names.insert(names.end(), found.begin(), found.end());
+    }
+    return names;
+}
+
 }  // namespace
 
 bool offer_arming(const Session& session) {
@@ -117,6 +129,7 @@ bool offer_arming(const Session& session) {
         tell("This node is ready. The last node's setup offers to arm the cluster.");
         return false;
     }
+    set_up_placement(session);
     tell(std::string(gaps.empty() ? "Nothing is missing. " : "") +
          "An armed cluster fences a lost node, and restarts its guarded VMs elsewhere.");
     if (!session.confirms({"arm", "Arm the cluster now?",
@@ -145,15 +158,17 @@ void offer_vms(const Session& session) {
     const auto is_guarded = [&](const std::string& name) {
         return state.vms.vm(std::string_view(name)) != nullptr;
     };
+    const auto is_known = [&](const std::string& name) {
+        return is_guarded(name) || std::count(names.begin(), names.end(), name) > 0;
+    };
     const auto check = [&](const std::string& answer) -> std::string {
-        for (const std::string& name : items_of(answer)) {
-            if (!is_guarded(name) && std::count(names.begin(), names.end(), name) == 0)
-                return "this node has no VM " + name;
+        for (const std::string& name : vms_in(answer, is_known)) {
+            if (!is_known(name)) return "this node has no VM " + name;
         }
         return "";
     };
     for (const std::string& name :
-         items_of(session.ask({"guard", "VMs to guard", "none", check}))) {
+         vms_in(session.ask({"guard", "VMs to guard", "none", check}), is_known)) {
         if (is_guarded(name)) continue;
         must(session.run({"vm", "guard", name}));
     }

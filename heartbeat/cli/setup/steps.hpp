@@ -35,6 +35,8 @@ void set_fence_levels(const Session& session);
 
 void invite_nodes(const Session& session);
 
+/// Proposes the overcommit that the hosts have today, and names hosts that cannot migrate.
+void set_up_placement(const Session& session);
 /// Lists what is missing. Returns whether the cluster is armed afterwards.
 bool offer_arming(const Session& session);
 void offer_vms(const Session& session);

@@ -133,7 +133,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
                     "rename one of them, or `inquest vm unguard` the other one first"};
         case EntryRefusal::uuid_taken:
             return {"", "that VM is guarded already, under another name",
-                    "`inquest vm unguard` it under the old name first"};
+                    "upgrade all nodes, or `inquest vm unguard` it under the old name first"};
         case EntryRefusal::no_definition:
             return {"", "another VM's XML was being uploaded at the same time", again};
         case EntryRefusal::owned:
@@ -172,6 +172,9 @@ wire::Complaint sentence(EntryRefusal refusal) {
             return {"", "that node may still run a VM that it has lost", "see `inquest vm list`"};
         case EntryRefusal::old_arming:
             return {"", "the cluster was armed or disarmed meanwhile", "see `inquest status`"};
+        case EntryRefusal::moving:
+            return {"", "another move of that VM has not ended",
+                    "wait for it, or end it with `inquest vm move VM --cancel`"};
         case EntryRefusal::too_many_disks:
             return {"",
                     "a VM may write " + std::to_string(written_disks_max) +

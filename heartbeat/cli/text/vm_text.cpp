@@ -42,14 +42,18 @@ std::string vm_remarks(const Json& vm) {
     std::string text = text_of(vm, "why");
     if (const std::string last = text_of(vm, "last_stop"); text.empty() && !last.empty())
         text = "last stop: " + last;
+    if (const auto age = age_of(vm, "seen_ms"))
+        text += (text.empty() ? "" : "; ") + ("last seen " + phrase(*age) + " ago");
+    if (const std::string to = text_of(vm, "moving_to"); text.empty() && !to.empty())
+        text = "moving to " + to;
     if (const std::string storage = text_of(vm, "storage"); !storage.empty())
         text += (text.empty() ? "" : "; ") + ("its disk " + storage + " does not answer");
     return text;
 }
 
 /// Empty where the default of the guard holds.
-std::string timeout_text(const Json& vm) {
-    const Duration timeout = age_of(vm, "shutdown_timeout_ms").value_or(Duration::zero());
+std::string timeout_text(const Json& vm, const char* field) {
+    const Duration timeout = age_of(vm, field).value_or(Duration::zero());
     return timeout == Duration::zero() ? "" : text(timeout);
 }
 
@@ -78,16 +82,38 @@ std::string memory(const Json& vm) {
            (number_of(vm, "vcpus") == 1 ? " processor" : " processors");
 }
 
-std::string failures(const Json& vm) {
+std::string history(const Json& list, const std::string& heading) {
     std::string text;
-    for (const Json& failure : list_of(vm, "failures")) {
+    for (const Json& failure : list) {
         const std::string why = text_of(failure, "why");
         const auto what = from_word<VmFailure::What>(text_of(failure, "what"))
                               .value_or(VmFailure::What::start_failed);
         text += "  " + text_of(failure, "time") + "  " + std::string(predicate(what)) + " on " +
-                text_of(failure, "node") + (why.empty() ? "" : ": " + why) + "\n";
+                text_of(failure, "node") + (why.empty() ? "" : ": " + why) +
+                (is_failure(what) && failure.contains("uses_restart") &&
+                         !flag_of(failure, "uses_restart")
+                     ? " (used no restart)\n"
+                     : "\n");
     }
-    return text.empty() ? "" : "Failures since the last manual start:\n" + text;
+    return text.empty() ? "" : "\n" + heading + " since the last manual start:\n" + text;
+}
+
+std::string failed_move(const Json& vm) {
+    const Json& move = object_of(vm, "failed_move");
+    return move.empty() ? "" : "to " + text_of(move, "to") + ": " + text_of(move, "why");
+}
+
+std::string huge_pages(const Json& room) {
+    std::vector<std::string> pools;
+    for (const Json& pool : list_of(room, "huge_pages"))
+        pools.push_back(text_of(pool, "free_mib") + " MiB in " + text_of(pool, "page_kib") +
+                        " KiB");
+    return join(pools, ", ");
+}
+
+/// Empty where an older inquestd does not report the field.
+std::string mib(const Json& room, const char* field) {
+    return number_of(room, field) ? text_of(room, field) + " MiB" : "";
 }
 
 }  // namespace
@@ -96,6 +122,13 @@ const Json* vm_of(const Json& reply, const std::string& name) {
     const Json& all = list_of(reply, "vms");
     const auto found = std::find_if(all.begin(), all.end(),
                                     [&](const Json& vm) { return text_of(vm, "name") == name; });
+    return found == all.end() ? nullptr : &*found;
+}
+
+const Json* vm_by_uuid(const Json& reply, const std::string& uuid) {
+    const Json& all = list_of(reply, "vms");
+    const auto found = std::find_if(all.begin(), all.end(),
+                                    [&](const Json& vm) { return text_of(vm, "uuid") == uuid; });
     return found == all.end() ? nullptr : &*found;
 }
 
@@ -143,18 +176,21 @@ std::string vm_text(const Screen& screen, const Json& vm) {
         {"nodes", or_none(comma_list(list_of(vm, "nodes")), "all")},
         {"when isolated", text_of(vm, "on_isolation")},
         {"restarts", "at most " + text_of(vm, "restarts") + " in " + window},
-        {"shutdown timeout", timeout_text(vm)},
+        {"on shutdown", text_of(vm, "on_shutdown")},
+        {"shutdown timeout", timeout_text(vm, "shutdown_timeout_ms")},
+        {"migration timeout", timeout_text(vm, "migration_timeout_ms")},
+        {"failed move", failed_move(vm)},
         {"probes", or_none(comma_list(list_of(vm, "probes")), "none")},
         {"storages", comma_list(list_of(vm, "storages"))},
         {"domain", text_of(vm, "domain")},
     };
     text += "\n";
-    constexpr std::size_t indent = 15;
+    constexpr std::size_t indent = 19;
     for (const auto& [name, value] : lines)
         if (!value.empty())
             text += paragraph(padded(std::string(name) + " ", indent), value, screen.width);
-    const std::string failed = failures(vm);
-    return text + (failed.empty() ? "" : "\n" + failed);
+    return text + history(list_of(vm, "failures"), "Failures") +
+           history(list_of(vm, "actions"), "Actions by hand");
 }
 
 std::optional<std::string> vm_blocker(const Json& vm, const Awaited& awaited) {
@@ -179,17 +215,22 @@ std::optional<std::string> vm_blocker(const Json& vm, const Awaited& awaited) {
         return name + " to give no sign of life elsewhere: " + why +
                " (`inquest vm start --override-veto`, if you have seen that it runs nowhere)";
     if (state == "failed") return "another attempt on " + owner + ": " + why;
+    if (state == "paused") return name + " to resume on " + owner + progress;
     return name + " to start" + (owner.empty() ? "" : " on " + owner);
 }
 
 std::string capacity_text(const Screen& screen, const Json& reply) {
     if (list_of(reply, "vms").empty()) return none_guarded;
-    Column nodes{"node", {}}, frees{"free", {}}, alls{"memory", {}}, states{"takes VMs", {}},
-        without{"if it was lost", {}};
+    Column nodes{"node", {}}, frees{"free", {}}, promised{"promised", {}},
+        placeable{"placeable", {}}, pages{"huge pages", {}}, alls{"memory", {}},
+        states{"takes VMs", {}}, without{"if it was lost", {}};
     for (const Json& room : list_of(reply, "rooms")) {
         if (text_of(room, "role") == "witness") continue;
         nodes.cells.push_back(text_of(room, "node"));
         frees.cells.push_back(text_of(room, "memory_free_mib") + " MiB");
+        promised.cells.push_back(mib(room, "memory_promised_mib"));
+        placeable.cells.push_back(mib(room, "memory_placeable_mib"));
+        pages.cells.push_back(huge_pages(room));
         alls.cells.push_back(text_of(room, "memory_mib") + " MiB");
         const std::string trouble = text_of(room, "trouble");
         states.cells.push_back(!trouble.empty()             ? "no: " + trouble
@@ -200,7 +241,7 @@ std::string capacity_text(const Screen& screen, const Json& reply) {
                                     ? paint(screen, Tone::good, "all find a place")
                                     : paint(screen, Tone::bad, "NO PLACE") + " for " + stranded);
     }
-    return table(screen, {nodes, frees, alls, states, without});
+    return table(screen, {nodes, frees, promised, placeable, pages, alls, states, without});
 }
 
 wire::Exit capacity_exit(const Json& reply) {

@@ -20,6 +20,9 @@ std::string vm_text(const Screen& screen, const Json& vm);
 /// The VM of this name in the reply; nullptr: it is not guarded.
 const Json* vm_of(const Json& reply, const std::string& name);
 
+/// The same by its uuid, which a rename keeps.
+const Json* vm_by_uuid(const Json& reply, const std::string& uuid);
+
 /// What a wait for a VM waits for.
 struct Awaited {
     enum class State : std::uint8_t {

@@ -62,10 +62,24 @@ bool needs_level_3(const Condemned& said) { return said.is_confirmed_off; }
 bool needs_level_3(const FenceBegun& said) { return said.seen_off; }
 bool needs_level_3(const Acquitted& said) { return said.waited != Duration::zero(); }
 bool needs_level_3(const FencePlanSet& said) { return said.plan.any_outlet_suffices; }
-bool needs_level_3(const VmGuarded& said) { return said.annex.has_value(); }
-bool needs_level_3(const VmFollowed& said) { return said.annex.has_value(); }
+bool needs_level_3(const VmMoveFailed&) { return true; }
+bool needs_level_3(const OvercommitSet&) { return true; }
+bool is_long(const VmDefinition& text) {
+    return text.bytes() > limits_at(2).definition_bytes_of_vm;
+}
+bool needs_level_3(const DefinitionPart& said) { return is_long(said.whole); }
+bool needs_level_3(const VmGuarded& said) {
+    return said.annex || said.keeps_definition || is_long(said.settings.definition) ||
+           said.name.size() > limits_at(2).vm_name_bytes;
+}
+bool needs_level_3(const VmFollowed& said) {
+    return said.annex || !said.name.empty() || is_long(said.definition);
+}
+bool needs_level_3(const VmGiven& said) { return said.has_copy; }
+bool needs_level_3(const VmReleased& said) { return said.migrated_to != nobody; }
+bool needs_level_3(const VmFailed& said) { return said.what > VmFailure::What::shut_down; }
 bool needs_level_3(const VmUnguarded& said) { return said.keeper != nobody; }
-bool needs_level_3(const VmWanted& said) { return said.from != nobody; }
+bool needs_level_3(const VmWanted& said) { return said.from != nobody || said.is_live_only; }
 
 template <typename... Said>
 bool is_one_of(const ClusterEntry& entry) {
@@ -77,7 +91,7 @@ bool is_one_of(const ClusterEntry& entry) {
 bool is_node_report(const ClusterEntry& entry) {
     return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
                      UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmFollowed, VmDrifted,
-                     VmHandedBack, EnforcementSet>(entry);
+                     VmMoveFailed, VmHandedBack, EnforcementSet>(entry);
 }
 
 Level level_of(const ClusterEntry& entry) {

@@ -5,7 +5,9 @@
 #include "heartbeat/core/cluster/condemnation_rules.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/host_memory.hpp"
 #include "heartbeat/core/cluster/lists.hpp"
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/unfencing_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
@@ -337,6 +339,12 @@ Refusal make(ClusterState& state, const VmReleased& said) { return release(state
 Refusal make(ClusterState& state, const VmFailed& said) { return note_failure(state, said); }
 Refusal make(ClusterState& state, const VmFollowed& said) { return follow(state, said); }
 Refusal make(ClusterState& state, const VmDrifted& said) { return note_drift(state, said); }
+Refusal make(ClusterState& state, const VmMoveFailed& said) { return fail_move(state, said); }
+Refusal make(ClusterState& state, const OvercommitSet& said) {
+    if (said.percent > overcommit_percent_max) return Refusal::malformed;
+    const bool is_same = std::exchange(state.overcommit_percent, said.percent) == said.percent;
+    return is_same ? Refusal::already : Refusal::none;
+}
 
 /// One above what this program reads is never judged: its member takes no part before.
 Refusal make(ClusterState& state, const LevelSet& set) {
@@ -419,6 +427,8 @@ bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* said = std::get_if<VmFollowed>(&entry.body))
         return said->member != entry.asked_by;
     if (const auto* said = std::get_if<VmDrifted>(&entry.body))
+        return said->member != entry.asked_by;
+    if (const auto* said = std::get_if<VmMoveFailed>(&entry.body))
         return said->member != entry.asked_by;
     if (const auto* said = std::get_if<VmHandedBack>(&entry.body))
         return said->member != entry.asked_by;

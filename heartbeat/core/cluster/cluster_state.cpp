@@ -82,6 +82,7 @@ std::uint32_t configuration_hash(const ClusterState& state) {
     for (const FenceDevice& device : state.devices) add(digest, device);
     digest.add(state.storm.limit);
     digest.add(static_cast<std::uint64_t>(state.storm.window.count()));
+    if (state.overcommit_percent) digest.add(*state.overcommit_percent);
     return static_cast<std::uint32_t>(digest.value() ^ digest.value() >> 32);
 }
 
@@ -133,7 +134,8 @@ ClusterConfig configuration(const ClusterState& state) {
                          .members = {},
                          .hash = 0,
                          .devices = state.devices,
-                         .storm = state.storm};
+                         .storm = state.storm,
+                         .overcommit_percent = state.overcommit_percent};
     for (const AgreedPath& path : state.paths) {
         result.paths.push_back(
             {.name = path.name, .kind = path.kind, .fate = path.fate, .admin = path.admin});

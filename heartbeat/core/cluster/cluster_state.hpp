@@ -221,6 +221,8 @@ struct ClusterState {
     std::vector<RecentFence> fences;  ///< oldest first
     GuardedVms vms;
     std::uint64_t armed_index = 0;  ///< of the last `arm` or `disarm`, from level 3 on
+    /// As in OvercommitSet. Nothing: a VM fits wherever its memory is available now.
+    std::optional<std::uint16_t> overcommit_percent{};
 
     bool founded() const { return generation > 0; }
     const AgreedMember* member(MemberId id) const;

@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
 
@@ -121,10 +122,7 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
         member->condemnation->receipt = Receipt::operators_word;
         member->condemnation->person = std::exchange(member->condemnation->wished_by, "");
     }
-    // Who wanted a VM to run there wants it to run, above all: it goes on where it is.
-    for (GuardedVm& vm : state.vms.list) {
-        if (vm.at == member->id) vm.at = nobody;
-    }
+    end_moves_to(state, *member);
     return Refusal::none;
 }
 

@@ -69,6 +69,7 @@ enum class EntryRefusal : std::uint8_t {
     loss_not_applied,  ///< the node has lost a VM to a storage cut, and may still run it
     too_many_disks,    ///< of one VM, or of all together
     old_arming,        ///< the cluster was armed or disarmed once more meanwhile
+    moving,            ///< another move of that VM has not ended yet
 };
 
 constexpr std::string_view word(EntryRefusal refusal) {
@@ -132,6 +133,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::loss_not_applied: return "loss-not-applied";
         case EntryRefusal::too_many_disks: return "too-many-disks";
         case EntryRefusal::old_arming: return "old-arming";
+        case EntryRefusal::moving: return "moving";
     }
     return "?";
 }

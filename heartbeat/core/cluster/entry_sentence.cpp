@@ -1,5 +1,6 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
@@ -191,6 +192,8 @@ class Teller {
     }
     std::string operator()(const VmGuarded& guarded) const {
         const bool is_new = before_.vms.vm(guarded.uuid) == nullptr;
+        if (!is_new && !guarded.keeps_definition && name(guarded.uuid) != guarded.name)
+            return fmt::format("{} is renamed to {}", name(guarded.uuid), guarded.name);
         if (guarded.running)
             return fmt::format("guards {}, which runs on {}", guarded.name,
                                name(guarded.running->member));
@@ -227,6 +230,9 @@ class Teller {
     std::string operator()(const VmWanted& wanted) const {
         if (wanted.wanted == Wanted::stopped)
             return fmt::format("{} shall be stopped", name(wanted.uuid));
+        const GuardedVm* vm = before_.vms.vm(wanted.uuid);
+        if (vm != nullptr && is_move_under_way(before_, *vm) && wanted.at != vm->at)
+            return fmt::format("the move of {} to {} is cancelled", vm->name, name(vm->at));
         return fmt::format("{} shall run{}", name(wanted.uuid),
                            wanted.at == nobody ? "" : " on " + name(wanted.at));
     }
@@ -235,6 +241,9 @@ class Teller {
                            given.epoch);
     }
     std::string operator()(const VmReleased& released) const {
+        if (released.migrated_to != nobody)
+            return fmt::format("{} migrated from {} to {}", name(released.uuid),
+                               name(released.member), name(released.migrated_to));
         return fmt::format("{} has released {}: {}", name(released.member), name(released.uuid),
                            released.how.empty() ? "its guest is gone there" : released.how);
     }
@@ -242,10 +251,19 @@ class Teller {
         return fmt::format("{} {} on {}{}", name(failed.uuid), predicate(failed.what),
                            name(failed.member), failed.why.empty() ? "" : ": " + failed.why);
     }
+    std::string operator()(const VmMoveFailed& failed) const {
+        return fmt::format("{} stays on {}: {}", name(failed.uuid), name(failed.member),
+                           failed.why);
+    }
+    std::string operator()(const OvercommitSet& set) const {
+        return fmt::format("placement may overcommit a host's memory by {} %", set.percent);
+    }
     std::string operator()(const LevelSet& set) const {
         return fmt::format("all members run {} or later: its rules count from now on", set.release);
     }
     std::string operator()(const VmFollowed& followed) const {
+        if (!followed.name.empty())
+            return fmt::format("{} is renamed to {}", name(followed.uuid), followed.name);
         return fmt::format("{} starts from now on as it runs on {}", name(followed.uuid),
                            name(followed.member));
     }

@@ -12,11 +12,11 @@ VmDefinition::VmDefinition(std::string text) {
     Digest digest;
     digest.add(text);
     digest_ = digest.value();
-    bytes_ = static_cast<std::uint16_t>(text.size());
+    bytes_ = static_cast<std::uint32_t>(text.size());
     text_ = std::make_shared<const std::string>(std::move(text));
 }
 
-VmDefinition VmDefinition::named(std::uint64_t digest, std::uint16_t bytes) {
+VmDefinition VmDefinition::named(std::uint64_t digest, std::uint32_t bytes) {
     VmDefinition definition;
     definition.digest_ = digest;
     definition.bytes_ = bytes;

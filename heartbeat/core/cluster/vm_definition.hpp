@@ -6,6 +6,8 @@
 // before, in parts (vm_entry.hpp).
 #pragma once
 
+#include "heartbeat/core/settings/level.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -14,18 +16,17 @@
 
 namespace inquest {
 
-/// Its length is told in two bytes.
-inline constexpr std::size_t definition_bytes_max = std::size_t{60} * 1024;
+inline constexpr std::size_t definition_bytes_max = limits_at(level_read).definition_bytes_of_vm;
 
 class VmDefinition {
  public:
     VmDefinition() = default;
     explicit VmDefinition(std::string text);
     /// One whose text is elsewhere.
-    static VmDefinition named(std::uint64_t digest, std::uint16_t bytes);
+    static VmDefinition named(std::uint64_t digest, std::uint32_t bytes);
 
     std::uint64_t digest() const { return digest_; }
-    std::uint16_t bytes() const { return bytes_; }  ///< 0: there is none
+    std::uint32_t bytes() const { return bytes_; }  ///< 0: there is none
     bool has_text() const { return text_ != nullptr; }
     /// Empty where it is only named.
     std::string_view text() const { return text_ ? std::string_view(*text_) : std::string_view(); }
@@ -37,7 +38,7 @@ class VmDefinition {
 
  private:
     std::uint64_t digest_ = 0;
-    std::uint16_t bytes_ = 0;
+    std::uint32_t bytes_ = 0;
     std::shared_ptr<const std::string> text_;
 };
 

@@ -15,15 +15,15 @@ namespace inquest {
 /// begun and not ended makes room for what is begun later.
 struct DefinitionPart {
     VmDefinition whole;  ///< named only
-    std::uint16_t offset = 0;
+    std::uint32_t offset = 0;
     std::string text;  ///< from there on, at most xml_part_bytes_max
 
     friend bool operator==(const DefinitionPart&, const DefinitionPart&) = default;
 };
 inline constexpr std::size_t definition_part_bytes_max = 900;
 
-/// Guards a VM from now on, or says anew what it needs. Its uuid and its name belong together, and
-/// its definition has come before, or is that of a VM.
+/// Guards a VM from now on, or says anew what it needs. Its definition has come before, or is that
+/// of a VM. From level 3 on it may rename the VM.
 struct VmGuarded {
     /// Where its guest is as this is said.
     struct Running {
@@ -39,6 +39,9 @@ struct VmGuarded {
     std::optional<Running> running{};
     /// Names the text that has `settings.disks` and `settings.options`, which are then empty here.
     std::optional<VmDefinition> annex{};
+    /// Only the options of a guarded VM change: its name, definition, size and disks stay as
+    /// agreed.
+    bool keeps_definition = false;
 
     friend bool operator==(const VmGuarded&, const VmGuarded&) = default;
 };
@@ -71,6 +74,7 @@ struct VmWanted {
     /// A drain or a shutdown moves the VM only while it is still wanted running on this owner, so
     /// that it never undoes a stop. Nobody: without that condition.
     MemberId from = nobody;
+    bool is_live_only = false;  ///< as in VmMove
 
     friend bool operator==(const VmWanted&, const VmWanted&) = default;
 };
@@ -81,6 +85,8 @@ struct VmGiven {
     MemberId member;
     Incarnation incarnation;
     std::uint64_t epoch = 0;  ///< the one after the last
+    /// The guest is on that member already, so neither maintenance nor `allowed` stands against it.
+    bool has_copy = false;
 
     friend bool operator==(const VmGiven&, const VmGiven&) = default;
 };
@@ -92,9 +98,31 @@ struct VmReleased {
     MemberId member;
     Incarnation incarnation;
     std::uint64_t epoch = 0;
-    std::string how{};  ///< GuardedVm::last_stop, from level 1 on
+    std::string how{};              ///< GuardedVm::last_stop, from level 1 on
+    MemberId migrated_to = nobody;  ///< as in VmArrival; nobody: the guest has ended
+    bool is_paused = false;
 
     friend bool operator==(const VmReleased&, const VmReleased&) = default;
+};
+
+/// The owner says that no migration of that move runs any more, and that it has kept the guest.
+struct VmMoveFailed {
+    VmUuid uuid{};
+    MemberId member;
+    Incarnation incarnation;
+    std::uint64_t epoch = 0;
+    std::uint64_t move = 0;  ///< VmMove::index
+    FailedMove::Cause cause = FailedMove::Cause::error;
+    std::string why{};
+
+    friend bool operator==(const VmMoveFailed&, const VmMoveFailed&) = default;
+};
+
+/// Automatic placement may promise the guests of a host this much more than its memory.
+struct OvercommitSet {
+    std::uint16_t percent = 0;
+
+    friend constexpr bool operator==(const OvercommitSet&, const OvercommitSet&) = default;
 };
 
 /// The owner itself says that the guest did not start, or did not last. It owns it still.
@@ -122,6 +150,7 @@ struct VmFollowed {
     VmDefinition definition;
     std::vector<AgreedDisk> disks;
     std::optional<VmDefinition> annex{};  ///< names the text that has `disks`
+    std::string name{};                   ///< its new name; empty: it keeps the one that it has
 
     friend bool operator==(const VmFollowed&, const VmFollowed&) = default;
 };
@@ -137,6 +166,10 @@ struct VmDrifted {
 
     friend bool operator==(const VmDrifted&, const VmDrifted&) = default;
 };
+
+/// The text that an entry names: one that has arrived in parts, or that of a VM. Without a text
+/// where there is neither.
+VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named);
 
 /// What must be said next so that `wanted`, whose definition has its text, is guarded: its parts
 /// one after the other, those of an annex if it needs one, and then itself. Asked for until the

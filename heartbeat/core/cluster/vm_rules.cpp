@@ -1,10 +1,13 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/vm_annex.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
 
 #include <algorithm>
 #include <functional>
+#include <utility>
 
 namespace inquest {
 namespace {
@@ -79,20 +82,6 @@ auto arriving(std::vector<ArrivingDefinition>& all, const VmDefinition& whole) {
                         [&](const ArrivingDefinition& one) { return one.whole == whole; });
 }
 
-/// The text that a sentence names: one that has come, or that of a VM. Nothing of it is in the
-/// sentence itself, whoever made it.
-VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named) {
-    for (const ArrivingDefinition& one : vms.arriving) {
-        if (one.whole != named || one.text.size() != named.bytes()) continue;
-        VmDefinition whole(one.text);
-        if (whole == named) return whole;
-    }
-    for (const GuardedVm& vm : vms.list) {
-        if (vm.settings.definition == named) return vm.settings.definition;
-    }
-    return {};
-}
-
 void consume(GuardedVms& vms, const VmDefinition& text) {
     std::erase_if(vms.arriving, [&](const ArrivingDefinition& one) { return one.whole == text; });
 }
@@ -111,9 +100,10 @@ Refusal unpack(GuardedVms& vms, const VmDefinition& named, VmSettings& settings)
 
 // ---- Owners -------------------------------------------------------------------------------------
 
-Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarnation) {
+Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarnation,
+            HasCopy has_copy = HasCopy::no) {
     if (!may_be_placed(state, vm)) return Refusal::not_armed;
-    const Refusal refusal = check_owner(state, vm, id);
+    const Refusal refusal = check_owner(state, vm, id, has_copy);
     if (refusal != Refusal::none) return refusal;
     const AgreedMember* member = state.member(id);
     if (member->incarnation != incarnation) return Refusal::old_incarnation;
@@ -121,7 +111,10 @@ Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarna
     vm.owner = VmOwner{id, incarnation, member->boot_tag, state.index};
     ++vm.epoch;
     vm.is_released = false;
+    vm.is_started_by_hand = false;
     vm.at = nobody;
+    vm.move = {};
+    vm.failed_move.reset();
     if (vm.home == id) vm.home = nobody;
     return Refusal::none;
 }
@@ -134,13 +127,6 @@ MemberId home_of(const ClusterState& state, const GuardedVm& vm) {
     return vm.home == nobody ? owner->id : vm.home;
 }
 
-/// The owner's own words, of that very boot and epoch; who says it was checked with the entry.
-template <typename Said>
-bool is_owners(const GuardedVm& vm, const Said& said) {
-    return vm.owner && vm.owner->member == said.member &&
-           vm.owner->incarnation == said.incarnation && vm.epoch == said.epoch;
-}
-
 bool waits_for_proof(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
     return owner != nullptr && owner->condemnation;
@@ -151,7 +137,47 @@ bool waits_for_proof(const ClusterState& state, const GuardedVm& vm) {
 Refusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running) {
     const Refusal refusal = own(state, vm, running.member, running.incarnation);
     if (refusal == Refusal::none) vm.wanted = Wanted::running;
+    vm.arrival.reset();
     return refusal;
+}
+
+Refusal rename(const GuardedVms& vms, GuardedVm& vm, const std::string& name) {
+    if (name.size() > vm_name_bytes_max) return Refusal::malformed;
+    const GuardedVm* namesake = vms.vm(name);
+    if (namesake != nullptr && namesake != &vm) return Refusal::vm_name_taken;
+    vm.name = name;
+    return Refusal::none;
+}
+
+/// Only the newest report of a kind that uses no restart is kept, so that such reports push no
+/// failure out of the list.
+void record(std::vector<VmFailure>& failures, VmFailure failure) {
+    std::erase_if(failures, [&](const VmFailure& old) {
+        const bool is_elsewhere = is_failed_start(old.what) && old.member != failure.member;
+        return !old.uses_restart && old.what == failure.what && !is_elsewhere;
+    });
+    if (failures.size() >= vm_failures_max) {
+        const auto spare = std::ranges::find(failures, false, &VmFailure::uses_restart);
+        failures.erase(spare == failures.end() ? failures.begin() : spare);
+    }
+    failures.push_back(std::move(failure));
+    if (failures.size() > vm_failure_reasons_kept)
+        failures[failures.size() - vm_failure_reasons_kept - 1].why.clear();
+}
+
+Refusal set_options(ClusterState& state, const VmUuid& uuid, VmSettings settings) {
+    GuardedVm* vm = state.vms.vm(uuid);
+    if (vm == nullptr) return Refusal::no_vm;
+    settings.memory_mib = vm->settings.memory_mib;
+    settings.vcpus = vm->settings.vcpus;
+    settings.definition = vm->settings.definition;
+    settings.disks = vm->settings.disks;
+    if (!well_formed(settings)) return Refusal::malformed;
+    if (vm->settings == settings) return Refusal::already;
+    if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
+        return Refusal::owned;
+    vm->settings = std::move(settings);
+    return are_definitions_too_long(state) ? Refusal::no_room : Refusal::none;
 }
 
 }  // namespace
@@ -226,18 +252,23 @@ bool owns_one_that_keeps_running(const ClusterState& state, MemberId member) {
     });
 }
 
-EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId id) {
+bool is_allowed_on(const GuardedVm& vm, MemberId member) {
+    const std::vector<MemberId>& allowed = vm.settings.allowed;
+    return allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), member);
+}
+
+EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId id,
+                         HasCopy has_copy) {
     const AgreedMember* member = state.member(id);
     if (member == nullptr || member->standing != AgreedMember::Standing::joined)
         return Refusal::no_member;
     if (member->boot_tag == 0) return Refusal::old_incarnation;
     if (member->condemnation) return Refusal::condemned;
     if (member->open_off) return Refusal::being_fenced;
-    if (member->maintenance == Maintenance::on) return Refusal::in_maintenance;
-    const std::vector<MemberId>& allowed = vm.settings.allowed;
-    const bool listed =
-        allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), member->id);
-    if (member->role == Role::witness || !listed) return Refusal::not_allowed;
+    const bool is_new_here = has_copy == HasCopy::no;
+    if (is_new_here && member->maintenance == Maintenance::on) return Refusal::in_maintenance;
+    if (member->role == Role::witness || (is_new_here && !is_allowed_on(vm, id)))
+        return Refusal::not_allowed;
     // A boot opens no watchdog in a disarmed cluster.
     const bool is_excused = state.armed == Armed::no && member->enforcement != Enforcement::on;
     if (!member->self_fencing && !is_excused) return Refusal::no_self_fencing;
@@ -274,8 +305,9 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     if (const Refusal refusal = said.annex ? unpack(vms, *said.annex, settings) : Refusal::none;
         refusal != Refusal::none)
         return refusal;
-    if (said.uuid == VmUuid{} || !name_fits(said.name) || !well_formed(settings))
-        return Refusal::malformed;
+    if (said.keeps_definition) return set_options(state, said.uuid, std::move(settings));
+    const bool has_name = !said.name.empty() && said.name.size() <= vm_name_bytes_max;
+    if (said.uuid == VmUuid{} || !has_name || !well_formed(settings)) return Refusal::malformed;
     const GuardedVm* namesake = vms.vm(said.name);
     if (namesake != nullptr && namesake->uuid != said.uuid) return Refusal::vm_name_taken;
     settings.definition = known_text(vms, said.settings.definition);
@@ -293,9 +325,10 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
         vm = &*vms.list.insert(place, std::move(added));
         std::erase_if(vms.unguarded, [&](const UnguardedVm& old) { return old.uuid == said.uuid; });
     }
-    if (vm->name != said.name) return Refusal::uuid_taken;
+    const bool is_renamed = std::exchange(vm->name, said.name) != said.name;
+    if (is_renamed && state.level < 3) return Refusal::uuid_taken;
     const bool adopts = said.running && !is_owned(state, *vm);
-    if (vm->settings == settings && !adopts) return Refusal::already;
+    if (vm->settings == settings && !adopts && !is_renamed) return Refusal::already;
     if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
         return Refusal::owned;
     if (vm->settings.disks != settings.disks && vm->settings.definition != settings.definition)
@@ -314,6 +347,8 @@ EntryRefusal want(ClusterState& state, const VmWanted& said) {
         if (vm->wanted != Wanted::running) return Refusal::not_wanted;
         if (!is_owned(state, *vm) || vm->owner->member != said.from) return Refusal::not_owner;
     }
+    if (said.wanted == Wanted::running && is_move_under_way(state, *vm))
+        return change_move(*vm, said);
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
     // Without its mark a storage cut could free a VM that still runs on other disks.
     if (said.from_agreed && had_drifted && waits_for_proof(state, *vm)) return Refusal::owned;
@@ -327,7 +362,13 @@ EntryRefusal want(ClusterState& state, const VmWanted& said) {
     const MemberId at = is_there ? nobody : said.at;
     const bool is_asked_anew = said.wanted == Wanted::running &&
                                (!vm->failures.empty() || (said.from_agreed && had_drifted));
-    if (vm->wanted == said.wanted && vm->at == at && !is_asked_anew) return Refusal::already;
+    const bool is_by_hand =
+        state.level >= 3 && said.wanted == Wanted::running && !is_owned(state, *vm);
+    const bool is_same = vm->wanted == said.wanted && vm->at == at;
+    if (is_same && !is_asked_anew && vm->is_started_by_hand == is_by_hand) return Refusal::already;
+    vm->is_started_by_hand = is_by_hand;
+    vm->failed_move.reset();
+    vm->move = state.level >= 3 && at != nobody ? VmMove{state.index, said.is_live_only} : VmMove{};
     vm->wanted = said.wanted;
     vm->at = at;
     vm->last_stop.clear();
@@ -343,7 +384,10 @@ EntryRefusal give(ClusterState& state, const VmGiven& said) {
     if (is_owned(state, *vm)) return Refusal::owned;
     if (said.epoch != vm->epoch + 1) return Refusal::old_epoch;
     if (vm->wanted != Wanted::running) return Refusal::not_wanted;
-    return own(state, *vm, said.member, said.incarnation);
+    if (vm->arrival && (vm->arrival->member != said.member || vm->arrival->epoch != vm->epoch))
+        vm->arrival.reset();
+    return own(state, *vm, said.member, said.incarnation,
+               said.has_copy ? HasCopy::yes : HasCopy::no);
 }
 
 EntryRefusal release(ClusterState& state, const VmReleased& said) {
@@ -354,6 +398,9 @@ EntryRefusal release(ClusterState& state, const VmReleased& said) {
     vm->owner.reset();
     vm->last_stop = said.how;
     vm->is_released = state.level >= 3;
+    vm->arrival.reset();
+    if (said.migrated_to != nobody) vm->arrival = {said.migrated_to, said.epoch, said.is_paused};
+    if (vm->move.is_cancelled) vm->at = nobody;
     return Refusal::none;
 }
 
@@ -363,10 +410,16 @@ EntryRefusal note_failure(ClusterState& state, const VmFailed& said) {
     if (!is_owners(*vm, said)) return Refusal::not_owner;
     if (said.wall_seconds < 0 || said.wall_seconds > wall_seconds_max) return Refusal::malformed;
     if (said.why.size() > vm_failure_why_bytes_max) return Refusal::malformed;
-    if (vm->failures.size() >= vm_failures_max) vm->failures.erase(vm->failures.begin());
-    vm->failures.push_back({said.what, said.member, said.epoch, said.wall_seconds, said.why});
-    if (vm->failures.size() > vm_failure_reasons_kept)
-        vm->failures[vm->failures.size() - vm_failure_reasons_kept - 1].why.clear();
+    using What = VmFailure::What;
+    const bool uses_restart =
+        state.level < 3 || said.what == What::start_failed || said.what == What::crashed;
+    record(vm->failures,
+           {said.what, said.member, said.epoch, said.wall_seconds, said.why, uses_restart});
+    const bool is_switched_off = said.what == What::shut_down || said.what == What::destroyed;
+    if (is_switched_off && on_shutdown(vm->settings) == OnShutdown::stay_off) {
+        vm->wanted = Wanted::stopped;
+        vm->at = nobody;
+    }
     return Refusal::none;
 }
 
@@ -391,7 +444,12 @@ EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
     settings.definition = known_text(state.vms, said.definition);
     if (!settings.definition.has_text()) return Refusal::no_definition;
     if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
-    if (vm->settings == settings && vm->drift == VmDrift{}) return Refusal::already;
+    if (vm->settings == settings && vm->drift == VmDrift{} && said.name.empty())
+        return Refusal::already;
+    if (const Refusal refusal =
+            said.name.empty() ? Refusal::none : rename(state.vms, *vm, said.name);
+        refusal != Refusal::none)
+        return refusal;
     vm->settings = std::move(settings);
     vm->drift = {};
     if (are_definitions_too_long(state)) return Refusal::no_room;
@@ -410,53 +468,6 @@ EntryRefusal note_drift(ClusterState& state, const VmDrifted& said) {
     if (vm->drift == drift) return Refusal::already;
     vm->drift = std::move(drift);
     return Refusal::none;
-}
-
-// ---- What to say next ---------------------------------------------------------------------------
-
-namespace {
-
-/// The part of that text which comes next; nothing where all of it has come.
-std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinition& definition) {
-    const std::string_view text = definition.text();
-    if (known_text(vms, definition).has_text()) return std::nullopt;
-    const VmDefinition whole = VmDefinition::named(definition.digest(), definition.bytes());
-    const auto begun =
-        std::find_if(vms.arriving.begin(), vms.arriving.end(),
-                     [&](const ArrivingDefinition& one) { return one.whole == whole; });
-    // Where another text came under that digest it is begun anew.
-    const bool goes_on = begun != vms.arriving.end() && begun->text.size() < text.size() &&
-                         text.substr(0, begun->text.size()) == begun->text;
-    const std::size_t from = goes_on ? begun->text.size() : 0;
-    return DefinitionPart{whole, static_cast<std::uint16_t>(from),
-                          std::string(text.substr(from, definition_part_bytes_max))};
-}
-
-}  // namespace
-
-std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
-                                                      const VmGuarded& wanted) {
-    if (auto part = next_part(vms, wanted.settings.definition)) return std::move(*part);
-    const VmAnnex annex{wanted.settings.disks, wanted.settings.options};
-    if (!annex.is_needed()) return wanted;
-    VmGuarded entry = wanted;
-    entry.settings.disks.clear();
-    entry.settings.options.clear();
-    entry.annex = VmDefinition(annex_text(annex));
-    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
-    return entry;
-}
-
-std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
-                                                        const VmFollowed& wanted) {
-    if (auto part = next_part(vms, wanted.definition)) return std::move(*part);
-    const VmAnnex annex{wanted.disks, {}};
-    if (!annex.is_needed()) return wanted;
-    VmFollowed entry = wanted;
-    entry.disks.clear();
-    entry.annex = VmDefinition(annex_text(annex));
-    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
-    return entry;
 }
 
 }  // namespace inquest

@@ -47,8 +47,21 @@ bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan);
 /// Does a guest of that member rest on its being so?
 bool owns_one_that_keeps_running(const ClusterState& state, MemberId member);
 
+/// Is the member among the nodes that a person has named for the VM?
+bool is_allowed_on(const GuardedVm& vm, MemberId member);
+
+enum class HasCopy : std::uint8_t { no, yes };  ///< as in VmGiven
+
 /// Whether the newest boot of that member may own the VM at all, as far as the member goes.
-EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId member);
+EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId member,
+                         HasCopy has_copy = HasCopy::no);
+
+/// Does the entry come from the VM's owner, of that very boot and epoch?
+template <typename Said>
+bool is_owners(const GuardedVm& vm, const Said& said) {
+    return vm.owner && vm.owner->member == said.member &&
+           vm.owner->incarnation == said.incarnation && vm.epoch == said.epoch;
+}
 
 // Each takes a state that it may spoil where it refuses (cluster_rules.hpp).
 

@@ -18,13 +18,21 @@ const GuardedVm* GuardedVms::vm(std::string_view called) const {
     return find_in(list, [&](const GuardedVm& vm) { return vm.name == called; });
 }
 
+const VmFailure* last_counted_failure(const GuardedVm& vm) {
+    const auto found = std::find_if(vm.failures.rbegin(), vm.failures.rend(),
+                                    [](const VmFailure& failure) { return failure.uses_restart; });
+    return found == vm.failures.rend() ? nullptr : &*found;
+}
+
 std::size_t failures_lately(const GuardedVm& vm) {
-    if (vm.failures.empty()) return 0;
-    const std::int64_t newest = vm.failures.back().wall_seconds;
+    const VmFailure* last = last_counted_failure(vm);
+    if (last == nullptr) return 0;
+    const std::int64_t newest = last->wall_seconds;
     const std::int64_t window = vm.settings.restarts.window / std::chrono::seconds(1);
-    const auto lately = std::count_if(
-        vm.failures.begin(), vm.failures.end(),
-        [&](const VmFailure& failure) { return newest - failure.wall_seconds <= window; });
+    const auto lately =
+        std::count_if(vm.failures.begin(), vm.failures.end(), [&](const VmFailure& failure) {
+            return failure.uses_restart && newest - failure.wall_seconds <= window;
+        });
     return static_cast<std::size_t>(lately);
 }
 
@@ -33,7 +41,7 @@ bool has_given_up(const GuardedVm& vm) { return failures_lately(vm) > vm.setting
 bool shall_run_at(const GuardedVm& vm, MemberId owner) {
     const bool has_not_started =
         std::any_of(vm.failures.begin(), vm.failures.end(), [&](const VmFailure& failure) {
-            return failure.epoch == vm.epoch && failure.what == VmFailure::What::start_failed;
+            return failure.epoch == vm.epoch && is_failed_start(failure.what);
         });
     return vm.wanted == Wanted::running && (vm.at == nobody || vm.at == owner) &&
            !has_not_started && !has_given_up(vm);

@@ -23,6 +23,7 @@
 namespace inquest {
 
 inline constexpr std::size_t guarded_vms_max = limits_at(level_read).vms;
+inline constexpr std::size_t vm_name_bytes_max = limits_at(level_read).vm_name_bytes;
 inline constexpr Duration shutdown_timeout_max = std::chrono::hours(24);
 inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;
@@ -129,17 +130,26 @@ struct VmOwner {
     friend constexpr bool operator==(const VmOwner&, const VmOwner&) = default;
 };
 
+/// A failure of a VM, or an action of a person on it, as its owner has reported it.
 struct VmFailure {
     enum class What : std::uint8_t {
         start_failed,  ///< another node may do better
         crashed,       ///< it ran, and ended by itself
         shut_down,     ///< its own operating system has switched it off
+        // From level 3 on:
+        lacking,  ///< its start failed because the node lacks a disk, a bridge or a secret
+        destroyed,
+        reverted,
+        rebooted,
+        saved,  ///< the hypervisor has saved its memory and ended it
+        undefined,
     };
     What what = What::start_failed;
     MemberId member;                ///< where
     std::uint64_t epoch = 0;        ///< under which
     std::int64_t wall_seconds = 0;  ///< since 1970, by the owner's clock
     std::string why{};              ///< the hypervisor's reason; kept for the newest few
+    bool uses_restart = true;       ///< it counts towards the VM's RestartLimit
 
     friend bool operator==(const VmFailure&, const VmFailure&) = default;
 };
@@ -149,6 +159,12 @@ constexpr std::string_view word(VmFailure::What what) {
         case VmFailure::What::start_failed: return "start-failed";
         case VmFailure::What::crashed: return "crashed";
         case VmFailure::What::shut_down: return "shut-down";
+        case VmFailure::What::lacking: return "lacking";
+        case VmFailure::What::destroyed: return "destroyed";
+        case VmFailure::What::reverted: return "reverted";
+        case VmFailure::What::rebooted: return "rebooted";
+        case VmFailure::What::saved: return "saved";
+        case VmFailure::What::undefined: return "undefined";
     }
     return "?";
 }
@@ -159,11 +175,29 @@ constexpr std::string_view predicate(VmFailure::What what) {
         case VmFailure::What::start_failed: return "could not be started";
         case VmFailure::What::crashed: return "crashed";
         case VmFailure::What::shut_down: return "was shut down from inside";
+        case VmFailure::What::lacking: return "lacked something for its start";
+        case VmFailure::What::destroyed: return "was powered off by hand";
+        case VmFailure::What::reverted: return "was reverted to a snapshot";
+        case VmFailure::What::rebooted: return "rebooted";
+        case VmFailure::What::saved: return "was saved by hand";
+        case VmFailure::What::undefined: return "was undefined by hand";
     }
     return "?";
 }
 
-inline constexpr std::size_t vm_failure_kinds = word_count<VmFailure::What>();
+constexpr bool is_failed_start(VmFailure::What what) {
+    return what == VmFailure::What::start_failed || what == VmFailure::What::lacking;
+}
+
+/// False for the action of a person or of the guest's own system.
+constexpr bool is_failure(VmFailure::What what) {
+    return is_failed_start(what) || what == VmFailure::What::crashed;
+}
+
+/// The number of kinds that members of that level read.
+constexpr std::size_t vm_failure_kinds(Level level) {
+    return level < 3 ? 3 : word_count<VmFailure::What>();
+}
 inline constexpr std::size_t vm_failure_why_bytes_max = 240;
 inline constexpr std::size_t vm_failure_reasons_kept = 4;
 
@@ -183,6 +217,48 @@ struct VmDrift {
 inline constexpr std::size_t vm_drifts = 3;
 inline constexpr std::size_t drift_bytes_max = 200;
 
+/// The terms of the move to GuardedVm::at. From level 3 on the owner ends a move, by a release or
+/// by VmMoveFailed: until then the target may hold the guest's only copy.
+struct VmMove {
+    std::uint64_t index = 0;    ///< of the entry that asked for it
+    bool is_live_only = false;  ///< false: the owner may restart the VM if it cannot migrate
+    bool is_cancelled = false;
+
+    friend constexpr bool operator==(const VmMove&, const VmMove&) = default;
+};
+
+/// A move that has ended with the VM where it was.
+struct FailedMove {
+    enum class Cause : std::uint8_t {
+        error,
+        needs_restart,  ///< the hypervisors cannot migrate this VM at all
+        cancelled,
+    };
+    MemberId to;
+    Cause cause = Cause::error;
+    std::string why;
+
+    friend bool operator==(const FailedMove&, const FailedMove&) = default;
+};
+
+constexpr std::string_view word(FailedMove::Cause cause) {
+    switch (cause) {
+        case FailedMove::Cause::error: return "error";
+        case FailedMove::Cause::needs_restart: return "needs-restart";
+        case FailedMove::Cause::cancelled: return "cancelled";
+    }
+    return "?";
+}
+
+/// The owner of `epoch` has migrated the guest to that member, which then held its only copy.
+struct VmArrival {
+    MemberId member;
+    std::uint64_t epoch = 0;
+    bool is_paused = false;  ///< it was paused before the migration, and stays so
+
+    friend constexpr bool operator==(const VmArrival&, const VmArrival&) = default;
+};
+
 struct GuardedVm {
     VmUuid uuid{};
     std::string name;
@@ -197,6 +273,11 @@ struct GuardedVm {
     /// For people: its last owner cut its power, or could not move it live. Empty: neither.
     std::string last_stop{};
     bool is_released = false;  ///< its last owner gave it up itself; from level 3 on
+    /// A person has asked for its start, which may exceed the limit of overcommit.
+    bool is_started_by_hand = false;
+    VmMove move{};
+    std::optional<FailedMove> failed_move{};  ///< until its next move or owner
+    std::optional<VmArrival> arrival{};       ///< of its last release
 
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };
@@ -235,7 +316,10 @@ struct GuardedVms {
     friend bool operator==(const GuardedVms&, const GuardedVms&) = default;
 };
 
-/// So often it has failed within its window before the last failure, that one included.
+/// The newest failure that has used up a restart; nullptr: there is none.
+const VmFailure* last_counted_failure(const GuardedVm& vm);
+
+/// The restarts that it has used within its window before that failure, that one included.
 std::size_t failures_lately(const GuardedVm& vm);
 
 /// Has it failed more often than its limit allows? Then it waits until a person wants it to run.

@@ -9,6 +9,7 @@
 #include "heartbeat/core/settings/fence_topology.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -108,6 +109,7 @@ struct ClusterConfig {
     std::uint32_t hash = 0;             ///< digest of the file, so that nodes notice a difference
     std::vector<FenceDevice> devices;   ///< ascending by name
     StormGuard storm;
+    std::optional<std::uint16_t> overcommit_percent{};  ///< nothing: the file has no such key
 
     friend bool operator==(const ClusterConfig&, const ClusterConfig&) = default;
 };

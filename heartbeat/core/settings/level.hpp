@@ -14,7 +14,9 @@
 //       2  0.3     higher limits: see limits_at()
 //       3  0.4     a request takes effect at most once, and its refusal is an entry; unfencing is
 //                  committed first; an abandoned order delays an acquittal; a VM has options and
-//                  up to 256 disks; a move can be conditional; one node keeps an unguarded VM
+//                  up to 256 disks; a move can be conditional; one node keeps an unguarded VM;
+//                  a move can be live only, and its owner ends it; a missing disk and a person's
+//                  action use up no restart; longer names and definitions; overcommit has a limit
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -38,13 +40,15 @@ struct ClusterLimits {
     std::size_t definition_bytes;  ///< of all guarded VMs together, with their options
     std::size_t disks_of_vm;       ///< that one VM writes
     std::size_t texts_arriving;    ///< texts that are on their way into the state at one time
+    std::size_t definition_bytes_of_vm = 60 * std::size_t{1024};
+    std::size_t vm_name_bytes = 63;
 };
 
 constexpr ClusterLimits limits_at(Level level) {
     constexpr std::size_t mib = std::size_t{1024} * 1024;
     if (level < 2) return {32, 32, 256, 4 * mib, 20, 2};
     if (level < 3) return {members_max, members_max, 1024, 16 * mib, 20, 2};
-    return {members_max, members_max, 1024, 16 * mib, 256, 4};
+    return {members_max, members_max, 1024, 16 * mib, 256, 4, mib, 255};
 }
 
 /// The first release that reads a level; for people whose node is too old for its cluster.

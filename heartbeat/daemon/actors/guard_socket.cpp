@@ -14,8 +14,8 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// The kernel doubles it: four of the longest messages.
-constexpr int send_buffer_bytes = 2 * wire::guard_message_bytes_max;
+/// The kernel doubles it: four of the longest packets.
+constexpr int send_buffer_bytes = 2 * wire::guard_packet_bytes_max;
 
 }  // namespace
 
@@ -23,7 +23,7 @@ GuardSocket::GuardSocket(asio::io_context& io, std::filesystem::path path, Liste
     : io_(io),
       listener_(std::move(listener)),
       acceptor_(io, std::move(path), "inquestd", [this](Descriptor fd) { welcome(std::move(fd)); }),
-      buffer_(wire::guard_message_bytes_max + 1) {}
+      buffer_(wire::guard_packet_bytes_max) {}
 
 void GuardSocket::welcome(Descriptor fd) {
     // The one before may have ended, and this be its successor.
@@ -36,6 +36,9 @@ void GuardSocket::welcome(Descriptor fd) {
     service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
     line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
     level_ = 0;
+    inbox_ = {};
+    outbox_ = {};
+    awaits_room_ = false;
     wait();
     listener_.came();
 }
@@ -56,7 +59,9 @@ void GuardSocket::hear() {
         const service::Received received = service::receive(line->native_handle(), buffer_, length);
         if (received == service::Received::nothing_yet) return;
         if (received == service::Received::end) return lose("it has ended");
-        const auto report = wire::decode_guard_report({buffer_.data(), length});
+        const auto message = inbox_.take({buffer_.data(), length});
+        if (!message) continue;
+        const auto report = wire::decode_guard_report(*message);
         if (!report)
             return lose(
                 "it sent an invalid message: install the same version of inquestd and "
@@ -71,9 +76,25 @@ void GuardSocket::hear() {
 
 void GuardSocket::say(const wire::GuardOrder& order) {
     if (line_ == nullptr) return;
-    const wire::Bytes bytes = wire::encode(order, level_);
-    if (service::send(line_->native_handle(), bytes) == service::Sent::failed)
-        lose(fmt::format("it no longer accepts messages ({})", std::strerror(errno)));
+    write([&](const auto& send) { outbox_.add(wire::encode(order, level_), level_, send); });
+}
+
+void GuardSocket::write(const std::function<void(const wire::GuardOutbox::Send&)>& work) {
+    int failure = 0;
+    work([&](std::span<const std::byte> packet) {
+        const service::Sent sent = service::send(line_->native_handle(), packet);
+        if (sent == service::Sent::failed) failure = errno;
+        return sent == service::Sent::all;
+    });
+    if (failure != 0)
+        return lose(fmt::format("it no longer accepts messages ({})", std::strerror(failure)));
+    if (outbox_.is_empty() || std::exchange(awaits_room_, true)) return;
+    line_->async_wait(asio::posix::descriptor_base::wait_write,
+                      [this, line = line_](boost::system::error_code error) {
+                          if (error || line != line_) return;
+                          awaits_room_ = false;
+                          write([this](const auto& send) { outbox_.flush(send); });
+                      });
 }
 
 void GuardSocket::lose(const std::string& why) {

@@ -6,6 +6,7 @@
 
 #include "heartbeat/service/acceptor.hpp"
 #include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/guard_packets.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -45,6 +46,8 @@ class GuardSocket {
 
     void welcome(Descriptor fd);
     void wait();
+    /// Lets `work` send from the outbox, and sees to the rest.
+    void write(const std::function<void(const wire::GuardOutbox::Send&)>& work);
     void lose(const std::string& why);
 
     boost::asio::io_context& io_;
@@ -53,6 +56,9 @@ class GuardSocket {
     Line line_;
     std::uint8_t level_ = 0;  ///< that the guard reads
     wire::Bytes buffer_;
+    wire::GuardInbox inbox_;
+    wire::GuardOutbox outbox_;
+    bool awaits_room_ = false;
 };
 
 }  // namespace inquest::daemon

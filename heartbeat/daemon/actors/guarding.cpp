@@ -19,6 +19,9 @@ constexpr Duration fitness_counts_for = 30s;
 /// Short enough for the shortest lease.
 constexpr Duration interval_without_ledger = 200ms;
 
+/// The source of a move follows the reports of its target at this pace.
+constexpr Duration interval_of_move = 200ms;
+
 /// A guard hears of a renewed lease well before the one that it knows of ends.
 Duration telling_interval(const ClusterState& state) {
     return std::clamp<Duration>(state.timing.lease / 8, 100ms, 1s);
@@ -96,8 +99,10 @@ void Guarding::take(const wire::CandidateFound& found) {
 }
 
 void Guarding::take(const wire::Fitness& fitness) {
+    const bool is_news = fitness_ != fitness;
     fitness_ = fitness;
     fitness_heard_ = read_clocks().now;
+    if (is_news && presence_) hooks_.examined();
 }
 
 const wire::Fitness* Guarding::fitness() const {
@@ -139,7 +144,9 @@ void Guarding::tell_duty() {
     const wire::LeaseTold lease = hooks_.lease();
     if (!presence_) return;
     if (state == nullptr || !may_tell(lease)) return tell_lease();
-    wire::Duty duty = guests::duty_of(*state, here_, digests_);
+    wire::Duty duty = guests::duty_of(*state, here_, digests_, hooks_.hosts());
+    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::VmDuty::part) > 0)
+        timer_.set(now + std::min(interval_of_move, telling_interval(*state)));
     duty.lease = lease;
     duty.heard = hooks_.heard();
     duty.vote_needed = hooks_.vote_needed();

@@ -40,6 +40,10 @@ class Guarding {
         /// The guard says what is; nothing: it has gone. Result: why it is not relied on, and told
         /// nothing; empty: it is.
         std::function<std::string(const std::optional<wire::Presence>&)> said;
+        /// newest_fitness() has changed.
+        std::function<void()> examined;
+        /// The members' reports, which tell a move whether its target is ready.
+        std::function<placement::Hosts()> hosts;
         std::function<void(const wire::DefinitionProposal&)> proposed;
         /// The questions and answers of the other nodes' guards.
         std::function<wire::DiskNews()> heard;
@@ -74,6 +78,8 @@ class Guarding {
     const std::optional<wire::Presence>& presence() const { return presence_; }
     /// What would hinder or harm VMs here; nullptr where the hypervisor has not said it lately.
     const wire::Fitness* fitness() const;
+    /// The same of any age; nullptr: this guard has sent none.
+    const wire::Fitness* newest_fitness() const { return fitness_ ? &*fitness_ : nullptr; }
 
  private:
     void came();

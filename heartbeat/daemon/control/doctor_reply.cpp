@@ -1,12 +1,11 @@
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/control/bus_findings.hpp"
+#include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
 #include "heartbeat/daemon/control/link_replies.hpp"
 #include "heartbeat/daemon/control/replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
-#include "heartbeat/guests/host_findings.hpp"
-#include "heartbeat/guests/vm_findings.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -16,11 +15,6 @@ namespace inquest::daemon {
 namespace {
 
 using nlohmann::ordered_json;
-
-ordered_json check(const std::string& name, const char* state, const std::string& what,
-                   const std::string& remedy) {
-    return {{"name", name}, {"state", state}, {"what", what}, {"remedy", remedy}};
-}
 
 void check_paths(const Knowledge& k, ordered_json& checks) {
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
@@ -286,111 +280,6 @@ void check_fences(const Knowledge& k, ordered_json& checks) {
         checks.push_back(
             check("fencing", "ok",
                   fmt::format("all {} fence devices that this node may use are ready", ready), ""));
-}
-
-/// Where a guest's fault is one of this node, or would keep it from being started.
-void check_vm(const GuardedVm& vm, const wire::VmSeen& seen, ordered_json& checks) {
-    const std::string name = "vm " + vm.name;
-    if (!seen.storage.empty())
-        checks.push_back(check(name, "failed", "its storage does not answer: " + seen.storage,
-                               "restore access to its storage, or move it: `inquest vm move`"));
-    else if (seen.state == wire::VmState::vetoed || seen.state == wire::VmState::failed)
-        checks.push_back(check(name, "warning",
-                               fmt::format("{}: {}", wire::word(seen.state), seen.why),
-                               "see `inquest explain " + vm.name + "`"));
-    else if (seen.epoch == 0 && wire::may_run(seen.state))
-        checks.push_back(check(name, "warning", "it runs here but has no owner",
-                               "`inquest vm guard " + vm.name + "` here assigns it to this node"));
-}
-
-/// Could this node take them all over?
-void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
-                   ordered_json& checks) {
-    constexpr const char* name = "guarded VMs";
-    if (k.fitness == nullptr) {
-        checks.push_back(
-            check(name, "warning", "it is not known yet whether they could run here",
-                  "try again in a few seconds; if this persists, check the hypervisor and "
-                  "the VMs' storage on this node"));
-        return;
-    }
-    const std::vector<guests::HostFinding> findings =
-        guests::host_findings(*k.fitness, state, self);
-    for (const guests::HostFinding& finding : findings)
-        checks.push_back(check(name, "warning", finding.what, finding.remedy));
-    if (findings.empty())
-        checks.push_back(check(name, "ok", "this node has what they need to run here", ""));
-}
-
-void check_hook(const Knowledge& k, ordered_json& checks) {
-    if (k.guard == nullptr) return;
-    const std::string& trouble = k.guard->trouble;
-    if (trouble.empty())
-        checks.push_back(
-            check("hook", "ok", "the hypervisor asks it before a guarded VM starts", ""));
-    else if (trouble == wire::hook_unproven)
-        checks.push_back(check("hook", "warning", "its test is running", "try again in a moment"));
-    else if (trouble.starts_with(wire::hook_unproven))
-        checks.push_back(check("hook", "failed", trouble, "no guarded VM starts here until then"));
-}
-
-void check_unguarded(const ClusterState& state, ordered_json& checks) {
-    for (const UnguardedVm& vm : state.vms.unguarded) {
-        const std::string keeper = guests::name_of(state, vm.keeper);
-        for (const MemberId member : vm.pending) {
-            const std::string node = guests::name_of(state, member);
-            const std::string what =
-                member == vm.keeper
-                    ? fmt::format("{} keeps the unguarded VM, and has not defined it yet", node)
-                    : fmt::format(
-                          "{} keeps the unguarded VM, and {} may still define or run a copy",
-                          keeper, node);
-            checks.push_back(check(
-                "vm " + vm.name, "warning", what,
-                fmt::format("on {}, see `virsh list --all` and `journalctl -u inquest-guardd`",
-                            node)));
-        }
-    }
-}
-
-/// The guard is not checked on a witness, or while no VM is guarded.
-void check_guard(const Knowledge& k, ordered_json& checks) {
-    const AgreementRunner* runner = k.membership.runner();
-    if (runner == nullptr) return;
-    const ClusterState& state = runner->agreement().state();
-    const MemberId self = k.node.roster().id(k.node.roster().self());
-    const AgreedMember* member = state.member(self);
-    for (const GuardedVm& vm : state.vms.list) {
-        if (const auto since = k.outages.overdue_since(vm.uuid))
-            checks.push_back(
-                check("vm " + vm.name, "failed",
-                      "no node has reported it as running for " + phrase(k.clocks.now - *since),
-                      "see `inquest explain " + vm.name + "`"));
-        for (const guests::VmFinding& finding :
-             guests::findings_of(state, runner->vm_view(), vm, k.clocks.now))
-            checks.push_back(check("vm " + vm.name, "warning", finding.what, finding.remedy));
-    }
-    check_unguarded(state, checks);
-    check_hook(k, checks);
-    if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
-    const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
-    if (room != nullptr && room->trouble.starts_with(wire::hook_unproven)) return;
-    if (room == nullptr || !room->ready) {
-        checks.push_back(check("guard", "warning",
-                               room == nullptr ? "inquest-guardd does not run" : room->trouble,
-                               "no guarded VM starts here: see `systemctl status inquest-guardd "
-                               "libvirtd`"));
-        return;
-    }
-    checks.push_back(check("guard", "ok",
-                           fmt::format("connected to the hypervisor; {} of {} MiB are free",
-                                       room->memory_free_mib, room->memory_mib),
-                           ""));
-    check_fitness(k, state, self, checks);
-    for (const GuardedVm& vm : state.vms.list) {
-        const wire::VmSeen* seen = runner->vm_view().guest(self, vm.uuid, k.clocks.now);
-        if (seen != nullptr) check_vm(vm, *seen, checks);
-    }
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "heartbeat/daemon/control/vm_replies.hpp"
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
@@ -21,14 +22,6 @@ const ClusterState* agreed(const Knowledge& k) {
     return follows ? &k.membership.runner()->agreement().state() : nullptr;
 }
 
-guests::VmPicture picture(const VmKnowledge& known) {
-    guests::VmPicture seen =
-        guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
-                           known.clocks.realtime / std::chrono::seconds(1));
-    seen.is_in_quorum = known.is_in_quorum;
-    return seen;
-}
-
 ordered_json name_of(const ClusterState& state, MemberId member) {
     const AgreedMember* known = state.member(member);
     return known == nullptr ? fmt::format("member-{}", member.value) : known->name;
@@ -44,17 +37,35 @@ ordered_json names_of(const ClusterState& state, const std::vector<MemberId>& me
     return names;
 }
 
-ordered_json failures(const ClusterState& state, const GuardedVm& vm) {
+enum class Listed : std::uint8_t { failures, actions };
+
+/// Releases before 0.4 list a shutdown from inside among the failures, so it stays there.
+ordered_json history(const ClusterState& state, const GuardedVm& vm, Listed listed) {
     ordered_json all = ordered_json::array();
     for (const VmFailure& failure : vm.failures) {
+        const bool has_failed =
+            is_failure(failure.what) || failure.what == VmFailure::What::shut_down;
+        if (has_failed != (listed == Listed::failures)) continue;
         const std::chrono::seconds since_1970(failure.wall_seconds);
         all.push_back({{"what", word(failure.what)},
                        {"node", name_of(state, failure.member)},
                        {"epoch", failure.epoch},
                        {"why", failure.why},
-                       {"time", endings::wall_phrase(endings::Wall(since_1970))}});
+                       {"time", endings::wall_phrase(endings::Wall(since_1970))},
+                       {"uses_restart", failure.uses_restart}});
     }
     return all;
+}
+
+ordered_json failed_move(const ClusterState& state, const GuardedVm& vm) {
+    if (!vm.failed_move) return nullptr;
+    return {{"to", name_of(state, vm.failed_move->to)},
+            {"cause", word(vm.failed_move->cause)},
+            {"why", vm.failed_move->why}};
+}
+
+ordered_json seen_ms(const guests::VmStanding& standing) {
+    return standing.since_seen ? ordered_json(ms(*standing.since_seen)) : ordered_json(nullptr);
 }
 
 ordered_json findings(const guests::VmPicture& picture, const GuardedVm& vm) {
@@ -104,11 +115,14 @@ std::string vm(const guests::VmPicture& picture, const StorageNames& known, cons
         .add("state", standing.state)
         .add("why", standing.why)
         .add("down_ms", down)
+        .add("seen_ms", seen_ms(standing))
         .add("storage", standing.storage)
         .add("wanted", word(vm.wanted))
         .add("home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home))
         .add("moving_to", may_be_migrating(state, vm) ? ordered_json(name_of(state, vm.at))
                                                       : ordered_json(nullptr))
+        .add("move_cancelled", may_be_migrating(state, vm) && vm.move.is_cancelled)
+        .add("failed_move", failed_move(state, vm))
         .add("priority", settings.priority)
         .add("group", settings.group)
         .add("nodes", names_of(state, settings.allowed))
@@ -117,13 +131,16 @@ std::string vm(const guests::VmPicture& picture, const StorageNames& known, cons
         .add("window_ms", ms(settings.restarts.window))
         .add("probes", settings.probes)
         .add("shutdown_timeout_ms", ms(settings.shutdown_timeout))
+        .add("on_shutdown", word(on_shutdown(settings)))
+        .add("migration_timeout_ms", ms(migration_timeout(settings)))
         .add("last_stop", vm.last_stop)
         .add("memory_mib", settings.memory_mib)
         .add("vcpus", settings.vcpus)
         .add("domain", fmt::format("{:016x}", settings.definition.digest()))
         .add("storages", storages(known, vm))
         .add("findings", findings(picture, vm))
-        .add("failures", failures(state, vm))
+        .add("failures", history(state, vm, Listed::failures))
+        .add("actions", history(state, vm, Listed::actions))
         .add_text("fits", fits)
         .text();
 }
@@ -142,18 +159,37 @@ std::string vms(const VmKnowledge& known, const guests::VmPicture& picture,
 }
 
 /// Which VMs would fit nowhere without it.
-ordered_json stranded(const ClusterState& state, const std::vector<Shortage>& shortages,
+ordered_json stranded(const ClusterState& state, const std::vector<placement::Shortage>& shortages,
                       MemberId lost) {
     ordered_json names = ordered_json::array();
-    for (const Shortage& shortage : shortages) {
+    for (const placement::Shortage& shortage : shortages) {
         if (shortage.lost != lost) continue;
         for (const VmUuid& uuid : shortage.homeless) names.push_back(state.vms.vm(uuid)->name);
     }
     return names;
 }
 
+/// What placement knows of the member, after the reservations of moves.
+void add_placement(const guests::VmPicture& picture, MemberId member, ordered_json& room) {
+    const placement::Host* host = picture.fit.host(member);
+    const HostMemory memory = host == nullptr ? HostMemory{} : host->room.memory;
+    room["memory_promised_mib"] = memory.promised_mib;
+    room["memory_placeable_mib"] = std::max<std::int64_t>(picture.fit.unpromised_mib(member), 0);
+    room["huge_pages"] = ordered_json::array();
+    for (const HugePagePool& pool : memory.pools)
+        room["huge_pages"].push_back({{"page_kib", pool.page_kib}, {"free_mib", pool.free_mib}});
+    room["no_migration_to"] = ordered_json::array();
+    if (host == nullptr || !host->findings) return;
+    for (const placement::Finding& finding : *host->findings) {
+        if (finding.kind != placement::Finding::Kind::no_connection) continue;
+        const MemberId peer(static_cast<std::uint16_t>(finding.number));
+        room["no_migration_to"].push_back(
+            {{"node", name_of(picture.state, peer)}, {"why", finding.text}});
+    }
+}
+
 ordered_json rooms(const guests::VmPicture& picture) {
-    const std::vector<Shortage> shortages = capacity(picture.state, picture.hosts);
+    const std::vector<placement::Shortage> shortages = capacity(picture.state, picture.hosts);
     ordered_json all = ordered_json::array();
     for (const AgreedMember& member : picture.state.members) {
         const guests::VmView::Room* told = picture.view.room(member.id, picture.now);
@@ -164,6 +200,7 @@ ordered_json rooms(const guests::VmPicture& picture) {
         json["memory_mib"] = told == nullptr ? 0 : told->memory_mib;
         json["memory_free_mib"] = told == nullptr ? 0 : told->memory_free_mib;
         json["vcpus"] = told == nullptr ? 0 : told->vcpus;
+        add_placement(picture, member.id, json);
         json["stranded"] = stranded(picture.state, shortages, member.id);
         all.push_back(std::move(json));
     }
@@ -199,9 +236,17 @@ VmKnowledge vm_knowledge(const Knowledge& k) {
             k.clocks, is_in_quorum,     k.outages};
 }
 
+guests::VmPicture vm_picture(const VmKnowledge& known) {
+    guests::VmPicture seen =
+        guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
+                           known.clocks.realtime / std::chrono::seconds(1));
+    seen.is_in_quorum = known.is_in_quorum;
+    return seen;
+}
+
 std::string vms_of_status(const VmKnowledge& known) {
     JsonText all = JsonText::array();
-    const guests::VmPicture seen = picture(known);
+    const guests::VmPicture seen = vm_picture(known);
     for (const GuardedVm& one : known.state.vms.list) {
         const guests::VmStanding standing = guests::standing_of(seen, one);
         all.push(JsonText::object()
@@ -211,6 +256,7 @@ std::string vms_of_status(const VmKnowledge& known) {
                      .add("state", standing.state)
                      .add("why", standing.why)
                      .add("down_ms", down_ms(known, one))
+                     .add("seen_ms", seen_ms(standing))
                      .text());
     }
     return all.text();
@@ -225,12 +271,14 @@ LongReply vms_reply(const Knowledge& k) {
     return
         [known = vm_knowledge(k), storage_names = std::move(names),
          node = k.node.roster().name(k.node.roster().self()), has_ledger = agreed(k) != nullptr] {
-            const guests::VmPicture seen = picture(known);
+            const guests::VmPicture seen = vm_picture(known);
+            const std::optional<std::uint16_t> overcommit = known.state.overcommit_percent;
             return JsonText::object()
                 .add("node", node)
                 .add("ledger", has_ledger)
                 .add("armed", has_ledger && known.state.armed == Armed::yes)
                 .add("outage_bound_ms", ms(guests::outage_bound(known.state)))
+                .add("overcommit_percent", overcommit ? ordered_json(*overcommit) : ordered_json())
                 .add("rooms", rooms(seen))
                 .add("unguarded", unguarded(seen))
                 .add_text("vms", vms(known, seen, storage_names))
@@ -242,7 +290,7 @@ std::optional<ExplainedVm> explained_vm(const Knowledge& k, const std::string& n
     const VmKnowledge known = vm_knowledge(k);
     const GuardedVm* vm = known.state.vms.vm(std::string_view(name));
     if (vm == nullptr) return std::nullopt;
-    const guests::VmPicture seen = picture(known);
+    const guests::VmPicture seen = vm_picture(known);
     return ExplainedVm{guests::standing_of(seen, *vm).state, guests::explain_vm(seen, *vm)};
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/daemon/control/replies.hpp"
-#include "heartbeat/guests/vm_view.hpp"
+#include "heartbeat/guests/vm_story.hpp"
 #include "heartbeat/wire/guard_line.hpp"
 
 #include <optional>
@@ -16,13 +16,15 @@ namespace inquest::daemon {
 struct VmKnowledge {
     ClusterState state;
     guests::VmView view;
-    std::vector<VmHost> hosts;
+    placement::Hosts hosts;
     Clocks clocks;
     bool is_in_quorum = true;
     guests::OutageWatch outages{};
 };
 /// Without a ledger its state is empty.
 VmKnowledge vm_knowledge(const Knowledge& knowledge);
+/// It refers to `known`.
+guests::VmPicture vm_picture(const VmKnowledge& known);
 
 /// `vms` of `inquest status --json`: name, owner, epoch, state.
 std::string vms_of_status(const VmKnowledge& known);

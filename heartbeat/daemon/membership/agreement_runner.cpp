@@ -345,6 +345,9 @@ void AgreementRunner::carry(const agreement::SendMessage& message) {
 void AgreementRunner::carry(const agreement::Applied& applied) {
     if (std::holds_alternative<NoChange>(applied.entry.body)) return storage_.step();
     if (!settles_request(applied.outcome)) return;
+    // A definition takes up to a thousand parts, and only its sender waits for them.
+    if (std::holds_alternative<DefinitionPart>(applied.entry.body))
+        return reports_.press(agreement_.state());
     Transition told = transition(Transition::Kind::agreed);
     told.peer = name_of(applied.entry.asked_by);
     told.to = word(applied.outcome);

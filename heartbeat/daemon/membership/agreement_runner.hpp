@@ -64,6 +64,14 @@ struct Followers {
     std::function<void()> disk_recovered;
 };
 
+/// The newest reports of this node's guard.
+struct GuardReports {
+    std::optional<wire::Presence> presence;  ///< nothing: there is no guard
+    const wire::Fitness* fitness = nullptr;
+    std::uint8_t guard_level = 0;
+    bool is_leased = false;  ///< guests may run here
+};
+
 class AgreementRunner final : private bus::Sink {
  public:
     struct Parts {
@@ -128,8 +136,7 @@ class AgreementRunner final : private bus::Sink {
     /// No guarded VM may start here: fence devices may keep this node from the disks.
     bool awaits_storage() const { return storage_.own_access().holds_starts(); }
 
-    /// What this node's guard says; nothing: there is none. `leased`: guests may run here.
-    void take(std::optional<wire::Presence> presence, bool leased);
+    void take(GuardReports guard);
     void propose(const wire::DefinitionProposal& proposal);
     /// The highest number of a guest's failure that is dealt with.
     std::uint32_t failures_heard() const { return reports_.failures_heard(); }

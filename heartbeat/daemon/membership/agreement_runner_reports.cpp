@@ -107,10 +107,12 @@ fencing::Context AgreementRunner::storage_context() const {
 // ---- How the guests fare ------------------------------------------------------------------------
 
 /// A node that does not reach its disks is no place for a VM, however well its hypervisor is.
-void AgreementRunner::take(std::optional<wire::Presence> presence, bool leased) {
+void AgreementRunner::take(GuardReports guard) {
+    std::optional<wire::Presence>& presence = guard.presence;
     if (presence && presence->trouble.empty()) presence->trouble = storage_.own_access().trouble();
     guard_heard_at_ = read_clocks().now;
-    step(guests::hypervisor_seen(presence, leased));
+    step(guests::hypervisor_seen(agreement_.state(), identity_.self, presence, guard.fitness,
+                                 guard.guard_level, guard.is_leased));
     reports_.take(presence);
     reports_.press(agreement_.state());
     reports_.hand_over(agreement_.state(), agreement_.vm_hosts(), read_clocks().now);
@@ -134,7 +136,7 @@ void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {
 /// The others hear of it at once, and again with what the guard says a second later: what is lost
 /// on the way is not sent again.
 void AgreementRunner::tell_vms(const wire::DiskNews& news) {
-    const wire::VmSight sight = reports_.sight();
+    const wire::VmSight sight = reports_.sight(agreement_.state().level);
     vm_view_.take(identity_.self, sight, read_clocks().now);
     vm_view_.take_news(identity_.self, news, read_clocks().now);
     std::vector<wire::Bytes> bodies = wire::encode(sight);
@@ -151,7 +153,7 @@ void AgreementRunner::report_missing_guard() {
     const Instant now = read_clocks().now;
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(agreement_.state(), identity_.self)) return;
-    const bool is_absent = reports_.sight().trouble == guests::guard_absent;
+    const bool is_absent = reports_.sight(agreement_.state().level).trouble == guests::guard_absent;
     const wire::VmSight sight{.incarnation = identity_.incarnation,
                               .trouble = is_absent ? guests::guard_absent : guests::guard_silent};
     vm_view_.take(identity_.self, sight, now);

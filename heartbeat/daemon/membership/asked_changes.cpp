@@ -186,6 +186,14 @@ class Translator {
         return AskedChange{StormGuardSet{change.storm}, {}};
     }
 
+    Answer operator()(const wire::OvercommitChange& change) const {
+        if (state_.level < 3)
+            return refused(
+                fmt::format("overcommit_percent needs release {} on all nodes", release_of(3)),
+                "finish the upgrade first: `inquest status` shows the versions");
+        return AskedChange{OvercommitSet{change.percent}, {}};
+    }
+
     Answer operator()(const wire::VmGuardChange& change) const {
         return answer(guests::sentence_of(change, state_, here_.boot, here_.found));
     }

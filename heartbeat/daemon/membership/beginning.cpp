@@ -62,6 +62,8 @@ std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
     for (const AgreedKey& key : wire::agreed_keys(keys)) bodies.emplace_back(KeyAdded{key});
     // Nobody who reads less is there yet.
     bodies.emplace_back(LevelSet{level_read, std::string(release_of(level_read))});
+    if (const auto percent = here.cluster.overcommit_percent)
+        bodies.emplace_back(OvercommitSet{*percent});
     return bodies;
 }
 

@@ -376,8 +376,9 @@ std::string Membership::ask(const wire::Request& request) {
              "run it on a member; `inquest join` here shows what is missing"},
             wire::Exit::failed});
     const auto* guarded = std::get_if<wire::VmGuardChange>(&*request.change);
-    const AskedHere here{{identity_.self, identity_.incarnation, identity_.boot_tag},
-                         guarded == nullptr ? nullptr : hooks_.domain(guarded->vm)};
+    const AskedHere here{
+        {identity_.self, identity_.incarnation, identity_.boot_tag},
+        guarded == nullptr || guarded->keeps_definition ? nullptr : hooks_.domain(guarded->vm)};
     // What runs would be its own from that moment, and nothing of its own runs before that.
     if (here.found != nullptr && here.found->running && runner_->awaits_storage())
         return wire::to_text(

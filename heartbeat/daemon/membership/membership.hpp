@@ -106,8 +106,8 @@ class Membership {
 
     const AgreementRunner* runner() const { return runner_.get(); }
     /// What this node's guard says; nothing: there is none. `leased`: guests may run here.
-    void take(const std::optional<wire::Presence>& presence, bool leased) {
-        if (runner_ && !removed()) runner_->take(presence, leased);
+    void take(GuardReports reports) {
+        if (runner_ && !removed()) runner_->take(std::move(reports));
     }
     void propose(const wire::DefinitionProposal& proposal) {
         if (runner_ && !removed()) runner_->propose(proposal);

@@ -80,7 +80,7 @@ def pid_of(vm: str) -> int:
     return 0
 
 
-def qmp(vm: str, command: str, **arguments: object) -> Any:
+def qmp(vm: str, command: str, /, **arguments: object) -> Any:
     with socket.socket(socket.AF_UNIX) as line, contextlib.suppress(OSError):
         line.connect(str(RUN / f"{vm}.qmp"))
         line.settimeout(5)

@@ -18,7 +18,6 @@ enum class Downtime : std::uint8_t {
     no_node_fits,
     disarmed,
     persons_turn,
-    open_fault,
     no_cause,
 };
 
@@ -30,7 +29,6 @@ constexpr std::string_view word(Downtime downtime) {
         case Downtime::no_node_fits: return "no node fits";
         case Downtime::disarmed: return "disarmed";
         case Downtime::persons_turn: return "a person's turn";
-        case Downtime::open_fault: return "an open fault";
         case Downtime::no_cause: return "NO CAUSE";
     }
     return "?";
@@ -44,7 +42,6 @@ enum class HarmReason : std::uint8_t {
     shutdown,
     misplaced,
     host_stood_still,
-    open_fault,
     no_reason,
 };
 
@@ -56,7 +53,6 @@ constexpr std::string_view word(HarmReason reason) {
         case HarmReason::shutdown: return "the machine shuts down";
         case HarmReason::misplaced: return "it runs where it must not";
         case HarmReason::host_stood_still: return "the host has stood still";
-        case HarmReason::open_fault: return "an open fault";
         case HarmReason::no_reason: return "NO REASON";
     }
     return "?";

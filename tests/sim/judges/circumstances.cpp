@@ -215,6 +215,14 @@ bool Circumstances::is_heard(const World& world, std::size_t host) const {
     return false;
 }
 
+bool Circumstances::reports_to(const World& world, std::size_t from, std::size_t to) const {
+    return std::ranges::any_of(world.cluster().members[from].paths, [&](PathId path) {
+        return is_ip(world.cluster().paths[path.value].kind) &&
+               share_path(world.cluster(), from, to, path) &&
+               world.network().passes(from, to, path, Traffic::bus);
+    });
+}
+
 // ---- Leases -------------------------------------------------------------------------------------
 
 bool Circumstances::reaches_grantors(const World& world, std::size_t host) const {

@@ -35,6 +35,8 @@ class Circumstances : public Watcher {
     bool is_in_quorum(std::size_t host) const { return at(host).in_quorum.has_value(); }
     /// Can any of its heartbeats reach a host of that majority?
     bool is_heard(const World& world, std::size_t host) const;
+    /// Can a message of the bus from one host reach the other?
+    bool reports_to(const World& world, std::size_t from, std::size_t to) const;
     /// Can heartbeats go to and from so many voters that the others cannot condemn it?
     bool reaches_grantors(const World& world, std::size_t host) const;
     /// The last moment at which its lease may rightly have been over.

@@ -18,9 +18,17 @@ constexpr Duration ordering_takes = 1500ms;
 /// A booted node that works with the quorum has shown its new boot by then.
 constexpr Duration introduction_takes = 5s;
 
-bool is_leaving(const World& world, std::size_t host, const VmUuid& vm) {
-    const Host& machine = world.host(host);
-    return machine.runs() && machine.scribe().agreement().state().vms.vm(vm)->at != nobody;
+/// A target may fail this shortly before a restart without the source knowing.
+constexpr Duration reporting_takes = 3s;
+
+/// Does its move allow a restart, and could the target run it?
+bool may_restart(const World& world, const GuardedVm& vm) {
+    const auto target = vm.at == nobody ? std::nullopt : world.place(vm.at);
+    if (!target || vm.move.is_live_only || vm.move.is_cancelled) return false;
+    const Host& machine = world.host(*target);
+    if (!machine.runs() || !machine.is_up(world.now()) || machine.guard() == nullptr) return false;
+    const Hypervisor& hypervisor = machine.guard()->hypervisor();
+    return !hypervisor.hangs(world.now()) && hypervisor.lack(vm.uuid).empty();
 }
 
 }  // namespace
@@ -36,10 +44,6 @@ void HarmJudge::sampled(const World& world) {
             known.lease_enforced = world.now();
         if (!machine.runs()) continue;
         applied(world, host);
-        const Guard* guard = machine.guard();
-        if (guard != nullptr && (!guard->runs() || guard->hypervisor().hangs(world.now())) &&
-            owns_any(machine.scribe().agreement().state(), machine.self()))
-            known.unsure_of_old_vms = world.now();
     }
 }
 
@@ -49,14 +53,14 @@ void HarmJudge::applied(const World& world, std::size_t host) {
     const ClusterState& state = machine.scribe().agreement().state();
     for (const GuardedVm& vm : state.vms.list) {
         if (vm.wanted == Wanted::stopped) guests_[{host, vm.uuid}].stop_wanted = world.now();
+        if (may_restart(world, vm) && truth_.reports_to(world, *world.place(vm.at), host))
+            guests_[{host, vm.uuid}].restart_allowed = world.now();
     }
 }
 
-void HarmJudge::book(const World& world, HarmReason reason, const std::string& fault,
-                     const std::string& kind) {
-    const bool is_open = reason == HarmReason::no_reason && !kind.empty();
-    ++findings_.availability.of(is_open ? HarmReason::open_fault : reason);
-    if (reason == HarmReason::no_reason) findings_.note({world.now(), "no-harm", fault}, kind);
+void HarmJudge::book(const World& world, HarmReason reason, const std::string& fault) {
+    ++findings_.availability.of(reason);
+    if (reason == HarmReason::no_reason) findings_.note({world.now(), "no-harm", fault});
 }
 
 // ---- Guests -------------------------------------------------------------------------------------
@@ -67,6 +71,10 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
         return last != Moment{} && last >= harm.ordered - ordering_takes;
     };
     if (was_true(guests_[{host, harm.vm}].stop_wanted)) return HarmReason::person_asked;
+    // A guest whose storage stalls obeys the power button late, or has its power cut.
+    const Moment allowed = guests_[{host, harm.vm}].restart_allowed;
+    if (allowed != Moment{} && harm.first_ordered - allowed <= reporting_takes + ordering_takes)
+        return HarmReason::person_asked;
     if (machine.shutdown() != Host::Shutdown::none) return HarmReason::shutdown;
     const ClusterState& state = truth_.state();
     const AgreedMember* member = state.member(machine.self());
@@ -84,19 +92,9 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
 }
 
 void HarmJudge::harmed(const World& world, std::size_t host, const Harm& harm) {
-    const auto move_failed = world.host(host).guard()->hypervisor().move_failed(harm.vm);
-    // The guard presses the power button at once and again, and at last cuts the power.
-    const Duration patience =
-        is_leaving(world, host, harm.vm) ? vmguard::shutdown_grace_default : Duration::zero();
-    const bool follows_failed_move =
-        move_failed && harm.ordered - *move_failed <= patience + ordering_takes;
-    const std::string kind = harm.had_migrated     ? "migrated-guest-is-destroyed"
-                             : follows_failed_move ? "failed-move-restarts-the-guest"
-                                                   : "";
     book(world, reason_for(world, host, harm),
          fmt::format("the guard of {} orders `{}` for {} without a reason", host_name(world, host),
-                     word(harm.deed), vm_name(harm.vm)),
-         kind);
+                     word(harm.action), vm_name(harm.vm)));
 }
 
 // ---- Hosts --------------------------------------------------------------------------------------
@@ -111,8 +109,7 @@ void HarmJudge::resetting(const World& world, std::size_t host) {
         return book(world, HarmReason::host_stood_still, "");
     if (known.had_vm < starved_from)
         return book(world, HarmReason::no_reason,
-                    name + " is reset by its watchdog, and neither owns nor runs a VM",
-                    known.unsure_of_old_vms >= starved_from ? "former-owner-is-reset" : "");
+                    name + " is reset by its watchdog, and neither owns nor runs a VM");
     book(world,
          known.lease_enforced >= starved_from ? HarmReason::lease_ended : HarmReason::no_reason,
          name + " is reset by its watchdog, and its lease did not have to end");

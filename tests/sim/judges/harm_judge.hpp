@@ -32,11 +32,10 @@ class HarmJudge : public Watcher {
     struct OfHost {
         Moment had_vm{};          ///< it owned one, or ran one
         Moment lease_enforced{};  ///< its lease may have been over, and was in force
-        /// Its own ledger called it an owner, and its guard or hypervisor did not answer.
-        Moment unsure_of_old_vms{};
     };
     struct OfGuest {
         Moment stop_wanted{};
+        Moment restart_allowed{};  ///< by its move, towards a living and fit target
     };
     struct Order {
         HarmReason reason = HarmReason::no_reason;
@@ -46,8 +45,7 @@ class HarmJudge : public Watcher {
     HarmReason reason_for(const World& world, std::size_t host, const Harm& harm);
     Order judge_order(const World& world, std::size_t by,
                       const agreement::FenceRequest& order) const;
-    void book(const World& world, HarmReason reason, const std::string& fault,
-              const std::string& kind = "");
+    void book(const World& world, HarmReason reason, const std::string& fault);
 
     const Circumstances& truth_;
     Findings& findings_;

@@ -19,12 +19,6 @@ struct Violation {
     std::string what;  ///< for a person; a question names its file line
 };
 
-/// A violation of a kind that tests/seeds/open lists: it is counted apart until it is mended.
-struct OpenFault {
-    std::string kind;
-    Violation violation;
-};
-
 struct Told {
     Moment when;
     Transition transition;
@@ -33,7 +27,6 @@ struct Told {
 struct Outcome {
     std::vector<Violation> violations;  ///< in the order of time
     std::vector<Violation> breaches;    ///< assumptions that did not hold: no fault of the code
-    std::vector<OpenFault> open_faults;
     Availability availability;
     std::vector<Told> told;
     std::string log;  ///< what expect.log holds: a line for each transition and each fault

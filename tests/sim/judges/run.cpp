@@ -70,7 +70,6 @@ Outcome run(const Scenario& scenario, Authentication authentication,
 
     Outcome outcome{.violations = oracle.violations(),
                     .breaches = fences.breaches(),
-                    .open_faults = findings.open_faults,
                     .availability = findings.availability,
                     .told = log.told(),
                     .log = log.text(),

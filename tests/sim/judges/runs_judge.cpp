@@ -78,16 +78,14 @@ void RunsJudge::judge(const World& world, const GuardedVm& vm, Outage& outage) {
     std::vector<std::uint32_t> situation = situation_of(world, vm);
     if (was_disturbed_ && situation != outage.situation) outage = {.counts_from = world.now()};
     outage.situation = std::move(situation);
-    if (outage.booked == Downtime::no_cause || outage.booked == Downtime::open_fault) return;
+    if (outage.booked == Downtime::no_cause) return;
     outage.bound = std::max(outage.bound, causes.bound(vm, outage.counts_from));
     outage.booked = Downtime::within_bound;
     if (world.now() - outage.counts_from <= outage.bound) return;
-    const std::string kind = open_fault(world, vm);
-    outage.booked = kind.empty() ? Downtime::no_cause : Downtime::open_fault;
+    outage.booked = Downtime::no_cause;
     findings_.note({world.now(), "runs",
                     fmt::format("{} has been down for {} s without a cause: {}", vm.name,
-                                outage.bound / std::chrono::seconds(1), describe(world, vm))},
-                   kind);
+                                outage.bound / std::chrono::seconds(1), describe(world, vm))});
 }
 
 /// A fault that changes none of this is no reason for a recovery to begin anew.
@@ -112,13 +110,6 @@ std::vector<std::uint32_t> RunsJudge::situation_of(const World& world, const Gua
         facts.push_back(truth_.reaches_grantors(world, *owner));
     }
     return facts;
-}
-
-std::string RunsJudge::open_fault(const World& world, const GuardedVm& vm) const {
-    const bool has_failed_to_start = !vm.failures.empty() &&
-                                     vm.failures.back().what == VmFailure::What::start_failed &&
-                                     !owner_of(world, truth_.state(), vm);
-    return has_failed_to_start && vm.failures.size() > 1 ? "failed-starts-use-up-restarts" : "";
 }
 
 std::string RunsJudge::describe(const World& world, const GuardedVm& vm) const {

@@ -39,7 +39,6 @@ class RunsJudge : public Watcher {
 
     void judge(const World& world, const GuardedVm& vm, Outage& outage);
     std::vector<std::uint32_t> situation_of(const World& world, const GuardedVm& vm) const;
-    std::string open_fault(const World& world, const GuardedVm& vm) const;
     std::string describe(const World& world, const GuardedVm& vm) const;
 
     const Circumstances& truth_;

@@ -108,6 +108,7 @@ std::string meaning(const Event& event, const ClusterConfig& cluster) {
         case Verb::release: return "the condemnation of " + who + " is held no more";
         case Verb::vm_start: return vms_of(event) + " shall run";
         case Verb::vm_stop: return vms_of(event) + " shall be stopped";
+        case Verb::vm_move_restart:
         case Verb::vm_move: return vms_of(event) + " shall run on " + who;
         case Verb::vm_start_from_agreed: return vms_of(event) + " shall run from the agreed disks";
         case Verb::virsh_start: return "a person starts " + vms_of(event) + " on " + who;

@@ -77,6 +77,7 @@ bool mends(const Event& event) {
         case Verb::vm_start:
         case Verb::vm_stop:
         case Verb::vm_move:
+        case Verb::vm_move_restart:
         case Verb::vm_start_from_agreed:
         case Verb::virsh_start:
         case Verb::snapshot:
@@ -188,6 +189,7 @@ bool undoes(const Event& later, const Effect& effect) {
         case Verb::vm_start:
         case Verb::vm_stop:
         case Verb::vm_move:
+        case Verb::vm_move_restart:
         case Verb::vm_start_from_agreed:
         case Verb::virsh_start:
         case Verb::snapshot:

@@ -29,7 +29,6 @@ constexpr std::array headers{
     HeaderEntry{"fence", "LEVEL...", 1},
     HeaderEntry{"level", "N", 1},
     HeaderEntry{"overtime", "DURATION", 1},
-    HeaderEntry{"breaks", "JUDGE KIND", 2, Times::often},
     HeaderEntry{"seed", "N", 1},
 };
 

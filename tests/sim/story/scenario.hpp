@@ -33,8 +33,6 @@ struct Scenario {
     /// The run goes on past `end` while a wanted VM is down, for at most so long.
     Duration overtime{};
     Level level = level_read;  ///< of the ledger, and of each program until its `upgrade`
-    /// The open faults that it must show, and no others: the judge and the kind of each.
-    std::set<std::pair<std::string, std::string>> breaks{};
 };
 
 }  // namespace inquest::sim

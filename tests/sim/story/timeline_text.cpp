@@ -192,8 +192,6 @@ std::string text(const Scenario& scenario) {
     if (scenario.level != level_read) text += fmt::format("level {}\n", scenario.level);
     if (scenario.overtime > Duration::zero())
         text += fmt::format("overtime {}\n", length_text(scenario.overtime));
-    for (const auto& [judge, kind] : scenario.breaks)
-        text += fmt::format("breaks {} {}\n", judge, kind);
     text += fmt::format("seed {}\n\n", scenario.seed);
     Duration last{};
     for (const Event& event : scenario.events) {

@@ -49,7 +49,6 @@ class TopologyReader {
         read_furniture();
         read_level();
         read_overtime();
-        read_breaks();
         read_seed();
         if (!understood_) return Understood::no;
         check_relations();
@@ -91,11 +90,6 @@ class TopologyReader {
         const Line* found = lines_.find("level");
         if (const auto level = found ? count(*found, oldest_level, level_read) : std::nullopt)
             scenario_.level = static_cast<Level>(*level);
-    }
-
-    void read_breaks() {
-        for (const Line* line : lines_.all("breaks"))
-            scenario_.breaks.emplace(line->words[1], line->words[2]);
     }
 
     void read_overtime() {
@@ -264,8 +258,7 @@ void read_beginning(const std::vector<Line>& header, Understood cluster, Scenari
     std::vector<Line> said;
     for (const Line& line : header) {
         const std::string_view word = line.words.front();
-        if (word == "seed" || word == "outside" || word == "vms" || word == "level" ||
-            word == "breaks")
+        if (word == "seed" || word == "outside" || word == "vms" || word == "level")
             said.push_back(line);
         else
             margin.note(line.number, line.words.front(), "cluster.toml says it", "remove the line");
@@ -273,7 +266,6 @@ void read_beginning(const std::vector<Line>& header, Understood cluster, Scenari
     TopologyReader reader(HeaderLines(std::move(said), margin), {}, scenario);
     reader.read_seed();
     reader.read_level();
-    reader.read_breaks();
     reader.read_furniture();
     if (cluster == Understood::yes) reader.read_outside();
 }

@@ -49,8 +49,8 @@ class Administrator {
     }
 
     void move(Duration when, std::size_t vm, std::size_t to) {
-        insert_event(scenario_.events,
-                     {.when = when, .verb = Verb::vm_move, .nodes = {to}, .vms = {vm}});
+        const Verb verb = dice_.chance(25) ? Verb::vm_move_restart : Verb::vm_move;
+        insert_event(scenario_.events, {.when = when, .verb = verb, .nodes = {to}, .vms = {vm}});
     }
 
     /// It moves the VMs that began on the node. The node may die before they have left.

@@ -97,6 +97,10 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
         look_soon(now);
         acts_at_ = now;
     }
+    for (const auto& [number, fitness] : hypervisor_.take_examined()) {
+        reconciler_.value().examined(number, fitness, clocks(now));
+        acts_at_ = now;
+    }
     if (now < acts_at_) return;
     if (!reconciler_) {
         reconciler_.emplace(vmguard::libvirt_xml(), notes_, vmguard::shutdown_grace_default,
@@ -116,6 +120,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
 
 void Guard::act(Moment now) {
     const Clocks here = clocks(now);
+    if (now >= connects_at_ && !reported_) reconciler_->repeat_fitness();
     if (now >= looks_at_) {
         looks_at_ = now + interval;
         if (!hypervisor_.hangs(now)) {
@@ -127,9 +132,11 @@ void Guard::act(Moment now) {
     for (vmguard::Order& order : tasks.orders) hypervisor_.take(std::move(order), now);
     for (const domain::Source& source : tasks.sources)
         reconciler_->identified(source, hypervisor_.identify(source.path), here);
+    if (tasks.examination) hypervisor_.examine(std::move(*tasks.examination), now);
     store(tasks, here);
     check_writes(tasks, here);
     if (now < connects_at_) return;
+    if (tasks.fitness) reports_.emplace_back(std::move(*tasks.fitness));
     reports_.insert(reports_.end(), tasks.wants.begin(), tasks.wants.end());
     reports_.insert(reports_.end(), tasks.proposals.begin(), tasks.proposals.end());
 }

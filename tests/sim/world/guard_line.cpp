@@ -16,13 +16,17 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
     const wire::LeaseTold& lease = leases.for_duty;
     const ClusterState& state = agreement.state();
     if (guard.has_ended() && presence_) guard_left();
+    bool has_news = false;
     for (wire::GuardReport& report : guard.take_reports()) {
         if (auto* presence = std::get_if<wire::Presence>(&report)) {
             presence_ = std::move(*presence);
             if (presence_->trouble.empty()) presence_->trouble = storage_trouble;
-            news_ = guests::hypervisor_seen(presence_, lease.left > Duration::zero());
+            has_news = true;
             reports_.take(presence_);
             pressed_index_ = 0;
+        } else if (auto* fitness = std::get_if<wire::Fitness>(&report)) {
+            fitness_ = std::move(*fitness);
+            has_news = true;
         } else if (const auto* proposal = std::get_if<wire::DefinitionProposal>(&report)) {
             reports_.propose(*proposal);
             pressed_index_ = 0;
@@ -31,6 +35,10 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
             if (vm != nullptr) guard.hear(wire::piece_of(*vm, wanted->offset), now);
         }
     }
+    if (has_news)
+        news_ = guests::hypervisor_seen(state, here_.self, presence_, &fitness_,
+                                        wire::guard_line_level, lease.left > Duration::zero());
+    level_ = state.level;
     const bool is_due = lease.read.now >= duty_due_ || state.index != duty_index_ ||
                         lease.is_enforced != told_enforced_;
     if (!is_due || !presence_) return;
@@ -39,14 +47,16 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
     told_enforced_ = lease.is_enforced;
     if (agreement.is_caught_up() && lease.left > Duration::zero()) silent_until_ = {};
     const bool may_tell = lease.read.now >= silent_until_;
-    if (agreement.is_caught_up() && may_tell) return send_duty(now, guard, state, lease);
+    if (agreement.is_caught_up() && may_tell) return send_duty(now, guard, agreement, lease);
     if (may_tell || leases.bare.left > Duration::zero() || !lease.is_enforced)
         guard.hear(leases.bare, now);
 }
 
-void GuardLine::send_duty(Moment now, Guard& guard, const ClusterState& state,
+void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
                           const wire::LeaseTold& lease) {
-    wire::Duty duty = guests::duty_of(state, here_, digests_);
+    wire::Duty duty = guests::duty_of(agreement.state(), here_, digests_, agreement.vm_hosts());
+    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::VmDuty::part) > 0)
+        duty_due_ = std::min(duty_due_, lease.read.now + 200ms);
     duty.lease = lease;
     duty.heard = view_.news_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
@@ -73,12 +83,15 @@ void GuardLine::watch_outages(const agreement::Agreement& agreement, Instant now
 
 void GuardLine::guard_left() {
     presence_.reset();
+    fitness_ = {};
     reports_.take(presence_);
-    news_ = HypervisorSeen{};
+    news_ = placement::HypervisorSeen{};
     duty_due_ = {};
 }
 
-std::optional<HypervisorSeen> GuardLine::take_news() { return std::exchange(news_, std::nullopt); }
+std::optional<placement::HypervisorSeen> GuardLine::take_news() {
+    return std::exchange(news_, std::nullopt);
+}
 
 void GuardLine::press(const agreement::Agreement& agreement, Instant now) {
     const ClusterState& state = agreement.state();

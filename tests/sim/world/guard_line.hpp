@@ -34,10 +34,10 @@ class GuardLine {
     const std::optional<wire::Presence>& presence() const { return presence_; }
 
     /// The state of the hypervisor for the agreement, once after each report.
-    std::optional<HypervisorSeen> take_news();
+    std::optional<placement::HypervisorSeen> take_news();
     /// A member's guard, or this node's, asks or answers about disks.
     void hear(MemberId from, const wire::DiskNews& news, Instant now);
-    wire::VmSight sight() const { return reports_.sight(); }
+    wire::VmSight sight() const { return reports_.sight(level_); }
     void hear(MemberId from, const wire::VmSight& sight, Instant now) {
         view_.take(from, sight, now);
     }
@@ -50,7 +50,7 @@ class GuardLine {
     void press(const agreement::Agreement& agreement, Instant now);
 
  private:
-    void send_duty(Moment now, Guard& guard, const ClusterState& state,
+    void send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
                    const wire::LeaseTold& lease);
 
     guests::ThisBoot here_;
@@ -61,7 +61,9 @@ class GuardLine {
     std::set<VmUuid> alerted_;
     guests::DefinitionDigests digests_;
     std::optional<wire::Presence> presence_;
-    std::optional<HypervisorSeen> news_;
+    wire::Fitness fitness_;
+    Level level_ = 0;
+    std::optional<placement::HypervisorSeen> news_;
     Instant silent_until_;
     Instant duty_due_{};
     bool told_enforced_ = true;

@@ -9,7 +9,7 @@ namespace inquest::sim {
 namespace {
 
 using namespace std::chrono_literals;
-using vmguard::Deed;
+using vmguard::VmAction;
 using Is = vmguard::ListedVm::Is;
 using Operation = vmguard::HookQuestion::Operation;
 
@@ -32,6 +32,8 @@ void end_block_job(Hypervisor::Domain& domain) {
 
 void end(Hypervisor::Domain& domain, Is as = Is::off) {
     domain.seen.is = as;
+    domain.seen.end = {};
+    domain.button_pressed.reset();
     domain.seen.handover.reset();
     domain.has_migrated = false;
     end_block_job(domain);
@@ -49,21 +51,41 @@ void switch_image(Hypervisor::Domain& domain, const std::string& path) {
 // ---- Orders -------------------------------------------------------------------------------------
 
 void Hypervisor::take(vmguard::Order order, Moment now) {
-    const bool is_slow = order.deed == Deed::shut_down || order.deed == Deed::move;
+    const bool is_slow = order.action == VmAction::shut_down || order.action == VmAction::move;
     const Duration takes = is_slow ? slow_order_time : order_time;
-    const vmguard::Outcome outcome{.deed = order.deed, .uuid = order.uuid};
+    const vmguard::Outcome outcome{.action = order.action, .uuid = order.uuid};
     jobs_.push_back(
         {.order = std::move(order), .ordered = now, .due = now + takes, .outcome = outcome});
 }
 
 void Hypervisor::lose_client() {
     for (Job& job : jobs_) job.has_client = false;
+    examinations_.clear();
+}
+
+void Hypervisor::examine(vmguard::Tasks::Examination examination, Moment now) {
+    examinations_.emplace_back(std::move(examination), now + order_time);
+}
+
+wire::Fitness Hypervisor::faults_of(const vmguard::Tasks::Examination& examination) const {
+    using What = wire::VmFault::What;
+    wire::Fitness fitness;
+    for (const vmguard::Examined& vm : examination.vms) {
+        if (!has_bridge) fitness.faults.push_back({What::no_link, "br0", vm.uuid});
+        if (cut_.empty()) continue;
+        for (const std::string& path : images_of(vm.definition)) {
+            if (lies_on(cut_, path)) fitness.faults.push_back({What::no_file, path, vm.uuid});
+        }
+    }
+    return fitness;
 }
 
 Moment Hypervisor::due() const {
     Moment first = end_of_time;
     for (const Job& job : jobs_) first = std::min(first, job.due);
     for (const auto& [uuid, domain] : domains_) first = std::min(first, domain.pivots_at);
+    for (const auto& [examination, ends] : examinations_)
+        first = std::min(first, std::max(ends, stalls_until_));
     first = std::max(first, hangs_until_);
     return late_writers_.empty() ? first : std::min(first, stalls_until_);
 }
@@ -78,10 +100,13 @@ std::vector<vmguard::Outcome> Hypervisor::work(Moment now, const Peers& peers) {
             switch_image(domain, domain.mirror);
         end_block_job(domain);
     }
+    std::erase_if(examinations_, [&](const auto& one) {
+        if (now < std::max(one.second, stalls_until_)) return false;
+        examined_.emplace_back(one.first.number, faults_of(one.first));
+        return true;
+    });
     for (auto job = jobs_.begin(); job != jobs_.end();) {
         const auto trouble = now < job->due ? std::nullopt : advance(*job, now, peers);
-        if (trouble && !trouble->empty() && job->order.deed == Deed::move)
-            moves_failed_[job->order.uuid] = now;
         if (trouble && job->has_client) outcomes.emplace_back(job->outcome).trouble = *trouble;
         job = trouble ? jobs_.erase(job) : job + 1;
     }
@@ -91,45 +116,54 @@ std::vector<vmguard::Outcome> Hypervisor::work(Moment now, const Peers& peers) {
 /// Nothing: the job goes on. Otherwise why it failed; empty: it is done.
 std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers& peers) {
     const vmguard::Order& order = job.order;
-    if (now < no_quorum_until_ && (order.deed == Deed::start || order.deed == Deed::move)) {
+    if (now < no_quorum_until_ &&
+        (order.action == VmAction::start || order.action == VmAction::move)) {
         job.due = std::min(no_quorum_known_, no_quorum_until_);
         if (now < job.due) return std::nullopt;
-        job.outcome.unanswered = order.deed == Deed::start;
+        job.outcome.unanswered = order.action == VmAction::start;
+        job.outcome.cause = FailedMove::Cause::cancelled;
         return no_quorum;
     }
-    if (order.deed == Deed::start) {
+    if (order.action == VmAction::start) {
         job.outcome = start(order, now);
         return job.outcome.trouble;
     }
+    if (order.action == VmAction::abort_move) return abort_move(job, now);
     const auto found = domains_.find(order.uuid);
-    if (found == domains_.end()) return order.deed == Deed::destroy ? "" : "domain not found";
+    if (found == domains_.end()) return order.action == VmAction::destroy ? "" : "domain not found";
     Domain& domain = found->second;
-    switch (order.deed) {
-        case Deed::start: break;
-        case Deed::destroy:
+    switch (order.action) {
+        case VmAction::abort_move:
+        case VmAction::start: break;
+        case VmAction::destroy:
             if (now < stalls_until_ && domain.seen.is == Is::running)
                 late_writers_.insert(order.uuid);
             note_harm(job, domain);
             end(domain);
+            domain.seen.end = vmguard::ListedVm::End::destroyed;
             break;
-        case Deed::secure: domain.seen.marked = true; break;
-        case Deed::undefine:
-        case Deed::hand_back:
-        case Deed::unmark: domain.seen.marked = false; break;
-        case Deed::move: return migrate(job, domain, now, peers(order.to));
-        case Deed::shut_down:
+        case VmAction::secure: domain.seen.marked = true; break;
+        case VmAction::undefine:
+        case VmAction::hand_back:
+        case VmAction::unmark: domain.seen.marked = false; break;
+        case VmAction::move: return migrate(job, domain, now, peers(order.to));
+        case VmAction::shut_down:
             if (domain.seen.is != Is::running) return "domain is not running";
             // A guest flushes its disks before it switches itself off.
+            if (!domain.button_pressed ||
+                job.ordered - *domain.button_pressed > vmguard::shutdown_grace_default)
+                domain.button_pressed = job.ordered;
             if (now < stalls_until_) break;
             note_harm(job, domain);
             end(domain);
+            domain.seen.end = vmguard::ListedVm::End::shut_down;
             break;
-        case Deed::pause:
+        case VmAction::pause:
             if (!is_active(domain.seen.is)) return "domain is not running";
             note_harm(job, domain);
             domain.seen.is = Is::paused;
             break;
-        case Deed::resume:
+        case VmAction::resume:
             if (!is_active(domain.seen.is)) return "domain is not running";
             run(domain);
             break;
@@ -140,12 +174,13 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
 /// An incomplete copy of a guest that runs elsewhere is no guest.
 void Hypervisor::note_harm(const Job& job, const Domain& domain) {
     if (domain.seen.is == Is::running || domain.seen.is == Is::stuck || domain.has_migrated)
-        harms_.push_back({job.order.uuid, job.order.deed, job.ordered, domain.has_migrated});
+        harms_.push_back({job.order.uuid, job.order.action, job.ordered, domain.has_migrated,
+                          domain.button_pressed.value_or(job.ordered)});
 }
 
 /// As vmguard/libvirt/start.cpp: it overwrites no definition that the guard has not seen.
 vmguard::Outcome Hypervisor::start(const vmguard::Order& order, Moment now) {
-    vmguard::Outcome outcome{.deed = order.deed, .uuid = order.uuid};
+    vmguard::Outcome outcome{.action = order.action, .uuid = order.uuid};
     if (const auto known = domains_.find(order.uuid); known != domains_.end()) {
         if (is_active(known->second.seen.is)) return outcome;
         outcome.unanswered = known->second.seen.defined != order.replaces;
@@ -197,8 +232,13 @@ void Hypervisor::run(Domain& domain) const {
 /// is gone here. A broken connection leaves the incomplete copy behind.
 std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment now,
                                                Hypervisor* peer) {
-    if (peer == nullptr || peer->hangs(now)) return "cannot connect to " + job.order.to;
     const VmUuid& uuid = job.order.uuid;
+    if (peer == nullptr || peer->hangs(now)) {
+        if (!job.is_copying) job.outcome.cause = FailedMove::Cause::needs_restart;
+        return "cannot connect to " + job.order.to;
+    }
+    if (job.is_aborted) job.outcome.cause = FailedMove::Cause::cancelled;
+    if (job.is_aborted && !job.is_copying) return "operation aborted";
     if (!job.is_copying) {
         std::string trouble = why_busy(uuid);
         if (trouble.empty()) trouble = peer->receive(domain, job.order.epoch, now);
@@ -211,9 +251,9 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
     if (copy == peer->domains_.end() ||
         copy->second.seen.handover != vmguard::Handover{job.order.epoch, false})
         return "the copy is gone";
-    if (now < stalls_until_) {
+    if (job.is_aborted || now < stalls_until_) {
         end(copy->second);
-        return "its disks cannot be flushed";
+        return job.is_aborted ? "operation aborted" : "its disks cannot be flushed";
     }
     if (domain.seen.is != Is::running) {
         end(copy->second);
@@ -223,6 +263,16 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
     copy->second.has_migrated = true;
     copy->second.seen.handover->complete = job.has_client;
     return "";
+}
+
+std::optional<std::string> Hypervisor::abort_move(Job& job, Moment now) {
+    bool is_moving = false;
+    for (Job& other : jobs_) {
+        if (other.order.action != VmAction::move || other.order.uuid != job.order.uuid) continue;
+        other.is_aborted = is_moving = true;
+    }
+    job.due = now + slow_order_time;
+    return is_moving ? std::nullopt : std::optional<std::string>("");
 }
 
 std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Moment now) {
@@ -297,6 +347,7 @@ void Hypervisor::cut_off(const std::vector<std::string>& storages) {
 void Hypervisor::power_off() {
     for (auto& [uuid, domain] : domains_) end(domain);
     jobs_.clear();
+    examinations_.clear();
     late_writers_.clear();
     hangs_until_ = {};
 }
@@ -308,8 +359,7 @@ void Hypervisor::lose_quorum(Moment now, Duration length) {
 
 vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
     vmguard::Listing listing{.asked = asked,
-                             .memory_mib = memory_mib_.value_or(ample_mib),
-                             .memory_free_mib = memory_free_mib(),
+                             .memory = {memory_mib_.value_or(ample_mib), memory_free_mib()},
                              .vcpus = vcpus};
     for (const auto& [uuid, domain] : domains_) listing.domains.push_back(domain.seen);
     if (now >= no_quorum_known_ && now < no_quorum_until_) listing.hold = no_quorum;
@@ -328,11 +378,6 @@ std::string Hypervisor::lack(const VmUuid& uuid) const {
     if (known != domains_.end() && is_active(known->second.seen.is)) return "";
     if (!has_bridge) return "Cannot get interface MTU on 'br0': No such device";
     return memory_free_mib() < vm_mib ? "cannot set up guest memory: Cannot allocate memory" : "";
-}
-
-std::optional<Moment> Hypervisor::move_failed(const VmUuid& uuid) const {
-    const auto found = moves_failed_.find(uuid);
-    return found == moves_failed_.end() ? std::nullopt : std::optional(found->second);
 }
 
 bool Hypervisor::executes(const VmUuid& uuid) const {

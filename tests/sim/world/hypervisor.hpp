@@ -21,9 +21,10 @@ namespace inquest::sim {
 /// An order of the guard has ended or paused a guest.
 struct Harm {
     VmUuid vm{};
-    vmguard::Deed deed = vmguard::Deed::destroy;
+    vmguard::VmAction action = vmguard::VmAction::destroy;
     Moment ordered{};
     bool had_migrated = false;  ///< the guest had migrated in, and was not resumed yet
+    Moment first_ordered{};     ///< of a power button that the guest could not obey; else `ordered`
 };
 
 class Hypervisor {
@@ -31,9 +32,10 @@ class Hypervisor {
     struct Domain {
         vmguard::ListedVm seen;
         Images images;
-        std::string mirror;              ///< the target of a block job; empty: no job runs
-        Moment pivots_at = end_of_time;  ///< the end of that job
-        bool has_migrated = false;       ///< it is paused, and is the guest's only copy
+        std::string mirror;                      ///< the target of a block job; empty: no job runs
+        Moment pivots_at = end_of_time;          ///< the end of that job
+        bool has_migrated = false;               ///< it is paused, and is the guest's only copy
+        std::optional<Moment> button_pressed{};  ///< first, while its storage stalled
     };
     /// Returns why the operation is refused; empty: it may go on.
     using Hook = std::function<std::string(const vmguard::HookQuestion&, Moment)>;
@@ -44,6 +46,11 @@ class Hypervisor {
 
     // The guard's side.
     void take(vmguard::Order order, Moment now);
+    /// It takes a moment, and hangs with the hypervisor or the storage.
+    void examine(vmguard::Tasks::Examination examination, Moment now);
+    std::vector<std::pair<std::uint64_t, wire::Fitness>> take_examined() {
+        return std::exchange(examined_, {});
+    }
     /// The guard has died: its orders go on, and their outcomes are lost.
     void lose_client();
     /// Does everything that is due.
@@ -92,8 +99,6 @@ class Hypervisor {
     }
     /// Why it could not take that VM for want of memory or a bridge; empty: it could.
     std::string lack(const VmUuid& uuid) const;
-    /// When a migration of that VM from here failed last.
-    std::optional<Moment> move_failed(const VmUuid& uuid) const;
     std::vector<Harm> take_harms() { return std::exchange(harms_, {}); }
 
  private:
@@ -104,11 +109,14 @@ class Hypervisor {
         vmguard::Outcome outcome;
         bool is_copying = false;  ///< a migration has made its paused copy
         bool has_client = true;
+        bool is_aborted = false;
     };
 
     vmguard::Outcome start(const vmguard::Order& order, Moment now);
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
+    std::optional<std::string> abort_move(Job& job, Moment now);
+    wire::Fitness faults_of(const vmguard::Tasks::Examination& examination) const;
     std::string receive(const Domain& source, std::uint64_t epoch, Moment now);
     std::string admit(vmguard::HookQuestion::Operation operation, const Domain& domain, Moment now,
                       std::uint64_t migration_epoch = 0);
@@ -124,7 +132,8 @@ class Hypervisor {
     std::vector<std::string> cut_;  ///< fence devices keep the machine from these storages
     std::set<VmUuid> late_writers_;
     std::vector<Harm> harms_;
-    std::map<VmUuid, Moment> moves_failed_;
+    std::vector<std::pair<vmguard::Tasks::Examination, Moment>> examinations_;  ///< with their ends
+    std::vector<std::pair<std::uint64_t, wire::Fitness>> examined_;
     std::optional<std::uint32_t> memory_mib_;
     Moment stalls_until_{};
     Moment hangs_until_{};

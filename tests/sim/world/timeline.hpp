@@ -44,6 +44,7 @@ enum class Verb : std::uint8_t {
     vm_start,              ///< a person wants a VM to run
     vm_stop,               ///< ... to be stopped
     vm_move,               ///< ... to run on another node
+    vm_move_restart,       ///< ... even if it has to restart for that
     vm_start_from_agreed,  ///< ... to run, from the disks that were agreed on last
     virsh_start,           ///< a person starts a VM on a node, past Inquest
     snapshot,              ///< a running VM goes on in an overlay
@@ -125,7 +126,7 @@ constexpr bool is_of_link(Verb verb) {
 
 constexpr bool is_of_vms(Verb verb) {
     return verb == Verb::vm_start || verb == Verb::vm_stop || verb == Verb::vm_move ||
-           verb == Verb::vm_start_from_agreed;
+           verb == Verb::vm_move_restart || verb == Verb::vm_start_from_agreed;
 }
 
 /// Does a person do it with libvirt, without asking the cluster?

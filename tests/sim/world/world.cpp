@@ -385,6 +385,7 @@ void World::apply_to(const Event& event, std::size_t place) {
         case Verb::vm_start:
         case Verb::vm_stop:
         case Verb::vm_move:
+        case Verb::vm_move_restart:
         case Verb::vm_start_from_agreed:
         case Verb::virsh_start:
         case Verb::snapshot:

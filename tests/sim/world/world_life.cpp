@@ -119,8 +119,10 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         why_not = "there is no node " + name;
         return std::nullopt;
     }
-    if (verb == Verb::vm_move)
-        return VmWanted{vm_uuid(errand.event.vms.front()), Wanted::running, member->id};
+    if (verb == Verb::vm_move || verb == Verb::vm_move_restart)
+        return VmWanted{.uuid = vm_uuid(errand.event.vms.front()),
+                        .at = member->id,
+                        .is_live_only = verb == Verb::vm_move && state.level >= 3};
     if (verb == Verb::maintenance)
         return MaintenanceSet{member->id,
                               errand.event.word == "off" ? Maintenance::off : Maintenance::on,

@@ -29,7 +29,8 @@ class VmWorld : public ArmedWorld {
     bool guards_until(Duration longest, const Done& done) {
         for (const Instant end = now() + longest; now() < end && !done();) {
             for (const MemberId member : running()) {
-                HypervisorSeen seen{.ready = true, .memory_free_mib = free_mib, .vcpus = 4};
+                placement::HypervisorSeen seen{
+                    .ready = true, .memory_free_mib = free_mib, .vcpus = 4};
                 const GuardedVm* vm = state(member.value).vms.vm(web);
                 if (vm != nullptr && vm->owner && vm->owner->member == member) seen.running = {web};
                 see(member, seen);
@@ -117,8 +118,8 @@ TEST_CASE("agreement: nobody is given a VM whose guard is silent, or who has no 
     CHECK(world.guards_until(5s, [&] { return world.owner() != nobody; }));
     const MemberId owner = world.owner();
     const VmReleased released{web, owner, Incarnation(1), 1};
-    world.run(room_age_max + 2s);
-    for (const VmHost& host : world.member(1).vm_hosts()) CHECK_FALSE(host.room.ready);
+    world.run(placement::report_age_max + 2s);
+    for (const placement::Host& host : world.member(1).vm_hosts()) CHECK_FALSE(host.room.ready);
     REQUIRE(world.fate(world.ask(owner, released)) == "accepted");
     world.run(5s);
     CHECK(world.owner() == nobody);

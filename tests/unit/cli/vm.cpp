@@ -1,7 +1,7 @@
 // Guarded VMs, as people type and read them.
 #include "heartbeat/cli/client/command_line.hpp"
 #include "heartbeat/cli/client/vm_command_line.hpp"
-#include "heartbeat/cli/commands/vm_drain.hpp"
+#include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 
@@ -38,6 +38,14 @@ Json vm(const char* name, const char* state, const char* owner, const char* why 
 }
 
 Json reply(std::initializer_list<Json> vms) { return {{"vms", Json::array_t(vms)}}; }
+
+std::string planned(const Json& vms, const char* node, const char* list) {
+    const Json plan = drain_by_fits(vms, node);
+    std::string text;
+    for (const Move& move : moves_of(list_of(plan, list)))
+        text += move.vm + " " + move.from + ">" + move.to + ", ";
+    return text;
+}
 
 Screen wide() {
     Screen screen;
@@ -180,7 +188,7 @@ TEST_SUITE("cli vm") {
         CHECK(vetoed->find("--override-veto") != std::string::npos);
     }
 
-    TEST_CASE("a node that is worked on hands its VMs to where most room is, one after the other") {
+    TEST_CASE("a node with an older inquestd hands one VM at a time to the roomiest node") {
         Json all =
             reply({vm("a", "running", "n1"), vm("b", "running", "n1"), vm("c", "running", "n1"),
                    vm("d", "running", "n2"), vm("e", "stopped", "", "", "stopped")});
@@ -188,9 +196,9 @@ TEST_SUITE("cli vm") {
         all["rooms"] = Json::parse(
             R"([{"node":"n1","memory_free_mib":9999},{"node":"n2","memory_free_mib":3000},
                 {"node":"n3","memory_free_mib":4000}])");
-        CHECK(departures(all, "n1") ==
-              std::vector<Departure>{{"a", "n1", "n3"}, {"b", "n1", "n2"}, {"c", "n1", ""}});
-        CHECK(departures(all, "n3").empty());
+        all["vms"][2]["fits"] = Json::array({"n1"});
+        CHECK(planned(all, "n1", "drain") == "a n1>n3, c n1>, ");
+        CHECK(planned(all, "n3", "drain").empty());
     }
 
     TEST_CASE("a node that was worked on gets back what has made room, where it runs elsewhere") {
@@ -202,8 +210,68 @@ TEST_SUITE("cli vm") {
         }
         all["vms"][1]["fits"] = Json::array({"n2"});
         all["vms"][2]["home"] = nullptr;
-        CHECK(returns(all, "n1") == std::vector<Departure>{{"a", "n2", "n1"}, {"b", "n3", ""}});
-        CHECK(returns(all, "n2").empty());
+        all["rooms"] = Json::parse(R"([{"node":"n1"},{"node":"n2"},{"node":"n3"}])");
+        CHECK(planned(all, "n1", "return") == "a n2>n1, b n3>, ");
+        CHECK(planned(all, "n2", "return").empty());
+    }
+
+    TEST_CASE("the flags of a move") {
+        const auto live = parse_command({"vm", "move", "Windows 10", "n2", "--live"});
+        REQUIRE(live);
+        CHECK((live->verb == Verb::vm_move && live->vm.live && !live->vm.has_timeout));
+        CHECK(parse_command({"vm", "move", "web", "--cancel"})->vm.cancel);
+        CHECK(parse_command({"upgrade", "--restart", "--timeout", "10m"})->vm.has_timeout);
+        CHECK(parse_command({"maintenance", "off", "--live"})->vm.live);
+        CHECK(parse_command({"vm", "guard", "web", "--migration-timeout", "default"}));
+        for (const std::vector<std::string>& wrong :
+             {std::vector<std::string>{"vm", "move", "web"},
+              {"vm", "move", "web", "n2", "--cancel"},
+              {"vm", "move", "web", "n2", "--live", "--restart"},
+              {"vm", "guard", "web", "--on-shutdown", "off"},
+              {"vm", "guard", "web", "--migration-timeout", "25h"}})
+            CHECK_FALSE(parse_command(wrong));
+    }
+
+    TEST_CASE("how far a move from n1 to n2 has come") {
+        using Stage = MoveState::Stage;
+        struct Row {
+            Json vm;
+            const char* more;
+            Stage stage;
+        };
+        const Row rows[] = {
+            {vm("a", "running", "n1"), R"({"moving_to":"n2"})", Stage::waiting},
+            {vm("a", "running", "n1"), "{}", Stage::waiting},  // an inquestd before 0.4
+            {vm("a", "running", "n1", "migrating to n2: 5 MiB"), R"({"moving_to":"n2"})",
+             Stage::migrating},
+            {vm("a", "paused", ""), R"({"moving_to":null})", Stage::waiting},
+            {vm("a", "paused", "n2"), "{}", Stage::paused},
+            {vm("a", "running", "n2"), "{}", Stage::arrived},
+            {vm("a", "running", "n3"), "{}", Stage::elsewhere},
+            {vm("a", "stopped", "", "", "stopped"), "{}", Stage::elsewhere},
+            {vm("a", "running", "n1"), R"({"moving_to":null})", Stage::failed},
+            {vm("a", "running", "n1"), R"({"failed_move":{"cause":"cancelled"}})", Stage::failed},
+            {vm("a", "running", "n1"), R"({"failed_move":{"cause":"needs-restart"}})",
+             Stage::needs_restart},
+        };
+        for (Row row : rows) {
+            row.vm.update(Json::parse(row.more));
+            CAPTURE(line(row.vm));
+            CHECK(move_state(row.vm, {"", "a", "n1", "n2"}).stage == row.stage);
+        }
+    }
+
+    TEST_CASE("maintenance warns when the cluster needs the node's vote") {
+        Json ledger = Json::parse(R"({"members":[{"name":"n1","votes":true,"reached":true},
+            {"name":"n2","votes":true,"reached":true},{"name":"w","votes":true,"reached":true},
+            {"name":"n4","votes":false,"reached":true}]})");
+        CHECK(vote_warning(ledger, "n1").empty());
+        ledger["members"][2]["maintenance"] = true;
+        CHECK(vote_warning(ledger, "n1").find("w is in maintenance") != std::string::npos);
+        ledger["members"][2]["reached"] = false;
+        CHECK(vote_warning(ledger, "n1").find("w is not reached") != std::string::npos);
+        CHECK(vote_warning(ledger, "w").empty());
+        CHECK(vote_warning(ledger, "n4").empty());
     }
 
     TEST_CASE("what would fit nowhere if a node was lost") {

@@ -238,5 +238,21 @@ TEST_CASE("a vote that the file would move is only told") {
     CHECK(wanted.complaints[0].key == "node.1.vote");
 }
 
+TEST_CASE("overcommit_percent reads back, and a file without it leaves the agreed value") {
+    ClusterState state = agreed_cluster();
+    const HostConfig without = read_back(state);
+    CHECK_FALSE(without.cluster.overcommit_percent);
+    state.overcommit_percent = 50;
+    const HostConfig with = read_back(state);
+    CHECK(changes_between(state, without).changes.empty());
+    CHECK(changes_between(state, with).changes.empty());
+    const Wanted wanted = changes_between(agreed_cluster(), with);
+    REQUIRE(wanted.changes.size() == 1);
+    CHECK(std::get<OvercommitSet>(wanted.changes.front()).percent == 50);
+    CHECK(effects(agreed_cluster(), wanted.changes.front()).size() == 1);
+    state.overcommit_percent = 1001;
+    CHECK_FALSE(read_cluster_alone(render(state)));
+}
+
 }  // namespace
 }  // namespace inquest::config::agreed_test

@@ -140,4 +140,50 @@ TEST_CASE("asked guests: what is wanted, and where") {
     CHECK_FALSE(said("vm9", "").has_value());
 }
 
+TEST_CASE("asked guests: what a cluster below level 3 refuses with a reason") {
+    VmsTold told;
+    const auto is_too_new = [&](const wire::VmGuardChange& change, std::size_t padding = 0) {
+        const wire::CandidateFound found = domain(1, "/srv/a", padding);
+        const VmAnswer next = sentence_of(change, told.told.state, n1, &found);
+        return !next && next.error().why.ends_with("needs release 0.4 on all nodes");
+    };
+    for (const bool is_old : {true, false}) {
+        CHECK(is_too_new({.vm = "Windows 10"}) == is_old);
+        CHECK(is_too_new({.vm = std::string(64, 'y')}) == is_old);
+        CHECK(is_too_new({.vm = "vm1", .on_shutdown = OnShutdown::stay_off}) == is_old);
+        CHECK(is_too_new(change_of(1), 70'000) == is_old);
+        CHECK_FALSE(is_too_new({.vm = "vm1", .on_shutdown = OnShutdown::restart}));
+        if (is_old) raise_level(told.told);
+    }
+}
+
+TEST_CASE("asked guests: options change from any node, and the definition stays") {
+    VmsTold told;
+    raise_level(told.told);
+    told.accept(guarded(1));
+    told.accept(given(1, 3));
+    const wire::CandidateFound stale = domain(1, "/srv/old");
+    guard_all(told, {.vm = "vm1", .on_shutdown = OnShutdown::stay_off, .keeps_definition = true},
+              stale);
+    guard_all(told, {.vm = "vm1", .priority = 9, .keeps_definition = true}, stale);
+    const VmSettings& settings = told.vm(1).settings;
+    CHECK((settings.priority == 9 && on_shutdown(settings) == OnShutdown::stay_off));
+    CHECK(settings.definition.text() == "<domain/>");
+}
+
+TEST_CASE("asked guests: a start leaves a move alone, and a cancel ends it") {
+    VmsTold told;
+    raise_level(told.told);
+    told.accept(guarded(1));
+    told.accept(given(1, 3));
+    const auto want = [&](const wire::VmWantChange& change) {
+        return told.tell(sentence_of(change, told.told.state).value().body);
+    };
+    CHECK(want({.vm = "vm1", .node = "n2", .is_live_only = true}) == "accepted");
+    CHECK(want({.vm = "vm1"}) == "already");
+    CHECK((told.vm(1).move.is_live_only && !told.vm(1).move.is_cancelled));
+    CHECK(want({.vm = "vm1", .from = "n3"}) == "accepted");
+    CHECK(told.vm(1).move.is_cancelled);
+}
+
 }  // namespace inquest::guests::asked_test

@@ -113,5 +113,37 @@ TEST_CASE("disk news: a question goes to the other guards, and its answer back")
     CHECK(view.news_for(id(3), at(7s)).reached.empty());
 }
 
+TEST_CASE("proposals: a new name travels with the definition") {
+    Proposing node;
+    node.snapshot.name = "Windows 10";
+    node.proposals.take(node.snapshot);
+    node.press(10);
+    CHECK(node.cluster.vm(1).name == "Windows 10");
+    CHECK(guests::vm_fact(node.cluster.vm(1).name) == R"(vm="Windows 10")");
+    CHECK(guests::vm_fact("web") == "vm=web");
+}
+
+TEST_CASE("findings: a VM beside another of its group, and outside its nodes") {
+    VmsTold cluster;
+    VmSettings settings = vm_settings();
+    settings.group = "db";
+    for (const int vm : {1, 2}) {
+        cluster.accept(guarded(vm, settings));
+        cluster.accept(given(vm, 3));
+    }
+    settings.allowed = {id(1)};
+    cluster.accept(guarded(2, settings));
+    const auto kinds = [&](int vm) {
+        std::string all;
+        for (const auto& finding : guests::findings_of(cluster.told.state, {}, cluster.vm(vm), {}))
+            all += std::string(finding.kind) + " ";
+        return all;
+    };
+    CHECK(kinds(1) == "group ");
+    CHECK(kinds(2) == "group outside-nodes ");
+    cluster.accept(released(2, 3));
+    CHECK((kinds(1) + kinds(2)).empty());
+}
+
 }  // namespace
 }  // namespace inquest::test::definition_proposals_test

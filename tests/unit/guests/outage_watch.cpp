@@ -119,4 +119,29 @@ TEST_CASE("outage: the report on an owner without a guard says what a person can
                          "there, or `inquest fence off n3` to start it elsewhere"});
 }
 
+TEST_CASE("outage: a VM that is given up is reported at once") {
+    Scene scene;
+    for (std::uint64_t epoch = 1; epoch <= 4; ++epoch) {
+        if (epoch > 1) scene.told.accept(given(1, 3, epoch));
+        CHECK(scene.pass(2s, State::starting).empty());
+        scene.told.accept(failed(1, 3, 1000, VmFailure::What::start_failed, epoch));
+        scene.told.accept(released(1, 3, epoch));
+    }
+    CHECK(scene.pass(1s, State::gone) ==
+          Texts{"vm1 stays down: it has failed more than 3 times, and waits for `inquest vm start "
+                "vm1`"});
+    CHECK(scene.pass(10min, State::gone).empty());
+    scene.told.accept(VmWanted{uuid(1), Wanted::running});
+    CHECK(scene.pass(1s, State::running) == Texts{"vm1 is running again after 10m9s"});
+}
+
+TEST_CASE("outage: a VM that is asleep, unknown or stuck in its start is reported by the bound") {
+    for (const State state : {State::paused, State::unknown, State::starting}) {
+        Scene scene;
+        CHECK(scene.pass(scene.bound() + 1s, state).empty());
+        CHECK(scene.pass(10min, state).size() == 1);
+        CHECK(scene.pass(1s, State::running).size() == 1);
+    }
+}
+
 }  // namespace inquest::guests::outage_watch_test

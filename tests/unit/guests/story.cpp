@@ -22,15 +22,16 @@ struct Scene {
         told.accept(guarded(1));
         for (int number = 1; number <= 3; ++number) tell(number);
     }
-    std::vector<VmHost> hosts;
+    placement::Hosts hosts;
 
     void tell(int number, std::vector<wire::VmSeen> vms = {}, std::uint32_t free_mib = 4096,
               const char* trouble = "") {
-        const VmRoom room{.as_of = told.told.state.index,
-                          .ready = std::string_view(trouble).empty(),
-                          .memory_free_mib = free_mib,
-                          .vcpus = 4};
-        std::erase_if(hosts, [&](const VmHost& host) { return host.member == id(number); });
+        const placement::HostRoom room{.as_of = told.told.state.index,
+                                       .ready = std::string_view(trouble).empty(),
+                                       .memory = {.total_mib = 8192, .available_mib = free_mib},
+                                       .vcpus = 4};
+        std::erase_if(hosts,
+                      [&](const placement::Host& host) { return host.member == id(number); });
         hosts.push_back({id(number), room, 0s});
         view.take(id(number),
                   {.incarnation = Incarnation(4),
@@ -76,7 +77,7 @@ TEST_CASE("guest story: one word and one reason") {
          [](Scene& scene) {
              for (int number = 1; number <= 3; ++number) scene.tell(number, {}, 512);
          },
-         "waiting", "no node that may run it has 1024 MiB free"},
+         "waiting", "no node that may run it has 1024 MiB free: n1 has 512 MiB free"},
         {"its node has just been given it", [](Scene& scene) { scene.told.accept(given(1, 1)); },
          "starting", "n1"},
         {"it runs",
@@ -195,6 +196,36 @@ TEST_CASE("guest story: without a coordinator only a guest that is seen has a st
           "lease)");
     scene.tell(1, {seen(wire::VmState::running)});
     CHECK(shown().state == "running");
+}
+
+TEST_CASE("guest story: an unknown VM comes with the age of the last evidence") {
+    Scene scene;
+    scene.told.accept(given(1, 1));
+    scene.tell(1, {seen(wire::VmState::running)});
+    CHECK_FALSE(standing_of(scene.picture(1s), scene.told.vm(1)).since_seen);
+    scene.view.take(
+        id(1),
+        {.incarnation = Incarnation(4), .ready = true, .vms = {seen(wire::VmState::unknown)}},
+        start + 40s);
+    const VmStanding standing = standing_of(scene.picture(42s), scene.told.vm(1));
+    CHECK((standing.state == "unknown" && standing.since_seen == 42s));
+}
+
+TEST_CASE("guest story: explain names every obstacle of each node") {
+    Scene scene;
+    scene.tell(2, {}, 512);
+    scene.hosts.back().findings = std::make_shared<placement::Findings>(
+        placement::Findings{{.text = "no bridge br0", .vms = {uuid(1)}}});
+    scene.tell(3, {}, 0, "libvirt does not answer");
+    const VmPicture picture = scene.picture(0s);
+    std::string claims;
+    for (const Explanation& one : explain_vm(picture, scene.told.vm(1)).because)
+        claims += one.claim + "\n";
+    CHECK(claims.ends_with(
+        "n1 could run it\n"
+        "n2 has 512 MiB free, and 1024 are needed; it cannot run it (no bridge br0)\n"
+        "n3 cannot: libvirt does not answer\n"));
+    CHECK(fitting_members(picture, scene.told.vm(1)) == std::vector{id(1)});
 }
 
 TEST_CASE("guest view: a member's words count for five seconds, and for one boot") {

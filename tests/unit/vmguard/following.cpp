@@ -96,12 +96,12 @@ struct Host {
         }
         for (const Order& order : tasks.orders) {
             end();
-            if (order.deed == Deed::start) {
+            if (order.action == VmAction::start) {
                 started = order;
                 seen.is = Is::running;
                 seen.live = seen.defined = order.definition;
             }
-            guard.done({.deed = order.deed, .uuid = web, .defined = order.definition}, now());
+            guard.done({.action = order.action, .uuid = web, .defined = order.definition}, now());
         }
     }
 

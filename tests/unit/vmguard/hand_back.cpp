@@ -32,15 +32,15 @@ TEST_CASE("hand back: another node undefines its copy, and refuses it until then
     node.holds = true;
     unguard(node, "n2");
     node.settle();
-    REQUIRE(node.done == std::vector{Deed::undefine});
-    node.finish(Deed::undefine, "cannot save its XML");
+    REQUIRE(node.done == std::vector{VmAction::undefine});
+    node.finish(VmAction::undefine, "cannot save its XML");
     node.clock += 10s;
     node.settle();
-    CHECK(node.done == std::vector{Deed::undefine, Deed::undefine});
+    CHECK(node.done == std::vector{VmAction::undefine, VmAction::undefine});
     CHECK(hook(node) == "it was unguarded, and n2 keeps it");
     CHECK_FALSE(is_reported(node));
     node.is.reset();
-    node.finish(Deed::undefine);
+    node.finish(VmAction::undefine);
     CHECK(is_reported(node));
 }
 
@@ -60,7 +60,7 @@ TEST_CASE("hand back: the keeper defines a stopped VM, and only unmarks a runnin
         unguard(node, "n1");
         CHECK(hook(node) == "it is being handed back: try again in a moment");
         node.settle();
-        CHECK(node.done == std::vector{Deed::hand_back});
+        CHECK(node.done == std::vector{VmAction::hand_back});
         CHECK(node.last.definition == (runs ? "" : node.xml));
         CHECK(is_reported(node));
         node.marked = false;

@@ -10,11 +10,11 @@ TEST_CASE("hook: a start waits for the test") {
     node.hook = {HookState::Is::untested};
     node.say(wire::VmPart::run, 4);
     node.settle();
-    CHECK_FALSE(node.was(Deed::start));
+    CHECK_FALSE(node.was(VmAction::start));
     CHECK(node.reconciler.presence(node.now()).trouble == wire::hook_unproven);
     node.hook = {};
     node.settle();
-    CHECK(node.was(Deed::start));
+    CHECK(node.was(VmAction::start));
 }
 
 TEST_CASE("hook: after a failed test a guest runs on, and is released when it has ended") {

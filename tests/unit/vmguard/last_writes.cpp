@@ -25,7 +25,7 @@ void check_that_it_counts(const GuardWorld& node) {
     CHECK(node.reconciler.presence(node.now()).guests == RunningVms::some);
     CHECK(node.seen().state == State::stopping);
     CHECK(node.seen().why.starts_with("its process is gone, but "));
-    CHECK_FALSE(node.was(Deed::start));
+    CHECK_FALSE(node.was(VmAction::start));
 }
 
 void let_writes_end(GuardWorld& node) {
@@ -40,7 +40,7 @@ TEST_CASE("last writes: a VM that was killed is not released before they have en
     node.pending_writes = held;
     node.say(Part::stop, 4, 0s);
     node.settle(100);
-    REQUIRE(node.done == std::vector{Deed::destroy});
+    REQUIRE(node.done == std::vector{VmAction::destroy});
     check_that_it_counts(node);
     CHECK(node.seen().why.ends_with(held));
     node.reconciler.lose_daemon();
@@ -58,7 +58,7 @@ TEST_CASE("last writes: a VM that has crashed is not started again before") {
     node.settle(100);
     check_that_it_counts(node);
     let_writes_end(node);
-    CHECK(node.was(Deed::start));
+    CHECK(node.was(VmAction::start));
 }
 
 TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
@@ -70,9 +70,9 @@ TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
     node.duty.hand_backs = {{web, 17, "web", "n2", ""}};
     node.reconciler.hear(node.duty, node.now());
     node.settle(100);
-    CHECK_FALSE(node.was(Deed::undefine));
+    CHECK_FALSE(node.was(VmAction::undefine));
     let_writes_end(node);
-    CHECK(node.was(Deed::undefine));
+    CHECK(node.was(VmAction::undefine));
 }
 
 TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated") {
@@ -121,7 +121,7 @@ TEST_CASE("last writes: a VM that begins and ends between two listings is checke
     node.blind = true;
     node.say(Part::run, 4, 1h);
     node.settle();
-    node.finish(Deed::start);
+    node.finish(VmAction::start);
     node.done.clear();
     node.is = Is::off;
     node.pending_writes = held;

@@ -20,7 +20,7 @@ GuardWorld starting() {
     node.holds = true;
     node.say(Part::run, 4, 1h);
     node.settle();
-    REQUIRE(node.done == std::vector{Deed::start});
+    REQUIRE(node.done == std::vector{VmAction::start});
     return node;
 }
 

@@ -2,6 +2,7 @@
 #include "vmguard/domain/identity.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
+#include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/proxmox/format.hpp"
 #include "vmguard/proxmox/without_quorum.hpp"
 
@@ -20,6 +21,8 @@ Assessment assessed(const std::string& file) {
         "nfs: nas\n\tpath /mnt/pve/nas\n\nlvm: lun\n\tvgname vg0\n\n"
         "dir: odd\n\tpath /odd\n\tcontent-dirs iso=cd,images=vm/disks\n\n"
         "rbd: ceph\n\tpool vms\n\tkrbd 0\n\nrbd: mapped\n\tkrbd\n");
+    cluster.migratable_mappings = parse_migratable_mappings(
+        "vgpu\n\tmap node=n1,path=0000:01:00\n\tlive-migration-capable 1\n\nhba\n\tmap node=n1\n");
     cluster.guests["100"].settings = parse_vm_file(file);
     return assess(cluster, "100");
 }
@@ -68,6 +71,59 @@ TEST_CASE("proxmox: the disks of a QEMU that the guard never saw are found by th
     CHECK(on_host("mapped:vm-100-disk-0") == "dev ");
     CHECK(on_host("gone:vm-100-disk-0") == "dev ");
     CHECK(on_host("ceph:vm-100-disk-0") == "");
+}
+
+TEST_CASE("proxmox: local resources rule out a live migration") {
+    CHECK(assessed("hostpci0: 01:00\nhostpci1: mapping=hba\nivshmem: size=1\nparallel0: /dev/lp0\n"
+                   "serial1: /dev/ttyS0\nusb2: mapping=spice-rack\nvirtiofs0: share")
+              .local_resources ==
+          "hostpci0, hostpci1, ivshmem, parallel0, serial1, usb2, virtiofs0");
+    CHECK(assessed("hostpci0: mapping=vgpu\nserial0: socket\nusb0: spice\nusb1: host=SPICE,usb3=1\n"
+                   "ide2: tank:vm-100-cloudinit,media=cdrom")
+              .local_resources == "");
+}
+
+TEST_CASE("proxmox: a node must mount network file systems, and have the images on them") {
+    CHECK(mount_point({{"type", "nfs"}, {"path", "/a"}}) == "/a");
+    CHECK(mount_point({{"type", "dir"}, {"path", "/a"}}) == "");
+    CHECK(mount_point({{"type", "dir"}, {"path", "/a"}, {"is_mountpoint", "yes"}}) == "/a");
+    CHECK(mount_point({{"type", "dir"}, {"path", "/a/b"}, {"is_mountpoint", "/a"}}) == "/a");
+    const auto files = assessed("scsi0: nas:100/a.raw\nscsi1: san:b\nscsi2: odd:100/c").image_files;
+    REQUIRE(files.size() == 1);
+    CHECK(files.find("nas")->second.path == "/mnt/pve/nas/images/100/a.raw");
+}
+
+TEST_CASE("proxmox: a failed migration has qm's own reason") {
+    const auto failure = [](const std::string& output) {
+        const MoveFailure found = migration_failure("trying to acquire lock...\n" + output, "n2");
+        return std::string(word(found.cause)) + ": " + found.why;
+    };
+    const std::string aborted = "12:00:00 ERROR: migration aborted (duration 00:00:00): ";
+    const std::string failed = "\n12:00:09 ERROR: online migrate failure - ";
+    CHECK(failure(aborted + "can't migrate VM which uses local devices: usb0\nmigration aborted") ==
+          "needs-restart: can't migrate VM which uses local devices: usb0");
+    CHECK(failure(aborted + "Can't connect to destination address using public key")
+              .starts_with("needs-restart"));
+    CHECK(failure(aborted + "VM is locked (backup)") == "cancelled: VM is locked (backup)");
+    CHECK(failure("cluster not ready - no quorum?\n") ==
+          "cancelled: cluster not ready - no quorum?");
+    CHECK(failure("migration status error: cancelled" + failed + "aborting") ==
+          "cancelled: migration cancelled");
+    CHECK(failure("migration status error: failed - Broken pipe" + failed + "aborting") ==
+          "error: migration failed - Broken pipe");
+    CHECK(failure("[n2] kvm: warning: old machine\n[n2] storage 'nas' is not online" + failed +
+                  "remote command failed with exit code 255") ==
+          "error: n2: storage 'nas' is not online");
+}
+
+TEST_CASE("proxmox: a start that lacks a storage, a bridge or memory is no fault of the VM") {
+    for (const char* message :
+         {"storage 'nas' is not online", "storage 'san' is not available on node 'n3'",
+          "no such logical volume vg/vm-100-disk-0", "bridge 'vmbr7' does not exist",
+          "kvm: cannot set up guest memory 'pc.ram': Cannot allocate memory"})
+        CHECK_MESSAGE(summary_format().names_missing_thing(message), std::string(message));
+    CHECK_FALSE(summary_format().names_missing_thing("start failed: QEMU exited with code 1"));
+    CHECK(summary_format().name_of(to_text(assessed("").summary)) == "100");
 }
 
 TEST_CASE("proxmox: a migration past a foreign hook script has no permit beside another start") {

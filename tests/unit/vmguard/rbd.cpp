@@ -65,11 +65,11 @@ TEST_CASE("rbd: a VM without a probe address waits for Ceph's answer too") {
     world.say(wire::VmPart::run, 4, 1h);
     world.settle();
     CHECK(world.seen().state == wire::VmState::vetoed);
-    CHECK_FALSE(world.was(Deed::start));
+    CHECK_FALSE(world.was(VmAction::start));
     world.life.clear();
     world.clock += veto_lasts;
     world.settle();
-    CHECK(world.was(Deed::start));
+    CHECK(world.was(VmAction::start));
 }
 
 TEST_CASE("rbd: a stuck guest is ended only after two checks in a row have found it shut out") {
@@ -81,12 +81,12 @@ TEST_CASE("rbd: a stuck guest is ended only after two checks in a row have found
         world.shut_out = found;
         stay_stuck(world);
     }
-    CHECK_FALSE(world.was(Deed::destroy));
+    CHECK_FALSE(world.was(VmAction::destroy));
     stay_stuck(world);
-    CHECK(world.was(Deed::destroy));
+    CHECK(world.was(VmAction::destroy));
     world.done.clear();
     world.settle();
-    CHECK(world.was(Deed::start));
+    CHECK(world.was(VmAction::start));
 }
 
 }  // namespace inquest::vmguard::rbd_test

@@ -16,7 +16,7 @@ TEST_CASE("a VM that this boot owns is started, once all is there") {
     CHECK(world.reconciler.presence(world.now()).guests == RunningVms::unknown);
     world.say(Part::run, 4);
     world.settle();
-    CHECK(world.done == std::vector{Deed::start});
+    CHECK(world.done == std::vector{VmAction::start});
     CHECK(world.last.definition.find(mark_uri) != std::string::npos);
     CHECK(world.seen().state == State::running);
     CHECK(world.seen().epoch == 4);
@@ -76,7 +76,7 @@ TEST_CASE("nothing starts without a right to it") {
         GuardWorld world;
         row.given(world);
         world.settle();
-        CHECK_FALSE(world.was(Deed::start));
+        CHECK_FALSE(world.was(VmAction::start));
         CHECK(world.seen().state == row.state);
     }
 }
@@ -101,17 +101,21 @@ TEST_CASE("when the lease ends, each guest is treated as its policy says, at tha
     struct Row {
         const char* why;
         WhenIsolated policy;
-        std::vector<Deed> deeds;
+        std::vector<VmAction> actions;
         State state;
-        std::vector<Deed> when_it_returns;
+        std::vector<VmAction> when_it_returns;
     };
     const Row rows[] = {
         {"stopped, and started again",
          WhenIsolated::stop,
-         {Deed::destroy},
+         {VmAction::destroy},
          State::absent,
-         {Deed::start}},
-        {"paused, and resumed", WhenIsolated::pause, {Deed::pause}, State::paused, {Deed::resume}},
+         {VmAction::start}},
+        {"paused, and resumed",
+         WhenIsolated::pause,
+         {VmAction::pause},
+         State::paused,
+         {VmAction::resume}},
         {"left alone", WhenIsolated::keep_running, {}, State::running, {}},
     };
     for (const Row& row : rows) {
@@ -130,9 +134,9 @@ TEST_CASE("when the lease ends, each guest is treated as its policy says, at tha
         CHECK(world.reconciler.next_step() == ends);
         world.clock = ends.time_since_epoch();
         world.step();
-        CHECK(world.done == row.deeds);
+        CHECK(world.done == row.actions);
         world.settle();
-        CHECK(world.done == row.deeds);
+        CHECK(world.done == row.actions);
         CHECK(world.seen().state == row.state);
         world.done.clear();
         world.say(Part::run, 4, 5s);
@@ -150,7 +154,7 @@ TEST_CASE("what is done is not done again before it can be seen") {
     world.blind = true;
     world.clock += 5s;
     for (int i = 0; i < 5; ++i) world.step();
-    CHECK(world.done == std::vector{Deed::destroy});
+    CHECK(world.done == std::vector{VmAction::destroy});
 }
 
 TEST_CASE("a guest that was just being started is ended with the lease") {
@@ -158,12 +162,12 @@ TEST_CASE("a guest that was just being started is ended with the lease") {
     world.holds = true;
     world.say(Part::run, 4, 5s);
     world.settle();
-    REQUIRE(world.done == std::vector{Deed::start});
+    REQUIRE(world.done == std::vector{VmAction::start});
     CHECK(world.seen().state == State::starting);
     CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
     world.clock += 5s;
     world.step();
-    CHECK(world.done == std::vector{Deed::start, Deed::destroy});
+    CHECK(world.done == std::vector{VmAction::start, VmAction::destroy});
     CHECK(world.reconciler.answer({.uuid = web}, world.now()) == "this node has no lease");
 }
 
@@ -174,13 +178,13 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     world.done.clear();
     world.say(Part::stop, 4, 1h);
     world.settle();
-    CHECK(world.done == std::vector{Deed::shut_down});
+    CHECK(world.done == std::vector{VmAction::shut_down});
     CHECK(world.seen().state == State::stopping);
     SUBCASE("it listens") { world.is = Is::off; }
     SUBCASE("it does not") {
         world.clock += shutdown_grace_default;
         world.settle();
-        CHECK(world.was(Deed::destroy));
+        CHECK(world.was(VmAction::destroy));
     }
     world.settle();
     CHECK(world.seen().state == State::gone);
@@ -192,7 +196,7 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     CHECK(world.done.empty());
     world.say(Part::run, 5, 1h);
     world.settle();
-    CHECK(world.done == std::vector{Deed::start});
+    CHECK(world.done == std::vector{VmAction::start});
 }
 
 TEST_CASE("nothing is given back before it is noted") {
@@ -228,7 +232,7 @@ TEST_CASE("a guest that somebody migrated past the guard may run on where nobody
     world.vetoes = wire::Vetoes::overridden;
     world.say(Part::run, 4, 1h);
     world.settle();
-    CHECK(world.done == std::vector{Deed::start});
+    CHECK(world.done == std::vector{VmAction::start});
 }
 
 TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
@@ -239,35 +243,35 @@ TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
     world.holds = true;
     world.say(Part::leave, 4, 1h);
     world.settle();
-    CHECK(world.done == std::vector{Deed::move});
+    CHECK(world.done == std::vector{VmAction::move});
     CHECK(world.last.to == "192.0.2.3");
     CHECK(world.last.epoch == 4);
     CHECK(world.seen().state == State::running);
-    SUBCASE("it is moved") { world.finish(Deed::move); }
+    SUBCASE("it is moved") { world.finish(VmAction::move); }
     SUBCASE("it is moved, though somebody has changed their mind") {
         world.say(Part::run, 4, 1h);
         world.settle();
-        world.finish(Deed::move);
+        world.finish(VmAction::move);
     }
     SUBCASE("it is moved, and the answer was lost") {
         world.is = Is::migrated;
-        world.finish(Deed::move, "the connection was closed");
+        world.finish(VmAction::move, "the connection was closed");
     }
     SUBCASE("it cannot be moved, twice, and is ended") {
-        world.finish(Deed::move, "connection refused");
+        world.finish(VmAction::move, "connection refused");
         world.settle(120);
-        CHECK(world.done == std::vector{Deed::move});
+        CHECK(world.done == std::vector{VmAction::move});
         world.clock += move_tried_again;
         world.settle();
-        CHECK(world.done == std::vector{Deed::move, Deed::move});
-        world.finish(Deed::move, "connection refused");
+        CHECK(world.done == std::vector{VmAction::move, VmAction::move});
+        world.finish(VmAction::move, "connection refused");
         world.settle(120);
-        CHECK(world.done == std::vector{Deed::move, Deed::move, Deed::shut_down});
+        CHECK(world.done == std::vector{VmAction::move, VmAction::move, VmAction::shut_down});
         world.is = Is::off;
     }
     world.settle();
     CHECK(world.seen().state == State::gone);
-    CHECK_FALSE(world.was(Deed::start));
+    CHECK_FALSE(world.was(VmAction::start));
 }
 
 TEST_CASE("a hypervisor that is away is no failure of a move") {
@@ -279,13 +283,15 @@ TEST_CASE("a hypervisor that is away is no failure of a move") {
     world.say(Part::leave, 4, 1h);
     world.settle();
     for (int i = 0; i < 3; ++i) {
-        world.reconciler.done(
-            {.deed = Deed::move, .uuid = web, .trouble = "cannot connect", .unanswered = true},
-            world.now());
+        world.reconciler.done({.action = VmAction::move,
+                               .uuid = web,
+                               .trouble = "cannot connect",
+                               .unanswered = true},
+                              world.now());
         world.clock += move_tried_again;
         world.settle();
     }
-    CHECK(world.done == std::vector(4, Deed::move));
+    CHECK(world.done == std::vector(4, VmAction::move));
 }
 
 TEST_CASE("a guest goes on where it is when the node that it moved to has died") {
@@ -296,17 +302,17 @@ TEST_CASE("a guest goes on where it is when the node that it moved to has died")
     world.holds = true;
     world.say(Part::leave, 4, 1h);
     world.settle();
-    world.finish(Deed::move, "the connection was closed");
+    world.finish(VmAction::move, "the connection was closed");
     world.settle();
     // The others have condemned it.
     world.say(Part::run, 4, 1h);
     world.clock += move_tried_again;
     world.settle();
-    CHECK(world.done == std::vector{Deed::move});
+    CHECK(world.done == std::vector{VmAction::move});
     CHECK(world.seen().state == State::running);
     world.say(Part::leave, 4, 1h);
     world.settle();
-    CHECK(world.done == std::vector{Deed::move, Deed::move});
+    CHECK(world.done == std::vector{VmAction::move, VmAction::move});
 }
 
 TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
@@ -314,15 +320,15 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
         const char* why;
         std::optional<Handover> handover;
         std::uint64_t epoch;  ///< that it is owned under here
-        std::vector<Deed> deeds;
+        std::vector<VmAction> actions;
     };
     const Row rows[] = {
-        {"handed over", Handover{4, true}, 5, {Deed::resume}},
+        {"handed over", Handover{4, true}, 5, {VmAction::resume}},
         {"the last answer was lost: it went on there",
          Handover{4, false},
          5,
-         {Deed::destroy, Deed::start}},
-        {"it has run elsewhere since", Handover{4, true}, 6, {Deed::destroy, Deed::start}},
+         {VmAction::destroy, VmAction::start}},
+        {"it has run elsewhere since", Handover{4, true}, 6, {VmAction::destroy, VmAction::start}},
         {"a person has paused it", std::nullopt, 5, {}},
     };
     for (const Row& row : rows) {
@@ -340,7 +346,7 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
         CHECK(world.done.empty());
         world.say(Part::run, row.epoch, 1h);
         world.settle();
-        CHECK(world.done == row.deeds);
+        CHECK(world.done == row.actions);
     }
 }
 
@@ -355,20 +361,24 @@ TEST_CASE("a hand-over that has ended since the last look is no copy that was le
     CHECK(world.done.empty());
     world.handover = Handover{4, true};
     world.settle();
-    CHECK(world.done == std::vector{Deed::resume});
+    CHECK(world.done == std::vector{VmAction::resume});
 }
 
 TEST_CASE("a guest found running is taken for what it is") {
     struct Row {
         const char* why;
         Part part;
-        std::vector<Deed> deeds;
+        std::vector<VmAction> actions;
         State state;
         std::uint64_t epoch;
     };
     const Row rows[] = {
         {"the guard was restarted: ours", Part::run, {}, State::running, 4},
-        {"another boot owns it: it must not run", Part::foreign, {Deed::destroy}, State::absent, 0},
+        {"another boot owns it: it must not run",
+         Part::foreign,
+         {VmAction::destroy},
+         State::absent,
+         0},
         {"nobody owns it: it is told, and runs", Part::unowned, {}, State::running, 0},
     };
     for (const Row& row : rows) {
@@ -378,7 +388,7 @@ TEST_CASE("a guest found running is taken for what it is") {
         world.show();
         world.say(row.part, 4);
         world.settle();
-        CHECK(world.done == row.deeds);
+        CHECK(world.done == row.actions);
         CHECK(world.seen().state == row.state);
         CHECK(world.seen().epoch == row.epoch);
     }
@@ -395,12 +405,12 @@ TEST_CASE("an inquestd whose ledger lags does not end our guest") {
     SUBCASE("but the end of the lease does") {
         world.clock += 5s;
         world.settle();
-        CHECK(world.done == std::vector{Deed::destroy});
+        CHECK(world.done == std::vector{VmAction::destroy});
         return;
     }
     world.say(Part::foreign, 6);
     world.settle();
-    CHECK(world.done == std::vector{Deed::destroy});
+    CHECK(world.done == std::vector{VmAction::destroy});
 }
 
 TEST_CASE("a guest that ends by itself is started again, and waits longer each time") {
@@ -410,7 +420,7 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     world.done.clear();
     world.is = Is::off;
     world.settle(3);
-    CHECK(world.done == std::vector{Deed::start});
+    CHECK(world.done == std::vector{VmAction::start});
     const auto told = world.reconciler.presence(world.now()).failures;
     REQUIRE(told.size() == 1);
     CHECK(told[0].what == VmFailure::What::crashed);
@@ -422,7 +432,7 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     CHECK(world.done.empty());
     CHECK(world.seen().state == State::failed);
     world.settle(100);
-    CHECK(world.done == std::vector{Deed::start});
+    CHECK(world.done == std::vector{VmAction::start});
     world.duty.failures_heard = 1;
     world.say(Part::run, 4, 1h);
     CHECK(world.reconciler.presence(world.now()).failures.size() == 1);
@@ -433,7 +443,7 @@ TEST_CASE("a start that fails is told with its reason") {
     world.holds = true;
     world.say(Part::run, 4, 1h);
     world.settle();
-    world.finish(Deed::start, "no such network: 'lan'");
+    world.finish(VmAction::start, "no such network: 'lan'");
     const auto presence = world.reconciler.presence(world.now());
     REQUIRE(presence.failures.size() == 1);
     CHECK(presence.failures[0].what == VmFailure::What::start_failed);
@@ -445,14 +455,15 @@ TEST_CASE("a disk that somebody holds is a veto, and no failure") {
     world.holds = true;
     world.say(Part::run, 4, 1h);
     world.settle();
-    world.reconciler.done({Deed::start, web, "Failed to get \"write\" lock", true}, world.now());
+    world.reconciler.done({VmAction::start, web, "Failed to get \"write\" lock", true},
+                          world.now());
     world.settle();
     CHECK(world.seen().state == State::vetoed);
     CHECK(world.seen().why.find("in use") != std::string::npos);
     CHECK(world.reconciler.presence(world.now()).failures.empty());
     world.clock += 5s;
     world.settle();
-    CHECK(world.done == std::vector{Deed::start, Deed::start});
+    CHECK(world.done == std::vector{VmAction::start, VmAction::start});
 }
 
 TEST_CASE("a hypervisor that is away says nothing against the guest that was to start") {
@@ -461,14 +472,14 @@ TEST_CASE("a hypervisor that is away says nothing against the guest that was to 
     world.say(Part::run, 4, 1h);
     world.settle();
     world.reconciler.done(
-        {.deed = Deed::start, .uuid = web, .trouble = "it has gone", .unanswered = true},
+        {.action = VmAction::start, .uuid = web, .trouble = "it has gone", .unanswered = true},
         world.now());
     CHECK(world.reconciler.presence(world.now()).failures.empty());
     world.step();
-    CHECK(world.done == std::vector{Deed::start});
+    CHECK(world.done == std::vector{VmAction::start});
     world.clock += 1s;
     world.settle();
-    CHECK(world.done == std::vector{Deed::start, Deed::start});
+    CHECK(world.done == std::vector{VmAction::start, VmAction::start});
 }
 
 TEST_CASE("a hypervisor that is silent is no lost guest") {
@@ -497,7 +508,7 @@ TEST_CASE("a guest whose storage did not answer is told, and tried again") {
     world.settle();
     CHECK(world.seen().state == State::paused);
     CHECK(world.seen().storage == "vda");
-    CHECK(world.done == std::vector{Deed::resume});
+    CHECK(world.done == std::vector{VmAction::resume});
     // It runs for a moment, which says nothing of its disk yet.
     world.is = Is::running;
     world.settle();
@@ -554,7 +565,7 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
     world.say(Part::run, 5);
     CHECK_FALSE(world.reconciler.answer({.uuid = web}, world.now()).empty());
     world.settle();
-    REQUIRE(world.done == std::vector{Deed::start});
+    REQUIRE(world.done == std::vector{VmAction::start});
     CHECK(world.reconciler.answer({.uuid = web}, world.now()).empty());
 }
 
@@ -572,7 +583,7 @@ TEST_CASE("what a VM of another node is started from is here before it is needed
     CHECK(vms->front().is_defined);
     world.say(Part::run, 5, 1h);
     for (int i = 0; i < 5; ++i) CHECK(world.step().wants.empty());
-    CHECK(world.was(Deed::start));
+    CHECK(world.was(VmAction::start));
 }
 
 TEST_CASE("a guest that has just migrated in moves on live, but only if it was handed over") {
@@ -585,8 +596,8 @@ TEST_CASE("a guest that has just migrated in moves on live, but only if it was h
         CHECK(world.done.empty());
         world.handover = Handover{3, is_complete};
         world.settle();
-        CHECK(world.done ==
-              (is_complete ? std::vector{Deed::resume, Deed::move} : std::vector{Deed::destroy}));
+        CHECK(world.done == (is_complete ? std::vector{VmAction::resume, VmAction::move}
+                                         : std::vector{VmAction::destroy}));
     }
 }
 
@@ -600,7 +611,7 @@ TEST_CASE("a guest that migrates in between two listings is resumed, not started
     for (int i = 0; i < 5; ++i) world.step();
     CHECK(world.done.empty());
     world.settle();
-    CHECK(world.done == std::vector{Deed::resume});
+    CHECK(world.done == std::vector{VmAction::resume});
 }
 
 TEST_CASE("a copy that comes in after the start was ordered is ended, unless it may have run") {
@@ -617,7 +628,7 @@ TEST_CASE("a copy that comes in after the start was ordered is ended, unless it 
         world.say(Part::run, 4);
         world.show();
         world.settle();
-        CHECK(world.done.back() == (has_never_run ? Deed::destroy : Deed::start));
+        CHECK(world.done.back() == (has_never_run ? VmAction::destroy : VmAction::start));
     }
 }
 
@@ -628,11 +639,11 @@ TEST_CASE("a libvirt that asks no hook is noticed") {
     world.settle();
     SUBCASE("it asks") {
         CHECK(world.reconciler.answer({.uuid = web}, world.now()).empty());
-        world.finish(Deed::start);
+        world.finish(VmAction::start);
         CHECK(world.seen().why.empty());
     }
     SUBCASE("it does not") {
-        world.finish(Deed::start);
+        world.finish(VmAction::start);
         CHECK(world.seen().why.find("restart libvirtd") != std::string::npos);
     }
 }
@@ -644,13 +655,13 @@ TEST_CASE("a domain loses its mark when it is guarded no more") {
     world.duty.vms.clear();
     world.reconciler.hear(world.duty, world.now());
     world.settle();
-    CHECK_FALSE(world.was(Deed::unmark));
+    CHECK_FALSE(world.was(VmAction::unmark));
     CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
     world.clock += 5s;
     world.step();
-    CHECK(world.was(Deed::unmark));
+    CHECK(world.was(VmAction::unmark));
     world.settle();
-    CHECK_FALSE(world.was(Deed::destroy));
+    CHECK_FALSE(world.was(VmAction::destroy));
     CHECK(world.reconciler.presence(world.now()).guests == RunningVms::none);
 }
 

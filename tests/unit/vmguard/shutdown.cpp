@@ -28,7 +28,7 @@ TEST_CASE("shutdown: a guest moves live to its destination, and the guard awaits
     CHECK(node.done.empty());
     node.say(Part::leave, 4, 2h);
     node.settle();
-    CHECK(node.was(Deed::move));
+    CHECK(node.was(VmAction::move));
     CHECK(node.seen().state == wire::VmState::gone);
     CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
     node.say(Part::foreign, 5, 2h);
@@ -43,11 +43,11 @@ TEST_CASE("shutdown: a guest without a destination gets its own time after the p
     node.wait(destination_awaited);
     node.wait(29min + 20s);
     CHECK(node.seen().why == "it has not obeyed the power button yet: its power is cut in 40s");
-    CHECK_FALSE(node.was(Deed::destroy));
+    CHECK_FALSE(node.was(VmAction::destroy));
     CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
     node.wait(40s);
     CHECK(node.seen().why == "its power was cut after 30m: it ignored the power button");
-    CHECK_FALSE(node.was(Deed::start));
+    CHECK_FALSE(node.was(VmAction::start));
     node.wait(15s);
     CHECK_MESSAGE(node.reconciler.has_handed_over(node.now()), "also if no release is committed");
 }
@@ -57,7 +57,7 @@ TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {
     node.reconciler.shut_down(node.now());
     node.say(Part::run, 4);
     node.settle();
-    CHECK_FALSE(node.was(Deed::start));
+    CHECK_FALSE(node.was(VmAction::start));
     CHECK(node.seen().state == wire::VmState::gone);
 }
 
@@ -66,12 +66,12 @@ TEST_CASE("a guard without its daemon starts nothing, and is idle only without a
     node.say(Part::run, 4);
     node.reconciler.lose_daemon();
     node.settle();
-    CHECK_FALSE(node.was(Deed::start));
+    CHECK_FALSE(node.was(VmAction::start));
     CHECK(node.reconciler.is_idle());
     node.say(Part::run, 4);
     CHECK_FALSE(node.reconciler.is_idle());
     node.settle();
-    CHECK(node.was(Deed::start));
+    CHECK(node.was(VmAction::start));
     node.reconciler.lose_daemon();
     node.settle();
     CHECK_FALSE(node.reconciler.is_idle());

@@ -1,3 +1,4 @@
+#include "tests/unit/vmguard/tree.hpp"
 #include "vmguard/storage/block_device.hpp"
 #include "vmguard/storage/identify.hpp"
 #include "vmguard/storage/pool_volume.hpp"
@@ -12,26 +13,6 @@ namespace inquest::storage::storage_identify_test {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// Stands in for /sys, or for the root that has libvirt's files.
-struct Tree {
-    Tree() {
-        std::string name = fs::temp_directory_path() / "inquest-tree-XXXXXX";
-        root = ::mkdtemp(name.data());
-    }
-    ~Tree() { fs::remove_all(root); }
-
-    void put(const fs::path& file, const std::string& text) const {
-        fs::create_directories((root / file).parent_path());
-        std::ofstream(root / file) << text << "\n";
-    }
-    void link(const fs::path& name, const fs::path& to) const {
-        fs::create_directories((root / name).parent_path());
-        fs::create_directory_symlink(root / to, root / name);
-    }
-
-    fs::path root;
-};
 
 TEST_CASE("identities: a block device is known by its worldwide name") {
     const Tree sys;

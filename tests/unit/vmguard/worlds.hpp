@@ -73,24 +73,24 @@ class GuardWorld {
         }
         for (const Order& order : tasks.orders) {
             last = order;
-            done.push_back(order.deed);
-            if (!holds) finish(order.deed);
+            done.push_back(order.action);
+            if (!holds) finish(order.action);
         }
         return tasks;
     }
 
     /// The hypervisor has done it, or `trouble` says why not.
-    void finish(Deed deed, const std::string& trouble = "") {
+    void finish(VmAction action, const std::string& trouble = "") {
         clock += 1ms;
         if (trouble.empty()) {
-            if (deed == Deed::start || deed == Deed::resume) is = ListedVm::Is::running;
-            if (deed == Deed::destroy) is = ListedVm::Is::off;
-            if (deed == Deed::pause) is = ListedVm::Is::paused;
-            if (deed == Deed::move) is = ListedVm::Is::migrated;
-            if (deed == Deed::secure || deed == Deed::start) marked = true;
-            if (deed == Deed::unmark) marked = false;
+            if (action == VmAction::start || action == VmAction::resume) is = ListedVm::Is::running;
+            if (action == VmAction::destroy) is = ListedVm::Is::off;
+            if (action == VmAction::pause) is = ListedVm::Is::paused;
+            if (action == VmAction::move) is = ListedVm::Is::migrated;
+            if (action == VmAction::secure || action == VmAction::start) marked = true;
+            if (action == VmAction::unmark) marked = false;
         }
-        reconciler.done({deed, web, trouble}, now());
+        reconciler.done({action, web, trouble}, now());
         if (!blind) show();
     }
 
@@ -103,7 +103,7 @@ class GuardWorld {
         }
     }
 
-    bool was(Deed deed) const { return std::count(done.begin(), done.end(), deed) > 0; }
+    bool was(VmAction action) const { return std::count(done.begin(), done.end(), action) > 0; }
 
     wire::VmSeen seen() const {
         const wire::Presence presence = reconciler.presence(now());
@@ -129,7 +129,7 @@ class GuardWorld {
     bool holds = false;  ///< the hypervisor takes its time
     bool blind = false;  ///< it lists nothing of what it has done
     Order last;
-    std::vector<Deed> done;
+    std::vector<VmAction> done;
 };
 
 }  // namespace inquest::vmguard

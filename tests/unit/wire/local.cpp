@@ -177,6 +177,8 @@ TEST_CASE("a request that is not understood is refused with a reason and a remed
         {"a token without its secret", R"({"verb":"token","node":"n4"})", "`secret` is missing"},
         {"a secret too short", R"({"verb":"token","node":"n4","secret":"42"})", "`secret` is not"},
         {"an age as text", R"({"verb":"events","since_ms":"1"})", "`since_ms` is not"},
+        {"fit where?", R"({"verb":"fit","vm":"web"})", "`node` is missing"},
+        {"only a VM's name has spaces", R"({"verb":"drain","node":"n 1"})", "`node` is not"},
         {"which domain?", R"({"verb":"domain"})", "`vm` is missing"},
         {"a VM without a name", R"({"verb":"domain","vm":""})", "`vm` is not"},
         {"a name with a line break", R"({"verb":"domain","vm":"web\nb"})", "`vm` is not"},

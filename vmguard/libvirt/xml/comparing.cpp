@@ -119,6 +119,8 @@ std::string with_disks(std::string_view xml, std::string_view from, const Target
     return into.text();
 }
 
+std::string name_of(std::string_view xml) { return XmlDocument(xml).root.child_value("name"); }
+
 Size size_of(std::string_view xml) {
     const XmlDocument read(xml);
     const pugi::xml_node memory = read.root.child("memory"), vcpus = read.root.child("vcpu");

@@ -21,4 +21,6 @@ Size size_of(std::string_view xml);
 
 std::string only_live(std::string_view live, std::string_view xml);
 
+std::string name_of(std::string_view xml);
+
 }  // namespace inquest::vmguard

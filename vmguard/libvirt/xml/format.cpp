@@ -15,6 +15,7 @@ class LibvirtXml final : public Format {
  public:
     std::vector<domain::Disk> disks_of(Text xml) const override { return domain::disks_of(xml); }
     Size size_of(Text xml) const override { return vmguard::size_of(xml); }
+    std::string name_of(Text xml) const override { return vmguard::name_of(xml); }
     std::vector<Need> things_needed(Text xml) const override { return needs_of(xml).things; }
     bool has_firmware_state(Text xml) const override {
         return !firmware_files(xml).empty() || has_console_password(xml);
@@ -48,9 +49,13 @@ class LibvirtXml final : public Format {
     std::string cause_in(Text message, std::size_t bytes_max) const override {
         return vmguard::cause_in(message, bytes_max);
     }
+    bool names_missing_thing(Text message) const override {
+        return vmguard::names_missing_thing(message);
+    }
     std::string unasked_hook() const override {
         return "libvirt has not loaded the hook: restart libvirtd or virtqemud; VMs keep running";
     }
+    bool reverts_by_start() const override { return true; }
     std::string unmark_command() const override {
         return fmt::format("virsh metadata DOMAIN {} --config --remove", mark_uri);
     }

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
+#include <map>
 #include <sstream>
 
 namespace inquest::vmguard {
@@ -47,8 +49,38 @@ void add_disk(const pugi::xml_node& disk, std::vector<Need>& things) {
         add(things, Kind::volume,
             fmt::format("{}/{}", source.attribute("pool").value(),
                         source.attribute("volume").value()));
-    for (const pugi::xml_node& place : {disk, source})
-        add_secret(place.child("auth").child("secret"), things);
+}
+
+template <typename Each>
+void each_element(const pugi::xml_node& parent, const Each& each) {
+    for (const pugi::xml_node& child : parent.children()) {
+        each(child);
+        each_element(child, each);
+    }
+}
+
+/// Logins and passphrases stand at any depth of a disk's chain; a TPM names its own as attribute.
+void add_secrets(const pugi::xml_node& devices, std::vector<Need>& things) {
+    each_element(devices, [&](const pugi::xml_node& element) {
+        const std::string_view name = element.name();
+        if (name == "secret") add_secret(element, things);
+        if (name == "encryption") add(things, Kind::secret, element.attribute("secret").value());
+    });
+}
+
+/// The lines `name = "value"` and `name = 1`.
+std::map<std::string, std::string> conf_settings(std::string_view conf) {
+    std::map<std::string, std::string> settings;
+    std::istringstream lines{std::string(conf)};
+    for (std::string line; std::getline(lines, line);) {
+        std::replace_if(
+            line.begin(), line.end(), [](char c) { return c == '=' || c == '"' || c == '\''; },
+            ' ');
+        std::string name;
+        std::istringstream words(line.substr(0, line.find('#')));
+        if (words >> name) words >> settings[name];
+    }
+    return settings;
 }
 
 std::string passed_device(const pugi::xml_node& device) {
@@ -121,7 +153,56 @@ Needs needs_of(std::string_view xml) {
     for (const char* part : {"kernel", "initrd", "dtb"})
         add(needs.things, Kind::boot_file, read.root.child("os").child_value(part));
     for (const pugi::xml_node& device : devices.children()) add_host_parts(device, needs.things);
+    add_secrets(devices, needs.things);
     return needs;
+}
+
+std::set<std::string> filters_of(std::string_view xml) {
+    const XmlDocument read(xml);
+    std::set<std::string> filters;
+    const auto collect = [&](const pugi::xml_node& holder) {
+        for (const pugi::xml_node& reference : holder.children("filterref"))
+            filters.insert(reference.attribute("filter").value());
+    };
+    collect(read.root);
+    for (const pugi::xml_node& card : read.root.child("devices").children("interface"))
+        collect(card);
+    return filters;
+}
+
+/// A service without a folder of its own takes the default certificates, and their secret.
+std::set<std::string> tls_secrets_of(std::string_view xml, std::string_view qemu_conf) {
+    if (qemu_conf.find("_tls_x509_secret_uuid") == std::string_view::npos) return {};
+    std::map<std::string, std::string> conf = conf_settings(qemu_conf);
+    std::set<std::string> secrets;
+    const auto use = [&](const std::string& service, std::string_view wish) {
+        if (wish == "no" || (wish != "yes" && conf[service + "_tls"] != "1")) return;
+        std::string uuid = conf[service + "_tls_x509_secret_uuid"];
+        if (uuid.empty() && conf[service + "_tls_x509_cert_dir"].empty())
+            uuid = conf["default_tls_x509_secret_uuid"];
+        if (!uuid.empty()) secrets.insert(uuid);
+    };
+    const XmlDocument read(xml);
+    each_element(read.root.child("devices"), [&](const pugi::xml_node& element) {
+        const std::string_view name = element.name(), type = element.attribute("type").value();
+        const pugi::xml_node source = element.child("source");
+        const std::string_view wish = source.attribute("tls").value();
+        if (name == "graphics" && type == "vnc") use("vnc", "");
+        if (type == "tcp" && name != "interface" && source) use("chardev", wish);
+        if (std::string_view(source.attribute("protocol").value()) == "nbd") use("nbd", wish);
+    });
+    return secrets;
+}
+
+/// libvirt writes the size in KiB. Of several sizes the first counts.
+std::optional<std::uint32_t> huge_page_kib_of(std::string_view xml) {
+    if (xml.find("<hugepages") == std::string_view::npos) return std::nullopt;
+    const XmlDocument read(xml);
+    const pugi::xml_node pages = read.root.child("memoryBacking").child("hugepages");
+    if (!pages) return std::nullopt;
+    const pugi::xml_node page = pages.child("page");
+    const int unit = std::tolower(*page.attribute("unit").as_string("k"));
+    return page.attribute("size").as_uint() << (unit == 'g' ? 20 : unit == 'm' ? 10 : 0);
 }
 
 /// The paths that the XML leaves out are those of libvirt's QEMU driver.

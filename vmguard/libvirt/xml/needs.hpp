@@ -9,6 +9,8 @@
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,6 +33,14 @@ struct Needs {
     std::vector<Need> things;
 };
 Needs needs_of(std::string_view xml);
+
+/// The network filters that a domain, or another filter, refers to.
+std::set<std::string> filters_of(std::string_view xml);
+/// The uuids of the secrets that open the TLS keys of its disks, ports and console. `qemu_conf` is
+/// the text of this node's /etc/libvirt/qemu.conf, which names them.
+std::set<std::string> tls_secrets_of(std::string_view xml, std::string_view qemu_conf);
+/// Nothing: it runs on ordinary memory. 0: on huge pages of the host's default size.
+std::optional<std::uint32_t> huge_page_kib_of(std::string_view xml);
 
 /// State of a VM that libvirt keeps in a file of the host.
 struct FirmwareFile {

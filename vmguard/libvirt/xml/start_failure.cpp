@@ -2,6 +2,9 @@
 
 #include "heartbeat/wire/fence_line.hpp"
 
+#include <algorithm>
+#include <array>
+#include <cctype>
 #include <sstream>
 
 namespace inquest::vmguard {
@@ -29,6 +32,29 @@ bool says_locked(std::string_view message) {
            message.find("Is another process using the image") != none;
 }
 
+bool names_missing_thing(std::string_view message) {
+    constexpr std::array signs{
+        // Disks, devices and bridges.
+        "no such file or directory", "no such device", "cannot access", "stale file handle",
+        "input/output error", "transport endpoint is not connected", "connection timed out",
+        "no route to host", "error connecting", "unknown protocol", "unknown driver",
+        "did not find usb device",
+        // Objects of libvirt.
+        "network not found", "pool not found", "volume not found", "secret not found",
+        "filter not found", "referenced filter", "is not active", "does not have a value",
+        "already exists with uuid", "domain with name",
+        // Memory.
+        "cannot allocate memory", "insufficient free host memory", "hugetlbfs",
+        "preallocating memory failed",
+        // The guard's own checks.
+        "is another disk on this node", "is not mounted"};
+    std::string lower(message);
+    for (char& letter : lower)
+        letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    return std::any_of(signs.begin(), signs.end(),
+                       [&](const char* sign) { return lower.find(sign) != none; });
+}
+
 std::string cause_in(std::string_view message, std::size_t bytes_max) {
     std::string cause;
     std::istringstream lines{std::string(message)};
@@ -41,7 +67,12 @@ std::string cause_in(std::string_view message, std::size_t bytes_max) {
     }
     if (cause.empty()) cause = message;
     constexpr std::string_view cut = "...";
-    if (cause.size() > bytes_max) cause.replace(0, cause.size() - bytes_max + cut.size(), cut);
+    if (cause.size() > bytes_max) {
+        std::size_t dropped = cause.size() - bytes_max + cut.size();
+        // The rest begins with a whole letter of UTF-8.
+        while (dropped < cause.size() && (cause[dropped] & 0xc0) == 0x80) ++dropped;
+        cause.replace(0, dropped, cut);
+    }
     return wire::presentable(cause, bytes_max);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+#include <strings.h>
 
 namespace inquest::proxmox {
 namespace {
@@ -74,7 +75,7 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
     if (is_local && file.find("-cloudinit") != std::string::npos && is_medium)
         return vm.notes.push_back(drive +
                                   " is a local cloud-init drive, which a failover makes again; "
-                                  "move it to shared storage for live migration");
+                                  "keep its storage enabled on every node");
     if (is_local)
         vm.ties.push_back(drive + " (" + file + ") is not on shared storage; " +
                           (is_medium ? "eject it" : "move it with `qm disk move`"));
@@ -90,6 +91,11 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
     if (!is_path && !drive.starts_with("tpmstate"))
         vm.host_disks.push_back(
             {.target = drive, .source = host_source(storage, file.substr(file.find(':') + 1))});
+    const std::string type = value_of(storage, "type");
+    const Source on_host = host_source(storage, file.substr(file.find(':') + 1));
+    if (!is_local && on_host.kind == Source::Kind::file &&
+        (type == "dir" || type == "nfs" || type == "cifs"))
+        vm.image_files.emplace(name, on_host);
     // librbd's cache ends with QEMU.
     if (disk.cache.empty() || (disk.source.protocol == "rbd" && !is_on(storage, "krbd")))
         disk.cache = "none";
@@ -100,6 +106,18 @@ void add_drive(const Survey& cluster, const std::string& drive, const Keys& opti
         vm.notes.push_back(drive + " is " + file +
                            "; make sure that every node has this very disk under that name");
     vm.summary.disks.push_back(disk);
+}
+
+/// As check_local_resources in qemu-server's QemuMigrate/Helpers.pm decides for a running VM.
+bool is_local_resource(const Survey& cluster, const std::string& key, const std::string& value) {
+    const Keys options = parse_options(value, "host");
+    if (is_numbered(key, {"usb"}))
+        return ::strcasecmp(value_of(options, "host").c_str(), "spice") != 0;
+    if (is_numbered(key, {"hostpci"}))
+        return !cluster.migratable_mappings.contains(value_of(options, "mapping"));
+    if (is_numbered(key, {"serial"})) return value != "socket";
+    return is_numbered(key, {"parallel", "virtiofs"}) || key == "ivshmem" || key == "amd-sev" ||
+           key == "intel-tdx";
 }
 
 }  // namespace
@@ -119,6 +137,10 @@ Assessment assess(const Survey& cluster, const std::string& id) {
             vm.bridges.insert(options.at("bridge"));
         if (is_numbered(key, {"hostpci", "usb"}) && value.find("spice") == std::string::npos)
             vm.devices.push_back("device " + key);
+        if (is_numbered(key, {"serial", "parallel"}) && value.starts_with('/'))
+            vm.ports.push_back(value);
+        if (is_local_resource(cluster, key, value))
+            vm.local_resources += (vm.local_resources.empty() ? "" : ", ") + key;
     }
     vm.problems.insert(vm.problems.end(), vm.ties.begin(), vm.ties.end());
     if (cluster.in_ha.contains(id)) vm.problems.push_back(ha_conflict(id));
@@ -133,6 +155,15 @@ Assessment assess(const Survey& cluster, const std::string& id) {
 
 bool is_cached(const domain::Disk& disk) {
     return disk.cache != "none" && disk.cache != "directsync";
+}
+
+std::string mount_point(const Keys& storage) {
+    const std::string type = value_of(storage, "type");
+    const std::string demanded = value_of(storage, "is_mountpoint");
+    if (demanded.starts_with('/')) return demanded;
+    const bool is_mount =
+        type == "nfs" || type == "cifs" || type == "cephfs" || is_on(storage, "is_mountpoint");
+    return is_mount ? value_of(storage, "path") : "";
 }
 
 std::string ha_conflict(const std::string& id) {

@@ -5,6 +5,7 @@
 #include "vmguard/domain/summary.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,12 +25,18 @@ struct Assessment {
     std::vector<std::string> devices{};  ///< passed through
     std::vector<domain::RbdImage> images{};
     std::vector<domain::Disk> host_disks{};  ///< as Hypervisor::host_disks returns them
+    std::multimap<std::string, domain::Source> image_files{};  ///< by their storages
+    std::vector<std::string> ports{};  ///< the host's serial and parallel devices
+    std::string local_resources{};     ///< the keys that rule out a live migration: `serial0, usb1`
 };
 
 Assessment assess(const Survey& cluster, const std::string& id);
 
 /// May its last writes outlast QEMU in the host's cache?
 bool is_cached(const domain::Disk& disk);
+
+/// The folder that must be mounted for this storage; empty: none.
+std::string mount_point(const Keys& storage);
 
 std::string ha_conflict(const std::string& id);
 

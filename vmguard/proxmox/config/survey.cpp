@@ -51,6 +51,8 @@ Survey read_all(const std::function<bool(const std::string&)>& wanted) {
          parse_sections(read_pve("/etc/pve/ha/resources.cfg", Missing::is_empty))) {
         if (value_of(resource, "state") != "ignored") found.in_ha.insert(id);
     }
+    found.migratable_mappings =
+        parse_migratable_mappings(read_pve("/etc/pve/mapping/pci.cfg", Missing::is_empty));
     const json places = json::parse(read_pve("/etc/pve/.vmlist")).value("ids", json::object());
     for (const auto& [id, place] : places.items()) {
         if (!domain::is_vm_id(id)) continue;

@@ -26,7 +26,8 @@ struct Survey {
     std::map<std::string, Keys> nodes;    ///< as corosync.conf has them
     std::map<std::string, Guest> guests;  ///< by ID
     std::map<std::string, Keys> storages;
-    std::set<std::string> in_ha;  ///< the IDs that pve-ha-manager manages
+    std::set<std::string> in_ha;                ///< the IDs that pve-ha-manager manages
+    std::set<std::string> migratable_mappings;  ///< of PCI devices that can migrate live
 
     /// An empty one where there is none.
     const Guest& guest(const std::string& id) const;

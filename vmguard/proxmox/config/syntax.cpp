@@ -70,6 +70,19 @@ std::map<std::string, Keys> parse_sections(const std::string& text) {
     return sections;
 }
 
+std::set<std::string> parse_migratable_mappings(const std::string& text) {
+    std::string sections;
+    std::istringstream lines(text);
+    // The head of a section has no type here.
+    for (std::string line; std::getline(lines, line);)
+        sections += (line.find_first_not_of(" \t#") == 0 ? "pci: " : "") + line + "\n";
+    std::set<std::string> names;
+    for (const auto& [name, keys] : parse_sections(sections)) {
+        if (is_on(keys, "live-migration-capable")) names.insert(name);
+    }
+    return names;
+}
+
 std::map<std::string, Keys> parse_corosync_nodes(const std::string& text) {
     std::map<std::string, Keys> nodes;
     Keys block;

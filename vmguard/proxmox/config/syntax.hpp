@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 namespace inquest::proxmox {
@@ -21,6 +22,9 @@ Keys parse_options(const std::string& text, const std::string& first);
 
 /// storage.cfg and resources.cfg: the sections by their names, each with its kind under "type".
 std::map<std::string, Keys> parse_sections(const std::string& text);
+
+/// The names in mapping/pci.cfg that have `live-migration-capable`.
+std::set<std::string> parse_migratable_mappings(const std::string& text);
 
 /// The nodes of corosync.conf by their names.
 std::map<std::string, Keys> parse_corosync_nodes(const std::string& text);

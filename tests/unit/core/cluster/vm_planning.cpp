@@ -1,6 +1,5 @@
 // Which VM is given to whom next, and why others wait.
-#include "heartbeat/core/cluster/vm_planning.hpp"
-
+#include "heartbeat/placement/plans.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -15,16 +14,16 @@ namespace {
 
 constexpr std::int64_t some_time = 10'000;
 
-VmHost host(int number, std::uint32_t free_mib = 4096, std::uint16_t vcpus = 4) {
-    VmHost result{.member = id(number)};
+placement::Host host(int number, std::uint32_t free_mib = 4096, std::uint16_t vcpus = 4) {
+    placement::Host result{.member = id(number)};
     result.room = {.as_of = 1'000'000, .ready = true, .memory_free_mib = free_mib, .vcpus = vcpus};
     return result;
 }
 
 /// What the plan says: "vm1->n2", or why it waits: "vm1 no-memory".
-std::string next_of(const VmsTold& guests, const std::vector<VmHost>& hosts,
+std::string next_of(const VmsTold& guests, const placement::Hosts& hosts,
                     std::int64_t wall_seconds = some_time) {
-    const VmPlan plan = plan_vms(guests.told.state, hosts, wall_seconds);
+    const placement::VmPlan plan = placement::plan_vms(guests.told.state, hosts, wall_seconds);
     if (plan.next) {
         const ClusterEntry said = entry(*plan.next);
         CHECK(word(check(guests.told.state, said)) == "accepted");
@@ -32,7 +31,7 @@ std::string next_of(const VmsTold& guests, const std::vector<VmHost>& hosts,
                std::to_string(plan.next->member.value);
     }
     if (plan.waiting.empty()) return "";
-    const WaitingVm& first = plan.waiting.front();
+    const placement::WaitingVm& first = plan.waiting.front();
     CHECK_FALSE(describe(guests.told.state, first).empty());
     return guests.vms().vm(first.vm)->name + " " + std::string(word(first.holdup));
 }
@@ -42,7 +41,7 @@ std::string next_of(const VmsTold& guests, const std::vector<VmHost>& hosts,
 TEST_CASE("guest planning: where one VM goes") {
     struct Row {
         const char* why;
-        std::function<void(VmsTold&, std::vector<VmHost>&)> change;
+        std::function<void(VmsTold&, placement::Hosts&)> change;
         std::string next;
     };
     const auto with_self_fencing = [](VmsTold& guests, auto&& change) {
@@ -69,9 +68,9 @@ TEST_CASE("guest planning: where one VM goes") {
         {"a hypervisor that does not answer",
          [](VmsTold&, auto& hosts) { hosts[0].room.ready = false; }, "vm1->n2"},
         {"a room that was told just lately enough",
-         [](VmsTold&, auto& hosts) { hosts[0].age = room_age_max; }, "vm1->n1"},
-        {"too long ago", [](VmsTold&, auto& hosts) { hosts[0].age = room_age_max + 1ns; },
-         "vm1->n2"},
+         [](VmsTold&, auto& hosts) { hosts[0].age = placement::report_age_max; }, "vm1->n1"},
+        {"too long ago",
+         [](VmsTold&, auto& hosts) { hosts[0].age = placement::report_age_max + 1ns; }, "vm1->n2"},
         {"as many starts as may be at once",
          [](VmsTold&, auto& hosts) {
              hosts = {host(1)};
@@ -138,7 +137,7 @@ TEST_CASE("guest planning: where one VM goes") {
         CAPTURE(row.why);
         VmsTold guests;
         guests.accept(guarded(1));
-        std::vector<VmHost> hosts{host(1), host(2), host(3)};
+        placement::Hosts hosts{host(1), host(2), host(3)};
         row.change(guests, hosts);
         CHECK(next_of(guests, hosts) == row.next);
     }
@@ -193,13 +192,15 @@ TEST_CASE("guest planning: one after the other, by priority, into what is left")
         guests.accept(said);
     }
     CHECK(next_of(guests, {host(1, 2048)}) == "vm3->n1");
-    const VmPlan plan = plan_vms(guests.told.state, {host(1, 2048)}, some_time);
-    const std::vector<WaitingVm> waiting{
-        {uuid(3), VmHoldup::next}, {uuid(2), VmHoldup::next}, {uuid(1), VmHoldup::no_memory}};
+    const placement::VmPlan plan =
+        placement::plan_vms(guests.told.state, {host(1, 2048)}, some_time);
+    const std::vector<placement::WaitingVm> waiting{{uuid(3), placement::VmHoldup::next},
+                                                    {uuid(2), placement::VmHoldup::next},
+                                                    {uuid(1), placement::VmHoldup::no_memory}};
     CHECK(plan.waiting == waiting);
     // What was given since the room was told is not in it yet.
     guests.accept(given(3, 1));
-    VmHost before = host(1, 2048);
+    placement::Host before = host(1, 2048);
     before.room.as_of = guests.vm(3).owner->index - 1;
     CHECK(next_of(guests, {before}) == "vm2->n1");
     guests.accept(given(2, 1));
@@ -220,8 +221,8 @@ TEST_CASE("guest planning: two of one group are never together") {
     CHECK(next_of(guests, {host(1, 8192)}) == "vm2 group");
     // Also when both are planned at once.
     guests.accept(released(1, 1));
-    const VmPlan plan = plan_vms(guests.told.state, {host(1)}, some_time);
-    CHECK(plan.waiting.back() == WaitingVm{uuid(2), VmHoldup::group});
+    const placement::VmPlan plan = placement::plan_vms(guests.told.state, {host(1)}, some_time);
+    CHECK(plan.waiting.back() == placement::WaitingVm{uuid(2), placement::VmHoldup::group});
 }
 
 TEST_CASE("guest planning: what would not fit after each loss") {
@@ -234,10 +235,10 @@ TEST_CASE("guest planning: what would not fit after each loss") {
     guests.accept(given(1, 1));
     guests.accept(given(2, 1));
     guests.accept(given(3, 2));
-    const std::vector<VmHost> hosts{host(1, 0), host(2, 1024), host(3, 0)};
-    const std::vector<Shortage> expected{{id(1), {uuid(2)}}, {id(2), {uuid(3)}}};
+    const placement::Hosts hosts{host(1, 0), host(2, 1024), host(3, 0)};
+    const std::vector<placement::Shortage> expected{{id(1), {uuid(2)}}, {id(2), {uuid(3)}}};
     CHECK(capacity(guests.told.state, hosts) == expected);
-    const std::vector<Shortage> none{{id(1), {}}, {id(2), {}}};
+    const std::vector<placement::Shortage> none{{id(1), {}}, {id(2), {}}};
     CHECK(capacity(guests.told.state, {host(1, 1024), host(2, 1024), host(3, 1024)}) == none);
 }
 
@@ -247,9 +248,9 @@ TEST_CASE("guest planning: what a member tells of its room") {
     guests.accept(given(1, 1));
     guests.accept(given(2, 1));
     guests.accept(given(3, 2));
-    HypervisorSeen seen{.ready = true, .memory_free_mib = 3000, .vcpus = 4};
+    placement::HypervisorSeen seen{.ready = true, .memory_free_mib = 3000, .vcpus = 4};
     seen.running = {uuid(1), uuid(3), uuid(4)};
-    const VmRoom room = room_of(guests.told.state, id(1), seen);
+    const placement::HostRoom room = room_of(guests.told.state, id(1), seen);
     CHECK(room.as_of == guests.told.state.index);
     CHECK(room.starting == 1);
     CHECK(room.memory_free_mib == 3000 - 1024);
@@ -261,7 +262,8 @@ TEST_CASE("guest planning: what a member tells of its room") {
 
 TEST_CASE("guest planning: each holdup has a word of its own") {
     std::set<std::string_view> words;
-    for (std::size_t i = 0; i < vm_holdups; ++i) words.insert(word(static_cast<VmHoldup>(i)));
+    for (std::size_t i = 0; i < vm_holdups; ++i)
+        words.insert(word(static_cast<placement::VmHoldup>(i)));
     CHECK(words.size() == vm_holdups);
     CHECK(words.count("?") == 0);
 }

@@ -1,0 +1,65 @@
+#include "heartbeat/agreement/host_reports.hpp"
+
+#include "heartbeat/core/settings/digest.hpp"
+
+#include <utility>
+
+namespace inquest::agreement {
+
+std::uint64_t digest_of_findings(const placement::Findings& findings) {
+    Digest digest;
+    for (const placement::Finding& finding : findings) {
+        digest.add(static_cast<std::uint64_t>(finding.kind));
+        digest.add(finding.text);
+        digest.add(finding.number);
+        for (const VmUuid& vm : finding.vms) digest.add(std::span<const std::byte>(vm));
+    }
+    return digest.value();
+}
+
+void HostReports::complete(Known& known) {
+    if (!known.report || known.report->findings_digest == known.findings_digest) return;
+    const RoomReport& report = *known.report;
+    const bool has_all =
+        known.arriving_digest == report.findings_digest && known.arriving.size() == report.findings;
+    if (report.findings > 0 && !has_all) return;
+    known.findings_digest = report.findings_digest;
+    known.findings = report.findings == 0 ? nullptr
+                                          : std::make_shared<const placement::Findings>(
+                                                known.arriving.begin(), known.arriving.end());
+}
+
+void HostReports::take(MemberId from, const RoomReport& report, Instant now) {
+    Known& known = known_[from];
+    known.report = report;
+    known.heard = now;
+    if (report.room.ready) known.ready = now;
+    complete(known);
+}
+
+void HostReports::take(MemberId from, const FindingReport& report) {
+    Known& known = known_[from];
+    if (std::exchange(known.arriving_digest, report.digest) != report.digest)
+        known.arriving.clear();
+    if (known.arriving.size() < placement::findings_max) known.arriving.insert(report.finding);
+    complete(known);
+}
+
+void HostReports::follow(const ClusterState& state) {
+    std::erase_if(known_, [&](const auto& one) { return state.member(one.first) == nullptr; });
+}
+
+placement::Hosts HostReports::hosts(Instant now) const {
+    placement::Hosts all;
+    for (const auto& [member, known] : known_) {
+        if (!known.report) continue;
+        all.push_back({.member = member,
+                       .room = known.report->room,
+                       .age = now - known.heard,
+                       .findings = known.findings,
+                       .since_ready = known.ready ? now - *known.ready : Duration::max()});
+    }
+    return all;
+}
+
+}  // namespace inquest::agreement

@@ -1,0 +1,57 @@
+// The newest report of each host, for placement. A report is several datagrams: the findings one by
+// one, and then the room, which names them by their digest and their number. A host's findings
+// change only when a whole set has arrived, so a lost datagram never hides an obstacle.
+#pragma once
+
+#include "heartbeat/placement/host_report.hpp"
+
+#include <map>
+#include <memory>
+#include <set>
+
+namespace inquest::agreement {
+
+struct RoomReport {
+    placement::HostRoom room;
+    bool is_detailed = false;  ///< false: the form below level 3, without findings
+    std::uint64_t findings_digest = 0;
+    std::uint16_t findings = 0;
+
+    friend bool operator==(const RoomReport&, const RoomReport&) = default;
+};
+
+struct FindingReport {
+    std::uint64_t digest = 0;  ///< of the set that it belongs to
+    placement::Finding finding;
+
+    friend bool operator==(const FindingReport&, const FindingReport&) = default;
+};
+
+std::uint64_t digest_of_findings(const placement::Findings& findings);
+
+class HostReports {
+ public:
+    void take(MemberId from, const RoomReport& report, Instant now);
+    void take(MemberId from, const FindingReport& report);
+    /// Forgets the hosts that are no members any more.
+    void follow(const ClusterState& state);
+
+    /// Of any age, ascending by member.
+    placement::Hosts hosts(Instant now) const;
+
+ private:
+    struct Known {
+        std::optional<RoomReport> report;
+        Instant heard;
+        std::optional<Instant> ready;  ///< the last report that said so
+        std::shared_ptr<const placement::Findings> findings;
+        std::uint64_t findings_digest = 0;
+        std::set<placement::Finding> arriving;
+        std::uint64_t arriving_digest = 0;
+    };
+    static void complete(Known& known);
+
+    std::map<MemberId, Known> known_;
+};
+
+}  // namespace inquest::agreement

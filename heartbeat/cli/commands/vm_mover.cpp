@@ -1,0 +1,153 @@
+#include "heartbeat/cli/commands/vm_mover.hpp"
+
+#include "heartbeat/cli/client/agreeing.hpp"
+#include "heartbeat/cli/client/asking.hpp"
+#include "heartbeat/cli/client/catching_up.hpp"
+#include "heartbeat/cli/client/confirming.hpp"
+#include "heartbeat/cli/text/vm_text.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace inquest::cli {
+namespace {
+
+using Stage = MoveState::Stage;
+using Clock = std::chrono::steady_clock;
+
+constexpr std::chrono::seconds progress_interval{5};
+/// A guard resumes an arrived VM well within this time. After it, a person has paused the VM.
+constexpr std::chrono::seconds resume_time{10};
+
+}  // namespace
+
+Mover::Mover(const Command& command) : command_(command), has_terms_(cluster_level(command) >= 3) {}
+
+std::optional<wire::ErrorReply> Mover::check_flags(const std::string& what) const {
+    if (!command_.vm.live || has_terms_) return std::nullopt;
+    return wire::ErrorReply{
+        {what, fmt::format("--live needs release {} on all nodes", release_of(3)),
+         "leave it out; until then a failed migration restarts the VM"},
+        wire::Exit::failed};
+}
+
+bool Mover::may_restart(const Move& move) const {
+    return !has_terms_ || command_.vm.restart || restartable_.contains(move.uuid);
+}
+
+bool Mover::confirm_restarts(const std::vector<Move>& moves) {
+    if (command_.vm.live) return true;
+    std::set<std::string> named;
+    for (const Move& move : moves) {
+        if (move.restart_reason.empty() || restartable_.contains(move.uuid)) continue;
+        say(fmt::format("only a restart can move {} to {}: {}\n", move.vm, move.to,
+                        move.restart_reason));
+        named.insert(move.uuid);
+    }
+    if (named.empty()) return true;
+    const char* question = named.size() == 1 ? "Shut it down, and start it there?"
+                                             : "Shut them down, and start them there?";
+    if (!command_.vm.restart && !may_go_on(question)) return false;
+    restartable_.merge(named);
+    return true;
+}
+
+MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) const {
+    const Json* vm = vm_by_uuid(vms, watched.move.uuid);
+    if (vm == nullptr) return {Stage::elsewhere, "it is no longer guarded"};
+    watched.move.vm = text_of(*vm, "name");
+    MoveState state = move_state(*vm, watched.move);
+    const Clock::time_point now = Clock::now();
+    if (state.stage == Stage::paused) {
+        if (!watched.paused_since) watched.paused_since = now;
+        if (watched.was_paused || now - *watched.paused_since > resume_time)
+            return {Stage::arrived};
+        return {Stage::waiting, watched.move.vm + " to resume on " + watched.move.to};
+    }
+    if (state.stage != Stage::migrating) return state;
+    if (std::exchange(watched.progress, state.text) != state.text) {
+        // The guard aborts a migration that takes too long, so this wait ends.
+        if (!command_.vm.has_timeout) waiting.renew();
+        if (now >= watched.progress_due) {
+            say(watched.move.vm + ": " + state.text + "\n");
+            watched.progress_due = now + progress_interval;
+        }
+    }
+    return {Stage::waiting, watched.move.vm + " to leave " + watched.move.from};
+}
+
+Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields yields,
+                                          const std::string& what, Waiting& waiting) const {
+    const Json before = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());
+    std::vector<Watched> open;
+    for (const Move& move : moves) {
+        const Json* vm = vm_by_uuid(before, move.uuid);
+        open.push_back({move, vm != nullptr && text_of(*vm, "state") == "paused"});
+        if (move.is_under_way) continue;
+        const wire::VmWantChange change{
+            .vm = move.vm,
+            .node = move.to,
+            .from = yields == Yields::yes && has_terms_ ? move.from : "",
+            .is_live_only = !may_restart(move)};
+        const Or<Agreed> agreed =
+            yields == Yields::no
+                ? agree(command_, change, what, waiting)
+                : agree(command_, change, what, waiting,
+                        {EntryRefusal::not_wanted, EntryRefusal::not_owner, EntryRefusal::moving});
+        if (!agreed) return tl::unexpected(agreed.error());
+        // Another command has decided about the VM first.
+        if (agreed->refusal == EntryRefusal::moving) open.back().move.is_under_way = true;
+    }
+    std::vector<EndedMove> ended;
+    for (;;) {
+        // A daemon that restarts is waited for like anything else.
+        const Or<Json> vms = ask(command_, {.verb = wire::Verb::vms});
+        std::string blocker = vms ? "" : vms.error().error.what;
+        for (auto one = open.begin(); vms && one != open.end();) {
+            MoveState state = follow(*one, *vms, waiting);
+            const bool lasts = state.stage == Stage::waiting;
+            if (lasts && blocker.empty()) blocker = state.text;
+            if (!lasts) ended.push_back({one->move, std::move(state)});
+            one = lasts ? std::next(one) : open.erase(one);
+        }
+        if (open.empty()) return ended;
+        if (!waiting.goes_on(blocker))
+            return tl::unexpected(waiting.ended(
+                what,
+                fmt::format("it is agreed on, and continues without this command: see `inquest "
+                            "explain {}`",
+                            open.front().move.vm),
+                wire::Exit::failed));
+    }
+}
+
+Or<std::vector<EndedMove>> Mover::run(const std::vector<Move>& moves, Yields yields,
+                                      const std::string& what, Waiting& waiting) {
+    Or<std::vector<EndedMove>> ended = attempt(moves, yields, what, waiting);
+    if (!ended || command_.vm.live) return ended;
+    const auto wants_restart = [](const EndedMove& one) {
+        return one.state.stage == Stage::needs_restart && !one.move.is_under_way;
+    };
+    std::vector<Move> again;
+    for (const EndedMove& one : *ended) {
+        if (!wants_restart(one)) continue;
+        again.push_back(one.move);
+        again.back().restart_reason = one.state.text;
+    }
+    if (again.empty() || !confirm_restarts(again)) return ended;
+    waiting.renew();
+    Or<std::vector<EndedMove>> restarted = attempt(again, Yields::yes, what, waiting);
+    std::erase_if(*ended, wants_restart);
+    if (restarted) restarted->insert(restarted->end(), ended->begin(), ended->end());
+    return restarted;
+}
+
+wire::ErrorReply restart_declined(const std::string& what) {
+    return {
+        {what, "a restart was declined",
+         "make live migration possible (docs/guides/moves.md), or stop the VM at a better time"},
+        wire::Exit::failed};
+}
+
+}  // namespace inquest::cli

@@ -1,0 +1,67 @@
+// Moves VMs at no higher cost than the administrator has agreed to. `vm move`, `maintenance` and
+// `upgrade` share it.
+//
+// A move is live-only until a restart of that VM is allowed: by --restart, by an answer at the
+// terminal, or by the lack of a terminal.
+#pragma once
+
+#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/client/waiting.hpp"
+#include "heartbeat/cli/text/move_text.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::cli {
+
+struct EndedMove {
+    Move move;
+    MoveState state;  ///< arrived, needs_restart, failed or elsewhere
+};
+
+class Mover {
+ public:
+    /// A drain yields to a `vm stop` or a `vm move` that commits first; `vm move` overrides them.
+    enum class Yields : std::uint8_t { no, yes };
+
+    explicit Mover(const Command& command);
+
+    /// Refuses --live in a cluster that cannot promise it.
+    std::optional<wire::ErrorReply> check_flags(const std::string& what) const;
+
+    /// Names the VMs that only a restart can move, and asks once for all of them. False: the person
+    /// has said no.
+    bool confirm_restarts(const std::vector<Move>& moves);
+
+    /// Asks for the moves, and waits until each has ended. `what` begins a refusal.
+    Or<std::vector<EndedMove>> run(const std::vector<Move>& moves, Yields yields,
+                                   const std::string& what, Waiting& waiting);
+
+ private:
+    struct Watched {
+        Move move;
+        bool was_paused = false;
+        std::string progress{};
+        std::chrono::steady_clock::time_point progress_due{};
+        std::optional<std::chrono::steady_clock::time_point> paused_since{};
+    };
+
+    bool may_restart(const Move& move) const;
+    Or<std::vector<EndedMove>> attempt(const std::vector<Move>& moves, Yields yields,
+                                       const std::string& what, Waiting& waiting) const;
+    MoveState follow(Watched& watched, const Json& vms, Waiting& waiting) const;
+
+    const Command& command_;
+    bool has_terms_;                     ///< the cluster's level knows live-only moves
+    std::set<std::string> restartable_;  ///< uuids
+};
+
+/// The refusal after the person has said no to a restart.
+wire::ErrorReply restart_declined(const std::string& what);
+
+}  // namespace inquest::cli

@@ -1,0 +1,51 @@
+// How far a move has come, and what a command says before it moves VMs. Pure: of inquestd's
+// replies.
+#pragma once
+
+#include "heartbeat/cli/text/reply.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace inquest::cli {
+
+/// One move, as the reply to `drain` has it.
+struct Move {
+    std::string uuid;
+    std::string vm;
+    std::string from;  ///< empty: the VM has no owner
+    std::string to;    ///< empty: no node can take it
+    std::string restart_reason{};
+    bool is_under_way = false;  ///< another command has asked for it
+
+    friend bool operator==(const Move&, const Move&) = default;
+};
+
+std::vector<Move> moves_of(const Json& list);
+
+/// The reply to `drain`, made of the reply to `vms` of an inquestd before 0.4. That one reserves no
+/// room, so each list gives a target to one VM only and leaves out the others that fit somewhere.
+Json drain_by_fits(const Json& vms, const std::string& node);
+
+struct MoveState {
+    enum class Stage : std::uint8_t {
+        waiting,    ///< `text`: for what
+        migrating,  ///< `text`: the hypervisor's progress
+        paused,     ///< on the target, whose guard resumes a VM that ran before
+        arrived,
+        needs_restart,  ///< it runs on where it was; `text`: why
+        failed,         ///< the same
+        elsewhere,      ///< it is stopped, or runs on a third node; `text` says which
+    };
+    Stage stage = Stage::waiting;
+    std::string text{};
+};
+
+/// `vm`: of a reply to `vms` that is younger than the request for the move.
+MoveState move_state(const Json& vm, const Move& move);
+
+/// Why the cluster cannot spare the vote of that node; empty: it can. Of the reply to `ledger`.
+std::string vote_warning(const Json& ledger, const std::string& node);
+
+}  // namespace inquest::cli

@@ -1,0 +1,56 @@
+#include "heartbeat/core/cluster/move_rules.hpp"
+
+#include "heartbeat/core/cluster/unguard_rules.hpp"
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <utility>
+
+namespace inquest {
+namespace {
+
+void end_move(GuardedVm& vm, FailedMove::Cause cause, std::string why) {
+    vm.failed_move = FailedMove{std::exchange(vm.at, nobody), cause, std::move(why)};
+    vm.move = {};
+    if (vm.home == vm.owner->member) vm.home = nobody;
+}
+
+}  // namespace
+
+bool is_move_under_way(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner =
+        may_be_migrating(state, vm) ? state.member(vm.owner->member) : nullptr;
+    return state.level >= 3 && owner != nullptr && !owner->condemnation;
+}
+
+EntryRefusal change_move(GuardedVm& vm, const VmWanted& said) {
+    const VmMove before = vm.move;
+    if (said.at == nobody || said.at == vm.owner->member)
+        vm.move.is_cancelled = true;
+    else if (said.at == vm.at && !vm.move.is_cancelled)
+        vm.move.is_live_only = said.is_live_only;
+    else
+        return EntryRefusal::moving;
+    return vm.move == before ? EntryRefusal::already : EntryRefusal::none;
+}
+
+EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& said) {
+    GuardedVm* vm = state.vms.vm(said.uuid);
+    if (vm == nullptr) return EntryRefusal::no_vm;
+    if (!is_owners(*vm, said)) return EntryRefusal::not_owner;
+    if (said.why.size() > vm_failure_why_bytes_max) return EntryRefusal::malformed;
+    if (vm->at == nobody || vm->move.index != said.move) return EntryRefusal::already;
+    end_move(*vm, said.cause, said.why);
+    return EntryRefusal::none;
+}
+
+void end_moves_to(ClusterState& state, const AgreedMember& member) {
+    for (GuardedVm& vm : state.vms.list) {
+        if (vm.arrival && vm.arrival->member == member.id && !vm.owner) vm.arrival.reset();
+        if (vm.at != member.id) continue;
+        if (state.level >= 3 && vm.owner)
+            end_move(vm, FailedMove::Cause::error, member.name + " was lost");
+        vm.at = nobody;
+    }
+}
+
+}  // namespace inquest

@@ -1,0 +1,70 @@
+#include "heartbeat/core/cluster/vm_entry.hpp"
+
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_annex.hpp"
+
+#include <algorithm>
+
+namespace inquest {
+namespace {
+
+/// The part of that text which comes next; nothing where all of it has come.
+std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinition& definition) {
+    const std::string_view text = definition.text();
+    if (known_text(vms, definition).has_text()) return std::nullopt;
+    const VmDefinition whole = VmDefinition::named(definition.digest(), definition.bytes());
+    const auto begun =
+        std::find_if(vms.arriving.begin(), vms.arriving.end(),
+                     [&](const ArrivingDefinition& one) { return one.whole == whole; });
+    // Where another text came under that digest it is begun anew.
+    const bool goes_on = begun != vms.arriving.end() && begun->text.size() < text.size() &&
+                         text.substr(0, begun->text.size()) == begun->text;
+    const std::size_t from = goes_on ? begun->text.size() : 0;
+    return DefinitionPart{whole, static_cast<std::uint32_t>(from),
+                          std::string(text.substr(from, definition_part_bytes_max))};
+}
+
+}  // namespace
+
+VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named) {
+    for (const ArrivingDefinition& one : vms.arriving) {
+        if (one.whole != named || one.text.size() != named.bytes()) continue;
+        VmDefinition whole(one.text);
+        if (whole == named) return whole;
+    }
+    for (const GuardedVm& vm : vms.list) {
+        if (vm.settings.definition == named) return vm.settings.definition;
+    }
+    return {};
+}
+
+std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
+                                                      const VmGuarded& wanted) {
+    auto part_of_text =
+        wanted.keeps_definition ? std::nullopt : next_part(vms, wanted.settings.definition);
+    if (part_of_text) return std::move(*part_of_text);
+    const VmAnnex annex{wanted.settings.disks, wanted.settings.options};
+    // An entry has room for a long name or for the disks.
+    const bool is_crowded = wanted.name.size() > name_bytes_max && !annex.disks.empty();
+    if (!annex.is_needed() && !is_crowded) return wanted;
+    VmGuarded entry = wanted;
+    entry.settings.disks.clear();
+    entry.settings.options.clear();
+    entry.annex = VmDefinition(annex_text(annex));
+    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
+    return entry;
+}
+
+std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
+                                                        const VmFollowed& wanted) {
+    if (auto part = next_part(vms, wanted.definition)) return std::move(*part);
+    const VmAnnex annex{wanted.disks, {}};
+    if (!annex.is_needed()) return wanted;
+    VmFollowed entry = wanted;
+    entry.disks.clear();
+    entry.annex = VmDefinition(annex_text(annex));
+    if (auto part = next_part(vms, *entry.annex)) return std::move(*part);
+    return entry;
+}
+
+}  // namespace inquest

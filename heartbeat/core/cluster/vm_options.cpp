@@ -1,0 +1,57 @@
+#include "heartbeat/core/cluster/vm_options.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace inquest {
+namespace {
+
+constexpr std::string_view on_shutdown_option = "on_shutdown";
+constexpr std::string_view migration_timeout_option = "migration_timeout_s";
+
+std::string_view option_value(const VmSettings& settings, std::string_view name) {
+    for (const VmOption& option : settings.options) {
+        if (option.name == name) return option.value;
+    }
+    return {};
+}
+
+/// An empty value removes the option.
+void set_option(VmSettings& settings, std::string_view name, std::string_view value) {
+    std::vector<VmOption>& options = settings.options;
+    std::erase_if(options, [&](const VmOption& option) { return option.name == name; });
+    if (value.empty()) return;
+    const auto place = std::find_if(options.begin(), options.end(),
+                                    [&](const VmOption& option) { return option.name > name; });
+    options.insert(place, {std::string(name), std::string(value)});
+}
+
+}  // namespace
+
+OnShutdown on_shutdown(const VmSettings& settings) {
+    return from_word<OnShutdown>(option_value(settings, on_shutdown_option))
+        .value_or(OnShutdown::restart);
+}
+
+void set_on_shutdown(VmSettings& settings, OnShutdown policy) {
+    set_option(settings, on_shutdown_option, policy == OnShutdown::restart ? "" : word(policy));
+}
+
+Duration migration_timeout(const VmSettings& settings) {
+    using std::chrono::seconds;
+    constexpr std::uint32_t mib_per_gib = 1024;
+    const std::string_view value = option_value(settings, migration_timeout_option);
+    std::uint32_t count = 0;
+    std::from_chars(value.data(), value.data() + value.size(), count);
+    const seconds timeout = count > 0
+                                ? seconds(count)
+                                : seconds(300) + seconds(30) * (settings.memory_mib / mib_per_gib);
+    return std::min<Duration>(timeout, migration_timeout_max);
+}
+
+void set_migration_timeout(VmSettings& settings, Duration timeout) {
+    const auto count = std::chrono::ceil<std::chrono::seconds>(timeout).count();
+    set_option(settings, migration_timeout_option, count > 0 ? std::to_string(count) : "");
+}
+
+}  // namespace inquest

@@ -1,0 +1,21 @@
+// The lines of `inquest doctor` that inquestd contributes.
+#pragma once
+
+#include "heartbeat/daemon/control/replies.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <string>
+
+namespace inquest::daemon {
+
+/// `state` is `ok`, `warning` or `failed`.
+inline nlohmann::ordered_json check(const std::string& name, const char* state,
+                                    const std::string& what, const std::string& remedy) {
+    return {{"name", name}, {"state", state}, {"what", what}, {"remedy", remedy}};
+}
+
+/// Adds the lines on the guarded VMs, and on this node as a place for them.
+void check_guard(const Knowledge& knowledge, nlohmann::ordered_json& checks);
+
+}  // namespace inquest::daemon

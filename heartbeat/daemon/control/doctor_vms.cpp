@@ -1,0 +1,170 @@
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/daemon/control/doctor_checks.hpp"
+#include "heartbeat/guests/host_findings.hpp"
+#include "heartbeat/guests/vm_findings.hpp"
+#include "heartbeat/placement/fit.hpp"
+
+#include <fmt/format.h>
+
+namespace inquest::daemon {
+namespace {
+
+using nlohmann::ordered_json;
+
+/// Where a guest's fault is one of this node, or would keep it from being started.
+void check_vm(const GuardedVm& vm, const wire::VmSeen& seen, ordered_json& checks) {
+    const std::string name = "vm " + vm.name;
+    if (!seen.storage.empty())
+        checks.push_back(check(name, "failed", "its storage does not answer: " + seen.storage,
+                               "restore access to its storage, or move it: `inquest vm move`"));
+    else if (seen.state == wire::VmState::vetoed || seen.state == wire::VmState::failed ||
+             seen.state == wire::VmState::unknown)
+        checks.push_back(check(name, "warning",
+                               fmt::format("{}: {}", wire::word(seen.state), seen.why),
+                               "see `inquest explain " + vm.name + "`"));
+    else if (seen.epoch == 0 && wire::may_run(seen.state))
+        checks.push_back(check(name, "warning", "it runs here but has no owner",
+                               "`inquest vm guard " + vm.name + "` here assigns it to this node"));
+}
+
+/// Could this node take them all over?
+void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
+                   ordered_json& checks) {
+    constexpr const char* name = "guarded VMs";
+    if (k.fitness == nullptr) {
+        checks.push_back(
+            check(name, "warning", "it is not known yet whether they could run here",
+                  "try again in a few seconds; if this persists, check the hypervisor and "
+                  "the VMs' storage on this node"));
+        return;
+    }
+    const std::vector<guests::HostFinding> findings =
+        guests::host_findings(*k.fitness, state, self);
+    for (const guests::HostFinding& finding : findings)
+        checks.push_back(check(name, "warning", finding.what, finding.remedy));
+    if (findings.empty())
+        checks.push_back(check(name, "ok", "this node has what they need to run here", ""));
+}
+
+void check_hook(const Knowledge& k, ordered_json& checks) {
+    if (k.guard == nullptr) return;
+    const std::string& trouble = k.guard->trouble;
+    if (trouble.empty())
+        checks.push_back(
+            check("hook", "ok", "the hypervisor asks it before a guarded VM starts", ""));
+    else if (trouble == wire::hook_unproven)
+        checks.push_back(check("hook", "warning", "its test is running", "try again in a moment"));
+    else if (trouble.starts_with(wire::hook_unproven))
+        checks.push_back(check("hook", "failed", trouble, "no guarded VM starts here until then"));
+}
+
+void check_unguarded(const ClusterState& state, ordered_json& checks) {
+    for (const UnguardedVm& vm : state.vms.unguarded) {
+        const std::string keeper = guests::name_of(state, vm.keeper);
+        for (const MemberId member : vm.pending) {
+            const std::string node = guests::name_of(state, member);
+            const std::string what =
+                member == vm.keeper
+                    ? fmt::format("{} keeps the unguarded VM, and has not defined it yet", node)
+                    : fmt::format(
+                          "{} keeps the unguarded VM, and {} may still define or run a copy",
+                          keeper, node);
+            checks.push_back(check(
+                "vm " + vm.name, "warning", what,
+                fmt::format("on {}, see `virsh list --all` and `journalctl -u inquest-guardd`",
+                            node)));
+        }
+    }
+}
+
+/// A cluster without live migration works, so the line never changes the exit code.
+void check_migration(const wire::Fitness& fitness, ordered_json& checks) {
+    std::vector<std::string> reached, unreached;
+    std::string error;
+    for (const wire::PeerConnection& peer : fitness.connections) {
+        (peer.error.empty() ? reached : unreached).push_back(peer.node);
+        if (error.empty()) error = peer.error;
+    }
+    if (!unreached.empty())
+        checks.push_back(check("live migration", "ok",
+                               fmt::format("not available to {}, so a move there restarts the VM "
+                                           "({}); see docs/guides/moves.md",
+                                           join(unreached, ", "), error),
+                               ""));
+    else if (!reached.empty())
+        checks.push_back(
+            check("live migration", "ok", "the hypervisor connects to " + join(reached, ", "), ""));
+}
+
+/// A full node is no fault: `inquest capacity` judges whether the cluster has enough room.
+void check_placement(const Knowledge& k, const AgreedMember& self, ordered_json& checks) {
+    const AgreementRunner& runner = *k.membership.runner();
+    const ClusterState& state = runner.agreement().state();
+    const placement::Fit fit(state, runner.agreement().vm_hosts());
+    std::size_t others = 0, fitting = 0;
+    std::string example;
+    for (const GuardedVm& vm : state.vms.list) {
+        if (!is_allowed_on(vm, self.id) || (vm.owner && vm.owner->member == self.id)) continue;
+        ++others;
+        const placement::Obstacles obstacles = fit.obstacles(vm, self.id);
+        const placement::Obstacle* block = first_block(obstacles, placement::Purpose::automatic);
+        if (block == nullptr)
+            ++fitting;
+        else if (example.empty())
+            example = fmt::format("; for {} it {}", vm.name, describe(*block, vm, self));
+    }
+    if (others == 0) return;
+    checks.push_back(check("placement", "ok",
+                           fmt::format("this node could take {} of the {} other VMs, each alone{}",
+                                       fitting, others, example),
+                           ""));
+}
+
+}  // namespace
+
+/// The guard is not checked on a witness, or while no VM is guarded.
+void check_guard(const Knowledge& k, ordered_json& checks) {
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return;
+    const ClusterState& state = runner->agreement().state();
+    const MemberId self = k.node.roster().id(k.node.roster().self());
+    const AgreedMember* member = state.member(self);
+    for (const GuardedVm& vm : state.vms.list) {
+        if (const auto since = k.outages.overdue_since(vm.uuid))
+            checks.push_back(
+                check("vm " + vm.name, "failed",
+                      "no node has reported it as running for " + phrase(k.clocks.now - *since),
+                      "see `inquest explain " + vm.name + "`"));
+        for (const guests::VmFinding& finding :
+             guests::findings_of(state, runner->vm_view(), vm, k.clocks.now)) {
+            // Snapshots are ordinary, and a node that has some is healthy.
+            const char* state_word = finding.kind == "snapshots" ? "ok" : "warning";
+            checks.push_back(check("vm " + vm.name, state_word, finding.what, finding.remedy));
+        }
+    }
+    check_unguarded(state, checks);
+    check_hook(k, checks);
+    if (k.fitness != nullptr) check_migration(*k.fitness, checks);
+    if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
+    const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
+    if (room != nullptr && room->trouble.starts_with(wire::hook_unproven)) return;
+    if (room == nullptr || !room->ready) {
+        checks.push_back(check("guard", "warning",
+                               room == nullptr ? "inquest-guardd does not run" : room->trouble,
+                               "no guarded VM starts here: see `systemctl status inquest-guardd "
+                               "libvirtd`"));
+        return;
+    }
+    checks.push_back(check("guard", "ok",
+                           fmt::format("connected to the hypervisor; {} of {} MiB are free",
+                                       room->memory_free_mib, room->memory_mib),
+                           ""));
+    check_fitness(k, state, self, checks);
+    check_placement(k, *member, checks);
+    for (const GuardedVm& vm : state.vms.list) {
+        const wire::VmSeen* seen = runner->vm_view().guest(self, vm.uuid, k.clocks.now);
+        if (seen != nullptr) check_vm(vm, *seen, checks);
+    }
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,100 @@
+#include "heartbeat/daemon/control/move_replies.hpp"
+
+#include "heartbeat/core/cluster/unguard_rules.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/daemon/control/vm_replies.hpp"
+#include "heartbeat/daemon/host/json_text.hpp"
+#include "heartbeat/wire/binary_text.hpp"
+
+#include <vector>
+
+namespace inquest::daemon {
+namespace {
+
+using nlohmann::ordered_json;
+
+std::string refusal(std::string why, std::string remedy) {
+    return wire::to_text(wire::ErrorReply{{"no move is planned", std::move(why), std::move(remedy)},
+                                          wire::Exit::failed});
+}
+
+std::string no_node(const std::string& name) {
+    return refusal("there is no node " + name, "see `inquest status` for their names");
+}
+
+std::string fit_text(const guests::VmPicture& picture, const GuardedVm& vm,
+                     const AgreedMember& member) {
+    std::vector<std::string> blocking;
+    std::string warning;
+    for (const placement::Obstacle& obstacle : picture.fit.obstacles(vm, member.id)) {
+        const std::string text = guests::obstacle_text(picture, vm, member, obstacle);
+        if (blocks(obstacle, placement::Purpose::requested))
+            blocking.push_back(text);
+        else if (blocks(obstacle, placement::Purpose::automatic))
+            warning = member.name + " " + text;
+    }
+    return dump({{"obstacle", blocking.empty() ? "" : member.name + " " + join(blocking, "; it ")},
+                 {"warning", warning},
+                 {"restart_reason", picture.fit.restart_reason(vm, member.id)}});
+}
+
+ordered_json moves(const ClusterState& state, const std::vector<placement::Move>& plan) {
+    ordered_json all = ordered_json::array();
+    for (const placement::Move& move : plan) {
+        const GuardedVm& vm = *state.vms.vm(move.vm);
+        const bool is_under_way = may_be_migrating(state, vm);
+        const MemberId to = is_under_way ? vm.at : move.to;
+        all.push_back({{"uuid", wire::uuid_text(vm.uuid)},
+                       {"vm", vm.name},
+                       {"from", guests::name_of(state, move.from)},
+                       {"to", to == nobody ? "" : guests::name_of(state, to)},
+                       {"restart_reason", is_under_way ? "" : move.restart_reason},
+                       {"under_way", is_under_way}});
+    }
+    return all;
+}
+
+ordered_json arriving(const ClusterState& state, MemberId member) {
+    ordered_json names = ordered_json::array();
+    for (const GuardedVm& vm : state.vms.list) {
+        const bool has_migrated = !vm.owner && vm.wanted == Wanted::running && vm.arrival &&
+                                  vm.arrival->member == member && vm.arrival->epoch == vm.epoch;
+        if (has_migrated || (may_be_migrating(state, vm) && vm.at == member))
+            names.push_back(vm.name);
+    }
+    return names;
+}
+
+/// The command asks before it ends the maintenance, so that it can name the restarts first.
+std::vector<placement::Move> way_back(ClusterState state, const placement::Hosts& hosts,
+                                      MemberId member) {
+    for (AgreedMember& one : state.members) {
+        if (one.id == member) one.maintenance = Maintenance::off;
+    }
+    return placement::plan_return(state, hosts, member);
+}
+
+}  // namespace
+
+LongReply fit_reply(const Knowledge& k, const std::string& vm, const std::string& node) {
+    return [known = vm_knowledge(k), vm, node] {
+        const GuardedVm* guarded = known.state.vms.vm(std::string_view(vm));
+        if (guarded == nullptr)
+            return refusal("no VM of the name " + vm + " is guarded", "see `inquest vm list`");
+        const AgreedMember* member = known.state.member(std::string_view(node));
+        return member == nullptr ? no_node(node) : fit_text(vm_picture(known), *guarded, *member);
+    };
+}
+
+LongReply drain_reply(const Knowledge& k, const std::string& node) {
+    return [known = vm_knowledge(k), node] {
+        const ClusterState& state = known.state;
+        const AgreedMember* member = state.member(std::string_view(node));
+        if (member == nullptr) return no_node(node);
+        return dump({{"drain", moves(state, placement::plan_drain(state, known.hosts, member->id))},
+                     {"return", moves(state, way_back(state, known.hosts, member->id))},
+                     {"arriving", arriving(state, member->id)}});
+    };
+}
+
+}  // namespace inquest::daemon

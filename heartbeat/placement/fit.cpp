@@ -1,0 +1,227 @@
+#include "heartbeat/placement/fit.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace inquest::placement {
+namespace {
+
+using Kind = Obstacle::Kind;
+
+std::optional<Kind> obstacle_of(Finding::Kind kind) {
+    switch (kind) {
+        case Finding::Kind::missing: return Kind::missing;
+        case Finding::Kind::wrong_disk: return Kind::wrong_disk;
+        case Finding::Kind::no_answer: return Kind::no_answer;
+        case Finding::Kind::resting: return Kind::resting;
+        case Finding::Kind::huge_pages:
+        case Finding::Kind::examined:
+        case Finding::Kind::needs_restart:
+        case Finding::Kind::no_connection: break;
+    }
+    return std::nullopt;
+}
+
+bool has_failed_to_start(const GuardedVm& vm, MemberId member) {
+    return std::ranges::any_of(vm.failures, [&](const VmFailure& failure) {
+        return failure.member == member && is_failed_start(failure.what);
+    });
+}
+
+bool is_owner(const ClusterState& state, const GuardedVm& vm, MemberId member) {
+    return is_owned(state, vm) && vm.owner->member == member;
+}
+
+}  // namespace
+
+bool blocks(const Obstacle& obstacle, Purpose purpose) {
+    if (obstacle.kind == Kind::overcommit) return purpose == Purpose::automatic;
+    return obstacle.kind != Kind::busy;
+}
+
+const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose) {
+    const auto found = std::ranges::find_if(
+        obstacles, [&](const Obstacle& obstacle) { return blocks(obstacle, purpose); });
+    return found == obstacles.end() ? nullptr : &*found;
+}
+
+// ---- What the hosts hold ------------------------------------------------------------------------
+
+Fit::Fit(const ClusterState& state, const Hosts& hosts) : state_(&state) {
+    for (const Host& host : hosts) {
+        if (!host.is_heard()) continue;
+        Place& place = places_[host.member] = {host, host.room.vcpus};
+        if (!host.findings) continue;
+        for (const Finding& finding : *host.findings) {
+            for (const VmUuid& vm : finding.vms) place.findings.emplace(vm, &finding);
+        }
+    }
+    for (const GuardedVm& vm : state.vms.list) {
+        const auto place = is_owned(state, vm) ? places_.find(vm.owner->member) : places_.end();
+        if (place == places_.end()) continue;
+        HostRoom& room = place->second.host.room;
+        const bool is_unreported =
+            vm.owner->index > room.as_of && std::ranges::count(room.copies, vm.uuid) == 0;
+        hold(place->second, vm, is_unreported);
+        if (is_unreported) ++room.starting;
+    }
+    reserve_moves();
+}
+
+/// In the order in which they were asked for, so that a later move never pushes an earlier one out.
+void Fit::reserve_moves() {
+    std::multimap<std::uint64_t, const GuardedVm*> moves;
+    for (const GuardedVm& vm : state_->vms.list) {
+        if (vm.at != nobody && vm.wanted == Wanted::running) moves.emplace(vm.move.index, &vm);
+    }
+    for (const auto& [index, vm] : moves) {
+        if (fits(*vm, vm->at, Purpose::requested))
+            hold(places_.at(vm->at), *vm, !has_copy(*vm, vm->at));
+    }
+}
+
+void Fit::hold(Place& place, const GuardedVm& vm, bool takes_memory) {
+    if (!place.held.insert(vm.uuid).second) return;
+    place.vcpus -= vm.settings.vcpus;
+    if (!vm.settings.group.empty()) place.groups.emplace(vm.settings.group, &vm);
+    if (takes_memory)
+        take_memory(place.host.room.memory, page_kib(place, vm), vm.settings.memory_mib);
+}
+
+void Fit::reserve(const GuardedVm& vm, MemberId member) {
+    Place& place = places_.at(member);
+    const bool is_there = has_copy(vm, member);
+    hold(place, vm, !is_there);
+    if (!is_there) ++place.host.room.starting;
+}
+
+const Host* Fit::host(MemberId member) const {
+    const auto place = places_.find(member);
+    return place == places_.end() ? nullptr : &place->second.host;
+}
+
+const Finding* Fit::finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const {
+    const auto place = places_.find(member);
+    if (place == places_.end()) return nullptr;
+    for (auto [one, end] = place->second.findings.equal_range(vm.uuid); one != end; ++one) {
+        if (one->second->kind == kind) return one->second;
+    }
+    return nullptr;
+}
+
+std::uint32_t Fit::page_kib(const Place& place, const GuardedVm& vm) const {
+    const Finding* pages = finding(place.host.member, vm, Finding::Kind::huge_pages);
+    return pages == nullptr ? 0 : pages->number;
+}
+
+/// The release of a migration counts too, since the target's report may be older than the copy.
+bool Fit::has_copy(const GuardedVm& vm, MemberId member) const {
+    const bool has_arrived = vm.arrival && vm.arrival->member == member && !vm.owner &&
+                             vm.arrival->epoch == vm.epoch && !vm.is_started_by_hand;
+    const Host* there = host(member);
+    return there != nullptr && (has_arrived || std::ranges::count(there->room.copies, vm.uuid) > 0);
+}
+
+MemberId Fit::holder_of_copy(const GuardedVm& vm) const {
+    MemberId holder = nobody;
+    for (const auto& [member, place] : places_) {
+        if (!place.host.room.ready || !has_copy(vm, member)) continue;
+        if (holder == nobody || (vm.arrival && vm.arrival->member == member)) holder = member;
+    }
+    return holder;
+}
+
+bool Fit::has_examined(const GuardedVm& vm, MemberId member) const {
+    const Host* there = host(member);
+    if (there == nullptr || there->room.as_of < vm.move.index) return false;
+    return !there->room.examines_arrivals ||
+           finding(member, vm, Finding::Kind::examined) != nullptr;
+}
+
+std::string Fit::restart_reason(const GuardedVm& vm, MemberId to) const {
+    const Host* source = is_owned(*state_, vm) ? host(vm.owner->member) : nullptr;
+    if (source == nullptr || !source->findings || source->member == to) return "";
+    if (const Finding* own = finding(source->member, vm, Finding::Kind::needs_restart))
+        return own->text;
+    for (const Finding& one : *source->findings) {
+        if (one.kind == Finding::Kind::no_connection && one.number == to.value) return one.text;
+    }
+    return "";
+}
+
+std::int64_t Fit::unpromised_mib(MemberId member) const {
+    constexpr std::int64_t hundred = 100;
+    const Host* there = host(member);
+    if (there == nullptr) return 0;
+    const HostMemory& memory = there->room.memory;
+    const std::int64_t available = memory.available_mib;
+    if (!state_->overcommit_percent) return available;
+    const std::int64_t extra =
+        std::int64_t{memory.total_mib} * *state_->overcommit_percent / hundred;
+    return std::min(available, available - memory.promised_mib + extra);
+}
+
+// ---- Filtering ----------------------------------------------------------------------------------
+
+void Fit::add_room_obstacles(const Place& place, const GuardedVm& vm, Obstacles& all) const {
+    const auto other = place.groups.find(vm.settings.group);
+    if (other != place.groups.end())
+        all.push_back({.kind = Kind::group, .text = other->second->name});
+    const std::uint32_t pages = page_kib(place, vm);
+    const std::uint32_t free = free_mib(place.host.room.memory, pages);
+    const std::int64_t unpromised = unpromised_mib(place.host.member);
+    if (free < vm.settings.memory_mib)
+        all.push_back({.kind = Kind::memory, .free_mib = free, .page_kib = pages});
+    else if (pages == 0 && unpromised < vm.settings.memory_mib)
+        all.push_back(
+            {.kind = Kind::overcommit, .free_mib = std::max<std::int64_t>(unpromised, 0)});
+}
+
+Obstacles Fit::obstacles(const GuardedVm& vm, MemberId member) const {
+    Obstacles all;
+    const bool is_there = has_copy(vm, member);
+    const EntryRefusal refusal = check_owner(
+        *state_, vm, member, is_there && state_->level >= 3 ? HasCopy::yes : HasCopy::no);
+    if (refusal != EntryRefusal::none) all.push_back({.kind = Kind::rules, .refusal = refusal});
+    const auto found = places_.find(member);
+    if (found == places_.end() || !found->second.host.room.ready) {
+        all.push_back({.kind = found == places_.end() ? Kind::silent : Kind::not_ready});
+        return all;
+    }
+    // A guest that is there needs nothing more.
+    if (is_there) return all;
+    const Place& place = found->second;
+    if (!place.held.contains(vm.uuid)) add_room_obstacles(place, vm, all);
+    for (auto [one, end] = place.findings.equal_range(vm.uuid); one != end; ++one) {
+        if (const auto kind = obstacle_of(one->second->kind))
+            all.push_back({.kind = *kind, .text = one->second->text});
+    }
+    if (place.host.room.starting >= starts_at_once_max) all.push_back({.kind = Kind::busy});
+    std::ranges::sort(all, {}, [](const Obstacle& one) { return std::tie(one.kind, one.text); });
+    return all;
+}
+
+// ---- Ranking ------------------------------------------------------------------------------------
+
+MemberId Fit::best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const {
+    const auto rank = [&](MemberId member) {
+        return std::make_tuple(member == vm.at, !has_failed_to_start(vm, member),
+                               restart_reason(vm, member).empty(),
+                               places_.at(member).vcpus >= vm.settings.vcpus,
+                               unpromised_mib(member), -int{member.value});
+    };
+    return candidates.empty() ? nobody : std::ranges::max(candidates, {}, rank);
+}
+
+MemberId Fit::best_target(const GuardedVm& vm) const {
+    std::vector<MemberId> candidates;
+    for (const auto& [member, place] : places_) {
+        if (!is_owner(*state_, vm, member) && fits(vm, member, Purpose::automatic))
+            candidates.push_back(member);
+    }
+    return best(vm, candidates);
+}
+
+}  // namespace inquest::placement

@@ -1,0 +1,109 @@
+// The one answer to "can this VM run on that node, and if not, why not". The planner, moves,
+// drains, `capacity`, `explain` and `doctor` all ask here.
+//
+// Filtering (`obstacles`) is apart from ranking (`best`). A caller that places several VMs calls
+// `reserve` after each. The ledger's rules (vm_rules.hpp) still judge every entry.
+#pragma once
+
+#include "heartbeat/core/cluster/entry_refusal.hpp"
+#include "heartbeat/placement/host_report.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace inquest::placement {
+
+/// More starts at once on one node hinder each other.
+inline constexpr std::size_t starts_at_once_max = 4;
+
+struct Obstacle {
+    /// From the hardest to the one that passes soonest.
+    enum class Kind : std::uint8_t {
+        rules,      ///< the ledger would refuse the node as an owner: `refusal`
+        silent,     ///< the node has sent no report lately
+        not_ready,  ///< its hypervisor does not answer, its hook is not proven, or it has no lease
+        wrong_disk,
+        no_answer,
+        group,   ///< `text` names the other VM
+        memory,  ///< `free_mib` is available
+        missing,
+        resting,
+        overcommit,  ///< `free_mib` is not promised to other guests
+        busy,        ///< other VMs are starting there
+    };
+    Kind kind = Kind::rules;
+    EntryRefusal refusal = EntryRefusal::none;
+    std::string_view text{};  ///< of the finding; valid as long as the Fit
+    std::int64_t free_mib = 0;
+    std::uint32_t page_kib = 0;
+};
+using Obstacles = std::vector<Obstacle>;
+
+/// Which obstacles may be overridden.
+enum class Purpose : std::uint8_t {
+    automatic,  ///< none
+    requested,  ///< a person has chosen the start or the node: `overcommit`
+};
+
+/// `busy` only delays a start, and never blocks.
+bool blocks(const Obstacle& obstacle, Purpose purpose);
+/// The hardest obstacle that blocks; nullptr: the VM fits.
+const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose);
+
+/// The rest of a sentence that begins with the node's name: "is in maintenance".
+std::string describe(const Obstacle& obstacle, const GuardedVm& vm, const AgreedMember& member);
+
+class Fit {
+ public:
+    /// `state` must outlive it. Each move that is under way has reserved its place.
+    Fit(const ClusterState& state, const Hosts& hosts);
+
+    /// All of them, the hardest first.
+    Obstacles obstacles(const GuardedVm& vm, MemberId member) const;
+    bool fits(const GuardedVm& vm, MemberId member, Purpose purpose) const {
+        return first_block(obstacles(vm, member), purpose) == nullptr;
+    }
+    /// The best of these members: where a person wants the VM, where no start of it has failed,
+    /// where processors are free, where most memory is. Nobody if there are none.
+    MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
+    /// The best node other than its owner's that fits; nobody: none does.
+    MemberId best_target(const GuardedVm& vm) const;
+    void reserve(const GuardedVm& vm, MemberId member);
+
+    /// The member that has the guest and does not own it; nobody: no ready one has.
+    MemberId holder_of_copy(const GuardedVm& vm) const;
+    /// Has that member examined the VM since it learned that the VM moves there?
+    bool has_examined(const GuardedVm& vm, MemberId member) const;
+    /// Why only a restart can move the running VM to that member; empty: nothing known says so.
+    std::string restart_reason(const GuardedVm& vm, MemberId to) const;
+
+    /// Null where that member has sent no report lately.
+    const Host* host(MemberId member) const;
+    /// The memory that automatic placement may still hand out there; negative beyond the limit.
+    std::int64_t unpromised_mib(MemberId member) const;
+
+ private:
+    /// A host, with what is left of it after the reservations.
+    struct Place {
+        Host host;
+        std::int64_t vcpus = 0;   ///< negative: they are shared already
+        std::set<VmUuid> held{};  ///< VMs that it owns, or has room reserved for
+        std::multimap<std::string_view, const GuardedVm*> groups{};
+        std::multimap<VmUuid, const Finding*> findings{};
+    };
+
+    void hold(Place& place, const GuardedVm& vm, bool takes_memory);
+    void reserve_moves();
+    const Finding* finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const;
+    std::uint32_t page_kib(const Place& place, const GuardedVm& vm) const;
+    bool has_copy(const GuardedVm& vm, MemberId member) const;
+    void add_room_obstacles(const Place& place, const GuardedVm& vm, Obstacles& all) const;
+
+    const ClusterState* state_;
+    std::map<MemberId, Place> places_;
+};
+
+}  // namespace inquest::placement

@@ -1,0 +1,98 @@
+// What a host tells the other members so that they can place VMs on it: its room, and what it has
+// found by examining itself.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/host_memory.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace inquest::placement {
+
+/// One result of a host's examination, and the VMs that it concerns.
+struct Finding {
+    enum class Kind : std::uint8_t {
+        missing,        ///< a start would fail cleanly: a bridge, a disk or a secret is not there
+        wrong_disk,     ///< a name of the VM leads to another disk here
+        no_answer,      ///< the examination hangs, or a disk fails
+        resting,        ///< a start has just failed here, and the next try waits
+        huge_pages,     ///< the VM takes its memory from the pool of pages of `number` KiB
+        examined,       ///< the VM moves here, and these findings are newer than that move
+        needs_restart,  ///< the VM runs here, and cannot migrate live
+        no_connection,  ///< the hypervisor cannot connect to that of the member `number`
+    };
+    Kind kind = Kind::missing;
+    std::string text{};  ///< for people, without the names of the host and of the VMs
+    std::uint32_t number = 0;
+    std::vector<VmUuid> vms{};
+
+    friend auto operator<=>(const Finding&, const Finding&) = default;
+};
+inline constexpr std::size_t finding_kinds = 8;
+/// With these limits a finding fits one datagram. More VMs take several findings.
+inline constexpr std::size_t finding_text_bytes_max = 200;
+inline constexpr std::size_t finding_vms_max = 48;
+inline constexpr std::size_t findings_max = 512;
+
+using Findings = std::vector<Finding>;
+
+/// What this node's guard sees of its hypervisor.
+struct HypervisorSeen {
+    bool ready = false;  ///< it answers, and this node holds a lease
+    HostMemory memory{};
+    std::uint16_t vcpus = 0;        ///< processors of this machine
+    std::vector<VmUuid> running{};  ///< guarded VMs that may run here: starting, paused, ending too
+    bool examines_arrivals = false;  ///< false: a guard of release 0.3, which reports no `examined`
+    Findings findings{};
+
+    friend bool operator==(const HypervisorSeen&, const HypervisorSeen&) = default;
+};
+
+/// A report names so many; the next ones follow when these have an owner or are gone.
+inline constexpr std::size_t copies_max = 16;
+
+/// The same for other members, without the findings. It fits one datagram.
+struct HostRoom {
+    std::uint64_t as_of = 0;  ///< the index of the state that it was worked out with
+    bool ready = false;
+    HostMemory memory{};  ///< when all runs that the host owned then
+    std::uint16_t vcpus = 0;
+    std::uint16_t starting = 0;  ///< VMs that it owned then, and that did not run yet
+    /// VMs that it has and does not own: they migrate in, or a person has started them.
+    std::vector<VmUuid> copies{};
+    bool examines_arrivals = false;
+
+    friend bool operator==(const HostRoom&, const HostRoom&) = default;
+};
+
+HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorSeen& seen);
+
+/// An older report says nothing of now.
+inline constexpr Duration report_age_max{std::chrono::seconds(5)};
+
+/// A member's newest report, as one node has it.
+struct Host {
+    MemberId member;
+    HostRoom room;
+    Duration age{};
+    std::shared_ptr<const Findings> findings{};  ///< null: none
+    bool answers = true;     ///< false: it has not answered this coordinator lately
+    Duration since_ready{};  ///< since its last report that said `ready`
+
+    bool is_heard() const { return answers && age <= report_age_max; }
+};
+using Hosts = std::vector<Host>;
+
+/// The size of the huge pages that the VM uses on a host with these findings; 0: ordinary memory.
+std::uint32_t page_kib_of(const Findings& findings, const VmUuid& vm);
+/// What a VM with pages of that size could take at once.
+std::uint32_t free_mib(const HostMemory& memory, std::uint32_t page_kib);
+/// Takes that much, as far as it is there.
+void take_memory(HostMemory& memory, std::uint32_t page_kib, std::uint32_t mib);
+
+}  // namespace inquest::placement

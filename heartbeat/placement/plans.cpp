@@ -1,0 +1,195 @@
+#include "heartbeat/placement/plans.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace inquest::placement {
+namespace {
+
+/// Long enough for a restart of the target's guard or daemon.
+constexpr Duration target_awaited = std::chrono::seconds(10);
+
+/// The chosen ones among the VMs that are to run. The first has its turn first.
+template <typename IsChosen>
+std::vector<const GuardedVm*> by_priority(const ClusterState& state, IsChosen is_chosen) {
+    std::vector<const GuardedVm*> all;
+    for (const GuardedVm& vm : state.vms.list) {
+        if (vm.wanted == Wanted::running && is_chosen(vm)) all.push_back(&vm);
+    }
+    std::sort(all.begin(), all.end(), [](const GuardedVm* a, const GuardedVm* b) {
+        return std::tie(b->settings.priority, a->name) < std::tie(a->settings.priority, b->name);
+    });
+    return all;
+}
+
+std::vector<const GuardedVm*> vms_of(const ClusterState& state, MemberId member) {
+    return by_priority(state, [&](const GuardedVm& vm) {
+        return is_owned(state, vm) && vm.owner->member == member;
+    });
+}
+
+/// A reason to wait that no node could remove.
+std::optional<VmHoldup> holdup_of_itself(const ClusterState& state, const GuardedVm& vm,
+                                         std::int64_t wall_seconds) {
+    if (is_owned(state, vm)) return VmHoldup::not_proven;
+    if (!may_be_placed(state, vm)) return VmHoldup::observing;
+    if (has_given_up(vm)) return VmHoldup::given_up;
+    const VmFailure* last = last_counted_failure(vm);
+    if (last == nullptr) return std::nullopt;
+    // A clock that was set back does not prolong the pause.
+    const std::int64_t since = wall_seconds - last->wall_seconds;
+    const std::int64_t pause = restart_pause(failures_lately(vm)) / std::chrono::seconds(1);
+    if (since >= 0 && since < pause) return VmHoldup::pausing;
+    return std::nullopt;
+}
+
+/// An owner that is not condemned starts the VM by itself.
+bool is_looked_after(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
+    return is_owned(state, vm) && owner != nullptr && !owner->condemnation;
+}
+
+/// The guest's only copy is on a node that was ready a moment ago.
+bool awaits_target(const GuardedVm& vm, const Hosts& hosts) {
+    if (!vm.arrival || vm.arrival->epoch != vm.epoch) return false;
+    const auto target = std::ranges::find(hosts, vm.arrival->member, &Host::member);
+    const bool is_away = target != hosts.end() && !(target->is_heard() && target->room.ready);
+    return is_away && target->since_ready < target_awaited;
+}
+
+VmHoldup holdup_of(const Obstacle& obstacle) {
+    if (obstacle.kind == Obstacle::Kind::group) return VmHoldup::group;
+    const bool is_memory =
+        obstacle.kind == Obstacle::Kind::memory || obstacle.kind == Obstacle::Kind::overcommit;
+    return is_memory ? VmHoldup::no_memory : VmHoldup::no_node;
+}
+
+struct Choice {
+    MemberId member = nobody;
+    VmHoldup holdup = VmHoldup::no_node;  ///< the nearest that any node has come
+};
+
+/// A finding may be wrong or old. So where no node fits, the VM is tried on one that only misses
+/// something; that node then rests (Finding::Kind::resting), which sets the pace.
+Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
+    const Purpose purpose = vm.is_started_by_hand ? Purpose::requested : Purpose::automatic;
+    const MemberId holder = fit.holder_of_copy(vm);
+    std::vector<MemberId> fitting;
+    std::vector<MemberId> overcommitted;
+    std::vector<MemberId> doubtful;
+    VmHoldup holdup = VmHoldup::no_node;
+    for (const AgreedMember& member : state.members) {
+        if (holder != nobody && member.id != holder) continue;
+        Obstacles obstacles = fit.obstacles(vm, member.id);
+        const bool is_missing = std::erase_if(obstacles, [](const Obstacle& one) {
+                                    return one.kind == Obstacle::Kind::missing;
+                                }) > 0;
+        if (const Obstacle* block = first_block(obstacles, purpose))
+            holdup = std::max(holdup, holdup_of(*block));
+        else if (!obstacles.empty() && obstacles.back().kind == Obstacle::Kind::busy)
+            holdup = is_missing ? holdup : VmHoldup::starts_first;
+        else
+            (is_missing          ? doubtful
+             : obstacles.empty() ? fitting
+                                 : overcommitted)
+                .push_back(member.id);
+    }
+    if (fitting.empty() && holdup == VmHoldup::starts_first) return {nobody, holdup};
+    for (const std::vector<MemberId>* candidates : {&fitting, &overcommitted, &doubtful}) {
+        if (!candidates->empty()) return {fit.best(vm, *candidates), VmHoldup::next};
+    }
+    return {nobody, vm.drift.what == VmDrift::What::none || holdup != VmHoldup::no_node
+                        ? holdup
+                        : VmHoldup::drifted};
+}
+
+/// Reserves a place for each of these VMs in turn.
+std::vector<Move> moves_of(Fit fit, const std::vector<const GuardedVm*>& vms,
+                           MemberId only = nobody) {
+    std::vector<Move> moves;
+    for (const GuardedVm* vm : vms) {
+        MemberId to = only;
+        if (only == nobody)
+            to = fit.best_target(*vm);
+        else if (!fit.fits(*vm, only, Purpose::automatic))
+            to = nobody;
+        if (to != nobody) fit.reserve(*vm, to);
+        moves.push_back(
+            {vm->uuid, vm->owner->member, to, to == nobody ? "" : fit.restart_reason(*vm, to)});
+    }
+    return moves;
+}
+
+}  // namespace
+
+Duration restart_pause(std::size_t failures) {
+    constexpr Duration first = std::chrono::seconds(30);
+    constexpr Duration longest = std::chrono::minutes(5);
+    if (failures < 2) return Duration::zero();
+    Duration pause = first;
+    for (std::size_t i = 2; i < failures && pause < longest; ++i) pause *= 2;
+    return std::min(pause, longest);
+}
+
+VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall_seconds) {
+    VmPlan plan;
+    std::optional<Fit> fit;  // most calls find no VM to place
+    const auto waits = [&](const GuardedVm& vm) { return !is_looked_after(state, vm); };
+    for (const GuardedVm* vm : by_priority(state, waits)) {
+        auto holdup = holdup_of_itself(state, *vm, wall_seconds);
+        if (!holdup && awaits_target(*vm, hosts)) holdup = VmHoldup::awaits_target;
+        if (holdup) {
+            plan.waiting.push_back({vm->uuid, *holdup});
+            continue;
+        }
+        if (!fit) fit.emplace(state, hosts);
+        const Choice choice = choose(state, *fit, *vm);
+        plan.waiting.push_back({vm->uuid, choice.holdup});
+        if (choice.member == nobody) continue;
+        if (!plan.next)
+            plan.next = VmGiven{vm->uuid, choice.member, state.member(choice.member)->incarnation,
+                                vm->epoch + 1,
+                                state.level >= 3 && fit->holder_of_copy(*vm) == choice.member};
+        fit->reserve(*vm, choice.member);
+    }
+    return plan;
+}
+
+std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, MemberId member) {
+    return moves_of(Fit(state, hosts), vms_of(state, member));
+}
+
+std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member) {
+    const auto is_away = [&](const GuardedVm& vm) {
+        return vm.home == member && is_owned(state, vm) && vm.owner->member != member;
+    };
+    return moves_of(Fit(state, hosts), by_priority(state, is_away), member);
+}
+
+std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
+    const Fit now(state, hosts);
+    std::vector<Shortage> all;
+    for (const AgreedMember& lost : state.members) {
+        if (now.host(lost.id) == nullptr || !owns_any(state, lost.id)) continue;
+        Shortage& shortage = all.emplace_back(Shortage{lost.id, {}});
+        for (const Move& move : moves_of(now, vms_of(state, lost.id))) {
+            if (move.to == nobody) shortage.homeless.push_back(move.vm);
+        }
+    }
+    return all;
+}
+
+std::vector<VmWanted> plan_departures(const ClusterState& state, const Hosts& hosts,
+                                      MemberId leaving) {
+    std::vector<VmWanted> all;
+    for (const Move& move : plan_drain(state, hosts, leaving)) {
+        if (move.to == nobody || !shall_run_at(*state.vms.vm(move.vm), leaving)) continue;
+        all.push_back(
+            {.uuid = move.vm, .at = move.to, .from = state.level >= 3 ? leaving : nobody});
+    }
+    return all;
+}
+
+}  // namespace inquest::placement

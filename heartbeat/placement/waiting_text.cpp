@@ -1,0 +1,69 @@
+// Why a VM waits, as people read it.
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/placement/plans.hpp"
+
+#include <fmt/format.h>
+
+namespace inquest::placement {
+namespace {
+
+std::string_view reason_for(Hold hold) {
+    if (hold == Hold::storm) return "another node was fenced within fence.window";
+    return hold == Hold::same_fate ? "a node that shares its fate is missing too"
+                                   : "other nodes are missing too";
+}
+
+std::string why_not_proven(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
+    if (owner != nullptr && owner->condemnation && owner->condemnation->hold != Hold::none)
+        return fmt::format(
+            "waits: the fencing of {0} is held, as {1}; `inquest release {0}` ends the hold",
+            owner->name, reason_for(owner->condemnation->hold));
+    return fmt::format("waits: nothing has proven yet that {} does not run it any more",
+                       owner == nullptr ? "its owner" : owner->name);
+}
+
+std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
+    const AgreedMember* where = state.member(vm.drift.member);
+    const std::string node = where == nullptr ? "its last node" : where->name;
+    const std::string remedy = fmt::format(
+        "; `inquest vm start {} --from-agreed` starts it from the disks that were agreed on last",
+        vm.name);
+    if (vm.drift.what == VmDrift::What::changing)
+        return fmt::format("waits: {} was moving its disks ({}): see which ones are whole{}", node,
+                           vm.drift.about, remedy);
+    return fmt::format("waits for {}: only that node reaches its disks ({}){}", node,
+                       vm.drift.about, remedy);
+}
+
+}  // namespace
+
+std::string describe(const ClusterState& state, const WaitingVm& waiting) {
+    const GuardedVm& vm = *state.vms.vm(waiting.vm);
+    const auto why = [&]() -> std::string {
+        switch (waiting.holdup) {
+            case VmHoldup::observing: return "waits: the cluster only observes (`inquest arm`)";
+            case VmHoldup::not_proven: return why_not_proven(state, vm);
+            case VmHoldup::given_up:
+                return fmt::format(
+                    "has failed more than {} times, and waits for `inquest vm start {}`",
+                    vm.settings.restarts.most, vm.name);
+            case VmHoldup::pausing: return "has failed, and is tried again in a while";
+            case VmHoldup::drifted: return why_drifted(state, vm);
+            case VmHoldup::no_node: return "waits: no node can run it";
+            case VmHoldup::awaits_target: return "waits for the node that it has migrated to";
+            case VmHoldup::group:
+                return fmt::format("waits: each node that may run it runs another VM of group {}",
+                                   vm.settings.group);
+            case VmHoldup::no_memory:
+                return fmt::format("waits: no node that may run it has {} MiB free",
+                                   vm.settings.memory_mib);
+            case VmHoldup::starts_first: return "waits until others have started";
+            case VmHoldup::next: return "is about to start";
+        }
+        return "waits";
+    };
+    return fmt::format("{} {}", vm.name, why());
+}
+
+}  // namespace inquest::placement

@@ -1,0 +1,156 @@
+"""One answer to where a VM can run, and commands that move VMs at no higher cost than was agreed."""
+
+from __future__ import annotations
+
+import subprocess
+from typing import Any
+
+import hypervisor
+from check import ask, eventually, expect, needs, stays
+from chores import await_findings, must, shown
+from console import Line
+from fault_points import Running
+from guests import await_boot, expect_no_twins, hosts, ticks
+from laboratory import Lab
+from test_moving import TRICKLE, come_in
+from ticker import last_tick
+
+CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
+ON_BRIDGE = """<interface type="bridge"><source bridge="br0"/><model type="virtio"/>
+<rom enabled="no"/></interface></devices>"""
+# All nodes of a lab share one kernel. This /proc/meminfo has $1 MiB, less $2 for each guest.
+OWN_MEMORY = r"""
+write() {
+    guests=$(cat /proc/[0-9]*/comm 2>/dev/null | grep -c ^qemu-system)
+    printf 'MemTotal: %12d kB\nMemAvailable: %12d kB\n' 1048576 $((($1 - $2 * guests) * 1024)) \
+        1<>/run/meminfo
+}
+write "$@"
+mount --bind /run/meminfo /proc/meminfo
+[ "$2" = 0 ] || while sleep 0.3; do write "$@"; done >/dev/null 2>&1 </dev/null &
+"""
+
+
+def own_memory(lab: Lab, node: str, free_mib: int, each_mib: int) -> None:
+    lab.must(node, "setsid", "sh", "-c", OWN_MEMORY, "sh", str(free_mib), str(each_mib))
+
+
+def guard(lab: Lab, node: str, guest: str, mib: int, *terms: str, devices: str = "") -> None:
+    xml = hypervisor.domain_xml(guest).replace("'MiB'>16", f"'MiB'>{mib}")
+    lab.write(node, "vm.xml", xml.replace("</devices>", devices or "</devices>"))
+    must(lab, node, "define", "/etc/inquest/vm.xml")
+    must(lab, node, "start", guest)
+    await_boot(lab, guest, 1)
+    lab.must(node, "inquest", "vm", "guard", guest, *terms)
+
+
+def await_fits(lab: Lab, guest: str, *nodes: str) -> None:
+    eventually(
+        lambda: shown(lab, "n1", guest)["fits"] == list(nodes),
+        f"{guest} fits on {nodes}",
+        seen=lambda: lab.run("n1", "inquest", "explain", guest).out,
+    )
+
+
+def expect_at(lab: Lab, guest: str, node: str, boot: int = 1) -> None:
+    eventually(lambda: hosts(lab, guest) == [node], f"{guest} is on {node} alone")
+    expect(ticks(lab, guest, 10), f"{guest} runs")
+    expect(last_tick(lab.name, guest).boot == boot, f"{guest} has booted {boot} times")
+
+
+def at_terminal(lab: Lab, typed: str, *answers: str) -> str:
+    """Types the command on n1, and answers its questions. Returns the screen with the exit code."""
+    line = Line()
+    argv, env = lab.command("n1", ["script", "-qc", f"{typed}; echo END=$?", "/dev/null"])
+    with line.ours, line.theirs:
+        ends = line.theirs.fileno()
+        terminal = subprocess.Popen(argv, env=env | {"TERM": "dumb"}, stdin=ends, stdout=ends)
+        try:
+            screen = ""
+            for answer in answers:
+                screen += line.wait_for(r"(?s).*\[y/N\] ", 60)[0]
+                line.send(answer)
+            return screen + line.wait_for(r"(?s).*END=\d+", 90)[0]
+        finally:
+            terminal.kill()
+            terminal.wait()
+
+
+@needs(**CLUSTER, live_moves=True, bound=420.0)
+def test_moves_go_where_placement_agrees(lab: Lab) -> None:
+    for node in ("n1", "n2"):
+        lab.must(node, "sh", "-c", "ip link add br0 type bridge; ip link set br0 up")
+    own_memory(lab, "n2", 400, 256)
+    guard(lab, "n1", "vm1", 256, devices=ON_BRIDGE)
+    guard(lab, "n1", "vm2", 16)
+
+    await_fits(lab, "vm1", "n1", "n2")
+    refused = lab.run("n2", "inquest", "vm", "move", "vm1", "n3")
+    expect(refused.code == 1 and "br0" in refused.err, f"n3's finding is the reason: {refused}")
+    expect("br0" in lab.must("n2", "inquest", "explain", "vm1").out, "explain has it too")
+
+    # A move to any other node ends the one that is under way.
+    lab.must("n2", "nft", TRICKLE)
+    slow = Running(lab, "n1", ("inquest", "vm", "move", "vm1", "n2"))
+    eventually(lambda: come_in(lab, "n1") > 0, "vm1 is on its way")
+    eventually(lambda: "migrating to" in shown(lab, "n1", "vm1")["why"], "progress shows")
+    stays(lab, 1, lambda: not ticks(lab, "vm1"), "it runs meanwhile")
+    lab.must("n3", "inquest", "vm", "move", "vm1", "n1")
+    answer = slow.ended()
+    expect(answer.code == 1 and "vm1: migrating to" in answer.err, f"{answer}")
+    expect(shown(lab, "n3", "vm1")["owner"] == "n1", "it has stayed")
+    lab.must("n2", "nft", "delete table inet trickle")
+    expect_at(lab, "vm1", "n1")
+
+    # The options change from a node that has never had the VM.
+    for guest in ("vm1", "vm2"):
+        lab.must("n3", "inquest", "vm", "guard", guest, "--group", "pair")
+    lab.must("n3", "inquest", "vm", "guard", "vm1", "--migration-timeout", "7m")
+    options = shown(lab, "n3", "vm1")
+    expect((options["group"], options["migration_timeout_ms"]) == ("pair", 420_000), f"{options}")
+    await_findings(lab, "n2", "vm2", "group")
+
+    # vm1 takes more than half of n2's memory, and the group sends vm2 to n3.
+    await_fits(lab, "vm1", "n1", "n2")
+    lab.must("n2", "inquest", "maintenance", "on", "n1", "--live")
+    expect_at(lab, "vm1", "n2")
+    expect_at(lab, "vm2", "n3")
+    back = lab.run("n2", "inquest", "maintenance", "off", "n1", "--timeout", "14s")
+    expect(back.code == 3 and "vm2 could not move" in back.err, f"the group holds: {back}")
+    expect_at(lab, "vm1", "n1")
+    expect_no_twins(lab)
+
+
+@needs(**CLUSTER, bound=420.0)
+def test_a_restart_and_an_overcommit_need_consent(lab: Lab) -> None:
+    """The hypervisors cannot connect, and each guest may take 600 of a node's 900 MiB."""
+    for node in ("n1", "n2"):
+        own_memory(lab, node, 900, 0)
+    guard(lab, "n1", "vm1", 600, "--nodes", "n1,n2")
+    await_fits(lab, "vm1", "n1", "n2")
+    eventually(lambda: "not available to" in lab.run("n1", "inquest", "doctor", "--json").out,
+               "doctor knows that no VM migrates")
+
+    live = lab.run("n1", "inquest", "vm", "move", "vm1", "n2", "--live")
+    expect(live.code == 1 and "it stays on n1" in live.err, f"{live}")
+    for typed in ("inquest vm move vm1 n2", "inquest maintenance on"):
+        screen = at_terminal(lab, typed, "n")
+        expect("only a restart can move vm1" in screen and "END=1" in screen, screen)
+    expect(not ask(lab, "n1", "status")["maintenance"], "nothing has changed")
+    expect_at(lab, "vm1", "n1")
+    screen = at_terminal(lab, "inquest vm move vm1 n2", "y")
+    expect("END=0" in screen, screen)
+    expect_at(lab, "vm1", "n2", boot=2)
+
+    guard(lab, "n1", "vm2", 600, "--nodes", "n1,n2")
+    await_fits(lab, "vm2", "n1")
+    expect(lab.run("n2", "inquest", "capacity").code == 3, "neither has a second place")
+    lab.kill("n1")
+    eventually(lambda: "n2 has" in shown(lab, "n2", "vm2")["why"], "vm2 waits for memory", 120)
+    expect(shown(lab, "n2", "vm2")["state"] == "waiting", "its memory is promised to vm1")
+    started = lab.must("n2", "inquest", "vm", "start", "vm2")
+    expect("overcommits" in started.err, f"a person may exceed the limit: {started}")
+
+    last = lab.run("n2", "inquest", "maintenance", "on", "n3")
+    expect(last.code == 0 and "needs the vote of n3" in last.err, f"{last}")
+    expect_no_twins(lab)

@@ -1,0 +1,40 @@
+// What only libvirt's events tell: reverts, reboots, undefines, and how a transient domain has
+// ended. Events are lost with their connection, so they name a cause and never decide a state.
+#pragma once
+
+#include "vmguard/rules/hypervisor.hpp"
+
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <set>
+#include <utility>
+#include <vector>
+
+namespace inquest::vmguard {
+
+class Lifecycles {
+ public:
+    /// `event` and `detail` as in libvirt's lifecycle callback.
+    void hear(const VmUuid& uuid, int event, int detail, Instant now);
+    void hear_reboot(const VmUuid& uuid, Instant now);
+    /// Adds `events` and `vanished` to a good listing. The event of a domain that has just vanished
+    /// may still be on its way, so this waits a moment for it.
+    void complete(Listing& listing);
+
+ private:
+    struct Ending {
+        ListedVm::End end = ListedVm::End::unknown;
+        Instant heard;
+    };
+    void note(const VmUuid& uuid, VmFailure::What what);
+
+    std::mutex mutex_;
+    std::condition_variable has_ended_;
+    std::vector<std::pair<VmUuid, VmFailure::What>> events_;
+    std::map<VmUuid, Ending> endings_;
+    std::map<VmUuid, Instant> reboots_;
+    std::set<VmUuid> active_;  ///< in the last listing
+};
+
+}  // namespace inquest::vmguard

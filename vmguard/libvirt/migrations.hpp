@@ -1,0 +1,61 @@
+// The guard's moves from their order to their outcome, as the threads that move, abort and list
+// share them.
+#pragma once
+
+#include "heartbeat/core/cluster/vm_state.hpp"
+
+#include <map>
+#include <mutex>
+#include <set>
+
+namespace inquest::vmguard {
+
+class Migrations {
+ public:
+    void order(const VmUuid& uuid) {
+        const std::lock_guard lock(mutex_);
+        ++moves_[uuid].orders;
+    }
+    /// The move goes to libvirt next. False: it was aborted, and must not begin.
+    bool launch(const VmUuid& uuid) {
+        const std::lock_guard lock(mutex_);
+        Move& move = moves_[uuid];
+        if (!move.is_aborted) move.is_launched = true;
+        return !move.is_aborted;
+    }
+    /// Once for each `order`.
+    void end(const VmUuid& uuid) {
+        const std::lock_guard lock(mutex_);
+        if (--moves_[uuid].orders == 0) moves_.erase(uuid);
+    }
+    /// Concerns only moves that are ordered by now.
+    void abort(const VmUuid& uuid) {
+        const std::lock_guard lock(mutex_);
+        if (const auto found = moves_.find(uuid); found != moves_.end())
+            found->second.is_aborted = true;
+    }
+    bool is_aborted(const VmUuid& uuid) const {
+        const std::lock_guard lock(mutex_);
+        const auto found = moves_.find(uuid);
+        return found != moves_.end() && found->second.is_aborted;
+    }
+    std::set<VmUuid> launched() const {
+        const std::lock_guard lock(mutex_);
+        std::set<VmUuid> uuids;
+        for (const auto& [uuid, move] : moves_) {
+            if (move.is_launched) uuids.insert(uuid);
+        }
+        return uuids;
+    }
+
+ private:
+    struct Move {
+        unsigned orders = 0;
+        bool is_launched = false;
+        bool is_aborted = false;
+    };
+    mutable std::mutex mutex_;
+    std::map<VmUuid, Move> moves_;
+};
+
+}  // namespace inquest::vmguard

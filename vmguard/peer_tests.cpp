@@ -1,0 +1,55 @@
+#include "vmguard/peer_tests.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace inquest::vmguard {
+namespace {
+
+constexpr Duration good_peer_tested_each = std::chrono::minutes(5);
+constexpr Duration bad_peer_tested_each = std::chrono::minutes(1);
+
+}  // namespace
+
+void PeerTests::follow(const wire::Duty& duty) {
+    const bool owns = std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::VmDuty& vm) {
+        return vm.part == wire::VmPart::run || vm.part == wire::VmPart::leave;
+    });
+    std::map<wire::MigrationPeer, Test> kept;
+    for (const wire::MigrationPeer& peer : duty.peers) {
+        if (owns) kept.emplace(peer, tests_[peer]);
+    }
+    tests_ = std::move(kept);
+}
+
+std::vector<wire::MigrationPeer> PeerTests::begin_due(Instant now) {
+    std::vector<wire::MigrationPeer> due;
+    for (auto& [peer, test] : tests_) {
+        if (test.is_running || now < test.due) continue;
+        test.is_running = true;
+        due.push_back(peer);
+    }
+    return due;
+}
+
+void PeerTests::finish(const wire::MigrationPeer& peer, const std::string& error, Instant now) {
+    const auto found = tests_.find(peer);
+    if (found == tests_.end()) return;
+    found->second = {
+        .due = after(now, error.empty() ? good_peer_tested_each : bad_peer_tested_each),
+        .error = error};
+}
+
+void PeerTests::repeat() {
+    for (auto& [peer, test] : tests_) test.due = {};
+}
+
+std::vector<wire::PeerConnection> PeerTests::results() const {
+    std::vector<wire::PeerConnection> all;
+    for (const auto& [peer, test] : tests_) {
+        if (test.error) all.push_back({peer.node, *test.error});
+    }
+    return all;
+}
+
+}  // namespace inquest::vmguard

@@ -1,0 +1,36 @@
+// When the guard tests the connection of its hypervisor to each other node, and what it has found.
+// So `inquest vm move` knows beforehand that a move needs a restart. Pure.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/wire/guard_line.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::vmguard {
+
+class PeerTests {
+ public:
+    /// Only a node that owns a VM tests. A peer that returns is tested anew.
+    void follow(const wire::Duty& duty);
+    /// The peers to test now; `finish` is to follow for each.
+    std::vector<wire::MigrationPeer> begin_due(Instant now);
+    /// `error`: empty if the hypervisors have connected.
+    void finish(const wire::MigrationPeer& peer, const std::string& error, Instant now);
+    /// A move has failed, so the results may be outdated.
+    void repeat();
+    std::vector<wire::PeerConnection> results() const;
+
+ private:
+    struct Test {
+        Instant due;
+        bool is_running = false;
+        std::optional<std::string> error;
+    };
+    std::map<wire::MigrationPeer, Test> tests_;
+};
+
+}  // namespace inquest::vmguard

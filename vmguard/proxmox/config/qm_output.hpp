@@ -1,0 +1,22 @@
+// Reads the messages of qm. Pure.
+#pragma once
+
+#include "heartbeat/core/cluster/vm_state.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace inquest::proxmox {
+
+struct MoveFailure {
+    FailedMove::Cause cause = FailedMove::Cause::error;
+    std::string why;
+};
+
+/// From the whole output of a `qm migrate` to `target` that has not moved the VM.
+MoveFailure migration_failure(const std::string& output, const std::string& target);
+
+/// Does the message of a failed start name something that the node lacks?
+bool names_missing_thing(std::string_view message);
+
+}  // namespace inquest::proxmox

@@ -1,0 +1,180 @@
+// The rule's entry: which part applies, and the parts for VMs that this node does not own.
+#include "vmguard/rules/decision_parts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::vmguard {
+namespace rule {
+
+Decision as_it_is(const LocalVm& vm, std::string why) {
+    const State state = vm.pending.has(VmAction::start) ? State::starting
+                        : !vm.is_active()               ? State::absent
+                        : vm.domain->is == Is::running  ? State::running
+                                                        : State::paused;
+    return {.state = state, .why = std::move(why)};
+}
+
+Decision not_listed_yet(const LocalVm& vm, const HostContext& host) {
+    if (vm.pending.has(VmAction::start)) return as_it_is(vm, "");
+    const bool was_begun = vm.note && vm.note->what != Noted::ended;
+    if (!vm.was_listed() && was_begun)
+        return {.state = State::unknown, .why = "the hypervisor has not answered yet"};
+    return as_it_is(vm, host.in_touch ? "" : "the hypervisor is silent");
+}
+
+Decision power_cut(std::string why, std::string how) {
+    return {.state = State::stopping,
+            .why = std::move(why),
+            .action = VmAction::destroy,
+            .event = event::PowerCutOrdered{std::move(how)}};
+}
+
+/// A start that is under way may be running by the time it is listed, so it is ended unseen.
+Decision isolated(const LocalVm& vm) {
+    const std::string why = "there is no lease";
+    const bool runs = vm.is_active() || vm.pending.has(VmAction::start);
+    Decision decision = as_it_is(vm, why);
+    switch (vm.duty->when_isolated) {
+        case wire::WhenIsolated::keep_running: break;
+        case wire::WhenIsolated::stop: return runs ? power_cut(why) : decision;
+        case wire::WhenIsolated::pause:
+            if (!runs) break;
+            // No pause holds a start, a migration, or a guest that may wake by itself.
+            if (!vm.is_active() || vm.in<phase::Migrating>() || vm.domain->is == Is::asleep)
+                return power_cut(why);
+            if (vm.domain->is != Is::running) break;
+            decision.action = VmAction::pause;
+            // Record the pause, so that a restarted guard resumes the VM.
+            decision.note = Note{vm.duty->since, Noted::paused};
+    }
+    return decision;
+}
+
+namespace {
+
+/// It has migrated in, and has not run here.
+bool is_incoming_copy(const LocalVm& vm) {
+    return vm.is_active() && vm.domain->is == Is::paused && vm.domain->handover &&
+           vm.domain->handover->epoch == vm.duty->epoch;
+}
+
+Decision foreign(const LocalVm& vm, const HostContext& host) {
+    const std::string& owner = vm.duty->owner;
+    if (!vm.is_active()) return as_it_is(vm, "");
+    if (owner.empty()) return power_cut("a storage cut has taken it from this node");
+    // The move was called off too late: this is the only copy, and its release will name this node.
+    if (is_incoming_copy(vm) && vm.domain->handover->complete && !host.is_isolated())
+        return as_it_is(vm, "it has migrated in");
+    return power_cut(fmt::format("it runs here without a right: {} owns it", owner));
+}
+
+/// A guest that migrates in carries the mark of its hand-over. Any other was started here by hand.
+Decision arriving(const LocalVm& vm, const HostContext& host) {
+    if (!vm.is_active()) return as_it_is(vm, "");
+    // The copy counts as running, so the watchdog would reset the host for it.
+    if (host.is_isolated()) return power_cut("there is no lease");
+    const ListedVm& domain = *vm.domain;
+    const bool is_stray = domain.is == Is::running && !domain.handover && !domain.live.empty() &&
+                          !host.format.was_handed_over(domain.live);
+    return is_stray ? foreign(vm, host) : as_it_is(vm, "it is migrating in");
+}
+
+Decision unowned(const LocalVm& vm, const HostContext& host) {
+    if (!vm.is_active()) return as_it_is(vm, "");
+    if (host.is_isolated()) return isolated(vm);
+    if (is_incoming_copy(vm) && vm.duty->is_stopped)
+        return power_cut("it was stopped while it migrated in");
+    return as_it_is(vm, "it runs here, and has no owner");
+}
+
+/// The machine shuts down. Nothing: the VM's ordinary rule holds.
+std::optional<Decision> evicted(const LocalVm& vm, const HostContext& host, Instant since) {
+    const Duration waited = host.now - since;
+    if (vm.duty->part == wire::VmPart::run) {
+        const bool may_move = host.attended && vm.is_active() && !vm.in<phase::ShuttingDown>() &&
+                              waited < destination_awaited;
+        return may_move ? std::nullopt : std::optional(stop(vm, host));
+    }
+    const bool is_stranded =
+        !is_ours(*vm.duty) && vm.duty->part != wire::VmPart::foreign && vm.is_active();
+    if (is_stranded && waited >= shutdown_timeout(vm, host)) return stop(vm, host);
+    return std::nullopt;
+}
+
+Decision released(const LocalVm& vm, const HostContext& host) {
+    if (vm.is_active()) return power_cut("it runs under an epoch that has ended");
+    if (!vm.has_ended(vm.duty->since) || vm.may_run()) return release(vm);
+    const auto* stopped = vm.in<phase::Stopped>();
+    const std::string how = stopped == nullptr ? "" : stopped->how;
+    // The end of the hypervisor's message has the cause.
+    const std::size_t lead = std::min(how.find(": "), how.size());
+    if (how.size() <= wire::guard_why_bytes_max) return {.state = State::gone, .why = how};
+    return {
+        .state = State::gone,
+        .why = how.substr(0, lead + 2) +
+               host.format.cause_in(how.substr(lead + 2), wire::guard_why_bytes_max - lead - 2)};
+}
+
+Decision by_part(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    const wire::VmDuty& duty = *vm.duty;
+    if (vm.is_draining()) return {.state = State::stopping, .why = vm.writes.reason()};
+    // Nothing follows from the owner that an old ledger names. The lease still ends what runs.
+    if (vm.is_duty_old())
+        return host.is_isolated() && vm.may_run()
+                   ? isolated(vm)
+                   : as_it_is(vm, "this node's ledger lags behind what is noted here");
+    if (is_ours(duty) && vm.is_ending(duty.since)) return released(vm, host);
+    if (is_ours(duty) && vm.in<phase::Migrating>() && !host.is_isolated())
+        return watch_migration(vm, host);
+    const std::optional<Instant> since = evicted_since(vm, host);
+    if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;
+    switch (duty.part) {
+        case wire::VmPart::run: return run(vm, host, context);
+        case wire::VmPart::stop: return stop(vm, host);
+        case wire::VmPart::foreign: return foreign(vm, host);
+        case wire::VmPart::unowned: return unowned(vm, host);
+        case wire::VmPart::leave: return leave(vm, host, context);
+        case wire::VmPart::arrive: return arriving(vm, host);
+    }
+    return {};
+}
+
+/// A call that overruns has not failed, and an old listing proves nothing.
+void doubt(Decision& decision, const LocalVm& vm, const HostContext& host) {
+    const std::optional<VmAction> overdue = vm.pending.overdue(host.now);
+    const bool is_stale = host.is_silent && wire::may_run(decision.state) && !vm.is_draining();
+    if (!is_stale && !(overdue && changes_state(*overdue) && decision.state != State::gone)) return;
+    decision.state = State::unknown;
+    decision.progress.clear();
+    decision.why =
+        is_stale ? "the hypervisor does not answer"
+                 : fmt::format("the hypervisor has not finished its call to {} it", word(*overdue));
+}
+
+}  // namespace
+}  // namespace rule
+
+Duration shutdown_timeout(const LocalVm& vm, const HostContext& host) {
+    const Duration own = vm.duty->shutdown_timeout;
+    return own > Duration::zero() ? own : host.shutdown_grace;
+}
+
+std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host) {
+    if (!host.shutdown_began) return std::nullopt;
+    return std::max(*host.shutdown_began, vm.owned_since);
+}
+
+Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    if (!vm.duty)
+        return rule::as_it_is(vm, "its mark says that it is guarded; the ledger does not");
+    Decision decision = rule::by_part(vm, host, context);
+    if (decision.note && !host.unwritten.empty()) decision.why = host.unwritten;
+    const bool is_insecure = vm.domain && (!vm.domain->marked || vm.domain->autostart);
+    if (is_insecure && !decision.action && !decision.event) decision.action = VmAction::secure;
+    rule::doubt(decision, vm, host);
+    return decision;
+}
+
+}  // namespace inquest::vmguard

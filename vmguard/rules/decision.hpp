@@ -1,0 +1,80 @@
+// The rule for one VM: its state for the ledger and for people, and the next step.
+//
+// A decision follows from what shall be, what is, and the VM's phase. It changes nothing. So a step
+// that was lost or has failed is found missing again, and a new guard goes on where the last one
+// stopped. The caller must write `note` before it acts on a later decision that rests on it.
+#pragma once
+
+#include "vmguard/rules/format.hpp"
+#include "vmguard/rules/local_vm.hpp"
+
+#include <chrono>
+#include <optional>
+#include <string>
+
+namespace inquest::vmguard {
+
+/// From the power button to the power cut, for a VM without a timeout of its own.
+inline constexpr Duration shutdown_grace_default = std::chrono::seconds(60);
+/// While the machine shuts down, a VM waits this long for a node to move to.
+inline constexpr Duration destination_awaited = std::chrono::seconds(8);
+/// A move waits this long for a report of its target, before and after a try.
+inline constexpr Duration target_awaited = std::chrono::seconds(15);
+/// A report that the target sends this long after a failed migration shows the target as it is now.
+inline constexpr Duration target_settles = std::chrono::milliseconds(1500);
+inline constexpr Duration storage_tried_again = std::chrono::seconds(10);
+/// A VM that Ceph has shut out is ended after so many checks, with a resume between them.
+inline constexpr int shut_out_checks = 2;
+
+/// What holds for this node, and what the rest of the guard knows of the VM.
+struct HostContext {
+    const Format& format;
+    Instant now;
+    bool leased = false;
+    bool condemned = false;
+    bool in_touch = false;   ///< the hypervisor answers
+    bool is_silent = false;  ///< it has not for so long that its last listing proves nothing
+    std::string unwritten;   ///< why nothing can be noted; empty: it can
+    Duration shutdown_grace = shutdown_grace_default;
+    bool attended = true;  ///< false: inquestd has gone since its last Duty, so nothing starts
+    HookState::Is hook = HookState::Is::proven;
+    bool is_held = false;  ///< the hypervisor starts nothing now
+    /// Running VMs may run on without `leased`: inquestd has renewed the lease without a Duty, or
+    /// the cluster is disarmed. That lets no VM start, resume or move.
+    bool is_tolerated = false;
+    Instant duty_made{};                      ///< when inquestd made the newest Duty
+    std::optional<Instant> shutdown_began{};  ///< of the machine
+    unsigned migrations = 0;                  ///< that run from here now
+
+    bool is_isolated() const { return !leased && !is_tolerated; }
+};
+
+/// What other parts of the guard know of one VM.
+struct VmContext {
+    std::string_view restart_reason{};  ///< why it cannot migrate live, by the last examination
+    bool awaits_ledger = false;  ///< the ledger has yet to hear of an end that may keep it off
+};
+
+struct Decision {
+    wire::VmState state = wire::VmState::absent;
+    std::string why;
+    std::optional<VmAction> action;
+    /// The phase follows this once the action is ordered, or at once where there is no action.
+    std::optional<VmEvent> event;
+    std::optional<Note> note;              ///< to be on the disk
+    std::optional<MoveError> move_failed;  ///< for the ledger
+    std::string progress;                  ///< replaces `why`, but not in the log
+    bool fetch = false;                    ///< what it is started from is missing
+    bool probe = false;         ///< are its addresses silent, and its RBD images unwatched?
+    bool check_images = false;  ///< has Ceph shut it out?
+    Instant again = never;      ///< the guard decides again then, even without an event
+};
+
+Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});
+
+/// From the power button to the power cut. Pre: the VM has a duty.
+Duration shutdown_timeout(const LocalVm& vm, const HostContext& host);
+/// Since when the VM has had to leave a machine that shuts down; nothing: the machine stays up.
+std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host);
+
+}  // namespace inquest::vmguard

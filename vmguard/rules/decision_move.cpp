@@ -1,0 +1,228 @@
+// The rule for a VM that is to move to another node. It never costs more than was agreed: a guest
+// restarts only where its move allows that, and only towards a target that has just reported that
+// it is fit. Every other failure leaves the guest running here.
+#include "heartbeat/core/settings/duration_text.hpp"
+#include "vmguard/rules/decision_parts.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace inquest::vmguard::rule {
+namespace {
+
+using Cause = FailedMove::Cause;
+using Target = wire::MoveTarget;
+
+/// Before a restart. The first try may have met a hypervisor that was just restarting.
+constexpr int migration_tries = 2;
+/// A restart needs a report of the target that is no older.
+constexpr Duration report_counts_for = std::chrono::milliseconds(2500);
+/// A migration is aborted when its target has sent no report for this long.
+constexpr Duration target_lost_after = std::chrono::seconds(8);
+/// Below level 3 a failed move stays wanted, and is tried again.
+constexpr Duration move_tried_again = std::chrono::seconds(30);
+
+const MoveError cancelled{Cause::cancelled, "its move was cancelled"};
+
+Instant target_heard(const LocalVm& vm, const HostContext& host) {
+    return host.duty_made - std::min(vm.duty->move.report_age, host.duty_made.time_since_epoch());
+}
+
+std::string size_text(std::uint64_t bytes) {
+    constexpr double mib = 1024.0 * 1024.0;
+    const double size = static_cast<double>(bytes) / mib;
+    if (size >= 1024) return fmt::format("{:.1f} GiB", size / 1024);
+    return size >= 10 ? fmt::format("{:.0f} MiB", size) : fmt::format("{:.1f} MiB", size);
+}
+
+std::string progress_text(const std::string& lead, const MigrationProgress& progress) {
+    std::string said = fmt::format("{}: {} sent, {} left", lead, size_text(progress.sent_bytes),
+                                   size_text(progress.remaining_bytes));
+    if (progress.bytes_per_second == 0) return said;
+    constexpr std::uint64_t day = 86'400;
+    const auto seconds = std::min(progress.remaining_bytes / progress.bytes_per_second + 1, day);
+    const Duration left = std::chrono::seconds(seconds < 120 ? seconds : seconds / 60 * 60);
+    return fmt::format("{}, {}/s, about {}", said, size_text(progress.bytes_per_second),
+                       text(left));
+}
+
+std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrating& migrating,
+                                         const HostContext& host) {
+    const wire::VmDuty& duty = *vm.duty;
+    if (migrating.abort) return migrating.abort;
+    if (migrating.is_abandoned || duty.part != wire::VmPart::leave || duty.move.agreed.is_cancelled)
+        return cancelled;
+    if (host.now >= after(migrating.began, duty.move.timeout))
+        return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
+                                                   duty.to_node, text(duty.move.timeout))};
+    // Only a Duty can tell of the target, so a daemon that is away aborts nothing.
+    if (duty.move.target == Target::silent && duty.move.report_age >= target_lost_after)
+        return MoveError{Cause::cancelled,
+                         duty.to_node + " stopped answering during the migration"};
+    return std::nullopt;
+}
+
+/// A machine that shuts down cannot keep the guest.
+Decision give_up(const LocalVm& vm, const HostContext& host, MoveError error) {
+    if (host.shutdown_began) return stop(vm, host, error.why);
+    Decision decision = as_it_is(vm, "its move has failed: " + error.why);
+    decision.event = event::MoveGivenUp{std::move(error), host.now};
+    return decision;
+}
+
+Decision report(const LocalVm& vm, const HostContext& host, const MoveError& error) {
+    const std::string lead = "its move has failed: ";
+    Decision decision = as_it_is(
+        vm, lead + host.format.cause_in(error.why, wire::guard_why_bytes_max - lead.size()));
+    decision.move_failed = error;
+    return decision;
+}
+
+/// Nothing: the target is fit, and has said so at `since` or later.
+std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
+                                     Instant waiting_since, Instant since,
+                                     const std::string& failure) {
+    const wire::VmDuty& duty = *vm.duty;
+    if (duty.move.target == Target::ready && target_heard(vm, host) >= since) return std::nullopt;
+    const Instant until =
+        after(waiting_since, host.shutdown_began ? destination_awaited : target_awaited);
+    const std::string after_failure = failure.empty() ? "" : "; " + failure;
+    if (duty.move.target == Target::unfit)
+        return give_up(vm, host,
+                       {Cause::error, duty.to_node + " " + duty.move.obstacle + after_failure});
+    if (host.now >= until)
+        return give_up(vm, host,
+                       {Cause::error,
+                        duty.to_node + " " +
+                            (duty.move.obstacle.empty() ? "has not confirmed that it can run the VM"
+                                                        : duty.move.obstacle) +
+                            after_failure});
+    Decision decision = as_it_is(vm, "its move waits for a report of " + duty.to_node);
+    decision.again = until;
+    return decision;
+}
+
+Decision migrate(const LocalVm& vm, const HostContext& host) {
+    if (host.migrations >= migrations_max)
+        return as_it_is(vm, "its move waits for other migrations");
+    Decision decision = as_it_is(vm, "migrating to " + vm.duty->to_node);
+    const Note leaving{vm.duty->since, Noted::leaving, vm.duty->to_node,
+                       vm.domain->is == Is::paused};
+    if (vm.note != leaving) {
+        decision.note = leaving;
+        return decision;
+    }
+    decision.action = VmAction::move;
+    decision.event = event::MigrationOrdered{host.now};
+    return decision;
+}
+
+Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_since,
+                 const MoveError& error) {
+    if (vm.duty->move.agreed.is_live_only) return give_up(vm, host, error);
+    if (auto waits = await_target(vm, host, waiting_since, host.now - report_counts_for, error.why))
+        return *waits;
+    return stop(vm, host, error.why);
+}
+
+Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    const Is is = vm.domain->is;
+    if (is == Is::asleep)
+        return give_up(vm, host, {Cause::error, "its guest is asleep; wake it first"});
+    // QEMU before 10.0 crashes on the second migration of a guest that has not run in between.
+    if (is == Is::paused && vm.is_noted(Noted::arrived))
+        return give_up(
+            vm, host,
+            {Cause::error, "it has been paused since its last migration; resume it first"});
+    if (is == Is::stuck)
+        return restart(vm, host, vm.wished_since,
+                       {Cause::needs_restart, "a storage error has paused it"});
+    if (!context.restart_reason.empty() && !vm.duty->move.agreed.is_live_only)
+        return restart(vm, host, vm.wished_since,
+                       {Cause::needs_restart, std::string(context.restart_reason)});
+    if (auto waits = await_target(vm, host, vm.wished_since, Instant(), "")) return *waits;
+    return migrate(vm, host);
+}
+
+Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
+                       const HostContext& host) {
+    const wire::MoveTerms& terms = vm.duty->move;
+    if (failed.is_final && host.shutdown_began) return stop(vm, host, failed.error.why);
+    if (failed.is_final) {
+        Decision decision = report(vm, host, failed.error);
+        if (!terms.can_end && host.now >= after(failed.when, move_tried_again))
+            decision.event = event::TimedOut{};
+        return decision;
+    }
+    if (terms.agreed.is_live_only || failed.error.cause == Cause::cancelled)
+        return give_up(vm, host, failed.error);
+    if (auto waits = await_target(vm, host, failed.when, after(failed.when, target_settles),
+                                  failed.error.why))
+        return *waits;
+    return failed.tries < migration_tries ? migrate(vm, host)
+                                          : restart(vm, host, failed.when, failed.error);
+}
+
+/// A VM without a process moves by its release, which would lose saved memory.
+Decision leave_while_off(const LocalVm& vm, const HostContext& host) {
+    const VmMove& move = vm.duty->move.agreed;
+    const bool keeps_memory =
+        vm.in<phase::Saved>() && (move.is_live_only || move.is_cancelled) && !host.shutdown_began;
+    if (!keeps_memory) return stop(vm, host);
+    return {.state = State::paused,
+            .why = "its memory was saved by hand",
+            .move_failed = move.is_cancelled
+                               ? cancelled
+                               : MoveError{Cause::needs_restart, "its saved memory cannot move"}};
+}
+
+}  // namespace
+
+bool has_migrated(const LocalVm& vm) {
+    return vm.domain && vm.domain->is == Is::migrated && vm.is_noted(Noted::leaving);
+}
+
+Decision watch_migration(const LocalVm& vm, const HostContext& host) {
+    const phase::Migrating& migrating = *vm.in<phase::Migrating>();
+    if (!vm.was_listed()) return not_listed_yet(vm, host);
+    const std::string lead = "migrating to " + (vm.note ? vm.note->to_node : "another node");
+    Decision decision = as_it_is(vm, lead);
+    // The hypervisor pauses the guest for the last pages, and then ends it.
+    if (!vm.note || !vm.note->is_paused) decision.state = State::running;
+    if (vm.domain && vm.domain->migration)
+        decision.progress = progress_text(lead, *vm.domain->migration);
+    const std::optional<MoveError> abort = reason_to_abort(vm, migrating, host);
+    const bool is_settling = !vm.pending.has(VmAction::move) && !migrating.is_abandoned;
+    if (!abort || is_settling) return decision;
+    decision.why = "its migration is being aborted";
+    decision.progress.clear();
+    decision.action = VmAction::abort_move;
+    if (!migrating.is_abandoned) decision.event = event::AbortOrdered{*abort};
+    return decision;
+}
+
+Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    if (!host.leased && vm.may_run()) {
+        if (host.is_isolated()) return isolated(vm);
+        return host.shutdown_began ? stop(vm, host) : as_it_is(vm, "its move waits for a lease");
+    }
+    // After a migration that has failed the last listing may still show the guest as paused.
+    if (vm.pending.has(VmAction::start) || !vm.is_known()) return not_listed_yet(vm, host);
+    if (!vm.is_active()) return leave_while_off(vm, host);
+    const auto* down = vm.in<phase::ShuttingDown>();
+    const bool is_cancelled = vm.duty->move.agreed.is_cancelled;
+    if (is_cancelled && !vm.pending.may_change_state())
+        return host.shutdown_began ? stop(vm, host) : report(vm, host, cancelled);
+    if (down != nullptr && !down->is_withdrawn) return stop(vm, host);
+    const bool has_run_again = vm.is_noted(Noted::arrived) && vm.domain->is == Is::running;
+    const bool is_unsettled =
+        down != nullptr || vm.in<phase::PoweringOff>() || vm.domain->is == Is::crashed;
+    if (awaits_resume(vm) || has_run_again || is_unsettled) return keep_running(vm, host);
+    if (vm.pending.may_change_state()) return as_it_is(vm, "");
+    if (!vm.holds.release.empty()) return as_it_is(vm, vm.holds.release);
+    const auto* failed = vm.in<phase::MoveFailed>();
+    return failed != nullptr ? after_failure(vm, *failed, host) : begin_move(vm, host, context);
+}
+
+}  // namespace inquest::vmguard::rule

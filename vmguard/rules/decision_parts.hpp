@@ -1,0 +1,41 @@
+// The parts of the rule in decision.hpp, for its own source files. Each needs a VM with a duty.
+#pragma once
+
+#include "vmguard/rules/decision.hpp"
+
+namespace inquest::vmguard::rule {
+
+using Is = ListedVm::Is;
+using State = wire::VmState;
+
+// decision.cpp
+Decision as_it_is(const LocalVm& vm, std::string why);
+/// The hypervisor has not listed the VM since the last action on it.
+Decision not_listed_yet(const LocalVm& vm, const HostContext& host);
+/// `how`: as in phase::Stopped.
+Decision power_cut(std::string why, std::string how = "");
+/// The lease has ended.
+Decision isolated(const LocalVm& vm);
+
+// decision_run.cpp
+Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context);
+Decision keep_running(const LocalVm& vm, const HostContext& host);
+/// Paused by its arrival, a lost lease or a failed call, and not by a person.
+bool awaits_resume(const LocalVm& vm);
+
+// decision_stop.cpp
+/// `move_error`: why the VM restarts in place of a migration.
+Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error = "");
+/// Ends the ownership for good. Pre: the VM has no process.
+Decision release(const LocalVm& vm);
+/// The veto against a VM that has strayed; nothing: it has not, or a person has overridden that.
+std::optional<Decision> strayed(const LocalVm& vm);
+
+// decision_move.cpp
+Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context);
+/// For any part: a migration is watched until it has ended. Pre: the phase is Migrating.
+Decision watch_migration(const LocalVm& vm, const HostContext& host);
+/// The guard's own migration has taken the guest away.
+bool has_migrated(const LocalVm& vm);
+
+}  // namespace inquest::vmguard::rule

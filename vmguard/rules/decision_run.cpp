@@ -1,0 +1,167 @@
+// The rule for a VM that is to run on this node.
+#include "vmguard/rules/decision_parts.hpp"
+
+#include <algorithm>
+
+namespace inquest::vmguard::rule {
+namespace {
+
+/// The answer of a probe for signs of life counts for this long.
+constexpr Duration silence_lasts = std::chrono::seconds(10);
+constexpr Duration veto_lasts = std::chrono::seconds(2);
+
+/// A volume of libvirt may lie in an RBD pool.
+bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
+    return std::ranges::any_of(host.format.disks_of(vm.text.definition),
+                               [](const domain::Disk& disk) {
+                                   return disk.source.protocol == "rbd" ||
+                                          disk.source.kind == domain::Source::Kind::volume;
+                               });
+}
+
+/// A copy that has migrated in goes on only on the word of its last owner: the mark on the copy, or
+/// the release in the ledger. Any other copy may be older than its disks.
+std::optional<Decision> take_over(const LocalVm& vm) {
+    const wire::VmDuty& duty = *vm.duty;
+    const auto& handover = vm.domain->handover;
+    if (!handover || vm.domain->is == Is::running) return std::nullopt;
+    const bool is_new = !vm.note || vm.note->since < duty.since;
+    // The copy of a source that died may appear after this node has noted its own start.
+    const bool came_late = handover->has_never_run && vm.is_noted(Noted::begun);
+    if (!is_new && !came_late) return std::nullopt;
+    const bool is_released = duty.arrived != wire::Arrived::no;
+    if (!vm.is_known() || (!handover->is_known && !is_released))
+        return as_it_is(vm, "it has migrated in");
+    const bool is_complete = handover->complete || is_released;
+    if (!is_complete || handover->epoch + 1 != duty.epoch)
+        return power_cut("its migration to this node was not completed");
+    Decision decision = as_it_is(vm, "it has migrated in");
+    decision.note =
+        Note{duty.since, duty.arrived == wire::Arrived::paused ? Noted::arrived : Noted::paused};
+    return decision;
+}
+
+/// The end of a shutdown or a power cut that is no longer wanted, and has not come.
+std::optional<VmEvent> outlived_order(const LocalVm& vm, const HostContext& host) {
+    const auto* down = vm.in<phase::ShuttingDown>();
+    const bool has_ignored_button =
+        down != nullptr && host.now >= after(down->began, shutdown_timeout(vm, host));
+    const bool has_survived =
+        vm.in<phase::PoweringOff>() && vm.is_known() && !vm.pending.may_change_state();
+    return has_ignored_button || has_survived ? std::optional<VmEvent>(event::TimedOut{})
+                                              : std::nullopt;
+}
+
+void retry_storage(Decision& decision, const LocalVm& vm, const HostContext& host) {
+    decision.why = vm.domain->interrupted ? "the hypervisor left it paused after a call that failed"
+                                          : "its storage did not answer";
+    decision.again = after(vm.storage.resumed, storage_tried_again);
+    if (host.now < decision.again) return;
+    decision.action = VmAction::resume;
+    decision.check_images = vm.domain->is == Is::stuck && may_use_ceph(vm, host);
+}
+
+/// Nothing: the guest gives no sign of life elsewhere, as far as that has to be known.
+std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) {
+    const auto* stopped = vm.in<phase::Stopped>();
+    const bool needs_probe = stopped != nullptr && vm.duty->vetoes == wire::Vetoes::heeded &&
+                             vm.has_text() && (!vm.text.probes.empty() || may_use_ceph(vm, host));
+    if (!needs_probe) return std::nullopt;
+    const LifeProbe& probe = stopped->probe;
+    const bool is_alive = probe.answered && !probe.life.empty();
+    const Instant counts_until =
+        probe.answered ? after(*probe.answered, is_alive ? veto_lasts : silence_lasts) : Instant();
+    const bool is_due = host.now >= counts_until;
+    if (is_alive)
+        return Decision{
+            .state = State::vetoed, .why = probe.life, .probe = is_due, .again = counts_until};
+    if (is_due)
+        return Decision{.state = State::absent, .why = "it is about to start", .probe = true};
+    return std::nullopt;
+}
+
+Decision start(const LocalVm& vm, const HostContext& host) {
+    const bool heeds_vetoes = vm.duty->vetoes == wire::Vetoes::heeded;
+    if (auto veto = strayed(vm)) return *veto;
+    if (vm.holds.unsure)
+        return {.state = State::failed,
+                .why =
+                    "it ended while its disks were changing: see `inquest vm start --help` for "
+                    "--from-agreed"};
+    if (heeds_vetoes && !vm.holds.second_writer.empty())
+        return {.state = State::vetoed, .why = vm.holds.second_writer};
+    if (!vm.holds.start.empty()) return {.state = State::absent, .why = vm.holds.start};
+    if (auto probing = probe_first(vm, host)) return *probing;
+    Decision decision{
+        .state = State::absent, .why = "it is about to start", .fetch = !vm.has_text()};
+    if (!vm.is_noted(Noted::begun)) decision.note = Note{vm.duty->since, Noted::begun};
+    if (decision.fetch || decision.note) return decision;
+    decision.action = VmAction::start;
+    decision.event = event::StartOrdered{};
+    return decision;
+}
+
+Decision wait(const phase::Waiting& waiting, const HostContext& host) {
+    using Reason = phase::Waiting::Reason;
+    if (host.now >= waiting.until)
+        return {.why = "it is about to start", .event = event::TimedOut{}};
+    const State state = waiting.reason == Reason::failure       ? State::failed
+                        : waiting.reason == Reason::locked_disk ? State::vetoed
+                                                                : State::absent;
+    return {.state = state, .why = waiting.why, .again = waiting.until};
+}
+
+}  // namespace
+
+bool awaits_resume(const LocalVm& vm) {
+    return vm.is_active() && vm.domain->is == Is::paused &&
+           (vm.domain->interrupted || take_over(vm) || vm.is_noted(Noted::paused));
+}
+
+Decision keep_running(const LocalVm& vm, const HostContext& host) {
+    if (auto decision = take_over(vm)) return *decision;
+    const Is is = vm.domain->is;
+    if (is == Is::crashed)
+        return {.state = State::stopping, .why = "it has crashed", .action = VmAction::destroy};
+    if (is == Is::stuck && vm.storage.shut_out >= shut_out_checks)
+        return power_cut("Ceph has shut it out for good, and its images answer again");
+    Decision decision = as_it_is(vm, "");
+    const auto* running = vm.in<phase::Running>();
+    const bool is_paused_by_guard = is == Is::paused && vm.note && vm.note->what == Noted::paused;
+    if (running != nullptr && running->has_skipped_hook) decision.why = host.format.unasked_hook();
+    if (is == Is::asleep) decision.why = "its guest is asleep (suspended to RAM)";
+    if (is == Is::paused && !is_paused_by_guard) decision.why = "it was paused by hand";
+    if (is_paused_by_guard) decision.action = VmAction::resume;
+    if (is == Is::stuck || vm.domain->interrupted) retry_storage(decision, vm, host);
+    if (!decision.action) decision.event = outlived_order(vm, host);
+    // The notes `paused` and `arrived` stand until the VM runs.
+    const bool stays_noted =
+        is_paused_by_guard || (is == Is::paused && vm.is_noted(Noted::arrived));
+    if (!stays_noted && !vm.is_noted(Noted::begun))
+        decision.note = Note{vm.duty->since, Noted::begun};
+    return decision;
+}
+
+Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    if (!host.leased && vm.may_run()) return host.is_tolerated ? as_it_is(vm, "") : isolated(vm);
+    if (vm.is_active()) return keep_running(vm, host);
+    if (vm.may_run()) return not_listed_yet(vm, host);
+    // A condemned node starts nothing any more, so a VM that is off here may begin elsewhere.
+    if (host.condemned || has_migrated(vm)) return release(vm);
+    if (!host.leased) return {.state = State::absent, .why = "there is no lease"};
+    if (!host.attended || context.awaits_ledger)
+        return {.state = State::absent, .why = "it waits for inquestd"};
+    if (vm.in<phase::Saved>() && vm.duty->is_saved)
+        return {.state = State::paused,
+                .why = "its memory was saved by hand; `inquest vm start` restores it"};
+    if (host.hook == HookState::Is::failed || host.is_held) return release(vm);
+    if (host.hook == HookState::Is::untested)
+        return {.state = State::absent, .why = wire::hook_unproven};
+    const auto* waiting = vm.in<phase::Waiting>();
+    const bool is_reverting =
+        waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert;
+    if (!vm.duty->is_allowed && !is_reverting) return release(vm);
+    return waiting != nullptr ? wait(*waiting, host) : start(vm, host);
+}
+
+}  // namespace inquest::vmguard::rule

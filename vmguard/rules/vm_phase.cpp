@@ -1,0 +1,153 @@
+// One overload of `on` for each row of the table in README.md. Every other pair changes nothing.
+#include "vmguard/rules/vm_phase.hpp"
+
+#include <concepts>
+#include <utility>
+
+namespace inquest::vmguard {
+namespace {
+
+using namespace phase;
+using namespace event;
+
+template <typename P, typename... Ones>
+concept OneOf = (std::same_as<P, Ones> || ...);
+
+/// The VM has a process that the guard has not asked to end.
+template <typename P>
+concept Alive = OneOf<P, Running, Migrating, MoveFailed>;
+template <typename P>
+concept Off = OneOf<P, Stopped, Waiting, Saved, Strayed>;
+
+template <typename P, typename E>
+Phase on(P phase, const E&) {
+    return phase;
+}
+
+// ---- The ledger ---------------------------------------------------------------------------------
+
+template <OneOf<Stopped, Waiting, Saved, Strayed> P>
+Phase on(P, const NewOwnership&) {
+    return Stopped{};
+}
+Phase on(MoveFailed, const NewOwnership&) { return Running{}; }
+Phase on(ShuttingDown down, const NewOwnership&) {
+    down.is_withdrawn = true;
+    return down;
+}
+
+Phase on(MoveFailed, const WishChanged&) { return Running{}; }
+Phase on(Migrating migrating, const WishChanged&) {
+    migrating.is_abandoned = true;
+    return migrating;
+}
+Phase on(ShuttingDown down, const WishChanged& wish) {
+    down.is_withdrawn = down.is_withdrawn || wish.shall_run;
+    return down;
+}
+
+// ---- Listings -----------------------------------------------------------------------------------
+
+template <Off P>
+Phase on(P, const SeenActive&) {
+    return Running{};
+}
+Phase on(Running running, const SeenActive&) {
+    running.is_confirmed = true;
+    return running;
+}
+
+template <Alive P>
+Phase on(P, const SeenEnded& ended) {
+    return ended.next;
+}
+Phase on(ShuttingDown down, const SeenEnded&) {
+    const bool has_restarted = !down.move_error.empty() && !down.is_withdrawn;
+    return Stopped{has_restarted ? "shut down, as live migration failed: " + down.move_error : ""};
+}
+Phase on(PoweringOff off, const SeenEnded&) { return Stopped{std::move(off.how)}; }
+
+template <OneOf<Running, Migrating, MoveFailed, ShuttingDown, PoweringOff> P>
+Phase on(P, const SeenSaved&) {
+    return Saved{};
+}
+template <OneOf<Running, Migrating, MoveFailed, ShuttingDown, PoweringOff> P>
+Phase on(P, const SeenMigrated&) {
+    return Stopped{};
+}
+template <OneOf<Running, Migrating, MoveFailed, ShuttingDown> P>
+Phase on(P, const SeenStrayed&) {
+    return Strayed{};
+}
+Phase on(PoweringOff, const SeenStrayed&) { return Stopped{}; }
+
+// ---- Starts -------------------------------------------------------------------------------------
+
+template <Off P>
+Phase on(P, const StartOrdered&) {
+    return Starting{.restores = std::same_as<P, Saved>};
+}
+template <OneOf<Starting, Waiting, Saved> P>
+Phase on(P, const Started& started) {
+    return Running{.has_skipped_hook = started.has_skipped_hook};
+}
+Phase on(Starting, const StartFailed& failed) { return failed.next; }
+
+// ---- Moves --------------------------------------------------------------------------------------
+
+Phase on(Running, const MigrationOrdered& ordered) { return Migrating{ordered.now}; }
+Phase on(MoveFailed failed, const MigrationOrdered& ordered) {
+    return Migrating{ordered.now, failed.tries + 1};
+}
+Phase on(Migrating migrating, const AbortOrdered& ordered) {
+    migrating.abort = migrating.abort.value_or(ordered.why);
+    return migrating;
+}
+Phase on(Migrating migrating, const MigrationUnanswered&) {
+    migrating.is_abandoned = true;
+    return migrating;
+}
+Phase on(Migrating migrating, const MigrationFailed& failed) {
+    return MoveFailed{migrating.abort.value_or(failed.error), failed.now, migrating.tries};
+}
+Phase on(Migrating, const MigrationEnded&) { return Running{}; }
+template <OneOf<Running, MoveFailed> P>
+Phase on(P, const MoveGivenUp& given_up) {
+    return MoveFailed{.error = given_up.error, .when = given_up.now, .is_final = true};
+}
+
+// ---- Ends ---------------------------------------------------------------------------------------
+
+template <OneOf<Running, MoveFailed> P>
+Phase on(P, const ShutdownOrdered& ordered) {
+    return ShuttingDown{ordered.now, ordered.is_pressed ? std::optional(ordered.now) : std::nullopt,
+                        ordered.move_error};
+}
+Phase on(ShuttingDown down, const ShutdownOrdered& ordered) {
+    if (down.is_withdrawn) return on(Running{}, ordered);
+    if (ordered.is_pressed) down.pressed = ordered.now;
+    return down;
+}
+template <OneOf<Starting, Running, Migrating, MoveFailed, ShuttingDown> P>
+Phase on(P, const PowerCutOrdered& ordered) {
+    return PoweringOff{ordered.how};
+}
+
+Phase on(Waiting, const TimedOut&) { return Stopped{}; }
+template <OneOf<MoveFailed, ShuttingDown, PoweringOff> P>
+Phase on(P, const TimedOut&) {
+    return Running{};
+}
+
+}  // namespace
+
+Phase next_phase(Phase phase, const VmEvent& event) {
+    return std::visit([](auto& from, const auto& what) { return on(std::move(from), what); }, phase,
+                      event);
+}
+
+bool is_expected_to_run(const Phase& phase) {
+    return std::visit([]<typename P>(const P&) { return Alive<P>; }, phase);
+}
+
+}  // namespace inquest::vmguard

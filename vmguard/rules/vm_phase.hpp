@@ -1,0 +1,174 @@
+// The state machine of one VM on this node. README.md has its table of transitions.
+//
+// A phase holds what the guard must remember between two steps, and nothing else: the desired state
+// comes from the newest Duty, and the actual state from the newest Listing. So a new guard rebuilds
+// its phase from its note and a listing. decision.hpp says what to do in each phase.
+#pragma once
+
+#include "heartbeat/base/time.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+
+namespace inquest::vmguard {
+
+/// The question whether the guest answers elsewhere, before a start.
+struct LifeProbe {
+    bool is_pending = false;
+    std::optional<Instant> answered{};
+    std::string life{};  ///< what the probe has found; empty: nothing answers
+};
+
+/// Why a move does not go on.
+struct MoveError {
+    FailedMove::Cause cause = FailedMove::Cause::error;
+    std::string why{};
+};
+
+namespace phase {
+
+/// It has no process. The guard starts it as soon as it may.
+struct Stopped {
+    std::string how{};  ///< for the ledger: the guard cut its power, or could not migrate it
+    LifeProbe probe{};
+};
+
+/// It has no process, and the next start waits.
+struct Waiting {
+    enum class Reason : std::uint8_t {
+        failure,
+        locked_disk,
+        revert,  ///< the hypervisor has ended it for a revert, and may start it by itself
+    };
+    Reason reason = Reason::failure;
+    std::string why{};
+    Instant until{};
+};
+
+/// The guard's start has not returned yet.
+struct Starting {
+    bool restores = false;  ///< from saved memory
+};
+
+/// It has a process, which may be paused.
+struct Running {
+    bool is_confirmed = true;       ///< false: only the note of an earlier guard says so
+    bool has_skipped_hook = false;  ///< the hook did not ask about its start
+};
+
+struct Migrating {
+    Instant began{};
+    int tries = 1;
+    /// The guard has lost track of the migration, by its restart or by a lost answer, or the move
+    /// is no longer wanted. It aborts the migration, and then looks again.
+    bool is_abandoned = false;
+    std::optional<MoveError> abort{};  ///< why the guard has aborted it
+};
+
+/// It runs here, and its move is to be tried again, done by a restart, or reported as failed.
+struct MoveFailed {
+    MoveError error{};
+    Instant when{};
+    int tries = 0;
+    bool is_final = false;  ///< the ledger may know, so this move migrates no more
+};
+
+/// The guard has pressed its power button, or resumed it to do so.
+struct ShuttingDown {
+    Instant began{};
+    std::optional<Instant> pressed{};
+    std::string move_error{};   ///< why it restarts in place of a migration
+    bool is_withdrawn = false;  ///< it is to run again, and may still obey the button
+};
+
+/// The guard has ordered its power cut.
+struct PoweringOff {
+    std::string how{};
+};
+
+/// A person has saved its memory. It has run nowhere since, as this node still owns it.
+struct Saved {};
+
+/// A person has migrated it past the guard, so it may run on a host that the cluster does not know.
+struct Strayed {};
+
+}  // namespace phase
+
+using Phase = std::variant<phase::Stopped, phase::Waiting, phase::Starting, phase::Running,
+                           phase::Migrating, phase::MoveFailed, phase::ShuttingDown,
+                           phase::PoweringOff, phase::Saved, phase::Strayed>;
+
+namespace event {
+
+// From the ledger.
+struct NewOwnership {};
+/// The VM is to run here after all, or its move has been replaced.
+struct WishChanged {
+    bool shall_run = true;
+};
+
+// From a listing.
+struct SeenActive {};
+struct SeenEnded {
+    phase::Waiting next{};
+};
+struct SeenSaved {};
+struct SeenMigrated {};
+struct SeenStrayed {};
+
+// From the guard's own orders, their results, and the hook.
+struct StartOrdered {};
+struct Started {
+    bool has_skipped_hook = false;
+};
+struct StartFailed {
+    phase::Waiting next{};
+};
+struct MigrationOrdered {
+    Instant now{};
+};
+struct AbortOrdered {
+    MoveError why{};
+};
+struct MigrationUnanswered {};
+struct MigrationFailed {
+    MoveError error{};
+    Instant now{};
+};
+/// An abandoned migration runs no more.
+struct MigrationEnded {};
+struct MoveGivenUp {
+    MoveError error{};
+    Instant now{};
+};
+struct ShutdownOrdered {
+    Instant now{};
+    bool is_pressed = true;  ///< false: the guard resumes the VM first
+    std::string move_error{};
+};
+struct PowerCutOrdered {
+    std::string how{};
+};
+
+/// The time of a phase is over.
+struct TimedOut {};
+
+}  // namespace event
+
+using VmEvent =
+    std::variant<event::NewOwnership, event::WishChanged, event::SeenActive, event::SeenEnded,
+                 event::SeenSaved, event::SeenMigrated, event::SeenStrayed, event::StartOrdered,
+                 event::Started, event::StartFailed, event::MigrationOrdered, event::AbortOrdered,
+                 event::MigrationUnanswered, event::MigrationFailed, event::MigrationEnded,
+                 event::MoveGivenUp, event::ShutdownOrdered, event::PowerCutOrdered,
+                 event::TimedOut>;
+
+Phase next_phase(Phase phase, const VmEvent& event);
+
+/// Would an end of the VM in this phase be one that the guard has not asked for?
+bool is_expected_to_run(const Phase& phase);
+
+}  // namespace inquest::vmguard

@@ -1,0 +1,58 @@
+#include "vmguard/storage/disk_read.hpp"
+
+#include "heartbeat/base/descriptor.hpp"
+#include "vmguard/storage/identify.hpp"
+#include "vmguard/storage/pool_volume.hpp"
+
+#include <array>
+#include <cerrno>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <system_error>
+#include <unistd.h>
+
+namespace inquest::storage {
+namespace {
+
+/// Returns the errno, or 0.
+int read_first_block(const domain::Source& source) {
+    using Found = domain::Identity::Kind;
+    struct stat found {};
+    if (::stat(source.path.c_str(), &found) != 0) return errno;
+    const Found kind = identify(source).kind;
+    const bool is_read = S_ISBLK(found.st_mode) ? kind == Found::lun
+                                                : S_ISREG(found.st_mode) && kind == Found::shared;
+    if (!is_read) return 0;
+    const Descriptor fd(::open(source.path.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
+    if (!fd.is_open()) return errno;
+    constexpr std::size_t block_bytes = 4096;
+    alignas(block_bytes) std::array<char, block_bytes> block;
+    return ::pread(fd.get(), block.data(), block.size(), 0) < 0 ? errno : 0;
+}
+
+}  // namespace
+
+bool is_storage_failure(int error) {
+    switch (error) {
+        case EIO:
+        case ESTALE:
+        case ETIMEDOUT:
+        case ENOTCONN:  // a FUSE mount without its process
+        case EHOSTDOWN:
+        case EHOSTUNREACH:
+        case ENXIO:  // a SCSI device that is offline
+        case ENOLINK:
+        case EREMOTEIO: return true;
+        default: return false;
+    }
+}
+
+std::string read_error(const domain::Source& source) {
+    using Named = domain::Source::Kind;
+    if (source.kind == Named::volume) return read_error(behind_volume("/", source));
+    if (source.kind != Named::file && source.kind != Named::block) return "";
+    const int error = read_first_block(source);
+    return is_storage_failure(error) ? std::generic_category().message(error) : "";
+}
+
+}  // namespace inquest::storage
