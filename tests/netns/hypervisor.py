@@ -7,6 +7,7 @@ namespaces, no user of their own, so that a power cut ends them with all the res
 
 from __future__ import annotations
 
+import contextlib
 import os
 import shlex
 import signal
@@ -123,11 +124,11 @@ def daemon(record: Record) -> str:
     return "pmxcfs" if record.plan.proxmox else "libvirtd"
 
 
-def start(record: Record, node: str) -> None:
+def start(record: Record, node: str, options: str = "") -> None:
     """Returns when it answers; if it ends instead, its own last words are reported."""
     if record.plan.proxmox:
         return proxmox.start(record, node)
-    inner_id = power.launch(record, node, "libvirtd", "/var/log/libvirtd.out")
+    inner_id = power.launch(record, node, f"libvirtd {options}", "/var/log/libvirtd.out")
     deadline = time.monotonic() + START_LIMIT
     while virsh(record, node, "version").returncode != 0:
         if not power.lives(record, node, inner_id):
@@ -138,7 +139,8 @@ def start(record: Record, node: str) -> None:
 
 
 def last_words(record: Record, node: str) -> str:
-    text = (power.home(record, node) / "log/libvirtd.log").read_text(errors="replace").strip()
+    files = sorted((power.home(record, node) / "log").glob("libvirtd.*"), key=os.path.getmtime)
+    text = "".join(file.read_text(errors="replace") for file in files).strip()
     return " / ".join(text.splitlines()[-2:]) or "it said nothing"
 
 
@@ -155,8 +157,23 @@ def virsh(record: Record, node: str, *words: str) -> subprocess.CompletedProcess
 
 def send(record: Record, node: str, program: str, sign: int) -> None:
     """To libvirtd, say; its guests are other processes and hear nothing of it."""
+    if sign == signal.SIGKILL and program == daemon(record):
+        return end(record, node)
     for pid in power.program_ids(record, node, program):
         os.kill(pid, sign)
+
+
+def end(record: Record, node: str) -> None:
+    """Returns when the daemon and its forks are gone. While one of them holds the lock of the pid
+    file or the listening port, the next daemon exits at once."""
+    deadline = time.monotonic() + START_LIMIT
+    while pids := power.program_ids(record, node, daemon(record)):
+        for pid in pids:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        if time.monotonic() > deadline:
+            raise LabError(f"{node}: {daemon(record)} does not end within {START_LIMIT:g} s")
+        time.sleep(0.02)
 
 
 def hosts(record: Record, guest: str) -> list[str]:

@@ -70,12 +70,8 @@ def restart_libvirtd(lab: Lab, node: str) -> None:
     file = power.home(lab.record(), node) / "libvirt/etc/libvirtd.conf"
     if "listen_tcp" not in file.read_text():
         file.write_text(f'{file.read_text()}listen_tls = 0\nlisten_tcp = 1\nauth_tcp = "none"\n')
-    hypervisor.send(lab.record(), node, "libvirtd", signal.SIGKILL)
-    power.launch(lab.record(), node, "libvirtd --listen", "/var/log/libvirtd.out")
-    eventually(
-        lambda: hypervisor.virsh(lab.record(), node, "version").returncode == 0,
-        f"{node}: libvirtd answers",
-    )
+    hypervisor.end(lab.record(), node)
+    hypervisor.start(lab.record(), node, "--listen")
 
 
 def ticks(lab: Lab, guest: str) -> int:

@@ -7,7 +7,6 @@ import re
 import signal
 from collections.abc import Callable
 
-import hypervisor
 from check import await_all, eventually, expect, needs, stays
 from fault_points import Running
 from guardd import Guardd
@@ -148,7 +147,6 @@ def test_a_move_outlives_whoever_is_at_work_on_it(lab: Lab) -> None:
         start_guard(lab, node)
 
     def libvirtd(node: str) -> None:
-        hypervisor.send(lab.record(), node, "libvirtd", signal.SIGKILL)
         restart_libvirtd(lab, node)
 
     survives(lab, "the guard where it leaves", lambda source, _: guard(source))
