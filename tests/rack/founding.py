@@ -43,10 +43,11 @@ def begin_with_ib(rack: Rack) -> None:
 
 def begin_with_bmcs(rack: Rack) -> None:
     """The same, and n3 owns a VM, so its BMC switches it off when it is lost."""
+    # An emulated processor needs longer for an agent's first run than `config push` waits.
+    nodes = rack.state().node_names()
+    rack.must(nodes[0], "fence_ipmilan", "-o", "metadata", timeout=180)
     found(rack, {node: bmc.port for node, bmc in rack.state().bmcs.items()})
-    guests_run(rack, "n3")
-    eventually(lambda: status(rack, "n3")["terms"], "n3 may run VMs")
-    rack.must("n3", "inquest", "vm", "guard", "web")
+    own_vm(rack, "n3")
 
 
 def found(rack: Rack, ports: dict[str, int], with_ib: bool = False) -> None:
@@ -155,3 +156,10 @@ def guests_run(rack: Rack, node: str) -> None:
     )
     rack.must(node, "sh", "-ec", command)
     eventually(lambda: status(rack, node)["guests"] == "some", f"{node} learns of its guests")
+
+
+def own_vm(rack: Rack, node: str) -> None:
+    """Only a node with VMs is fenced or reset."""
+    guests_run(rack, node)
+    eventually(lambda: status(rack, node)["terms"], f"{node} may run VMs")
+    rack.must(node, "inquest", "vm", "guard", "web")

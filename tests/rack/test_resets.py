@@ -33,6 +33,7 @@ def await_back(rack: Rack, node: str, observer: str) -> None:
 @on(founding.begin, smoke=True)
 def test_who_does_not_decide_any_more_is_reset(rack: Rack) -> None:
     """Its daemon may die, for the next one comes in time; but it must not hang."""
+    founding.own_vm(rack, "n3")
     first = boot(rack, "n3")
     rack.must("n3", "pkill", "-KILL", "-n", "-x", "inquestd")
     eventually(lambda: "keeper sends heartbeats" in rack.log("n3"), "its keeper has seen it")
