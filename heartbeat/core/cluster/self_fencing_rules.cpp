@@ -3,14 +3,25 @@
 #include <algorithm>
 
 namespace inquest {
+namespace {
 
-EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set) {
-    using Refusal = EntryRefusal;
-    AgreedMember* member = state.member(set.member);
+using Refusal = EntryRefusal;
+
+/// Only the present boot of a member sets its terms, and only while it is not condemned.
+Refusal check_boot(const AgreedMember* member, Incarnation incarnation) {
     if (member == nullptr) return Refusal::no_member;
-    if (member->boot_tag == 0 || member->incarnation != set.incarnation)
+    if (member->boot_tag == 0 || member->incarnation != incarnation)
         return Refusal::old_incarnation;
     if (member->condemnation) return Refusal::condemned;
+    return Refusal::none;
+}
+
+}  // namespace
+
+EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set) {
+    AgreedMember* member = state.member(set.member);
+    if (const Refusal refusal = check_boot(member, set.incarnation); refusal != Refusal::none)
+        return refusal;
     if (set.watchdog.reset_within <= Duration::zero() ||
         set.watchdog.reset_within > reset_within_max)
         return Refusal::malformed;
@@ -22,12 +33,9 @@ EntryRefusal set_self_fencing(ClusterState& state, const SelfFencingSet& set) {
 }
 
 EntryRefusal set_enforcement(ClusterState& state, const EnforcementSet& set) {
-    using Refusal = EntryRefusal;
     AgreedMember* member = state.member(set.member);
-    if (member == nullptr) return Refusal::no_member;
-    if (member->boot_tag == 0 || member->incarnation != set.incarnation)
-        return Refusal::old_incarnation;
-    if (member->condemnation) return Refusal::condemned;
+    if (const Refusal refusal = check_boot(member, set.incarnation); refusal != Refusal::none)
+        return refusal;
     if (set.armed_index != state.armed_index) return Refusal::old_arming;
     if ((set.enforcement == Enforcement::on) != (state.armed == Armed::yes))
         return Refusal::malformed;
