@@ -112,6 +112,34 @@ def test_a_target_admits_only_the_migration_past_a_foreign_hook_script(lab: Lab)
     await_words(lab, "n2", "ls /run/inquest/starts | wc -l", "0")
 
 
+# It lets the first start go on only when the migration's qm has begun.
+WAITS_FOR_MIGRATION = """#!/bin/sh
+mkdir /run/first-start 2>/dev/null || exit 0
+until grep -qsa -e '--state[u]ri' /proc/[0-9]*/cmdline; do sleep 0.05; done
+"""
+
+
+@needs(nodes=2, vms=1, proxmox=True, members="ledger")
+def test_a_start_through_the_api_cannot_use_the_permit_of_a_migration(lab: Lab) -> None:
+    install = 'printf %s "$1" >/run/own-hook; chmod +x /run/own-hook'
+    lab.must("n1", "ln", "-s", "/bin/true", "/run/own-hook")
+    lab.must("n2", "sh", "-ec", install, "sh", WAITS_FOR_MIGRATION)
+    with proxmox.file_of(lab.name, "vm1").open("a") as file:
+        file.write("hookscript: /run/own-hook\n")
+    start_guarded(lab, "n1", "vm1")
+    eventually(lambda: "n2" in ask(lab, "n2", "vm", "show", "101")["fits"], "n2 is ready")
+    # A worker of pvedaemon calls vm_start, and is no `qm start`.
+    worker = "sh -c 'qm vm_start 101 --skiplock 1 --migratedfrom n1; echo ended'"
+    power.launch(lab.record(), "n2", worker, "/tmp/api")
+    await_words(lab, "n2", "ls /run", "first-start")
+    lab.run("n2", "inquest", "vm", "move", "101", "n2", "--timeout", "2s")
+    await_words(lab, "n2", "cat /tmp/api", "ended")
+    expect("systemd job failed" in said(lab, "n2", "cat /tmp/api"), "the API's start is refused")
+    eventually(lambda: hosts(lab, "vm1") == ["n2"], "the migration is admitted")
+    settled(lab, 1)
+    await_words(lab, "n2", "ls /run/inquest/starts | wc -l", "0")
+
+
 def allow(lab: Lab, node: str, way: str) -> None:
     lab.must(node, "sh", "-c", f"printf '[proxmox]\n{way} = true\n' >>/etc/inquest/node.toml")
 

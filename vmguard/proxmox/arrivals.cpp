@@ -1,17 +1,31 @@
 #include "vmguard/proxmox/arrivals.hpp"
 
+#include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/qemu.hpp"
+#include "vmguard/proxmox/task.hpp"
 
 #include <algorithm>
+#include <filesystem>
+#include <fstream>
 #include <map>
 #include <thread>
 
 namespace inquest::proxmox {
 namespace {
 
+namespace fs = std::filesystem;
+
 /// qm needs about a second to load.
 constexpr auto arrival_poll = std::chrono::milliseconds(50);
+/// Between its lock and its scope qm runs the hook script and several programs. If the permit comes
+/// later than that, the start fails and the VM stays on its source.
+constexpr auto lock_poll = std::chrono::milliseconds(2);
+
+/// A copy that is here already keeps the epoch under which it came.
+bool note_arrival(const std::string& id, std::uint64_t epoch) {
+    return !Qemu::of(id) && arrivals.set(id, std::to_string(epoch));
+}
 
 std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context) {
     std::map<std::string, std::uint64_t> epochs;
@@ -27,49 +41,82 @@ std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context
     return epochs;
 }
 
-bool is_start(const std::vector<std::string>& words, const std::string& id) {
+bool is_receiver(const std::vector<std::string>& words, const std::string& id) {
     for (std::size_t i = 0; i + 2 < words.size(); ++i) {
-        const std::string program = "/" + words[i];
-        if (program.ends_with("/qm") && words[i + 1] == "start" && words[i + 2] == id) return true;
-        if (program.ends_with("/pvesh") && words[i + 2].ends_with("/" + id + "/status/start"))
-            return true;
+        if (("/" + words[i]).ends_with("/qm") && words[i + 1] == "start" && words[i + 2] == id)
+            return std::ranges::count(words, "--stateuri") > 0;
     }
     return false;
 }
 
-void revoke_arrival(const std::string& id) {
-    if (permits.text(id) == incoming_start) permits.clear(id);
+/// A descriptor's fdinfo lists the locks that it holds, and not those that it waits for.
+std::string own_lock(const fs::path& process, const std::string& file) {
+    std::error_code error;
+    for (fs::directory_iterator fd(process / "fd", error), end; !error && fd != end;
+         fd.increment(error)) {
+        // Comparing inodes would touch every open file, and /etc/pve can hang.
+        std::error_code gone;
+        if (fs::read_symlink(fd->path(), gone) != file) continue;
+        std::ifstream info(process / "fdinfo" / fd->path().filename());
+        for (std::string line; std::getline(info, line);) {
+            if (line.starts_with("lock:")) return fd->path();
+        }
+    }
+    return "";
+}
+
+/// The permit is a link to the descriptor of the lock, so it ends with that process even if the
+/// guard has ended before.
+void follow_lock(const std::string& id, std::uint64_t epoch, const std::vector<int>& receivers) {
+    std::string lock;
+    for (const int pid : receivers) {
+        if (lock.empty()) lock = held_lock(pid, lock_file(id));
+    }
+    if (permits.target(id) == lock) return;
+    permits.clear_link(id);
+    if (!lock.empty() && !permits.has(id) && note_arrival(id, epoch)) permits.link(id, lock);
 }
 
 }  // namespace
 
 bool permit_arrival(const std::string& id, std::uint64_t epoch) {
-    // A copy that is here already keeps the epoch under which it came.
-    return !Qemu::of(id) && arrivals.set(id, std::to_string(epoch)) &&
-           permits.set(id, incoming_start);
+    return note_arrival(id, epoch) && permits.set(id, incoming_start);
 }
 
-bool is_arriving_alone(const CommandLines& processes, const std::string& id) {
-    bool is_arriving = false;
+std::vector<int> receivers_of(const CommandLines& processes, const std::string& id) {
+    std::vector<int> receivers;
     for (const auto& [pid, words] : processes) {
-        if (!is_start(words, id)) continue;
-        if (std::count(words.begin(), words.end(), "--stateuri") == 0) return false;
-        is_arriving = true;
+        if (is_receiver(words, id)) receivers.push_back(pid);
     }
-    return is_arriving;
+    return receivers;
+}
+
+/// qm does its work in a forked worker, which changes its title.
+std::string held_lock(int pid, const std::string& file) {
+    const fs::path process = "/proc/" + std::to_string(pid);
+    std::string lock = own_lock(process, file);
+    std::ifstream children(process / "task" / std::to_string(pid) / "children");
+    for (std::string child; lock.empty() && children >> child;)
+        lock = own_lock("/proc/" + child, file);
+    return lock;
 }
 
 void watch_arrivals(const Context& context) {
     std::map<std::string, std::uint64_t> awaited;
-    for (;; std::this_thread::sleep_for(arrival_poll)) {
+    for (;;) {
         const auto before = std::exchange(awaited, awaited_without_hook(context));
         for (const auto& [id, epoch] : before) {
-            if (!awaited.contains(id)) revoke_arrival(id);
+            if (!awaited.contains(id)) permits.clear_link(id);
         }
         if (awaited.empty()) return;
         const auto processes = all_command_lines();
-        for (const auto& [id, epoch] : awaited) {
-            if (!is_arriving_alone(processes, id) || !permit_arrival(id, epoch)) revoke_arrival(id);
+        std::map<std::string, std::vector<int>> receivers;
+        for (const auto& [id, epoch] : awaited) receivers[id] = receivers_of(processes, id);
+        const bool is_idle =
+            std::ranges::all_of(receivers, [](const auto& one) { return one.second.empty(); });
+        for (const Instant next = boot_now() + arrival_poll; boot_now() < next;) {
+            for (const auto& [id, epoch] : awaited) follow_lock(id, epoch, receivers[id]);
+            std::this_thread::sleep_for(is_idle ? arrival_poll : lock_poll);
         }
     }
 }

@@ -18,12 +18,15 @@ bool permit_arrival(const std::string& id, std::uint64_t epoch);
 
 using CommandLines = std::map<int, std::vector<std::string>>;
 
-/// True if the `qm start` that receives a migration of the VM runs, and no other start of it does.
-/// Another one needs about a second to load, so a poll sees it before it can use the permit.
-bool is_arriving_alone(const CommandLines& processes, const std::string& id);
+/// The processes that are a `qm start` which receives a migration of the VM.
+std::vector<int> receivers_of(const CommandLines& processes, const std::string& id);
 
-/// A VM with a hook script of its own may never ask the guard. It has a permit while it arrives
-/// alone. Returns when no VM of that kind is awaited any more.
+/// "/proc/PID/fd/N", if that process or a child of it holds a lock on the file. Otherwise empty.
+std::string held_lock(int pid, const std::string& file);
+
+/// A VM with a hook script of its own may never ask the guard. It has a permit while the `qm start`
+/// that receives its migration holds the VM's lock. Every start holds that lock until its scope
+/// exists, so no other can use the permit. Returns when no VM of that kind is awaited any more.
 void watch_arrivals(const Context& context);
 
 }  // namespace inquest::proxmox

@@ -64,6 +64,22 @@ std::string Flags::text(const std::string& id) const {
     return files::read_private(folder_ + id).value_or("");
 }
 
+void Flags::link(const std::string& id, const std::string& target) const {
+    // After a failure the flag is missing, and the caller tries again.
+    std::error_code ignored;
+    fs::create_directories(folder_, ignored);
+    fs::create_symlink(target, folder_ + id, ignored);
+}
+
+std::string Flags::target(const std::string& id) const {
+    std::error_code no_link;
+    return fs::read_symlink(folder_ + id, no_link);
+}
+
+void Flags::clear_link(const std::string& id) const {
+    if (!target(id).empty()) clear(id);
+}
+
 std::vector<std::string> Flags::ids() const {
     std::vector<std::string> all;
     std::error_code ignored;

@@ -30,6 +30,12 @@ class Flags {
     bool has(const std::string& id) const { return !text(id).empty(); }
     std::vector<std::string> ids() const;
 
+    /// A flag that exists only as long as `target` does. It replaces no other.
+    void link(const std::string& id, const std::string& target) const;
+    /// Empty: the flag is no link.
+    std::string target(const std::string& id) const;
+    void clear_link(const std::string& id) const;
+
  private:
     const char* folder_;
 };

@@ -62,11 +62,14 @@ std::string Task::finish() {
     return last;
 }
 
+std::string lock_file(const std::string& id) {
+    return "/run/lock/qemu-server/lock-" + id + ".conf";
+}
+
 Descriptor lock_vm(const std::string& id, Duration patience) {
     std::error_code ignored;
     std::filesystem::create_directories("/run/lock/qemu-server", ignored);
-    Descriptor lock(::open(("/run/lock/qemu-server/lock-" + id + ".conf").c_str(),
-                           O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    Descriptor lock(::open(lock_file(id).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
     const Instant end = boot_now() + patience;
     while (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
         if (boot_now() >= end) return {};

@@ -34,6 +34,7 @@ class Task {
     std::string output_;
 };
 
+std::string lock_file(const std::string& id);
 /// The lock under which qm works on a VM of this node. Not open: it stayed taken for that long.
 Descriptor lock_vm(const std::string& id, Duration patience);
 

@@ -126,8 +126,8 @@ Assessment assess(const Survey& cluster, const std::string& id) {
         vm.problems.emplace_back("it is a template; guard a clone of it");
     if (settings.contains("hookscript") && settings.at("hookscript") != our_hook_script)
         vm.notes.emplace_back(
-            "it has its own hook script, so a start by root through the API can pass as its "
-            "migration; let the script run /var/lib/vz/snippets/inquest");
+            "it has its own hook script; let that run /var/lib/vz/snippets/inquest, or backups of "
+            "the stopped VM fail");
     return vm;
 }
 
