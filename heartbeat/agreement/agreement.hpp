@@ -223,6 +223,8 @@ class Agreement {
     /// True if the state was confirmed as current within confirmation_lasts. Only then may this
     /// node change a fence device. A request of its own that is handled in time confirms it.
     bool is_current(Instant now) const;
+    /// True while this node, having just booted, runs no device for that older condemnation.
+    bool is_in_boot_grace(const Condemnation& condemnation) const;
     /// A fence order waits for that confirmation: ask for a NoChange.
     bool needs_barrier() const;
     /// The members that may have room for VMs, this one included, and what they have told of it.
@@ -261,6 +263,7 @@ class Agreement {
     void on(const Contacts& contacts, Instant now, Actions& out);
     void on(const PowerResult& result, Instant now, Actions& out);
     void heed_contacts(Instant now, Actions& out);
+    void record_power(const ClusterEntry& entry, Instant now, Actions& out);
     bool is_dispensable() const;
     bool yields() const;
     bool ignores(const ledger::Message& message);
@@ -342,7 +345,7 @@ class Agreement {
                                               Instant now) const;
     bool has_a_wish_to_fulfil(MemberId member, const Proposals& proposals, Instant now);
     void fence(const Proposals& proposals, Instant now, Actions& out);
-    bool is_in_boot_grace(const Condemnation& condemnation) const;
+    bool may_be_booting(const AgreedMember& target, Instant now) const;
     void note_own_boot();
     void order_devices(Actions& out);
     std::map<FenceRequestId, FenceRequest> wanted_orders() const;
@@ -453,6 +456,8 @@ class Agreement {
     Instant coordinator_since_ = now_;  ///< or since when there is none
     MemberId last_resort_;              ///< followed though it is lost
     PowerWitness witness_{settings_.ledger.self};
+    /// The index of each PowerSeen that this node has proposed, by member and device.
+    std::map<std::pair<MemberId, std::string>, std::uint64_t> power_entries_;
     Holds holds_;
     std::vector<DeviceProbe> probes_;  ///< the newest of each member, node and device
     /// The state has known this boot since that index; 0: since before this daemon's start.

@@ -1,6 +1,7 @@
 // The agreement follows the heartbeats: a member that is cut off from them does not coordinate,
 // and fence devices are asked about a member that is missed.
 #include "heartbeat/agreement/agreement.hpp"
+#include "heartbeat/core/cluster/cluster_rules.hpp"
 
 namespace inquest::agreement {
 namespace {
@@ -34,8 +35,28 @@ void Agreement::heed_contacts(Instant now, Actions& out) {
         steps_down_at_ = after(now, steps_down_every);
         step_ledger(now, ledger::StepDown{}, out);
     }
+    for (PowerSeen& seen : witness_.unrecorded(state_, contacts_, now)) {
+        const ClusterEntry entry{.asked_by = settings_.ledger.self,
+                                 .wall_seconds = wall_seconds(now),
+                                 .body = std::move(seen)};
+        if (coordinates())
+            record_power(entry, now, out);
+        else if (coordinator() != nobody)
+            out.emplace_back(SendMessage{coordinator(), Channel::request, encode(Request(entry))});
+    }
     for (PowerQuery& query : witness_.due(state_, contacts_, now))
         out.emplace_back(std::move(query));
+}
+
+/// Many members report the same answer at once, and repeat it until their state shows it. The log
+/// gets one entry, and the reporter no reply.
+void Agreement::record_power(const ClusterEntry& entry, Instant now, Actions& out) {
+    if (!coordinates() || !has_applied_own_term()) return;
+    std::erase_if(power_entries_, [&](const auto& one) { return one.second <= state_.index; });
+    const auto& seen = std::get<PowerSeen>(entry.body);
+    const std::pair key{seen.member, seen.device.name};
+    if (power_entries_.contains(key) || check(state_, entry) != EntryRefusal::none) return;
+    if (propose(entry, now, out) == Holdup::none) power_entries_[key] = ledger_.log().last().value;
 }
 
 /// No coordinator condemns itself. So the ledger of a node that may have to be condemned wakes

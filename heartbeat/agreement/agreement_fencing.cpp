@@ -80,6 +80,17 @@ bool Agreement::is_in_boot_grace(const Condemnation& condemnation) const {
     return is_older && now_ < after(opened_, state_.timing.boot_grace);
 }
 
+/// The target's new boot may be what has restored the quorum. It answers the ledger before its
+/// heartbeats are heard, and could not report that boot without a coordinator. Only silence that
+/// this coordinator has timed itself rules that out.
+bool Agreement::may_be_booting(const AgreedMember& target, Instant now) const {
+    const Condemnation& stands = *target.condemnation;
+    const bool is_own = ledger_.log().term_at(ledger::Index(stands.index)) == ledger_.term();
+    if (is_own && stands.cause == Cause::silence) return false;
+    return now < after(coordinator_since_, own_report_time) &&
+           ledger_.heard(target.id) > coordinator_since_;
+}
+
 /// The entry that would be accepted now, if there is any.
 std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
                                                      const Proposals& proposals,
@@ -136,6 +147,7 @@ void Agreement::fence(const Proposals& proposals, Instant now, Actions& out) {
         }
         const auto entry = next_of_fence(*target, proposals, waits, now);
         if (!entry) continue;
+        if (condemnation.wished_by.empty() && may_be_booting(*target, now)) continue;
         if (condemnation.wished_by.empty() &&
             waits_for_acquittal(target->id, proposals, waits, now))
             continue;

@@ -271,6 +271,8 @@ bool Agreement::is_under_way(RequestId request) const {
 
 void Agreement::answer_request(MemberId from, const ClusterEntry& entry, Instant now,
                                Actions& out) {
+    if (std::holds_alternative<PowerSeen>(entry.body) && entry.asked_by == from)
+        return record_power(entry, now, out);
     const bool sound = entry.request != RequestId{} && entry.asked_by == from;
     if (!sound || !coordinates() || state_.member(from) == nullptr) {
         ++refusals_.not_for_us;

@@ -34,15 +34,21 @@ bool is_awaited(const ClusterState& state, const AgreedMember& member, const Con
 
 }  // namespace
 
+bool PowerWitness::said_on(const Notes& notes, const AgreedMember& member) {
+    return notes.answered_on.value_or(has_said_on(member, notes.device.name));
+}
+
 /// Another boot, or another definition of the device, voids its earlier answers.
 PowerWitness::Notes& PowerWitness::notes_of(const AgreedMember& member, const FenceDevice& device) {
     Notes& notes = notes_[{member.id, device.name}];
     if (notes.incarnation != member.incarnation || notes.device != device)
         notes = {.device = device, .incarnation = member.incarnation};
+    if (notes.answered_on == has_said_on(member, device.name)) notes.answered_on.reset();
+    if (!notes.answered_on) notes.report_due.reset();
     return notes;
 }
 
-/// Every member learns that the device says "on". About a missed node the first member asks at
+/// Every member asks until the device has said "on". About a missed node the first member asks at
 /// once. Each further one stands in a second later, unless it has a report by then.
 Instant PowerWitness::next_question(const Notes& notes, const AgreedMember& target,
                                     const Contacts& contacts) const {
@@ -50,7 +56,7 @@ Instant PowerWitness::next_question(const Notes& notes, const AgreedMember& targ
     const auto paced = [&](Duration pause) {
         return notes.asked ? after(*notes.asked, pause) : Instant{};
     };
-    if (!notes.said_on)
+    if (!said_on(notes, target))
         return ledger::contains(contacts.heard, target.id) ? paced(notes.retry_pause) : never;
     if (!notes.missed_since) return never;
     const auto rank = std::count_if(
@@ -88,7 +94,7 @@ std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Conta
             next_ = std::min(next_, at);
             return;
         }
-        if (!notes.said_on && notes.asked)
+        if (!said_on(notes, member) && notes.asked)
             notes.retry_pause = std::min(2 * notes.retry_pause, retried_every);
         notes.asked = now;
         notes.awaited = true;
@@ -103,6 +109,31 @@ std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Conta
     return queries;
 }
 
+/// A node that has just lost its power is heard for a moment longer. So an "off" voids the ledger's
+/// "on" only if the node is still heard when that moment is over.
+std::vector<PowerSeen> PowerWitness::unrecorded(const ClusterState& state, const Contacts& contacts,
+                                                Instant now) {
+    std::vector<PowerSeen> reports;
+    if (state.level < 3) return reports;
+    const auto consider = [&](const AgreedMember& member, const FenceDevice& device) {
+        Notes& notes = notes_of(member, device);
+        if (notes.answered_on == false && !ledger::contains(contacts.heard, member.id))
+            notes.answered_on.reset();
+        if (!notes.answered_on) return;
+        const Duration doubt = 2 * state.timing.path_limit + asked_every;
+        if (!notes.report_due) notes.report_due = *notes.answered_on ? now : after(now, doubt);
+        if (now < *notes.report_due || reports.size() >= reports_max) return;
+        notes.report_due = after(now, asked_every);
+        reports.push_back({member.id, member.incarnation, device, *notes.answered_on});
+    };
+    for (const AgreedMember& member : state.members) {
+        for (const FenceLevel& level : member.fence.levels) {
+            for (const FenceDevice* device : power_devices(state, level)) consider(member, *device);
+        }
+    }
+    return reports;
+}
+
 std::optional<SeenOff> PowerWitness::take(const PowerResult& result, const ClusterState& state,
                                           const Contacts& contacts) {
     const AgreedMember* member = state.member(result.target);
@@ -111,9 +142,10 @@ std::optional<SeenOff> PowerWitness::take(const PowerResult& result, const Clust
     Notes& notes = notes_of(*member, *device);
     notes.awaited = false;
     if (result.power == Power::unknown) return std::nullopt;
-    if (ledger::contains(contacts.heard, member->id)) notes.said_on = result.power == Power::on;
+    if (ledger::contains(contacts.heard, member->id)) notes.answered_on = result.power == Power::on;
     if (result.power == Power::on) notes.seen_off.reset();
-    if (result.power == Power::on || !notes.said_on || !is_in_use(state)) return std::nullopt;
+    if (result.power == Power::on || !said_on(notes, *member) || !is_in_use(state))
+        return std::nullopt;
     return SeenOff{member->id, member->incarnation, device->name};
 }
 

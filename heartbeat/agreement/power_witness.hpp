@@ -3,7 +3,7 @@
 // A device's "off" counts only if it said "on" while the same boot was heard: a device that is
 // wired to another machine, or that always says "off", testifies nothing. The evidence replaces
 // condemn_after and the guard against fence storms. The proof is still the receipt of an ordinary
-// `off`.
+// `off`. From level 3 on the ledger keeps the "on", so it outlasts a restart of every daemon.
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
@@ -28,11 +28,18 @@ class PowerWitness {
     /// An "off" excuses a node from the guard against fence storms for this long.
     static constexpr Duration answer_lasts = std::chrono::seconds(15);
 
+    /// Limits the burst when many nodes boot at once.
+    static constexpr std::size_t reports_max = 8;
+
     explicit PowerWitness(MemberId self) : self_(self) {}
 
     /// The questions that this node has to ask now.
     std::vector<PowerQuery> due(const ClusterState& state, const Contacts& contacts, Instant now);
     Instant next_deadline() const { return next_; }
+
+    /// The answers that the ledger lacks, each once in asked_every: for the coordinator.
+    std::vector<PowerSeen> unrecorded(const ClusterState& state, const Contacts& contacts,
+                                      Instant now);
 
     /// Returns the report for all members, if the answer is evidence.
     std::optional<SeenOff> take(const PowerResult& result, const ClusterState& state,
@@ -47,7 +54,9 @@ class PowerWitness {
     struct Notes {
         FenceDevice device;
         Incarnation incarnation;
-        bool said_on = false;  ///< in its last answer while the node was heard
+        /// Its last answer while the node was heard, for as long as the ledger says otherwise.
+        std::optional<bool> answered_on{};
+        std::optional<Instant> report_due{};  ///< of answered_on
         bool awaited = false;
         std::optional<Instant> asked{};
         std::optional<Instant> seen_off{};
@@ -55,6 +64,7 @@ class PowerWitness {
         Duration retry_pause = asked_every;
     };
 
+    static bool said_on(const Notes& notes, const AgreedMember& member);
     Notes& notes_of(const AgreedMember& member, const FenceDevice& device);
     Instant next_question(const Notes& notes, const AgreedMember& target,
                           const Contacts& contacts) const;

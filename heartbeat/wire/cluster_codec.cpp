@@ -176,6 +176,8 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.loss_index);
     pack.word(member.enforcement, enforcements);
     pack.word(member.keeps_vms, two);
+    pack.list(member.said_on, fence_levels_max * fence_parts_max,
+              [&](auto& device) { pack.text(device, fence_name_bytes_max); });
 }
 
 template <typename Pack>
@@ -537,6 +539,14 @@ void fields(Pack& pack, typename Pack::template Of<EnforcementSet>& set) {
     pack.number(set.incarnation);
     pack.number(set.armed_index);
     pack.word(set.enforcement, enforcements);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<PowerSeen>& seen) {
+    pack.number(seen.member);
+    pack.number(seen.incarnation);
+    fields(pack, seen.device);
+    pack.word(seen.is_on, two);
 }
 
 constexpr std::size_t sentences = std::variant_size_v<Sentence>;

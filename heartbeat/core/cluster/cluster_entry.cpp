@@ -57,6 +57,7 @@ bool needs_level_3(const OrderEnded&) { return true; }
 bool needs_level_3(const VmHandedBack&) { return true; }
 bool needs_level_3(const HoldSet&) { return true; }
 bool needs_level_3(const EnforcementSet&) { return true; }
+bool needs_level_3(const PowerSeen&) { return true; }
 bool needs_level_3(const MaintenanceSet& said) { return said.keeps_vms; }
 bool needs_level_3(const Condemned& said) { return said.is_confirmed_off; }
 bool needs_level_3(const FenceBegun& said) { return said.seen_off; }

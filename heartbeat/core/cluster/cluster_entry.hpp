@@ -346,6 +346,16 @@ struct EnforcementSet {
     friend bool operator==(const EnforcementSet&, const EnforcementSet&) = default;
 };
 
+/// What a power device has reported while that boot was heard. Its "off" counts only after an "on".
+struct PowerSeen {
+    MemberId member;
+    Incarnation incarnation;
+    FenceDevice device;  ///< as it was defined when it answered
+    bool is_on = false;
+
+    friend bool operator==(const PowerSeen&, const PowerSeen&) = default;
+};
+
 using Sentence =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
@@ -354,7 +364,7 @@ using Sentence =
                  FenceBegun, FenceResultRecorded, WordWithdrawn, DefinitionPart, VmGuarded,
                  VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
                  VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmHandedBack, HoldSet,
-                 EnforcementSet>;
+                 EnforcementSet, PowerSeen>;
 
 struct ClusterEntry {
     /// One sentence. How one of so many kinds is copied, compared and destroyed is compiled once,

@@ -128,7 +128,8 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (!state.members.empty() && has_begun(member)) return Refusal::malformed;
     if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
         member.machine != MachineId{} || !member.unfencings.empty() || member.open_off ||
-        member.loss_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms)
+        member.loss_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms ||
+        !member.said_on.empty())
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
         refusal != Refusal::none)
@@ -281,6 +282,7 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     member->condemnation.reset();
     member->self_fencing.reset();
     member->enforcement = Enforcement::on;
+    member->said_on.clear();
     member->incarnation = begun.incarnation;
     member->boot_tag = begun.boot_tag;
     member->machine = begun.machine;
@@ -312,6 +314,7 @@ Refusal make(ClusterState& state, const FenceBegun& said) { return begin_fence(s
 Refusal make(ClusterState& state, const FenceResultRecorded& said) {
     return answer_fence(state, said);
 }
+Refusal make(ClusterState& state, const PowerSeen& said) { return note_power(state, said); }
 // unfencing_rules.hpp has those about a node that lifts its own storage cut.
 Refusal make(ClusterState& state, const UnfencingBegun& said) {
     return begin_unfencing(state, said);

@@ -152,6 +152,8 @@ struct AgreedMember {
     std::uint64_t loss_index = 0;
     Enforcement enforcement = Enforcement::on;  ///< of `incarnation`
     bool keeps_vms = false;  ///< in maintenance: a person has left its VMs there on purpose
+    /// The power devices of its plan that reported "on" while `incarnation` was heard, ascending.
+    std::vector<std::string> said_on{};
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };

@@ -87,10 +87,26 @@ bool has_fenced_itself(const Condemnation& condemnation) {
            });
 }
 
+/// After a receipt no device's answer is recorded any more. An order that is open then is
+/// abandoned, so that it delays an acquittal only until it must have ended.
+void abandon_after_receipt(const ClusterState& state, Condemnation& stands) {
+    if (state.level >= 3 && stands.attempt && stands.receipt != Receipt::none)
+        abandon_orders(state, stands);
+}
+
+bool is_abandoned(const Condemnation& stands) {
+    return stands.receipt != Receipt::none && stands.abandoned &&
+           stands.abandoned->index > stands.attempt->index;
+}
+
 /// A device may still be at work, or its answer is all that keeps the node's guests from running
 /// twice.
 bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation) {
     if (!condemnation.attempt || has_come_to_nothing(*condemnation.attempt)) return false;
+    if (is_abandoned(condemnation))
+        return !has_fenced_itself(condemnation) &&
+               std::ranges::count(condemnation.attempt->tasks, FenceStatus::done,
+                                  &FenceTask::result) > 0;
     if (state.level < 1 || awaits_device(*condemnation.attempt)) return true;
     return !has_fenced_itself(condemnation);
 }
@@ -148,6 +164,7 @@ EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed) {
     if (stands->receipt != Receipt::none) return Refusal::already;
     stands->receipt = Receipt::operators_word;
     stands->person = confirmed.person;
+    abandon_after_receipt(state, *stands);
     const std::size_t length = confirmed.person.size();
     return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
 }
@@ -196,7 +213,9 @@ EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& ela
     if (!proves_itself(*member)) return Refusal::no_self_fencing;
     if (elapsed.waited < self_fence_wait(*member->self_fencing, state.timing.margin))
         return Refusal::too_soon;
-    return note_elapsed(state, *member, *stands) ? Refusal::none : Refusal::already;
+    if (!note_elapsed(state, *member, *stands)) return Refusal::already;
+    abandon_after_receipt(state, *stands);
+    return Refusal::none;
 }
 
 EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared) {
@@ -206,6 +225,7 @@ EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared) 
     // Who is to be switched off is not off because it runs nothing.
     if (!stands->wished_by.empty()) return Refusal::being_fenced;
     stands->receipt = Receipt::no_vms;
+    abandon_after_receipt(state, *stands);
     return Refusal::none;
 }
 

@@ -140,6 +140,10 @@ class Teller {
                                                                  : "will stop enforcing its lease";
         return fmt::format("{} {}", name(set.member), what);
     }
+    std::string operator()(const PowerSeen& seen) const {
+        return fmt::format("{} reports {} {}", seen.device.name, name(seen.member),
+                           seen.is_on ? "on" : "off, although it is heard");
+    }
     std::string operator()(const SelfFencingSet& set) const {
         return fmt::format("{} resets itself within {} of its last lease ({} watchdog{})",
                            name(set.member), phrase(set.watchdog.reset_within),

@@ -160,6 +160,9 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
         if (waits.ended < fence_pause(rounds_of(target))) return std::nullopt;
         return begin_at(state, target, means, 0);
     }
+    // Only `self` is left of the level, and it cannot count: the watchdog is missing or untrusted.
+    if (!awaits_device(attempt) && !proves_itself(target))
+        return begin_at(state, target, means, attempt.level + std::size_t{1});
     if (!is_stuck(state, attempt, means.hands, waits.begun)) return std::nullopt;
     // By the same level, or where nobody can ask that any more, by whatever there is.
     if (auto again = begin_at(state, target, means, attempt.level)) return again;

@@ -85,7 +85,21 @@ void conclude(const ClusterState& state, MemberId member, Condemnation& condemna
     if (!owns_any(state, member)) condemnation.receipt = receipt;
 }
 
-/// The next attempt replaces one whose devices may still be at work.
+Condemnation* standing(ClusterState& state, MemberId member, std::uint64_t index) {
+    AgreedMember* found = state.member(member);
+    const bool stands =
+        found != nullptr && found->condemnation && found->condemnation->index == index;
+    return stands ? &*found->condemnation : nullptr;
+}
+
+bool uses_device(const FencePlan& plan, const std::string& device) {
+    return std::ranges::any_of(plan.levels, [&](const FenceLevel& level) {
+        return std::ranges::count(level, device, &FencePart::device) > 0;
+    });
+}
+
+}  // namespace
+
 void abandon_orders(const ClusterState& state, Condemnation& condemnation) {
     for (const FenceTask& task : condemnation.attempt->tasks) {
         if (task.part.kind != Kind::device || task.result != FenceStatus::awaited) continue;
@@ -95,15 +109,6 @@ void abandon_orders(const ClusterState& state, Condemnation& condemnation) {
         condemnation.abandoned = OpenOrder{state.index, std::max(timeout, earlier)};
     }
 }
-
-Condemnation* standing(ClusterState& state, MemberId member, std::uint64_t index) {
-    AgreedMember* found = state.member(member);
-    const bool stands =
-        found != nullptr && found->condemnation && found->condemnation->index == index;
-    return stands ? &*found->condemnation : nullptr;
-}
-
-}  // namespace
 
 void keep_open_orders(const ClusterState& state, AgreedMember& member) {
     if (!member.condemnation || !member.condemnation->attempt) return;
@@ -123,6 +128,7 @@ EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
     if (place != state.devices.end() && place->name == set.device.name) {
         if (*place == set.device) return Refusal::already;
         *place = set.device;
+        for (AgreedMember& member : state.members) std::erase(member.said_on, set.device.name);
         return Refusal::none;
     }
     if (state.devices.size() >= limits_at(state.level).fence_devices) return Refusal::no_room;
@@ -133,11 +139,8 @@ EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
 EntryRefusal drop_device(ClusterState& state, const FenceDeviceDropped& dropped) {
     const FenceDevice* device = state.device(dropped.name);
     if (device == nullptr) return Refusal::no_device;
-    const auto names_it = [&](const FencePart& part) { return part.device == dropped.name; };
     for (const AgreedMember& member : state.members) {
-        for (const FenceLevel& level : member.fence.levels) {
-            if (std::any_of(level.begin(), level.end(), names_it)) return Refusal::device_in_use;
-        }
+        if (uses_device(member.fence, dropped.name)) return Refusal::device_in_use;
     }
     state.devices.erase(state.devices.begin() + (device - state.devices.data()));
     return Refusal::none;
@@ -157,6 +160,7 @@ EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set) {
     if (!is_confirmed_by_devices(set.plan) && owns_one_that_keeps_running(state, set.member))
         return Refusal::unconfirmed;
     member->fence = set.plan;
+    std::erase_if(member->said_on, [&](const auto& name) { return !uses_device(set.plan, name); });
     return Refusal::none;
 }
 
@@ -172,6 +176,28 @@ void forget_in_devices(ClusterState& state, MemberId gone) {
         std::erase(device.run_by, gone);
         std::erase_if(device.plugs, [&](const FencePlug& plug) { return plug.member == gone; });
     }
+}
+
+bool has_said_on(const AgreedMember& member, const std::string& device) {
+    return std::ranges::count(member.said_on, device) > 0;
+}
+
+EntryRefusal note_power(ClusterState& state, const PowerSeen& seen) {
+    AgreedMember* member = state.member(seen.member);
+    if (member == nullptr) return Refusal::no_member;
+    if (member->boot_tag == 0 || member->incarnation != seen.incarnation)
+        return Refusal::old_incarnation;
+    const std::string& name = seen.device.name;
+    const FenceDevice* device = state.device(name);
+    if (device == nullptr || *device != seen.device || device->proves != FenceProof::power ||
+        !uses_device(member->fence, name))
+        return Refusal::no_device;
+    if (has_said_on(*member, name) == seen.is_on) return Refusal::already;
+    if (seen.is_on)
+        member->said_on.insert(std::ranges::lower_bound(member->said_on, name), name);
+    else
+        std::erase(member->said_on, name);
+    return Refusal::none;
 }
 
 // ---- What is done -------------------------------------------------------------------------------

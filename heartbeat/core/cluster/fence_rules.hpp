@@ -21,6 +21,11 @@ EntryRefusal set_storm_guard(ClusterState& state, const StormGuardSet& set);
 /// A member that has gone runs no device, and has no plug.
 void forget_in_devices(ClusterState& state, MemberId gone);
 
+/// Accepted for the member's present boot, and for a power device of its plan that is unchanged.
+/// A new boot, a change of the device and a plan without it each void an "on".
+EntryRefusal note_power(ClusterState& state, const PowerSeen& seen);
+bool has_said_on(const AgreedMember& member, const std::string& device);
+
 // ---- What is done -------------------------------------------------------------------------------
 
 /// The fence whose age decides whether another may begin: the oldest of the last `limit`, without
@@ -39,6 +44,8 @@ bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int
 /// attempt, by members that may. A person's wish needs no armed cluster, and is no part of a storm.
 EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun);
 
+/// Notes the orders of the attempt that have no answer: their devices may still be at work.
+void abandon_orders(const ClusterState& state, Condemnation& condemnation);
 /// A new boot ends the member's condemnation, but not the orders that devices still hold.
 void keep_open_orders(const ClusterState& state, AgreedMember& member);
 /// The last thing that its level asks for makes it a receipt. Where that is a storage cut it is one

@@ -156,4 +156,28 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
     return told_of;
 }
 
+std::optional<Explanation> explain_maintenance(const ClusterState& state,
+                                               const AgreedMember& member) {
+    if (member.maintenance == Maintenance::off) return std::nullopt;
+    if (!is_spared(state, member))
+        return Explanation{.claim =
+                               "it is in maintenance and still owns VMs, so the cluster fences it "
+                               "if it fails"};
+    Explanation spared;
+    spared.claim =
+        fmt::format("it is in maintenance, so the cluster neither condemns nor fences it{}",
+                    owns_any(state, member.id) ? ", and does not recover its VMs" : "");
+    spared.would_have_changed_it.push_back(
+        fmt::format("`inquest maintenance off {}`", member.name));
+    return spared;
+}
+
+std::string why_self_is_void(const AgreedMember& member) {
+    const bool is_untrusted =
+        member.self_fencing && member.self_fencing->watchdog.trusted == Trusted::no;
+    if (!is_untrusted || std::ranges::none_of(member.fence.levels, has_itself)) return "";
+    return fmt::format("its level `self` never counts, because its {} watchdog is not trusted",
+                       word(member.self_fencing->watchdog.kind));
+}
+
 }  // namespace inquest

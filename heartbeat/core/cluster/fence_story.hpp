@@ -18,6 +18,14 @@ std::string fence_headline(const ClusterState& state, const AgreedMember& member
 /// nothing is being done.
 std::optional<Explanation> explain_fence(const ClusterState& state, const AgreedMember& member);
 
+/// What maintenance changes for a failure of the member; nothing where it is not in maintenance.
+std::optional<Explanation> explain_maintenance(const ClusterState& state,
+                                               const AgreedMember& member);
+
+/// Why the level `self` in the member's plan will not count. Empty: it will, there is none, or the
+/// member has not reported its watchdog yet.
+std::string why_self_is_void(const AgreedMember& member);
+
 /// "bmc-n3, asked by n1": the devices that have switched it off; empty: none has.
 std::string switched_by(const ClusterState& state, const AgreedMember& member);
 

@@ -345,6 +345,9 @@ void AgreementRunner::carry(const agreement::SendMessage& message) {
 void AgreementRunner::carry(const agreement::Applied& applied) {
     if (std::holds_alternative<NoChange>(applied.entry.body)) return storage_.step();
     if (!settles_request(applied.outcome)) return;
+    // An "on" follows every boot, and is no news.
+    if (const auto* seen = std::get_if<PowerSeen>(&applied.entry.body); seen && seen->is_on)
+        return followed();
     Transition told = transition(Transition::Kind::agreed);
     told.peer = name_of(applied.entry.asked_by);
     told.to = word(applied.outcome);

@@ -13,6 +13,8 @@ using Traffic = Network::Traffic;
 
 /// A node in the quorum has acted on `disarm` by then.
 constexpr Duration disarming_takes = 5s;
+/// A node in the quorum has committed a device's answer by then.
+constexpr Duration recording_takes = 5s;
 
 bool share_path(const ClusterConfig& cluster, std::size_t a, std::size_t b, PathId path) {
     return cluster.paths[path.value].admin == Switched::on &&
@@ -112,11 +114,17 @@ void Circumstances::agreed(const World& world, std::size_t, const agreement::Act
 
 void Circumstances::power_reported(const World& world, const FenceWork& work,
                                    agreement::Power power) {
-    if (world.vms() == 0 || power != agreement::Power::on) return;
+    if (world.vms() == 0) return;
     begin(world);
     follow_boot(world, work.target);
-    if (is_in_quorum(work.target))
-        hosts_[work.target].said_on[{work.order.device.name, work.by}] = work.run;
+    OfHost& known = hosts_[work.target];
+    const std::string& device = work.order.device.name;
+    if (power == agreement::Power::on && is_in_quorum(work.target))
+        known.said_on[{device, work.by}] = {work.run, world.now()};
+    if (power == agreement::Power::off && world.host(work.target).power() != Host::Power::off) {
+        std::erase_if(known.said_on, [&](const auto& one) { return one.first.first == device; });
+        known.known_on.erase(device);
+    }
 }
 
 void Circumstances::unfencing(const World& world, const StorageWork& work) {
@@ -134,7 +142,10 @@ void Circumstances::sampled(const World& world) {
         if (member != nullptr && member->votes == Vote::yes) voters_.push_back(host);
     }
     find_quorum(world);
-    for (std::size_t host = 0; host < hosts_.size(); ++host) follow_lease(world, host);
+    for (std::size_t host = 0; host < hosts_.size(); ++host) {
+        follow_lease(world, host);
+        follow_power(world, host);
+    }
 }
 
 void Circumstances::follow_boot(const World& world, std::size_t host) {
@@ -260,14 +271,29 @@ void Circumstances::follow_lease(const World& world, std::size_t host) {
 
 // ---- What the ledger and the devices say --------------------------------------------------------
 
+void Circumstances::follow_power(const World& world, std::size_t host) {
+    OfHost& known = hosts_[host];
+    if (state_.level < 3 || state_.armed == Armed::no || !known.in_quorum) return;
+    for (const auto& [key, answer] : known.said_on) {
+        const auto& [device, asker] = key;
+        const std::optional<Moment>& asker_since = hosts_[asker].in_quorum;
+        if (asker_since && answer.run == world.host(asker).run() &&
+            world.now() - std::max({answer.when, *asker_since, *known.in_quorum}) >=
+                recording_takes)
+            known.known_on.insert(device);
+    }
+}
+
 bool Circumstances::is_seen_off(const World& world, const AgreedMember& member) const {
     const auto host = world.place(member.id);
     if (!host || world.host(*host).power() != Host::Power::off) return false;
     const auto says_off = [&](const FenceDevice& device) {
         for (std::size_t asker = 0; asker < hosts_.size(); ++asker) {
             const auto heard = at(*host).said_on.find({device.name, asker});
-            if (heard != at(*host).said_on.end() && heard->second == world.host(asker).run() &&
-                is_in_quorum(asker) && device_works(world, asker, *host, device))
+            const bool knows_on =
+                at(*host).known_on.contains(device.name) ||
+                (heard != at(*host).said_on.end() && heard->second.run == world.host(asker).run());
+            if (knows_on && is_in_quorum(asker) && device_works(world, asker, *host, device))
                 return true;
         }
         return false;

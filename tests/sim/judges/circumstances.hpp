@@ -60,6 +60,10 @@ class Circumstances : public Watcher {
     bool was_released(const GuardedVm& vm) const { return released_.contains({vm.uuid, vm.epoch}); }
 
  private:
+    struct PowerAnswer {
+        std::uint32_t run = 0;  ///< of the daemon that got it
+        Moment when{};
+    };
     struct OfHost {
         std::optional<Moment> in_quorum;
         std::optional<Moment> granted_since;
@@ -73,8 +77,10 @@ class Circumstances : public Watcher {
         bool is_disarmed = false;
         bool has_left = false;
         bool is_unfenced = false;
-        /// The run of each daemon to which a device has said "on" in this boot, by device and host.
-        std::map<std::pair<std::string, std::size_t>, std::uint32_t> said_on;
+        /// Each "on" of this boot, by device and asking host.
+        std::map<std::pair<std::string, std::size_t>, PowerAnswer> said_on;
+        /// The devices whose "on" the asker has had time to commit: no restart excuses forgetting.
+        std::set<std::string> known_on;
     };
     /// What two hosts can exchange in both directions, on some path.
     struct Link {
@@ -88,6 +94,7 @@ class Circumstances : public Watcher {
     void follow_boot(const World& world, std::size_t host);
     void find_quorum(const World& world);
     void follow_lease(const World& world, std::size_t host);
+    void follow_power(const World& world, std::size_t host);
     bool is_working(const World& world, std::size_t host) const;
     bool cooperate(const World& world, std::size_t a, std::size_t b) const;
 

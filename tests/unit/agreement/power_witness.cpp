@@ -35,6 +35,14 @@ struct Watching {
     bool is_off(Duration since = 0s) const {
         return witness.level_off(state(), *state().member(id(3)), at(since)).has_value();
     }
+    /// Commits what the witness reports, and returns how many entries that took.
+    std::size_t record(Duration later = 0s) {
+        clock += later;
+        const auto reports = witness.unrecorded(state(), contacts, at(clock));
+        for (const PowerSeen& seen : reports) cluster.accept(seen);
+        return reports.size();
+    }
+    const std::vector<std::string>& said_on() const { return state().member(id(3))->said_on; }
     const ClusterState& state() const { return cluster.told.state; }
 
     VmsTold cluster;
@@ -87,6 +95,59 @@ TEST_CASE("power witness: a node's on is known before its first VM, also after a
     n1.answer(Power::unknown);
     CHECK(n1.questions(1s) == 0);
     CHECK(n1.questions(1s) == 1);
+}
+
+/// The ledger has the "on" of n3's BMC, and the daemon has restarted since.
+struct Recorded : Watching {
+    Recorded() {
+        answer(Power::on);
+        REQUIRE(record() == 1);
+        REQUIRE(record(1h) == 0);
+        witness = agreement::PowerWitness(id(1));
+    }
+};
+
+TEST_CASE("power witness: the ledger keeps an on through a restart") {
+    Recorded n1;
+    CHECK(n1.questions() == 0);
+    CHECK(n1.cluster.tell(PowerSeen{id(3), Incarnation(4), bmc(3), true}) == "already");
+    n1.miss();
+    CHECK(n1.questions() == 1);
+    n1.answer(Power::off);
+    CHECK(n1.is_off());
+}
+
+TEST_CASE("power witness: what voids the ledger's on") {
+    Recorded n1;
+    const PowerSeen late{id(3), Incarnation(4), bmc(3), true};
+    SUBCASE("a new boot") {
+        n1.cluster.accept(IncarnationBegun{id(3), Incarnation(5), 0xb007});
+        CHECK(n1.cluster.tell(late) == "old-incarnation");
+    }
+    SUBCASE("a changed device") {
+        n1.cluster.accept(FenceDeviceSet{bmc(3, {id(1)})});
+        CHECK(n1.cluster.tell(late) == "no-device");
+    }
+    SUBCASE("a plan without the device") {
+        n1.cluster.accept(FencePlanSet{id(3), plan({"pdu-a"})});
+        CHECK(n1.cluster.tell(late) == "no-device");
+    }
+    SUBCASE("an off while the node goes on being heard") {
+        n1.answer(Power::off);
+        CHECK(n1.record() == 0);
+        CHECK(n1.record(5s) == 1);
+    }
+    CHECK(n1.said_on().empty());
+}
+
+TEST_CASE("power witness: an off just before the node is missed voids nothing") {
+    Recorded n1;
+    n1.answer(Power::off);
+    CHECK(n1.record() == 0);
+    n1.miss();
+    CHECK(n1.record(5s) == 0);
+    n1.answer(Power::off);
+    CHECK(n1.is_off());
 }
 
 TEST_CASE("power witness: both power supplies must be off") {

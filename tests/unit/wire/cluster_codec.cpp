@@ -215,6 +215,7 @@ std::vector<ClusterEntry> one_of_each() {
     add(OrderEnded{id(46), 10, Duration(11)});
     add(HoldSet{id(52), 14, Hold::storm});
     add(EnforcementSet{id(53), Incarnation(54), 15, Enforcement::off});
+    add(PowerSeen{id(58), Incarnation(59), {.name = "bmc", .agent = "fence_ipmilan"}, true});
     add(MaintenanceSet{id(55), Maintenance::on, true});
     add(Condemned{.member = id(56), .person = "p", .is_confirmed_off = true});
     add(FenceBegun{.member = id(57), .seen_off = true});
@@ -299,6 +300,7 @@ ClusterState state_of_level_3() {
     for (AgreedMember& member : state.members) {
         member.unfencings.assign(open_unfencings_max, {"san", {5, fence_timeout_max}});
         member.loss_index = 6;
+        member.said_on = {"bmc", "pdu"};
         member.fence.any_outlet_suffices = true;
         member.condemnation->abandoned = OpenOrder{7, Duration(8)};
         member.condemnation->attempt->tasks[0].races_unfencing = true;

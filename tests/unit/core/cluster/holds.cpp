@@ -1,5 +1,6 @@
 // What keeps a condemned node from being fenced: holds and maintenance, by the rules of level 3.
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/cluster/vm_planning.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
@@ -50,6 +51,38 @@ TEST_CASE("holds: only the level that reports the node off passes, and it is not
     cluster.accept(HoldSet{id(3), condemnation(cluster.told).index, Hold::none});
     cluster.accept(cluster.next({cluster.hands}).value());
     CHECK(cluster.told.state.fences.size() == 1);
+}
+
+TEST_CASE("holds: a level does not wait for a reset that cannot count") {
+    for (const Trusted trusted : {Trusted::yes, Trusted::no}) {
+        Told told = fenced_cluster();
+        told.accept(FencePlanSet{id(3), plan({"pdu-a+self", "bmc-n3"})});
+        told.accept(SelfFencingSet{id(3),
+                                   Incarnation(4),
+                                   told.state.timing_index,
+                                   {.trusted = trusted, .reset_within = 9s}});
+        condemn(told);
+        told.accept(begin(told, 0, {id(1)}));
+        told.accept(answer(told, 0, id(1)));
+        FenceHands hands;
+        hands.push_back(id(1));
+        const AgreedMember& n3 = *told.state.member(id(3));
+        CHECK(why_self_is_void(n3).empty() == (trusted == Trusted::yes));
+        CHECK(next_fence(told.state, n3, {hands}, {}).has_value() == (trusted == Trusted::no));
+    }
+}
+
+TEST_CASE("holds: explain says whether maintenance spares a node") {
+    Owner cluster;
+    const auto explained = [&] {
+        const ClusterState& state = cluster.told.state;
+        return explain_maintenance(state, *state.member(id(3))).value_or(Explanation{}).claim;
+    };
+    CHECK(explained().empty());
+    cluster.accept(MaintenanceSet{id(3), Maintenance::on});
+    CHECK(explained().ends_with("the cluster fences it if it fails"));
+    cluster.accept(MaintenanceSet{id(3), Maintenance::on, true});
+    CHECK(explained().ends_with("nor fences it, and does not recover its VMs"));
 }
 
 TEST_CASE("holds: the coordinator does not hold a node that a person has released") {

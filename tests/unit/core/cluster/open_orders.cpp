@@ -82,6 +82,18 @@ TEST_CASE("open orders: an acquittal waits for an order that was abandoned") {
     }
 }
 
+TEST_CASE("open orders: a receipt abandons an order that has no answer") {
+    Cuttable cluster;
+    condemn(cluster.told);
+    const std::uint64_t index = condemnation(cluster.told).index;
+    cluster.told.accept(begin(cluster.told, 1, {id(1)}));
+    CHECK(cluster.tell(cluster.acquittal(1h)) == "being-fenced");
+    SUBCASE("the node's own") { cluster.accept(NoVmsDeclared{id(3), index}); }
+    SUBCASE("a person's word") { cluster.accept(ConfirmedOff{id(3), index, "alice"}); }
+    CHECK(cluster.tell(cluster.acquittal(67s)) == "too-soon");
+    CHECK(cluster.tell(cluster.acquittal(68s)) == "accepted");
+}
+
 TEST_CASE("open orders: the success of a retry does not close the order before it") {
     Cuttable cluster;
     cluster.accept(cluster.unfencing());
