@@ -11,6 +11,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/reader.hpp"
+#include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/wire/ledger_backup.hpp"
 
@@ -65,6 +66,21 @@ Complaints device_complaints(const Command& command, config::HostConfig wanted,
         command.life.guided ? config::Severity::error : config::Severity::warning);
 }
 
+/// The ledger refuses a changed plan of that kind. One that was agreed before the node reported its
+/// watchdog stays.
+Complaints void_self_levels(const ClusterState& state, const ClusterConfig& wanted) {
+    Complaints all;
+    for (const MemberConfig& member : wanted.members) {
+        const AgreedMember* agreed = state.member(std::string_view(member.name));
+        if (agreed == nullptr || agreed->fence != member.fence) continue;
+        if (const std::string why = why_self_is_void(*agreed); !why.empty())
+            all.push_back(
+                {config::Severity::warning, "cluster.toml", 0, "", member.name + ": " + why,
+                 "take `self` out of its levels, or set `trusted_because` in its node.toml"});
+    }
+    return all;
+}
+
 struct Difference {
     ClusterState state;
     config::Wanted wanted;
@@ -81,6 +97,8 @@ tl::expected<Difference, wire::Exit> difference(const Command& command, const co
     for (const Complaint& warning : wanted->warnings) {
         if (warning.key.ends_with(".fence.levels")) changes.complaints.push_back(warning);
     }
+    for (Complaint& warning : void_self_levels(*state, wanted->cluster))
+        changes.complaints.push_back(std::move(warning));
     return Difference{std::move(*state), std::move(changes)};
 }
 

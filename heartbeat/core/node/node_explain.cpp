@@ -251,6 +251,12 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
     } else if (peer.verdict == Verdict::lost) {
         // A node that was never heard is lost only when boot_grace is over.
         const Instant due = std::max(peer.since, silent_since(peer) + patience_.condemn);
+        if (!peer.evidence.ever_heard())
+            root.because.push_back(
+                {.claim = fmt::format(
+                     "this daemon has never heard it, so its silence counts only from the end of "
+                     "boot_grace, {}",
+                     phrase(timing_.boot_grace))});
         root.because.push_back(explain_failover(due, timing_, ledger_.armed, now));
     } else if (auto reach = explain_reach(place, now)) {
         root.because.push_back(std::move(*reach));

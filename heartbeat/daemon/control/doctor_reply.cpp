@@ -1,3 +1,4 @@
+#include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/control/bus_findings.hpp"
@@ -227,6 +228,10 @@ void check_takeover(const Knowledge& k, ordered_json& checks) {
                       "a reboot or a person frees its VMs",
                       "it needs a lease and an open watchdog: see `inquest doctor` there"));
         if (!member.self_fencing || member.enforcement != Enforcement::on) continue;
+        if (const std::string why = why_self_is_void(member); !why.empty())
+            checks.push_back(check("failover of " + member.name, "warning", why,
+                                   "take `self` out of its levels, or set `trusted_because` in "
+                                   "its node.toml"));
         if (!proves_itself(member)) {
             const auto& levels = member.fence.levels;
             if (std::none_of(levels.begin(), levels.end(), has_device))

@@ -93,12 +93,25 @@ ordered_json condemned(MemberId id, const Knowledge& k) {
             {"switched_by", switched_by(k.membership.runner()->agreement().state(), *member)}};
 }
 
-/// What is being done to switch the member off; nothing where nothing is.
-std::optional<Explanation> fence_of(const std::string& name, const Knowledge& k) {
-    if (!k.membership.follows_ledger()) return std::nullopt;
-    const ClusterState& state = k.membership.runner()->agreement().state();
+/// What is being done to switch the member off, and what keeps the cluster from it.
+std::vector<Explanation> fencing_of(const std::string& name, const Knowledge& k) {
+    std::vector<Explanation> all;
+    if (!k.membership.follows_ledger()) return all;
+    const agreement::Agreement& agreement = k.membership.runner()->agreement();
+    const ClusterState& state = agreement.state();
     const AgreedMember* member = state.member(std::string_view(name));
-    return member == nullptr ? std::nullopt : explain_fence(state, *member);
+    if (member == nullptr) return all;
+    if (auto fence = explain_fence(state, *member)) all.push_back(std::move(*fence));
+    if (auto spared = explain_maintenance(state, *member)) all.push_back(std::move(*spared));
+    if (std::string why = why_self_is_void(*member); !why.empty())
+        all.push_back({.claim = std::move(why)});
+    const auto& stands = member->condemnation;
+    if (stands && stands->receipt == Receipt::none && agreement.is_in_boot_grace(*stands))
+        all.push_back({.claim = fmt::format(
+                           "this node has just booted, and {} may be booting too: it runs no "
+                           "fence device for that older condemnation during boot_grace, {}",
+                           name, phrase(state.timing.boot_grace))});
+    return all;
 }
 
 /// What it had told last before it hung; nothing where it did not, or has been heard since.
@@ -484,7 +497,7 @@ std::string explain_reply(const Knowledge& k, const std::string& node) {
         return dump(json);
     }
     if (auto said = last_words_of(name, k)) explanation->because.push_back(std::move(*said));
-    if (auto fence = fence_of(name, k)) explanation->because.push_back(std::move(*fence));
+    for (Explanation& part : fencing_of(name, k)) explanation->because.push_back(std::move(part));
     Verdict verdict = report.isolated ? Verdict::isolated : Verdict::alive;
     for (const PeerReport& peer : report.peers) {
         if (peer.name == name) verdict = peer.verdict;
