@@ -7,6 +7,7 @@
 #include "heartbeat/wire/disk_news.hpp"
 #include "heartbeat/wire/packing.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -72,6 +73,25 @@ inline void whole_if_any(Reader& reader, VmDefinition& definition) {
     if (definition.bytes() == 0) definition = {};
 }
 
+/// From level 3 on a list of up to 255 has a length of one byte, since an entry has no byte to
+/// spare.
+template <typename T, typename Each>
+void short_list(Writer& writer, const std::vector<T>& values, std::size_t most, Each each) {
+    if (writer.level() < 3) return writer.list(values, most, each);
+    writer.number(static_cast<std::uint8_t>(values.size()));
+    for (const T& value : values) each(value);
+}
+
+template <typename T, typename Each>
+void short_list(Reader& reader, std::vector<T>& values, std::size_t most, Each each) {
+    if (reader.level() < 3) return reader.list(values, most, each);
+    std::uint8_t size = 0;
+    reader.number(size);
+    reader.must(size <= most);
+    values.assign(std::min<std::size_t>(size, most), T{});
+    for (T& value : values) each(value);
+}
+
 /// In a sentence: the disks, or the name of the annex that has them.
 template <typename Pack>
 void disks_or_annex(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all,
@@ -85,13 +105,13 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
     pack.number(settings.priority);
     pack.text(settings.group, name_bytes_max);
-    pack.list(settings.allowed, limits_at(pack.level()).members,
-              [&](auto& member) { pack.number(member); });
+    short_list(pack, settings.allowed, limits_at(pack.level()).members,
+               [&](auto& member) { pack.number(member); });
     pack.word(settings.on_isolation, ways_on_isolation);
     pack.number(settings.restarts.most);
     pack.length(settings.restarts.window);
-    pack.list(settings.probes, probe_addresses_max,
-              [&](auto& address) { pack.text(address, address_bytes_max); });
+    short_list(pack, settings.probes, probe_addresses_max,
+               [&](auto& address) { pack.text(address, address_bytes_max); });
     pack.number(settings.memory_mib);
     pack.number(settings.vcpus);
 }
@@ -192,7 +212,8 @@ void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
         pack.number(running.member);
         pack.number(running.incarnation);
     });
-    if (pack.level() >= 3) pack.word(guarded.keeps_definition, two);
+    // Only a VM that this node's guard has shown can be running.
+    if (pack.level() >= 3 && !guarded.running) pack.word(guarded.keeps_definition, two);
 }
 
 template <typename Pack>

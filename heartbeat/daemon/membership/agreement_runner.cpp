@@ -348,6 +348,9 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     // A definition takes up to a thousand parts, and only its sender waits for them.
     if (std::holds_alternative<DefinitionPart>(applied.entry.body))
         return reports_.press(agreement_.state());
+    // An "on" follows every boot, and is no news.
+    if (const auto* seen = std::get_if<PowerSeen>(&applied.entry.body); seen && seen->is_on)
+        return followed();
     Transition told = transition(Transition::Kind::agreed);
     told.peer = name_of(applied.entry.asked_by);
     told.to = word(applied.outcome);
