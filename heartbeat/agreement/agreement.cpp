@@ -115,6 +115,10 @@ Instant Agreement::next_deadline() const {
     if (coordinator() != nobody)
         next = std::min(next, coordinates() ? coordinate_due_ : report_due_);
     if (hypervisor_ && !frozen()) next = std::min(next, room_due_);
+    // order_devices() holds the order of an old attempt until then.
+    const Instant boots_reported = after(coordinator_since_, own_report_time);
+    if (coordinator() != nobody && now_ < boots_reported && needs_order())
+        next = std::min(next, boots_reported);
     for (const auto& [id, request] : open_) {
         if (request.handling.stage == Handling::Stage::waiting)
             next = std::min({next, request.next_try, request.deadline});

@@ -51,7 +51,12 @@ FenceWaits Agreement::waits_for(const Condemnation& condemnation, Instant now) {
     if (!condemnation.attempt) return waits;
     const FenceAttempt& attempt = *condemnation.attempt;
     waits.begun = known_for(attempt.index, FenceMoment::begun, now);
-    if (has_failed(attempt) || is_complete(attempt))
+    const bool may_fence_itself = std::ranges::any_of(state_.members, [&](const auto& member) {
+        return member.condemnation && member.condemnation->index == condemnation.index &&
+               proves_itself(member);
+    });
+    const bool is_void = !awaits_device(attempt) && !may_fence_itself;
+    if (is_void || has_failed(attempt) || is_complete(attempt))
         waits.ended = known_for(attempt.index, FenceMoment::ended, now);
     return waits;
 }
@@ -97,7 +102,14 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
                                                      const FenceWaits& waits, Instant now) const {
     const Condemnation& condemnation = *target.condemnation;
     ClusterEntry entry{.asked_by = settings_.ledger.self, .wall_seconds = wall_seconds(now)};
-    const FenceMeans means{proposals.fit, probes_, level_off(target, now)};
+    // A frozen member sends heartbeats, but never learns of its order. It comes last, whatever its
+    // probes have said.
+    const auto gets_orders = [this](MemberId member) { return answers(member); };
+    FenceHands hands = proposals.fit;
+    std::stable_partition(hands.begin(), hands.end(), gets_orders);
+    std::vector<DeviceProbe> probes = probes_;
+    for (DeviceProbe& probe : probes) probe.ready = probe.ready && gets_orders(probe.by);
+    const FenceMeans means{hands, probes, level_off(target, now)};
     auto begun =
         is_in_boot_grace(condemnation) ? std::nullopt : next_fence(state_, target, means, waits);
     if (begun) {
@@ -236,7 +248,16 @@ void Agreement::order_devices(Actions& out) {
     });
     if (part_ != Part::taken || coordinator() == nobody) return;
     if (state_.level < 3 ? !follows_leader : !is_current(now_)) return;
+    // An attempt from before this daemon's start may have outlasted a power cut of the site, and
+    // the target's new boot may be what has restored the quorum. That boot gets time to report.
+    const auto waits_for_boot_report = [this](const FenceRequest& order) {
+        const bool is_old =
+            !own_boot_index_ || order.id.attempt <= std::max(*own_boot_index_, restored_last_);
+        return is_old && state_.member(order.target)->condemnation->wished_by.empty() &&
+               now_ < after(coordinator_since_, own_report_time);
+    };
     for (auto& [id, order] : wanted) {
+        if (waits_for_boot_report(order)) continue;
         if (!orders_.try_emplace(id).second) continue;
         // Another run of this daemon may have asked already.
         if (id.attempt <= restored_last_) order.look_first = true;

@@ -33,7 +33,7 @@ std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context
     std::optional<Survey> cluster;
     for (const wire::VmDuty& vm : duty->vms) {
         const std::string id = vm.part == wire::VmPart::arrive ? id_of(vm.uuid) : "";
-        if (id.empty()) continue;
+        if (id.empty() || !context.has_part(id, wire::VmPart::arrive)) continue;
         if (!cluster) cluster = context.view({}, {}).cluster;
         if (value_of(cluster->guest(id).settings, "hookscript") != our_hook_script)
             epochs[id] = vm.epoch;

@@ -155,14 +155,13 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
         return begin_at(state, target, means, means.level_off.value_or(0));
     }
     const FenceAttempt& attempt = *condemnation.attempt;
-    if (has_failed(attempt) || is_complete(attempt)) {
+    // Only `self` is left of the level, and it cannot count: the watchdog is missing or untrusted.
+    const bool is_void = !awaits_device(attempt) && !proves_itself(target);
+    if (is_void || has_failed(attempt) || is_complete(attempt)) {
         if (auto next = begin_at(state, target, means, attempt.level + std::size_t{1})) return next;
         if (waits.ended < fence_pause(rounds_of(target))) return std::nullopt;
         return begin_at(state, target, means, 0);
     }
-    // Only `self` is left of the level, and it cannot count: the watchdog is missing or untrusted.
-    if (!awaits_device(attempt) && !proves_itself(target))
-        return begin_at(state, target, means, attempt.level + std::size_t{1});
     if (!is_stuck(state, attempt, means.hands, waits.begun)) return std::nullopt;
     // By the same level, or where nobody can ask that any more, by whatever there is.
     if (auto again = begin_at(state, target, means, attempt.level)) return again;

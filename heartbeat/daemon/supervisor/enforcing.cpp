@@ -205,14 +205,18 @@ std::string Enforcing::feed_failure() const {
 /// The mark is there before anybody relies on this guard: the first word of a boot waits for a
 /// disk.
 std::optional<std::string> Enforcing::guard_says(RunningVms guests) {
-    // A guard of release 0.1 does not know the file.
-    if (!guard_was_here_ || (guests == RunningVms::some && guests_ != guests))
+    if (guests == RunningVms::some && guests_ != guests)
         files::remove_own_file(run_ / wire::guard_idle_file);
     if (!guard_was_here_) {
         if (auto problem = disk_hangs_ ? "the state disk does not answer" : guard_mark_.set()) {
-            guests_ = RunningVms::unknown;
+            // Without the mark the guard gets no Duty and starts no VM: an idle host stays idle.
+            const bool is_idle = guests == RunningVms::none ||
+                                 (guests == RunningVms::unknown && is_marked_idle(run_));
+            guests_ = is_idle ? RunningVms::none : RunningVms::unknown;
             return problem;
         }
+        // A guard of release 0.1 does not know the file.
+        files::remove_own_file(run_ / wire::guard_idle_file);
         guard_was_here_ = true;
     }
     guests_ = guests == RunningVms::unknown ? unreported() : guests;
@@ -245,9 +249,11 @@ void Enforcing::leave(bool may_start, Duration lease_left) {
 }
 
 void Enforcing::hand_back() {
-    holder_ = SupervisorLine(Descriptor());
-    // Only the last close disarms a device. A feeder's thread may still be writing to this one.
+    // Only the last close disarms a device, and it must be the holder's. leave() has waited for the
+    // feeder; if that is still busy, its thread is writing to this device.
+    if (feeder_ && feeder_->settle(Duration::zero())) feeder_.reset();
     if (!feeder_) fd_.close();
+    holder_ = SupervisorLine(Descriptor());
 }
 
 void Enforcing::close() {
