@@ -152,9 +152,13 @@ Listing Census::take(const Connection& connection) {
         seen.interrupted = seen.is == Is::paused && reason == paused_by_failed_call;
         if (seen.is == Is::off) seen.end = end_by_reason(reason);
         // What is handed over is paused, and no event tells when that is done.
-        if (seen.is == Is::paused) look_again_at(seen.uuid);
+        const bool starts_up = has_id && parameter(record, "state.state") == VIR_DOMAIN_PAUSED &&
+                               reason == VIR_DOMAIN_PAUSED_STARTING_UP;
+        if (seen.is == Is::paused || starts_up) look_again_at(seen.uuid);
         if (!describe(record.dom, seen, listing.asked))
             listing.trouble = "libvirt cannot describe " + seen.name + ": " + libvirt_trouble();
+        // A copy that migrates in keeps that reason until all memory is here, which may be never.
+        if (starts_up && seen.handover) seen.is = Is::paused;
         follow_migration(seen, launched.contains(seen.uuid), listing.asked);
         // QEMU stops the guest to send the last pages, and libvirt resumes it if that fails.
         if (seen.migration && seen.is == Is::paused && reason == VIR_DOMAIN_PAUSED_MIGRATION)

@@ -40,8 +40,10 @@ std::string destroy(const std::string& id) {
 }
 
 std::string resume(const std::string& id) {
-    const bool is_asleep = qmp(id, "query-status").value_or("") == "suspended";
-    std::string trouble = ordered(id, is_asleep ? "system_wakeup" : "cont");
+    const std::string status = qmp(id, "query-status").value_or("");
+    // The source has finished when its kernel has the last bytes. `cont` would succeed too early.
+    if (status == "inmigrate") return "the last of its memory has not arrived yet";
+    std::string trouble = ordered(id, status == "suspended" ? "system_wakeup" : "cont");
     if (!trouble.empty()) return trouble;
     arrivals.clear(id);
     interruptions.clear(id);
