@@ -214,7 +214,8 @@ def test_moves_that_break_off(lab):
 def refused_move(lab: Lab, how: str, words: str) -> None:
     done = lab.run("n1", *f"inquest vm move 101 n2 {how}".split(), timeout=90)
     expect(done.code != 0 and words in " ".join((done.out + done.err).split()), f"{words}: {done}")
-    expect(settled(lab, 1) == "n1", "it runs on")
+    expect(hosts(lab, "vm1") == ["n1"] and ticks(lab, "vm1", 5), "it runs on")
+    await_boot(lab, "vm1", 1)
 
 
 @needs(nodes=2, vms=1, proxmox=True, members="ledger")

@@ -20,6 +20,7 @@ from torture_history import (
     Gap,
     History,
     Kind,
+    Look,
     PowerLoss,
     Settings,
 )
@@ -37,6 +38,8 @@ MAY_LAG = 10.0
 PRECISION = 2.0
 #: An order that was given for a good reason may take effect so long after the reason has ended.
 ORDER_TAKES = 15.0
+#: From the start of a QEMU to its guest's first tick.
+BIOS_TAKES = 10.0
 
 
 class Downtime(Enum):
@@ -167,6 +170,9 @@ def ledger_claim(truth: Circumstances, guest: str, time: float) -> Claim | None:
 def cause(truth: Circumstances, guest: str, owner: str, time: float) -> Downtime | None:
     """The lab's power strip always works and its cluster stays armed, so the simulator's causes
     "no level can fence" and "disarmed" are never true here."""
+    # libvirt saves and loads the memory of a snapshot while the guest stands still.
+    if truth.has(guest, time, Kind.REVERT):
+        return Downtime.PERSONS_TURN
     quorum = truth.quorum(time)
     if not quorum:
         return Downtime.NO_QUORUM
@@ -351,11 +357,14 @@ def judge_claim(
         for before, after in itertools.pairwise(looks)
         if (after.boot, after.count) > (before.boot, before.count)
     ]
+    is_reverted = history.is_reverted(claim.guest, since, answer.time)
     if claim.state == "running":
         is_true = any(claim.owner in hosts or not claim.owner for hosts in ticked)
+        is_true = is_true or (gap is not None and is_booting(claim, gap, looks[-1]))
+        # The guard shows no pause that libvirt makes and ends by itself.
+        is_true = is_true or (is_reverted and any(claim.owner in look.copies for look in looks))
     else:
-        was_down = gap is not None and gap.end >= since
-        was_down = was_down or history.is_reverted(claim.guest, since, answer.time)
+        was_down = is_reverted or (gap is not None and gap.end >= since)
         # The new owner of a migrated guest is `starting` until it has looked.
         is_true = was_down or len({look.host for look in looks}) > 1
     if not is_true:
@@ -364,6 +373,12 @@ def judge_claim(
             f"{claim.owner or 'no node'} at {answer.time:.0f} s, and the disk has contradicted "
             f"that for {MAY_LAG:.0f} s"
         )
+
+
+def is_booting(claim: Claim, gap: Gap, look: Look) -> bool:
+    """The owner has a QEMU, and the guest's next boot ticks soon, or may still do so."""
+    is_new = gap.after is None or gap.after.boot > gap.before.boot
+    return is_new and claim.owner in look.copies and 0 <= gap.end - look.time <= BIOS_TAKES
 
 
 def alert_bound(settings: Settings) -> float:

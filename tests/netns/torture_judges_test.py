@@ -184,6 +184,14 @@ class Truth(unittest.TestCase):
         self.assertEqual(broken(answered(power_cut(25), 200, running)), ["truth"])
         self.assertEqual(broken(answered(power_cut(25), 200, UNKNOWN)), [])
 
+    def test_a_guest_runs_while_its_bios_starts(self):
+        history, running = power_cut(25), Claim("vm1", "running", "n2")
+        self.assertEqual(broken(answered(history, 122, running)), ["truth"])
+        looks = history.looks["vm1"]
+        looks[110:125] = [replace(look, copies=("n2",)) for look in looks[110:125]]
+        self.assertEqual(broken(answered(history, 122, running)), [])
+        self.assertEqual(broken(answered(history, 112, running)), ["truth"])
+
     def test_any_other_state_needs_a_recent_gap(self):
         waiting = Claim("vm1", "waiting")
         self.assertEqual(broken(answered(power_cut(5), 112, waiting)), [])
