@@ -1,4 +1,4 @@
-"""One answer to where a VM can run, and commands that move VMs at no higher cost than was agreed."""
+"""One answer to where a VM can run, and moves that cost no more than was agreed."""
 
 from __future__ import annotations
 
@@ -27,7 +27,8 @@ write() {
 }
 write "$@"
 mount --bind /run/meminfo /proc/meminfo
-[ "$2" = 0 ] || while sleep 0.3; do write "$@"; done >/dev/null 2>&1 </dev/null &
+exec >/dev/null 2>&1 </dev/null
+[ "$2" = 0 ] || while sleep 0.3; do write "$@"; done &
 """
 
 

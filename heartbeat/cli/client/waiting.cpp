@@ -19,7 +19,7 @@ constexpr std::chrono::seconds worth_showing{1};
 /// For a wait whose reason keeps changing.
 constexpr std::chrono::seconds silence_max{5};
 /// A reason in which only the figures have changed is shown again after this time.
-constexpr std::chrono::seconds figures_kept{10};
+constexpr std::chrono::seconds figures_kept{4};
 
 std::string without_figures(std::string text) {
     std::erase_if(text, [](char letter) { return letter >= '0' && letter <= '9'; });

@@ -10,8 +10,6 @@
 namespace inquest::cli {
 namespace {
 
-using Stage = MoveState::Stage;
-
 /// A node's room is unknown for a moment after a restart or a change of the coordinator.
 constexpr const char* room_awaited = "15s";
 
@@ -60,11 +58,12 @@ std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const 
     const Json vms = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());
     for (const auto& [move, state] : *ended) {
         const Json* vm = vm_by_uuid(vms, move.uuid);
-        const bool has_left = state.stage == Stage::arrived || state.stage == Stage::elsewhere;
+        const bool has_left =
+            state.stage == MoveState::Stage::arrived || state.stage == MoveState::Stage::elsewhere;
         const std::string last = vm == nullptr ? "" : text_of(*vm, "last_stop");
         if (has_left && !last.empty()) say("warning: " + move.vm + ": " + last + "\n");
         // After another command's move has failed, the drain tries its own.
-        if (state.stage != Stage::arrived && !move.is_under_way)
+        if (state.stage != MoveState::Stage::arrived && !move.is_under_way)
             stayers[move.uuid] = move.vm + " (" + state.text + ")";
     }
     return std::nullopt;

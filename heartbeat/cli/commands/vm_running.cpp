@@ -149,16 +149,15 @@ wire::Exit run_cancel(const Command& command, Waiting& waiting) {
 
 wire::Exit report_move(const Command& command, const EndedMove& ended, const std::string& what,
                        bool was_there) {
-    using Stage = MoveState::Stage;
     const Move& move = ended.move;
-    if (ended.state.stage == Stage::elsewhere)
+    if (ended.state.stage == MoveState::Stage::elsewhere)
         return refused(what, ended.state.text, "see `inquest explain " + move.vm + "`");
-    if (ended.state.stage != Stage::arrived)
-        return refused(
-            what, ended.state.text,
-            "it stays on " + move.from +
-                (ended.state.stage == Stage::needs_restart ? "; --restart moves it by a restart"
-                                                           : ""));
+    if (ended.state.stage != MoveState::Stage::arrived)
+        return refused(what, ended.state.text,
+                       "it stays on " + move.from +
+                           (ended.state.stage == MoveState::Stage::needs_restart
+                                ? "; --restart moves it by a restart"
+                                : ""));
     const Or<Json> vms = ask(command, {.verb = wire::Verb::vms});
     if (!vms) return refused(vms.error());
     const Json* vm = vm_by_uuid(*vms, move.uuid);

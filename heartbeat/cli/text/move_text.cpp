@@ -75,7 +75,7 @@ MoveState move_state(const Json& vm, const Move& move) {
     if (text_of(vm, "wanted") == "stopped")
         return state == "stopped" ? MoveState{Stage::elsewhere, "it was stopped meanwhile"}
                                   : MoveState{Stage::waiting, move.vm + " to end"};
-    if (const Json& failure = object_of(vm, "failed_move"); !failure.empty())
+    if (const Json& failure = object_of(vm, "failed_move"); !failure.empty() && owner != move.to)
         return of_failure(failure);
     if (owner == move.to && state == "running") return {Stage::arrived};
     if (owner == move.to && state == "paused") return {Stage::paused};

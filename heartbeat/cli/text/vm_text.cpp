@@ -106,8 +106,9 @@ std::string failed_move(const Json& vm) {
 std::string huge_pages(const Json& room) {
     std::vector<std::string> pools;
     for (const Json& pool : list_of(room, "huge_pages"))
-        pools.push_back(text_of(pool, "free_mib") + " MiB in " + text_of(pool, "page_kib") +
-                        " KiB");
+        if (number_of(pool, "free_mib") > 0)
+            pools.push_back(text_of(pool, "free_mib") + " MiB in " + text_of(pool, "page_kib") +
+                            " KiB");
     return join(pools, ", ");
 }
 
@@ -185,7 +186,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
         {"domain", text_of(vm, "domain")},
     };
     text += "\n";
-    constexpr std::size_t indent = 19;
+    constexpr std::size_t indent = 15;
     for (const auto& [name, value] : lines)
         if (!value.empty())
             text += paragraph(padded(std::string(name) + " ", indent), value, screen.width);

@@ -113,6 +113,8 @@ void AgreementRunner::take(GuardReports guard) {
     guard_heard_at_ = read_clocks().now;
     step(guests::hypervisor_seen(agreement_.state(), identity_.self, presence, guard.fitness,
                                  guard.guard_level, guard.is_leased));
+    if (presence && guard.guard_level < 2)
+        presence->moves = guests::move_ends_of_old_guard(agreement_.state().vms, *presence);
     reports_.take(presence);
     reports_.press(agreement_.state());
     reports_.hand_over(agreement_.state(), agreement_.vm_hosts(), read_clocks().now);

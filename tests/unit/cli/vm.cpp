@@ -247,6 +247,7 @@ TEST_SUITE("cli vm") {
             {vm("a", "paused", ""), R"({"moving_to":null})", Stage::waiting},
             {vm("a", "paused", "n2"), "{}", Stage::paused},
             {vm("a", "running", "n2"), "{}", Stage::arrived},
+            {vm("a", "running", "n2"), R"({"failed_move":{"cause":"error"}})", Stage::arrived},
             {vm("a", "running", "n3"), "{}", Stage::elsewhere},
             {vm("a", "stopped", "", "", "stopped"), "{}", Stage::elsewhere},
             {vm("a", "running", "n1"), R"({"moving_to":null})", Stage::failed},

@@ -68,6 +68,9 @@ TEST_CASE("every fault has a sentence and a remedy") {
     const VmsTold told = with_vms(1);
     for (std::size_t i = 0; i < wire::vm_faults; ++i) {
         CAPTURE(i);
+        // These two are states of a healthy node, which only placement reads.
+        if (static_cast<What>(i) == What::resting || static_cast<What>(i) == What::needs_restart)
+            continue;
         const wire::Fitness fitness{{{static_cast<What>(i), "it; mend it", uuid(1)}}};
         const auto findings = host_findings(fitness, told.told.state, id(1));
         REQUIRE(findings.size() == 1);

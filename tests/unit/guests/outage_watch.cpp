@@ -132,7 +132,7 @@ TEST_CASE("outage: a VM that is given up is reported at once") {
                 "vm1`"});
     CHECK(scene.pass(10min, State::gone).empty());
     scene.told.accept(VmWanted{uuid(1), Wanted::running});
-    CHECK(scene.pass(1s, State::running) == Texts{"vm1 is running again after 10m9s"});
+    CHECK(scene.pass(1s, State::running) == Texts{"vm1 is running again after 10m09s"});
 }
 
 TEST_CASE("outage: a VM that is asleep, unknown or stuck in its start is reported by the bound") {

@@ -112,7 +112,7 @@ TEST_CASE("other ways to write a request") {
 }
 
 TEST_CASE("a request that is not understood is refused with a reason and a remedy") {
-    const std::string longest_name(request_name_bytes_max, 'n');
+    const std::string longest_name(vm_name_bytes_max, 'n');
     REQUIRE(parse_request(R"({"verb":"explain","node":")" + longest_name + "\"}").has_value());
     struct Row {
         const char* why;
@@ -140,7 +140,7 @@ TEST_CASE("a request that is not understood is refused with a reason and a remed
         {"a name that a terminal obeys", R"({"verb":"explain","node":"n\u001b[2J"})",
          "not the name of a node"},
         {"a node where none is meant",
-         R"({"verb":"status","node":"n3"})", "explain and token only"},
+         R"({"verb":"status","node":"n3"})", "explain, token, fit and drain only"},
         {"since where there are no events", R"({"verb":"status","since_ms":1})", "events only"},
         {"follow where there are no events", R"({"verb":"paths","follow":false})", "events only"},
         {"a recovery of nothing", R"({"verb":"recover"})", "`recovery` is missing"},
@@ -183,7 +183,7 @@ TEST_CASE("a request that is not understood is refused with a reason and a remed
         {"a VM without a name", R"({"verb":"domain","vm":""})", "`vm` is not"},
         {"a name with a line break", R"({"verb":"domain","vm":"web\nb"})", "`vm` is not"},
         {"a VM where none is meant", R"({"verb":"vms","vm":"web"})",
-         "domain and override-veto only"},
+         "domain, override-veto and fit only"},
         {"nobody's word", R"({"verb":"override-veto","vm":"web"})", "`person` is missing"},
         {"the word of a number", R"({"verb":"override-veto","vm":"web","person":7})",
          "`person` is nobody"},
