@@ -117,7 +117,7 @@ void Guard::see(const Listing& listing) {
         log_(listing.trouble.empty()
                  ? "hypervisor=answers"
                  : fmt::format("hypervisor=silent why=\"{}\"", listing.trouble));
-    silence_ = listing.trouble;
+    if (std::exchange(silence_, listing.trouble) != listing.trouble) reconciler_.repeat_fitness();
     reconciler_.see(listing, read_clocks());
     for (const ListedVm& vm : listing.domains) {
         if (reconciler_.is_guarded(vm.uuid)) writes_.follow(vm, listing.asked);
@@ -182,7 +182,9 @@ void Guard::examine(const Tasks::Examination& examination) {
                          });
 }
 
+/// Not while the hypervisor is silent: inquestd would take the old findings for fresh ones.
 void Guard::tell(wire::Fitness fitness) {
+    if (!silence_.empty()) return;
     fitness.faults.insert(fitness.faults.end(), image_faults_.begin(), image_faults_.end());
     bound_faults(fitness.faults);
     fitness.connections = connections_;

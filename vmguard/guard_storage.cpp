@@ -65,7 +65,9 @@ void Guard::ask_storage(const Tasks& tasks) {
 /// inquestd repeats its question until it has the answer.
 void Guard::ask_for(const wire::CandidateWanted& wanted) {
     if (inquiries_.size() >= inquiries_max) inquiries_.clear();
-    if (!inquiries_.emplace(wanted.name, Inquiry{wanted.offset, read_clocks().now}).second) return;
+    const auto [inquiry, is_new] = inquiries_.emplace(wanted.name, Inquiry{0, read_clocks().now});
+    inquiry->second.offset = wanted.offset;
+    if (!is_new) return;
     hypervisor_->find(wanted.name);
     hypervisor_->look();
 }

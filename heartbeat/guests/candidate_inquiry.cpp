@@ -38,6 +38,8 @@ std::optional<wire::CandidateWanted> CandidateInquiry::due(Instant now) {
 /// asked for anew.
 void CandidateInquiry::take(const wire::CandidateFound& piece, Instant now) {
     if (piece.name != name_ || whole_) return;
+    // A slow guard answers a repeated question twice.
+    if (piece.digest == so_far_.digest && piece.offset < so_far_.definition.size()) return;
     const bool goes_on = piece.offset == so_far_.definition.size() &&
                          (piece.offset == 0 || piece.digest == so_far_.digest);
     std::string definition = goes_on ? so_far_.definition + piece.definition : "";

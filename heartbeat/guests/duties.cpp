@@ -266,6 +266,27 @@ std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::Mo
                         end.why};
 }
 
+std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
+                                                  const wire::Presence& presence) {
+    std::vector<wire::MoveEnd> ends;
+    for (const wire::VmSeen& seen : presence.vms) {
+        const GuardedVm* vm = vms.vm(seen.uuid);
+        if (vm == nullptr || seen.state != wire::VmState::running) continue;
+        wire::MoveEnd end{.uuid = vm->uuid, .epoch = seen.epoch, .move = vm->move.index};
+        if (vm->move.is_cancelled) {
+            end.cause = FailedMove::Cause::cancelled;
+        } else if (vm->move.is_live_only) {
+            // That guard restarts a VM whose migration fails, so the command must allow it.
+            end.cause = FailedMove::Cause::needs_restart;
+            end.why = "inquest-guardd is of release 0.3 on the VM's node; restart it there";
+        } else {
+            continue;
+        }
+        ends.push_back(std::move(end));
+    }
+    return ends;
+}
+
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
                                    const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);

@@ -74,6 +74,10 @@ std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmSeen& 
 /// The move that has failed by this report; nothing where the ledger knows that already.
 std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
                                            const ThisBoot& here);
+/// A guard of release 0.3 is not told of a move that must not restart its VM, and reports no end
+/// of it. These are the ends that the daemon reports in its place, once the VM runs undisturbed.
+std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
+                                                  const wire::Presence& presence);
 /// The same of a guest that did not start or did not last; nothing where that is agreed on already.
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
                                    const ThisBoot& here);

@@ -30,7 +30,9 @@ UNITS = (
     "agreement/power_witness",
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
     "agreement/answers", "core/cluster/open_orders", "core/cluster/vm_level_3",
-    "fencing/unfencing", "vmguard/hand_back", "core/cluster/holds", "core/cluster/enforcement",
+    "fencing/unfencing", "vmguard/hand_back", "vmguard/moves", "vmguard/no_crash",
+    "core/cluster/moves", "placement/plans",
+    "core/cluster/holds", "core/cluster/enforcement",
 )
 SWITCH_HEADER = "mutants/active.hpp"
 NAME = "inquest-sim-mutants"

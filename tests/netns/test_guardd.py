@@ -31,6 +31,7 @@ from guardd import (
 from laboratory import Lab
 
 ONE = {"nodes": 1, "paths": 1, "bare": True, "vms": 2}
+MAY_RUN = ("running", "starting")  # level 0 of the line has `starting` for `unknown`
 
 
 @contextmanager
@@ -164,7 +165,7 @@ def test_hook_refuses_a_second_start(lab: Lab) -> None:
 
         code, said = guardd.virsh("managedsave", "vm1")
         expect(code == 0, f"its memory is saved: {said}")
-        inquestd.await_state("vm1", "paused")
+        inquestd.await_state("vm1", "absent")
         code, said = guardd.virsh("start", "vm1")
         expect(code == 0, f"its owner may restore it: {said}")
         inquestd.await_state("vm1", "running")
@@ -253,8 +254,9 @@ def test_what_could_not_run_here_is_told(lab: Lab) -> None:
         expect("avx512" in unfit[2], f"with what is missing: {unfit}")
 
         hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGSTOP)
-        inquestd.faults = None
         eventually(lambda: inquestd.presence.guests == "unknown", "a hung libvirtd is noticed")
+        eventually(lambda: "hypervisor=silent" in guardd.log(), "and logged")
+        inquestd.faults = None
         stays(lab, 11, lambda: inquestd.faults is not None, "and nothing is said to be known")
         hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGCONT)
         eventually(lambda: inquestd.faults, "until it answers again", seen=guardd.log)
@@ -274,7 +276,7 @@ def test_guests_outlive_every_daemon(lab: Lab) -> None:
         await_ticks(lab, "vm1")
         hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGSTOP)
         eventually(lambda: inquestd.presence.guests == "unknown", "a hung libvirtd is noticed")
-        expect(inquestd.state("vm1") == "running", "and nobody is lost for it")
+        expect(inquestd.state("vm1") in MAY_RUN, "and nobody is lost for it")
         hypervisor.send(lab.record(), "n1", "libvirtd", signal.SIGCONT)
         eventually(lambda: inquestd.presence.guests == "some", "and it answers again")
 
@@ -309,7 +311,7 @@ def test_libvirt_that_refuses_the_guard(lab: Lab) -> None:
         refused = "libvirt refuses the guard: it requires a login: set auth_unix_rw"
         await_trouble(inquestd, refused)
         stays(lab, 5, lambda: inquestd.presence.guests != "unknown", "what runs is not known")
-        expect(inquestd.state("vm1") == "running", "and nobody is lost for it")
+        expect(inquestd.state("vm1") in MAY_RUN, "and nobody is lost for it")
         expect(guardd.log().count(refused) == 1, "the log says it once")
 
         settings.write_text(before)

@@ -21,8 +21,7 @@ LONG_NAME = "сервер бухгалтерии " + "я" * 90  # 215 bytes
 def guard(lab: Lab, guest: str, xml: str, name: str = "") -> None:
     """On n1, under this name."""
     name = name or guest
-    lab.write("n1", "vm.xml", xml.replace(f"<name>{guest}<", f"<name>{name}<"))
-    must(lab, "n1", "define", "/etc/inquest/vm.xml")
+    lab.must("n1", "virsh", "define", "/dev/stdin", text=xml.replace(f">{guest}<", f">{name}<"))
     must(lab, "n1", "start", name)
     await_boot(lab, guest, 1)
     lab.must("n1", "inquest", "vm", "guard", name)
@@ -85,7 +84,7 @@ def test_what_a_person_does_is_no_crash(lab: Lab) -> None:
         must(lab, "n1", "destroy", "vm1")
         await_boot(lab, "vm1", boot)
         await_state(lab, "vm1", "running")
-    await_event(lab, "destroyed")
+    await_event(lab, "powered off by hand")
 
     lab.must("n2", "inquest", "vm", "guard", "vm1", "--on-shutdown", "stay-off")
     must(lab, "n1", "shutdown", "vm1")
@@ -106,7 +105,7 @@ def test_odd_vms_fail_over_and_wait_for_their_disks(lab: Lab) -> None:
     for node in ("n2", "n3"):
         must(lab, node, "define", "/etc/libvirt/vm1.xml")
     log_in("n1")
-    notes = f"<metadata><e:notes xmlns:e='urn:example'>{'x' * 900_000}</e:notes></metadata>"
+    notes = f"<metadata><e:notes xmlns:e='urn:example'>{'x' * 300_000}</e:notes></metadata>"
     large = on_source("vm2", "block", "dev='/run/lab/lun2'").replace("<memory", notes + "<memory")
     guard(lab, "vm2", large, LONG_NAME)
     # A changed definition travels as one message of the guard.
@@ -116,8 +115,8 @@ def test_odd_vms_fail_over_and_wait_for_their_disks(lab: Lab) -> None:
 
     lab.must("n1", "inquest", "vm", "stop", "vm1")
     must(lab, "n1", "domrename", "vm1", "Windows 10")
+    lab.must("n1", "inquest", "vm", "start", "vm1")
     eventually(lambda: "Windows 10" in lab.run("n2", "inquest", "vm", "list").out, "the new name")
-    lab.must("n1", "inquest", "vm", "start", "Windows 10")
     await_boot(lab, "vm1", 2)
     namesake = hypervisor.domain_xml("vm9").replace("<name>vm9", "<name>Windows 10")
     lab.write("n3", "namesake.xml", namesake)

@@ -171,7 +171,11 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
         return rule::as_it_is(vm, "its mark says that it is guarded; the ledger does not");
     Decision decision = rule::by_part(vm, host, context);
     if (decision.note && !host.unwritten.empty()) decision.why = host.unwritten;
-    const bool is_insecure = vm.domain && (!vm.domain->marked || vm.domain->autostart);
+    // Memory that was saved before this run must never be restored.
+    const bool has_old_memory =
+        vm.is_active() && vm.domain->has_saved_memory && vm.in<phase::Running>();
+    const bool is_insecure =
+        vm.domain && (!vm.domain->marked || vm.domain->autostart || has_old_memory);
     if (is_insecure && !decision.action && !decision.event) decision.action = VmAction::secure;
     rule::doubt(decision, vm, host);
     return decision;

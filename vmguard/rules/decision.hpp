@@ -20,8 +20,6 @@ inline constexpr Duration shutdown_grace_default = std::chrono::seconds(60);
 inline constexpr Duration destination_awaited = std::chrono::seconds(8);
 /// A move waits this long for a report of its target, before and after a try.
 inline constexpr Duration target_awaited = std::chrono::seconds(15);
-/// A report that the target sends this long after a failed migration shows the target as it is now.
-inline constexpr Duration target_settles = std::chrono::milliseconds(1500);
 inline constexpr Duration storage_tried_again = std::chrono::seconds(10);
 /// A VM that Ceph has shut out is ended after so many checks, with a resume between them.
 inline constexpr int shut_out_checks = 2;

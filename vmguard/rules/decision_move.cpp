@@ -16,6 +16,11 @@ using Target = wire::MoveTarget;
 
 /// Before a restart. The first try may have met a hypervisor that was just restarting.
 constexpr int migration_tries = 2;
+/// The second try waits for a report that the target sends this long after the first has failed: a
+/// target needs 3 s to notice that its hypervisor has gone.
+constexpr Duration target_settles = std::chrono::seconds(4);
+/// The restart waits for one that it sends this long after the second.
+constexpr Duration report_travels = std::chrono::milliseconds(500);
 /// A restart needs a report of the target that is no older.
 constexpr Duration report_counts_for = std::chrono::milliseconds(2500);
 /// A migration is aborted when its target has sent no report for this long.
@@ -107,8 +112,9 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
     if (host.migrations >= migrations_max)
         return as_it_is(vm, "its move waits for other migrations");
     Decision decision = as_it_is(vm, "migrating to " + vm.duty->to_node);
-    const Note leaving{vm.duty->since, Noted::leaving, vm.duty->to_node,
-                       vm.domain->is == Is::paused};
+    // A guard of release 0.3, to which a node may go back below level 3, reads no target.
+    const std::string target = vm.duty->move.can_end ? vm.duty->to_node : "";
+    const Note leaving{vm.duty->since, Noted::leaving, target, vm.domain->is == Is::paused};
     if (vm.note != leaving) {
         decision.note = leaving;
         return decision;
@@ -141,7 +147,9 @@ Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext&
     if (!context.restart_reason.empty() && !vm.duty->move.agreed.is_live_only)
         return restart(vm, host, vm.wished_since,
                        {Cause::needs_restart, std::string(context.restart_reason)});
-    if (auto waits = await_target(vm, host, vm.wished_since, Instant(), "")) return *waits;
+    // A move may have waited long for its turn.
+    const Instant since = std::max(vm.wished_since, vm.target_was_ready);
+    if (auto waits = await_target(vm, host, since, Instant(), "")) return *waits;
     return migrate(vm, host);
 }
 
@@ -157,8 +165,9 @@ Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
     }
     if (terms.agreed.is_live_only || failed.error.cause == Cause::cancelled)
         return give_up(vm, host, failed.error);
-    if (auto waits = await_target(vm, host, failed.when, after(failed.when, target_settles),
-                                  failed.error.why))
+    const Duration settles = failed.tries < migration_tries ? target_settles : report_travels;
+    if (auto waits =
+            await_target(vm, host, failed.when, after(failed.when, settles), failed.error.why))
         return *waits;
     return failed.tries < migration_tries ? migrate(vm, host)
                                           : restart(vm, host, failed.when, failed.error);
@@ -186,7 +195,8 @@ bool has_migrated(const LocalVm& vm) {
 Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     const phase::Migrating& migrating = *vm.in<phase::Migrating>();
     if (!vm.was_listed()) return not_listed_yet(vm, host);
-    const std::string lead = "migrating to " + (vm.note ? vm.note->to_node : "another node");
+    const std::string& target = vm.duty->to_node;
+    const std::string lead = "migrating to " + (target.empty() ? "another node" : target);
     Decision decision = as_it_is(vm, lead);
     // The hypervisor pauses the guest for the last pages, and then ends it.
     if (!vm.note || !vm.note->is_paused) decision.state = State::running;

@@ -52,6 +52,12 @@ std::optional<VmEvent> outlived_order(const LocalVm& vm, const HostContext& host
                                               : std::nullopt;
 }
 
+/// By the end of the lease, or by the last phase of a migration that has then failed.
+bool is_paused_by_guard(const LocalVm& vm) {
+    if (vm.domain->is != Is::paused || !vm.note) return false;
+    return vm.note->what == Noted::paused || (vm.is_noted(Noted::leaving) && !vm.note->is_paused);
+}
+
 void retry_storage(Decision& decision, const LocalVm& vm, const HostContext& host) {
     decision.why = vm.domain->interrupted ? "the hypervisor left it paused after a call that failed"
                                           : "its storage did not answer";
@@ -115,7 +121,7 @@ Decision wait(const phase::Waiting& waiting, const HostContext& host) {
 
 bool awaits_resume(const LocalVm& vm) {
     return vm.is_active() && vm.domain->is == Is::paused &&
-           (vm.domain->interrupted || take_over(vm) || vm.is_noted(Noted::paused));
+           (vm.domain->interrupted || take_over(vm) || is_paused_by_guard(vm));
 }
 
 Decision keep_running(const LocalVm& vm, const HostContext& host) {
@@ -127,16 +133,15 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
         return power_cut("Ceph has shut it out for good, and its images answer again");
     Decision decision = as_it_is(vm, "");
     const auto* running = vm.in<phase::Running>();
-    const bool is_paused_by_guard = is == Is::paused && vm.note && vm.note->what == Noted::paused;
+    const bool resumes = is_paused_by_guard(vm);
     if (running != nullptr && running->has_skipped_hook) decision.why = host.format.unasked_hook();
     if (is == Is::asleep) decision.why = "its guest is asleep (suspended to RAM)";
-    if (is == Is::paused && !is_paused_by_guard) decision.why = "it was paused by hand";
-    if (is_paused_by_guard) decision.action = VmAction::resume;
+    if (is == Is::paused && !resumes) decision.why = "it was paused by hand";
+    if (resumes) decision.action = VmAction::resume;
     if (is == Is::stuck || vm.domain->interrupted) retry_storage(decision, vm, host);
     if (!decision.action) decision.event = outlived_order(vm, host);
     // The notes `paused` and `arrived` stand until the VM runs.
-    const bool stays_noted =
-        is_paused_by_guard || (is == Is::paused && vm.is_noted(Noted::arrived));
+    const bool stays_noted = resumes || (is == Is::paused && vm.is_noted(Noted::arrived));
     if (!stays_noted && !vm.is_noted(Noted::begun))
         decision.note = Note{vm.duty->since, Noted::begun};
     return decision;

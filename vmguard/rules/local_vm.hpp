@@ -75,12 +75,14 @@ struct LocalVm {
     std::optional<wire::VmDuty> duty;  ///< nothing: no Duty has named it
     Instant owned_since;               ///< when the guard first heard of this ownership
     Instant wished_since;              ///< and of this part, or of this move
+    Instant target_was_ready;          ///< the last Duty that said so of its move's target
     StartText text;
     Holds holds;
 
     std::optional<ListedVm> domain;  ///< nothing: the hypervisor has none of that uuid
     Instant listed;                  ///< when that listing was asked for
     Instant changed;                 ///< a listing from before says nothing any more
+    bool has_crashed = false;        ///< the last listing of its process has shown that
     LastWrites writes;
     StorageErrors storage;
 

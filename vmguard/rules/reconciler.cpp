@@ -24,7 +24,8 @@ constexpr Duration mark_kept = 5s;
 
 /// The phase that an earlier guard has left the VM in, until a listing says more.
 Phase phase_of(const Note& note) {
-    if (note.what == Noted::leaving) return phase::Migrating{.is_abandoned = true};
+    if (note.what == Noted::leaving)
+        return phase::Migrating{.is_abandoned = true, .is_of_old_move = true};
     const bool was_running = note.what == Noted::begun || note.what == Noted::arrived;
     return was_running ? Phase(phase::Running{.is_confirmed = false}) : phase::Stopped{};
 }
@@ -146,6 +147,7 @@ void Reconciler::assign(const wire::VmDuty& duty, const Clocks& now) {
         guest.apply(event::WishChanged{duty.part == wire::VmPart::run && !shutdown_began_});
         if (duty.part == wire::VmPart::arrive) care.permit = {};
     }
+    if (duty.move.target == wire::MoveTarget::ready) guest.target_was_ready = now.now;
     guest.name = duty.name;
     guest.duty = duty;
 }

@@ -49,9 +49,28 @@ void assume_done(LocalVm& vm, VmAction action) {
 }
 
 End end_of(const LocalVm& vm, const Listing& listing) {
-    if (vm.domain) return vm.domain->end;
+    // The guard ends a guest that was kept after its crash.
+    if (vm.domain)
+        return vm.has_crashed && vm.domain->end == End::destroyed ? End::unknown : vm.domain->end;
     const auto gone = std::ranges::find(listing.vanished, vm.uuid, &std::pair<VmUuid, End>::first);
     return gone == listing.vanished.end() ? End::unknown : gone->second;
+}
+
+/// The hypervisor forgets the reason of an end when it restarts, and the ledger does not.
+bool is_saved_here(const LocalVm& vm, End end) {
+    const bool has_run_here = vm.duty && vm.note && vm.note->since == vm.duty->since;
+    return has_run_here && vm.domain && vm.domain->has_saved_memory &&
+           (end == End::saved || vm.duty->is_saved);
+}
+
+/// False where an orderly end may follow from an order of the guard before this one.
+bool is_by_person(const LocalVm& vm) {
+    const bool may_restart =
+        vm.duty && vm.duty->part == wire::VmPart::leave && !vm.duty->move.agreed.is_live_only;
+    const auto* running = vm.in<phase::Running>();
+    const auto* migrating = vm.in<phase::Migrating>();
+    return !may_restart && (running == nullptr || running->is_confirmed) &&
+           (migrating == nullptr || !migrating->is_abandoned);
 }
 
 constexpr const char* unguard_hint = "Inquest still guards it; `inquest vm unguard` ends that";
@@ -96,6 +115,7 @@ void Reconciler::observe(Care& care, const Listing& listing, const Clocks& now) 
     if (vm.is_active()) {
         vm.writes.expect();
         vm.apply(event::SeenActive{});
+        vm.has_crashed = vm.domain->is == Is::crashed;
         if (now.now >= after(care.failed, failures_forgotten)) care.failures_in_a_row = 0;
     } else if (vm.domain && vm.domain->is == Is::migrated) {
         const bool is_by_guard = vm.note && vm.note->what == Noted::leaving;
@@ -108,14 +128,12 @@ void Reconciler::observe(Care& care, const Listing& listing, const Clocks& now) 
 
 void Reconciler::observe_end(Care& care, End end, const Clocks& now) {
     LocalVm& vm = care.guest;
-    const auto* running = vm.in<phase::Running>();
     const bool is_news = is_expected_to_run(vm.phase) && !shutdown_began_;
-    // The reason of an end from before this guard's start may be an order of the last guard.
-    const bool is_witnessed = running == nullptr || running->is_confirmed;
-    if (is_news && end == End::saved && vm.domain && vm.domain->has_saved_memory) {
+    if (is_news && is_saved_here(vm, end)) {
         report(vm, What::saved, "", now);
         return vm.apply(event::SeenSaved{});
     }
+    const bool is_witnessed = is_by_person(vm);
     const bool shall_run =
         vm.duty && (vm.duty->part == wire::VmPart::run || vm.duty->part == wire::VmPart::leave);
     phase::Waiting next;
@@ -163,11 +181,14 @@ void Reconciler::finish_start(Care& care, const Outcome& outcome, const Clocks& 
         return vm.apply(event::Started{has_permit_left});
     }
     // A hypervisor that is away says nothing against the VM; the next listing tells.
-    if (outcome.unanswered) return vm.apply(event::StartFailed{});
+    const auto* starting = vm.in<phase::Starting>();
+    const bool restores = starting != nullptr && starting->restores;
+    if (outcome.unanswered)
+        return vm.apply(restores ? VmEvent(event::SeenSaved{}) : event::StartFailed{});
     // A QEMU that was listed while it failed to start has not run.
     assume_done(vm, VmAction::destroy);
     // A start that the guard has ended itself is no failure of the VM.
-    if (!vm.in<phase::Starting>()) return;
+    if (starting == nullptr) return;
     // The holder of its disk may be the guest itself, elsewhere. So no other node would do better.
     if (outcome.locked) {
         const std::string lead = "its disk is in use: ";
@@ -189,19 +210,19 @@ void Reconciler::finish_move(Care& care, const Outcome& outcome, const Clocks& n
     LocalVm& vm = care.guest;
     const auto* migrating = vm.in<phase::Migrating>();
     if (migrating == nullptr) return;
-    if (outcome.action == VmAction::abort_move) {
-        if (outcome.trouble.empty() && migrating->is_abandoned && !vm.pending.has(VmAction::move))
-            vm.apply(event::MigrationEnded{});
-    } else if (outcome.trouble.empty()) {
-        vm.apply(event::SeenMigrated{});
-    } else if (outcome.unanswered) {
-        vm.apply(event::MigrationUnanswered{});
-    } else if (migrating->is_abandoned) {
+    const bool is_done = outcome.trouble.empty();
+    const std::string why = format_->cause_in(outcome.trouble, vm_failure_why_bytes_max);
+    if (outcome.action == VmAction::move && is_done) return vm.apply(event::SeenMigrated{});
+    // The fault of this node's hypervisor is no reason for a restart.
+    if (outcome.action == VmAction::move && outcome.unanswered)
+        return vm.apply(event::MigrationUnanswered{{FailedMove::Cause::cancelled, why}});
+    const bool is_over = outcome.action == VmAction::move ||
+                         (is_done && migrating->is_abandoned && !vm.pending.has(VmAction::move));
+    if (!is_over) return;
+    if (migrating->is_of_old_move)
         vm.apply(event::MigrationEnded{});
-    } else {
-        const std::string why = format_->cause_in(outcome.trouble, vm_failure_why_bytes_max);
+    else
         vm.apply(event::MigrationFailed{{outcome.cause, why}, now.now});
-    }
 }
 
 void Reconciler::done(const Outcome& outcome, const Clocks& now) {

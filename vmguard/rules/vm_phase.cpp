@@ -26,7 +26,7 @@ Phase on(P phase, const E&) {
 
 // ---- The ledger ---------------------------------------------------------------------------------
 
-template <OneOf<Stopped, Waiting, Saved, Strayed> P>
+template <Off P>
 Phase on(P, const NewOwnership&) {
     return Stopped{};
 }
@@ -38,7 +38,7 @@ Phase on(ShuttingDown down, const NewOwnership&) {
 
 Phase on(MoveFailed, const WishChanged&) { return Running{}; }
 Phase on(Migrating migrating, const WishChanged&) {
-    migrating.is_abandoned = true;
+    migrating.is_abandoned = migrating.is_of_old_move = true;
     return migrating;
 }
 Phase on(ShuttingDown down, const WishChanged& wish) {
@@ -67,7 +67,7 @@ Phase on(ShuttingDown down, const SeenEnded&) {
 }
 Phase on(PoweringOff off, const SeenEnded&) { return Stopped{std::move(off.how)}; }
 
-template <OneOf<Running, Migrating, MoveFailed, ShuttingDown, PoweringOff> P>
+template <OneOf<Starting, Running, Migrating, MoveFailed> P>
 Phase on(P, const SeenSaved&) {
     return Saved{};
 }
@@ -103,8 +103,9 @@ Phase on(Migrating migrating, const AbortOrdered& ordered) {
     migrating.abort = migrating.abort.value_or(ordered.why);
     return migrating;
 }
-Phase on(Migrating migrating, const MigrationUnanswered&) {
+Phase on(Migrating migrating, const MigrationUnanswered& lost) {
     migrating.is_abandoned = true;
+    migrating.abort = migrating.abort.value_or(lost.error);
     return migrating;
 }
 Phase on(Migrating migrating, const MigrationFailed& failed) {

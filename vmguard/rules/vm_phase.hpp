@@ -65,6 +65,8 @@ struct Migrating {
     /// The guard has lost track of the migration, by its restart or by a lost answer, or the move
     /// is no longer wanted. It aborts the migration, and then looks again.
     bool is_abandoned = false;
+    bool is_of_old_move =
+        false;  ///< or of an earlier guard: its end is no failure of the present move
     std::optional<MoveError> abort{};  ///< why the guard has aborted it
 };
 
@@ -133,12 +135,14 @@ struct MigrationOrdered {
 struct AbortOrdered {
     MoveError why{};
 };
-struct MigrationUnanswered {};
+struct MigrationUnanswered {
+    MoveError error{};
+};
 struct MigrationFailed {
     MoveError error{};
     Instant now{};
 };
-/// An abandoned migration runs no more.
+/// The migration of an old move runs no more.
 struct MigrationEnded {};
 struct MoveGivenUp {
     MoveError error{};

@@ -196,7 +196,7 @@ bool write_all(const std::filesystem::path& folder) {
         write(folder / "state_blank", wire::encode(ClusterState{})) &&
         write(folder / "report", encode(Request(Report{9, 8}))) &&
         write(folder / "room",
-              encode(Request(placement::HostRoom{.as_of = 9, .ready = true, .strays = {web}}))) &&
+              encode(Request(RoomReport{{.as_of = 9, .ready = true, .copies = {web}}}))) &&
         write(folder / "reply", encode(Answer(Reply{.request = RequestId(7), .term = 3}))) &&
         write(folder / "clock", encode(Answer(ClockShown{1'700'000'000}))) &&
         write(folder / "request", encode(Request(entry(ArmedSet{Armed::yes}))));

@@ -28,7 +28,7 @@ bool write_all(const std::filesystem::path& folder) {
     duty.lease = {{at(100s), 99s}, 5s};
     duty.vms = {{.uuid = web, .name = "web", .owner = "n1", .epoch = 4, .part = VmPart::run},
                 {.uuid = mail, .name = "mail", .owner = "n2", .epoch = 2}};
-    Presence presence{.guests = RunningVms::some, .memory_mib = 64'000, .vcpus = 16};
+    Presence presence{.guests = RunningVms::some, .memory = {64'000}, .vcpus = 16};
     presence.vms = {{web, 4, VmState::paused, "no lease", "paused at an I/O error"}};
     presence.failures = {{1, web, 4, VmFailure::What::crashed, 1'790'000'000, "it ended"}};
     const CandidateFound found{

@@ -261,6 +261,7 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
     }
     end(domain, Is::migrated);
     copy->second.has_migrated = true;
+    copy->second.has_partial_memory = false;
     copy->second.seen.handover->complete = job.has_client;
     return "";
 }
@@ -286,6 +287,7 @@ std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Momen
     if (std::string trouble = lack(source.seen.uuid); !trouble.empty()) return trouble;
     Domain& copy = domains_[source.seen.uuid] = source;
     copy.seen.is = Is::paused;
+    copy.has_partial_memory = true;
     copy.seen.handover = vmguard::Handover{epoch, false};
     return "";
 }

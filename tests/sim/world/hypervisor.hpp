@@ -35,6 +35,7 @@ class Hypervisor {
         std::string mirror;                      ///< the target of a block job; empty: no job runs
         Moment pivots_at = end_of_time;          ///< the end of that job
         bool has_migrated = false;               ///< it is paused, and is the guest's only copy
+        bool has_partial_memory = false;         ///< of a migration that has not finished
         std::optional<Moment> button_pressed{};  ///< first, while its storage stalled
     };
     /// Returns why the operation is refused; empty: it may go on.

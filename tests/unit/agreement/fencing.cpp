@@ -204,6 +204,84 @@ TEST_CASE("agreement: a restart asks again, and looks first") {
     CHECK(world.fault() == "");
 }
 
+TEST_CASE("agreement: an old order waits for the report of the boot that restores the quorum") {
+    FencedWorld world;
+    const MemberId leader = world.coordinator();
+    const MemberId lost = world.follower();
+    world.crash(lost);
+    world.keep_moving({lost}, 3s);
+    REQUIRE(world.heard(leader.value).orders.size() == 1);
+    for (const MemberId each : world.running()) world.crash(each);
+    world.start(leader);
+    world.run(1min);
+    world.start(lost);
+    REQUIRE(world.run_until(10s, [&] { return world.coordinator() != nobody; }));
+    world.keep_moving({}, own_report_time - 1s);
+    CHECK(world.orders().size() == 1);
+    SUBCASE("and is void after that report") {
+        world.accept(IncarnationBegun{lost, Incarnation(2), 2});
+        world.keep_moving({}, 10s);
+        CHECK(world.orders().size() == 1);
+    }
+    SUBCASE("and is given if none comes") {
+        world.keep_moving({}, 1500ms);
+        CHECK(world.orders().size() == 2);
+    }
+    CHECK(world.fault() == "");
+}
+
+TEST_CASE("agreement: a member with a full disk is the last to run a device") {
+    FencedWorld world(5);
+    const std::vector<MemberId> others = world.followers();
+    const MemberId frozen = others[0];
+    const MemberId well = others[1];
+    const MemberId lost = others[2];
+    world.accept(FenceDeviceSet{bmc(lost.value, {frozen, well})});
+    world.tell_space(frozen, AgreementWorld::Space::low);
+    world.run(5s);
+    world.crash(lost);
+    world.keep_moving({lost}, 3s);
+    CHECK(world.heard(well.value).orders.size() == 1);
+    CHECK(world.condemnation(lost).attempts == 1);
+    CHECK(world.fault() == "");
+}
+
+TEST_CASE("agreement: the plan begins again after a last level whose reset cannot count") {
+    FencedWorld world;
+    const MemberId leader = world.coordinator();
+    const MemberId lost = world.follower();
+    FenceDevice san{.name = "san", .agent = "fence_apc"};
+    san.options = {{"ip", "192.0.2.51"}};
+    san.plugs = {{lost, "7"}};
+    san.proves = FenceProof::storage;
+    san.covers = {"nfs:san"};
+    world.accept(FenceDeviceSet{san});
+    const std::string own = bmc(lost.value).name;
+    world.accept(FencePlanSet{lost, plan({own.c_str(), "san+self"})});
+    const Watchdog softdog{WatchdogKind::software, Trusted::no, 10s};
+    world.accept(
+        SelfFencingSet{lost, Incarnation(1), world.state(leader.value).timing_index, softdog});
+    world.crash(lost);
+    const auto answer = [&](FenceStatus result) {
+        const MemberId by = world.condemnation(lost).attempt->tasks[0].by;
+        world.reply(by, {world.heard(by.value).orders.back().id, result, ""});
+        world.tell(by);
+    };
+    for (const FenceStatus result : {FenceStatus::failed, FenceStatus::done}) {
+        world.keep_moving({lost}, 3s);
+        answer(result);
+    }
+    world.keep_moving({lost}, fence_pause_first - 2s);
+    CHECK(world.condemnation(lost).attempts == 2);
+    world.keep_moving({lost}, 4s);
+    REQUIRE(world.condemnation(lost).attempts == 3);
+    CHECK(world.condemnation(lost).attempt->level == 0);
+    answer(FenceStatus::failed);
+    world.move(leader, world.heard_again(lost));
+    CHECK_MESSAGE(world.soon_told(lost, std::nullopt), "a node that is heard again is acquitted");
+    CHECK(world.fault() == "");
+}
+
 TEST_CASE("agreement: an order is taken back when nobody waits for it any more") {
     FencedWorld world;
     const MemberId leader = world.coordinator();

@@ -30,7 +30,7 @@ class VmWorld : public ArmedWorld {
         for (const Instant end = now() + longest; now() < end && !done();) {
             for (const MemberId member : running()) {
                 placement::HypervisorSeen seen{
-                    .ready = true, .memory_free_mib = free_mib, .vcpus = 4};
+                    .ready = true, .memory = {free_mib, free_mib}, .vcpus = 4};
                 const GuardedVm* vm = state(member.value).vms.vm(web);
                 if (vm != nullptr && vm->owner && vm->owner->member == member) seen.running = {web};
                 see(member, seen);

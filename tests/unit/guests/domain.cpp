@@ -65,6 +65,14 @@ TEST_CASE("domain inquiry: a domain that was changed meanwhile is asked for anew
     CHECK(asked_from(inquiry, start) == 0);
 }
 
+TEST_CASE("domain inquiry: a piece that comes twice loses nothing") {
+    CandidateInquiry inquiry;
+    inquiry.about("web", start);
+    inquiry.take(piece(0, "abc"), start);
+    inquiry.take(piece(0, "abc"), start);
+    CHECK(asked_from(inquiry, start) == 3);
+}
+
 TEST_CASE("domain inquiry: an old answer is no answer, but is known") {
     CandidateInquiry inquiry;
     inquiry.about("web", start);

@@ -210,6 +210,22 @@ TEST_CASE("duties: what has ended is released by whoever owned it under this ker
     }
 }
 
+TEST_CASE("duties: the daemon ends a cancelled move that a guard of 0.3 cannot end") {
+    VmsTold told = with_one();
+    told.told.accept(LevelSet{3, "0.4"});
+    told.accept(given(1, 1));
+    told.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    wire::Presence presence;
+    presence.vms = {seen(wire::VmState::running)};
+    CHECK(move_ends_of_old_guard(told.vms(), presence).empty());
+    told.accept(VmWanted{uuid(1), Wanted::running});
+    const auto ends = move_ends_of_old_guard(told.vms(), presence);
+    REQUIRE(ends.size() == 1);
+    CHECK(failed_move_of(told.vms(), ends[0], n1).has_value());
+    presence.vms = {seen(wire::VmState::stopping)};
+    CHECK(move_ends_of_old_guard(told.vms(), presence).empty());
+}
+
 TEST_CASE("duties: a failure is told of the ownership that stands") {
     VmsTold told = with_one();
     told.accept(given(1, 1));

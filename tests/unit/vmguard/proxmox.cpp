@@ -126,15 +126,6 @@ TEST_CASE("proxmox: a start that lacks a storage, a bridge or memory is no fault
     CHECK(summary_format().name_of(to_text(assessed("").summary)) == "100");
 }
 
-TEST_CASE("proxmox: a migration past a foreign hook script has no permit beside another start") {
-    const std::vector<std::string> incoming{"perl", "/usr/sbin/qm", "start", "100", "--stateuri"};
-    const std::vector<std::string> by_hand{"qm", "start", "100", "--migratedfrom", "n1"};
-    CHECK(is_arriving_alone({{7, incoming}, {8, {"qm", "start", "101"}}}, "100"));
-    CHECK_FALSE(is_arriving_alone({{7, incoming}}, "101"));
-    CHECK_FALSE(is_arriving_alone({{8, by_hand}}, "100"));
-    CHECK_FALSE(is_arriving_alone({{7, incoming}, {8, by_hand}}, "100"));
-    CHECK_FALSE(is_arriving_alone(
-        {{7, incoming}, {8, {"pvesh", "create", "/nodes/n2/qemu/100/status/start"}}}, "100"));
 TEST_CASE("proxmox: only a qm start that waits for the VM's memory receives its migration") {
     const CommandLines processes{{7, {"perl", "/usr/sbin/qm", "start", "100", "--stateuri"}},
                                  {8, {"qm", "start", "100", "--migratedfrom", "n1"}},

@@ -67,7 +67,7 @@ TEST_CASE("rbd: a VM without a probe address waits for Ceph's answer too") {
     CHECK(world.seen().state == wire::VmState::vetoed);
     CHECK_FALSE(world.was(VmAction::start));
     world.life.clear();
-    world.clock += veto_lasts;
+    world.clock += 2s;
     world.settle();
     CHECK(world.was(VmAction::start));
 }

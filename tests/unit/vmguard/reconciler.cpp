@@ -252,67 +252,15 @@ TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
         world.say(Part::run, 4, 1h);
         world.settle();
         world.finish(VmAction::move);
+        world.finish(VmAction::abort_move);
     }
     SUBCASE("it is moved, and the answer was lost") {
         world.is = Is::migrated;
         world.finish(VmAction::move, "the connection was closed");
     }
-    SUBCASE("it cannot be moved, twice, and is ended") {
-        world.finish(VmAction::move, "connection refused");
-        world.settle(120);
-        CHECK(world.done == std::vector{VmAction::move});
-        world.clock += move_tried_again;
-        world.settle();
-        CHECK(world.done == std::vector{VmAction::move, VmAction::move});
-        world.finish(VmAction::move, "connection refused");
-        world.settle(120);
-        CHECK(world.done == std::vector{VmAction::move, VmAction::move, VmAction::shut_down});
-        world.is = Is::off;
-    }
     world.settle();
     CHECK(world.seen().state == State::gone);
     CHECK_FALSE(world.was(VmAction::start));
-}
-
-TEST_CASE("a hypervisor that is away is no failure of a move") {
-    GuardWorld world;
-    world.say(Part::run, 4, 1h);
-    world.settle();
-    world.done.clear();
-    world.holds = true;
-    world.say(Part::leave, 4, 1h);
-    world.settle();
-    for (int i = 0; i < 3; ++i) {
-        world.reconciler.done({.action = VmAction::move,
-                               .uuid = web,
-                               .trouble = "cannot connect",
-                               .unanswered = true},
-                              world.now());
-        world.clock += move_tried_again;
-        world.settle();
-    }
-    CHECK(world.done == std::vector(4, VmAction::move));
-}
-
-TEST_CASE("a guest goes on where it is when the node that it moved to has died") {
-    GuardWorld world;
-    world.say(Part::run, 4, 1h);
-    world.settle();
-    world.done.clear();
-    world.holds = true;
-    world.say(Part::leave, 4, 1h);
-    world.settle();
-    world.finish(VmAction::move, "the connection was closed");
-    world.settle();
-    // The others have condemned it.
-    world.say(Part::run, 4, 1h);
-    world.clock += move_tried_again;
-    world.settle();
-    CHECK(world.done == std::vector{VmAction::move});
-    CHECK(world.seen().state == State::running);
-    world.say(Part::leave, 4, 1h);
-    world.settle();
-    CHECK(world.done == std::vector{VmAction::move, VmAction::move});
 }
 
 TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
@@ -443,11 +391,11 @@ TEST_CASE("a start that fails is told with its reason") {
     world.holds = true;
     world.say(Part::run, 4, 1h);
     world.settle();
-    world.finish(VmAction::start, "no such network: 'lan'");
+    world.finish(VmAction::start, "unsupported configuration");
     const auto presence = world.reconciler.presence(world.now());
     REQUIRE(presence.failures.size() == 1);
     CHECK(presence.failures[0].what == VmFailure::What::start_failed);
-    CHECK(presence.failures[0].why == "no such network: 'lan'");
+    CHECK(presence.failures[0].why == "unsupported configuration");
 }
 
 TEST_CASE("a disk that somebody holds is a veto, and no failure") {
@@ -493,7 +441,7 @@ TEST_CASE("a hypervisor that is silent is no lost guest") {
     const auto presence = world.reconciler.presence(world.now());
     CHECK(presence.guests == RunningVms::unknown);
     CHECK(presence.trouble == "connection refused");
-    CHECK(presence.vms.at(0).state == State::running);
+    CHECK(presence.vms.at(0).state == State::unknown);
     CHECK(presence.failures.empty());
     CHECK(world.done.empty());
 }

@@ -16,7 +16,7 @@ struct Stopping : GuardWorld {
         done.clear();
         reconciler.shut_down(now());
     }
-    void wait(Duration time) {
+    void pass(Duration time) {
         clock += time;
         settle();
     }
@@ -24,7 +24,7 @@ struct Stopping : GuardWorld {
 
 TEST_CASE("shutdown: a guest moves live to its destination, and the guard awaits the release") {
     Stopping node;
-    node.wait(1s);
+    node.pass(1s);
     CHECK(node.done.empty());
     node.say(Part::leave, 4, 2h);
     node.settle();
@@ -40,15 +40,15 @@ TEST_CASE("shutdown: a guest without a destination gets its own time after the p
     Stopping node;
     node.duty.vms[0].shutdown_timeout = 30min;
     node.reconciler.hear(node.duty, node.now());
-    node.wait(destination_awaited);
-    node.wait(29min + 20s);
+    node.pass(destination_awaited);
+    node.pass(29min + 20s);
     CHECK(node.seen().why == "it has not obeyed the power button yet: its power is cut in 40s");
     CHECK_FALSE(node.was(VmAction::destroy));
     CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
-    node.wait(40s);
+    node.pass(40s);
     CHECK(node.seen().why == "its power was cut after 30m: it ignored the power button");
     CHECK_FALSE(node.was(VmAction::start));
-    node.wait(15s);
+    node.pass(15s);
     CHECK_MESSAGE(node.reconciler.has_handed_over(node.now()), "also if no release is committed");
 }
 

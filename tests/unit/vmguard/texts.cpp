@@ -125,7 +125,8 @@ TEST_CASE("a domain with 256 disks fits into the ledger, and a refusal names siz
             "    </disk>\n",
             i, 'a' + i / 26, 'a' + i % 26);
     const std::string defined = domain(disks), agreed = as_guarded(defined);
-    REQUIRE(defined.size() > definition_bytes_max);
+    REQUIRE(defined.size() > limits_at(2).definition_bytes_of_vm);
+    CHECK(agreed.size() <= limits_at(2).definition_bytes_of_vm);
     const wire::CandidateFound answer = found({.name = "web", .definition = defined}, 0);
     CHECK(answer.problems.empty());
     CHECK(answer.definition_bytes == agreed.size());
@@ -133,9 +134,10 @@ TEST_CASE("a domain with 256 disks fits into the ledger, and a refusal names siz
     CHECK(libvirt_xml().is_same_definition(agreed, defined));
     CHECK(startable(agreed, *parse_uuid(web)) == agreed);
 
-    const std::string larger = domain(disks + disks);
+    CHECK(found({.name = "web", .definition = domain(disks + disks)}, 0).problems.empty());
+    const std::string larger = domain("<x>" + std::string(definition_bytes_max, 'x') + "</x>");
     CHECK(found({.name = "web", .definition = larger}, 0).problems.at(0) ==
-          fmt::format("its XML has more than the 61440 bytes that the ledger takes (it has {})",
+          fmt::format("its XML has more than the 1048576 bytes that the ledger takes (it has {})",
                       as_guarded(larger).size()));
 }
 

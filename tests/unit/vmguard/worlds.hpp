@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -39,6 +40,9 @@ class GuardWorld {
         duty.vms[0].when_isolated = when_isolated;
         duty.vms[0].vetoes = vetoes;
         duty.vms[0].to = part == wire::VmPart::leave ? "192.0.2.3" : "";
+        duty.vms[0].to_node = part == wire::VmPart::leave ? "n3" : "";
+        duty.vms[0].move = move;
+        if (adjust) adjust(duty.vms[0]);
         duty.vms[0].since = part == wire::VmPart::unowned ? 0 : epoch;
         duty.vms[0].domain = wire::definition_digest(xml, probes);
         reconciler.hear(duty, now());
@@ -50,6 +54,8 @@ class GuardWorld {
         Listing listing{.asked = now().now, .hook = hook};
         const std::string silent = is == ListedVm::Is::stuck ? "vda" : "";
         if (is) listing.domains.push_back({web, "web", *is, marked, false, handover, silent});
+        if (is) listing.domains[0].end = end;
+        if (is) listing.domains[0].has_saved_memory = end == ListedVm::End::saved;
         reconciler.see(listing, now());
     }
 
@@ -71,6 +77,9 @@ class GuardWorld {
             ++write_checks;
             if (pending_writes) reconciler.checked_writes(check.first, *pending_writes, now());
         }
+        if (tasks.examination && faults)
+            reconciler.examined(tasks.examination->number, wire::Fitness{*faults}, now());
+        if (tasks.fitness) fitness = *tasks.fitness;
         for (const Order& order : tasks.orders) {
             last = order;
             done.push_back(order.action);
@@ -103,6 +112,15 @@ class GuardWorld {
         }
     }
 
+    /// Time passes, and inquestd repeats its Duty each second.
+    void wait(Duration time) {
+        for (const Duration until = clock + time; clock < until; settle(2)) {
+            clock += 980ms;
+            const wire::VmDuty last_duty = duty.vms.at(0);
+            say(last_duty.part, last_duty.epoch, 1h);
+        }
+    }
+
     bool was(VmAction action) const { return std::count(done.begin(), done.end(), action) > 0; }
 
     wire::VmSeen seen() const {
@@ -123,6 +141,12 @@ class GuardWorld {
     bool marked = true;
     HookState hook;
     std::optional<Handover> handover;
+    ListedVm::End end = ListedVm::End::unknown;
+    wire::MoveTerms move;
+    std::function<void(wire::VmDuty&)> adjust;
+    /// What an examination finds; nothing: it hangs.
+    std::optional<std::vector<wire::VmFault>> faults = std::vector<wire::VmFault>();
+    wire::Fitness fitness;
     std::optional<std::string> pending_writes = "";  ///< what a check finds; nothing: it hangs
     int write_checks = 0;
     bool notes_fail = false;

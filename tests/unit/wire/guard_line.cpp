@@ -46,8 +46,8 @@ Duty duty_of(std::size_t vms) {
 
 Presence presence_of(std::size_t vms, std::size_t failures) {
     Presence presence{.guests = RunningVms::some, .trouble = "libvirtd is silent"};
-    presence.memory_mib = 64'000;
-    presence.memory_free_mib = 32'000;
+    presence.memory.total_mib = 64'000;
+    presence.memory.available_mib = 32'000;
     presence.vcpus = 16;
     for (std::size_t i = 0; i < vms; ++i)
         presence.vms.push_back({uuid(i), 4, VmState::vetoed, std::string(guard_why_bytes_max, 'w'),
@@ -219,8 +219,8 @@ TEST_CASE("a domain comes in pieces that fit together") {
         ++pieces;
     }
     CHECK(whole == xml);
-    CHECK(pieces == 2);
-    CHECK(piece_of(vm, 1'000'000).definition.empty());
+    CHECK(pieces == 32);
+    CHECK(piece_of(vm, 2'000'000).definition.empty());
     CHECK(definition_digest("x", {"a"}) != definition_digest("x", {"b"}));
 }
 

@@ -1,8 +1,7 @@
 // What keeps a condemned node from being fenced: holds and maintenance, by the rules of level 3.
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/placement/plans.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
-#include "heartbeat/core/cluster/vm_planning.hpp"
+#include "heartbeat/placement/plans.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -37,7 +36,7 @@ struct Owner : VmsTold {
 TEST_CASE("holds: only the level that reports the node off passes, and it is not counted") {
     Owner cluster;
     condemn(cluster.told, 3, Hold::too_many);
-    CHECK(describe(cluster.told.state, {uuid(1), placement::VmHoldup::not_proven})
+    CHECK(placement::describe(cluster.told.state, {uuid(1), placement::VmHoldup::not_proven})
               .ends_with("`inquest release n3` ends the hold"));
     CHECK_FALSE(cluster.next({cluster.hands}));
     FenceBegun cut = begin(cluster.told, 0, {id(1)});

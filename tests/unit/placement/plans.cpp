@@ -1,5 +1,6 @@
 // Which VM is given to whom next, and why others wait.
 #include "heartbeat/placement/plans.hpp"
+
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -9,21 +10,24 @@
 #include <string>
 #include <vector>
 
-namespace inquest::test::vm_planning_test {
+namespace inquest::test::plans_test {
+
+using namespace placement;
+
 namespace {
 
 constexpr std::int64_t some_time = 10'000;
 
-placement::Host host(int number, std::uint32_t free_mib = 4096, std::uint16_t vcpus = 4) {
-    placement::Host result{.member = id(number)};
-    result.room = {.as_of = 1'000'000, .ready = true, .memory_free_mib = free_mib, .vcpus = vcpus};
+Host host(int number, std::uint32_t free_mib = 4096, std::uint16_t vcpus = 4) {
+    Host result{.member = id(number)};
+    result.room = {.as_of = 1'000'000, .ready = true, .memory = {8192, free_mib}, .vcpus = vcpus};
     return result;
 }
 
 /// What the plan says: "vm1->n2", or why it waits: "vm1 no-memory".
-std::string next_of(const VmsTold& guests, const placement::Hosts& hosts,
+std::string next_of(const VmsTold& guests, const Hosts& hosts,
                     std::int64_t wall_seconds = some_time) {
-    const placement::VmPlan plan = placement::plan_vms(guests.told.state, hosts, wall_seconds);
+    const VmPlan plan = plan_vms(guests.told.state, hosts, wall_seconds);
     if (plan.next) {
         const ClusterEntry said = entry(*plan.next);
         CHECK(word(check(guests.told.state, said)) == "accepted");
@@ -31,17 +35,17 @@ std::string next_of(const VmsTold& guests, const placement::Hosts& hosts,
                std::to_string(plan.next->member.value);
     }
     if (plan.waiting.empty()) return "";
-    const placement::WaitingVm& first = plan.waiting.front();
+    const WaitingVm& first = plan.waiting.front();
     CHECK_FALSE(describe(guests.told.state, first).empty());
     return guests.vms().vm(first.vm)->name + " " + std::string(word(first.holdup));
 }
 
 }  // namespace
 
-TEST_CASE("guest planning: where one VM goes") {
+TEST_CASE("placement: where one VM goes") {
     struct Row {
         const char* why;
-        std::function<void(VmsTold&, placement::Hosts&)> change;
+        std::function<void(VmsTold&, Hosts&)> change;
         std::string next;
     };
     const auto with_self_fencing = [](VmsTold& guests, auto&& change) {
@@ -68,9 +72,9 @@ TEST_CASE("guest planning: where one VM goes") {
         {"a hypervisor that does not answer",
          [](VmsTold&, auto& hosts) { hosts[0].room.ready = false; }, "vm1->n2"},
         {"a room that was told just lately enough",
-         [](VmsTold&, auto& hosts) { hosts[0].age = placement::report_age_max; }, "vm1->n1"},
-        {"too long ago",
-         [](VmsTold&, auto& hosts) { hosts[0].age = placement::report_age_max + 1ns; }, "vm1->n2"},
+         [](VmsTold&, auto& hosts) { hosts[0].age = report_age_max; }, "vm1->n1"},
+        {"too long ago", [](VmsTold&, auto& hosts) { hosts[0].age = report_age_max + 1ns; },
+         "vm1->n2"},
         {"as many starts as may be at once",
          [](VmsTold&, auto& hosts) {
              hosts = {host(1)};
@@ -123,12 +127,12 @@ TEST_CASE("guest planning: where one VM goes") {
         {"it runs already where nobody gave it",
          [](VmsTold&, auto& hosts) {
              hosts[2] = host(3, 0);
-             hosts[2].room.strays = {uuid(1)};
+             hosts[2].room.copies = {uuid(1)};
          },
          "vm1->n3"},
         {"there, or nowhere",
          [](VmsTold& guests, auto& hosts) {
-             hosts[2].room.strays = {uuid(1)};
+             hosts[2].room.copies = {uuid(1)};
              guests.told.accept(MaintenanceSet{id(3), Maintenance::on});
          },
          "vm1 no-node"},
@@ -137,13 +141,13 @@ TEST_CASE("guest planning: where one VM goes") {
         CAPTURE(row.why);
         VmsTold guests;
         guests.accept(guarded(1));
-        placement::Hosts hosts{host(1), host(2), host(3)};
+        Hosts hosts{host(1), host(2), host(3)};
         row.change(guests, hosts);
         CHECK(next_of(guests, hosts) == row.next);
     }
 }
 
-TEST_CASE("guest planning: after failures") {
+TEST_CASE("placement: after failures") {
     struct Row {
         const char* why;
         std::vector<VmFailed> failures;
@@ -184,7 +188,7 @@ TEST_CASE("guest planning: after failures") {
     CHECK(restart_pause(100) == 5min);
 }
 
-TEST_CASE("guest planning: one after the other, by priority, into what is left") {
+TEST_CASE("placement: one after the other, by priority, into what is left") {
     VmsTold guests;
     for (const int number : {1, 2, 3}) {
         VmGuarded said = guarded(number);
@@ -192,15 +196,13 @@ TEST_CASE("guest planning: one after the other, by priority, into what is left")
         guests.accept(said);
     }
     CHECK(next_of(guests, {host(1, 2048)}) == "vm3->n1");
-    const placement::VmPlan plan =
-        placement::plan_vms(guests.told.state, {host(1, 2048)}, some_time);
-    const std::vector<placement::WaitingVm> waiting{{uuid(3), placement::VmHoldup::next},
-                                                    {uuid(2), placement::VmHoldup::next},
-                                                    {uuid(1), placement::VmHoldup::no_memory}};
+    const VmPlan plan = plan_vms(guests.told.state, {host(1, 2048)}, some_time);
+    const std::vector<WaitingVm> waiting{
+        {uuid(3), VmHoldup::next}, {uuid(2), VmHoldup::next}, {uuid(1), VmHoldup::no_memory}};
     CHECK(plan.waiting == waiting);
     // What was given since the room was told is not in it yet.
     guests.accept(given(3, 1));
-    placement::Host before = host(1, 2048);
+    Host before = host(1, 2048);
     before.room.as_of = guests.vm(3).owner->index - 1;
     CHECK(next_of(guests, {before}) == "vm2->n1");
     guests.accept(given(2, 1));
@@ -209,7 +211,7 @@ TEST_CASE("guest planning: one after the other, by priority, into what is left")
     CHECK(next_of(guests, {before}) == "vm1->n1");
 }
 
-TEST_CASE("guest planning: two of one group are never together") {
+TEST_CASE("placement: two of one group are never together") {
     VmsTold guests;
     for (const int number : {1, 2}) {
         VmGuarded said = guarded(number);
@@ -221,11 +223,11 @@ TEST_CASE("guest planning: two of one group are never together") {
     CHECK(next_of(guests, {host(1, 8192)}) == "vm2 group");
     // Also when both are planned at once.
     guests.accept(released(1, 1));
-    const placement::VmPlan plan = placement::plan_vms(guests.told.state, {host(1)}, some_time);
-    CHECK(plan.waiting.back() == placement::WaitingVm{uuid(2), placement::VmHoldup::group});
+    const VmPlan plan = plan_vms(guests.told.state, {host(1)}, some_time);
+    CHECK(plan.waiting.back() == WaitingVm{uuid(2), VmHoldup::group});
 }
 
-TEST_CASE("guest planning: what would not fit after each loss") {
+TEST_CASE("placement: what would not fit after each loss") {
     VmsTold guests;
     for (const int number : {1, 2, 3}) {
         VmGuarded said = guarded(number);
@@ -235,37 +237,146 @@ TEST_CASE("guest planning: what would not fit after each loss") {
     guests.accept(given(1, 1));
     guests.accept(given(2, 1));
     guests.accept(given(3, 2));
-    const placement::Hosts hosts{host(1, 0), host(2, 1024), host(3, 0)};
-    const std::vector<placement::Shortage> expected{{id(1), {uuid(2)}}, {id(2), {uuid(3)}}};
+    const Hosts hosts{host(1, 0), host(2, 1024), host(3, 0)};
+    const std::vector<Shortage> expected{{id(1), {uuid(2)}}, {id(2), {uuid(3)}}};
     CHECK(capacity(guests.told.state, hosts) == expected);
-    const std::vector<placement::Shortage> none{{id(1), {}}, {id(2), {}}};
+    const std::vector<Shortage> none{{id(1), {}}, {id(2), {}}};
     CHECK(capacity(guests.told.state, {host(1, 1024), host(2, 1024), host(3, 1024)}) == none);
 }
 
-TEST_CASE("guest planning: what a member tells of its room") {
+TEST_CASE("placement: what a member tells of its room") {
     VmsTold guests;
     for (const int number : {1, 2, 3, 4}) guests.accept(guarded(number));
     guests.accept(given(1, 1));
     guests.accept(given(2, 1));
     guests.accept(given(3, 2));
-    placement::HypervisorSeen seen{.ready = true, .memory_free_mib = 3000, .vcpus = 4};
+    HypervisorSeen seen{.ready = true, .memory = {8192, 3000}, .vcpus = 4};
     seen.running = {uuid(1), uuid(3), uuid(4)};
-    const placement::HostRoom room = room_of(guests.told.state, id(1), seen);
+    const HostRoom room = room_of(guests.told.state, id(1), seen);
     CHECK(room.as_of == guests.told.state.index);
     CHECK(room.starting == 1);
-    CHECK(room.memory_free_mib == 3000 - 1024);
-    // n2 owns the third: whoever may have it is no question here.
-    CHECK(room.strays == std::vector<VmUuid>{uuid(4)});
-    seen.memory_free_mib = 1000;
-    CHECK(room_of(guests.told.state, id(1), seen).memory_free_mib == 0);
+    CHECK(room.memory.available_mib == 3000 - 1024);
+    CHECK(room.copies == std::vector<VmUuid>{uuid(3), uuid(4)});
+    seen.memory.available_mib = 1000;
+    CHECK(room_of(guests.told.state, id(1), seen).memory.available_mib == 0);
 }
 
-TEST_CASE("guest planning: each holdup has a word of its own") {
+TEST_CASE("placement: each holdup has a word of its own") {
     std::set<std::string_view> words;
-    for (std::size_t i = 0; i < vm_holdups; ++i)
-        words.insert(word(static_cast<placement::VmHoldup>(i)));
+    for (std::size_t i = 0; i < vm_holdups; ++i) words.insert(word(static_cast<VmHoldup>(i)));
     CHECK(words.size() == vm_holdups);
     CHECK(words.count("?") == 0);
 }
 
-}  // namespace inquest::test::vm_planning_test
+namespace {
+
+struct Level3 : VmsTold {
+    Level3() { told.accept(LevelSet{3, "0.4"}); }
+    void add(int number, int owner = 0, const std::string& group = "") {
+        VmGuarded said = guarded(number);
+        said.settings.group = group;
+        accept(said);
+        if (owner != 0) accept(given(number, owner));
+    }
+};
+
+Host with(Host host, Findings findings) {
+    host.findings = std::make_shared<const Findings>(std::move(findings));
+    return host;
+}
+
+Host finds(int number, Finding::Kind kind, std::uint32_t free_mib = 4096) {
+    return with(host(number, free_mib), {{kind, "no bridge br0", 0, {uuid(1)}}});
+}
+
+}  // namespace
+
+TEST_CASE("placement: only a missing thing is overridden, and only where no node fits") {
+    using Kind = Finding::Kind;
+    Level3 guests;
+    guests.add(1);
+    CHECK(next_of(guests, {finds(1, Kind::missing, 8192), host(2, 1024)}) == "vm1->n2");
+    CHECK(next_of(guests, {finds(1, Kind::missing)}) == "vm1->n1");
+    CHECK(next_of(guests, {finds(1, Kind::missing, 1023)}) == "vm1 no-memory");
+    for (const Kind kind : {Kind::wrong_disk, Kind::no_answer, Kind::resting})
+        CHECK(next_of(guests, {finds(1, kind)}) == "vm1 no-node");
+    Host busy = host(2);
+    busy.room.starting = starts_at_once_max;
+    CHECK(next_of(guests, {finds(1, Kind::missing), busy}) == "vm1 starts-first");
+}
+
+TEST_CASE("placement: promised memory counts by the cluster's limit, unless a person starts") {
+    Level3 guests;
+    guests.add(1, 1);
+    guests.accept(released(1, 1));
+    Host full = host(2);
+    full.room.memory.promised_mib = 3500;
+    CHECK(next_of(guests, {full}) == "vm1->n2");
+    guests.told.accept(OvercommitSet{0});
+    CHECK(next_of(guests, {full}) == "vm1 no-memory");
+    guests.told.accept(OvercommitSet{10});
+    CHECK(next_of(guests, {full}) == "vm1->n2");
+    guests.told.accept(OvercommitSet{0});
+    guests.accept(VmWanted{uuid(1), Wanted::running});
+    CHECK(next_of(guests, {full}) == "vm1->n2");
+    CHECK(next_of(guests, {full, host(3, 1024)}) == "vm1->n3");
+    full.room.memory.available_mib = 1023;
+    CHECK(next_of(guests, {full}) == "vm1 no-memory");
+}
+
+TEST_CASE("placement: huge pages count apart") {
+    Level3 guests;
+    guests.add(1);
+    const Findings pages{{Finding::Kind::huge_pages, "", 2048, {uuid(1)}}};
+    Host pooled = with(host(2, 0), pages);
+    pooled.room.memory.pools = {{2048, 1024}};
+    CHECK(next_of(guests, {with(host(1), pages)}) == "vm1 no-memory");
+    CHECK(next_of(guests, {with(host(1), pages), pooled}) == "vm1->n2");
+    pooled.room.memory = {8192, 1000, 0, {{2048, 24, true}}};
+    CHECK(next_of(guests, {pooled}) == "vm1->n2");
+}
+
+TEST_CASE("placement: a move reserves its place, and an earlier move keeps it") {
+    Level3 guests;
+    guests.add(1, 1);
+    guests.add(2, 1);
+    guests.add(3);
+    guests.accept(VmWanted{uuid(2), Wanted::running, id(2)});
+    guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    const Hosts hosts{host(1, 0), host(2, 1024)};
+    const Fit fit(guests.told.state, hosts);
+    CHECK(fit.fits(guests.vm(2), id(2), Purpose::requested));
+    CHECK_FALSE(fit.fits(guests.vm(1), id(2), Purpose::requested));
+    CHECK(next_of(guests, hosts) == "vm3 no-memory");
+}
+
+TEST_CASE("placement: a copy that has arrived is never refused") {
+    Level3 guests;
+    guests.add(1, 1, "db");
+    guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    guests.add(2, 2, "db");
+    guests.told.accept(MaintenanceSet{id(2), Maintenance::on});
+    VmReleased release = released(1, 1);
+    release.migrated_to = id(2);
+    guests.accept(release);
+    Host target = finds(2, Finding::Kind::missing, 0);
+    target.room.starting = starts_at_once_max;
+    CHECK(next_of(guests, {host(1), target}) == "vm1->n2");
+    target.room.ready = false;
+    CHECK(next_of(guests, {host(1), target}) == "vm1 awaits-target");
+    target.since_ready = 10s;
+    CHECK(next_of(guests, {host(1), target}) == "vm1->n1");
+}
+
+TEST_CASE("placement: a drain knows groups, findings and restarts") {
+    Level3 guests;
+    guests.add(1, 1, "db");
+    guests.add(2, 2, "db");
+    const Host source = with(host(1), {{Finding::Kind::no_connection, "no CA certificate", 3}});
+    CHECK(plan_drain(guests.told.state, {source, host(2, 8192), host(3)}, id(1)) ==
+          std::vector<Move>{{uuid(1), id(1), id(3), "no CA certificate"}});
+    CHECK(plan_drain(guests.told.state, {source, host(2), finds(3, Finding::Kind::missing)},
+                     id(1)) == std::vector<Move>{{uuid(1), id(1), nobody, ""}});
+}
+
+}  // namespace inquest::test::plans_test

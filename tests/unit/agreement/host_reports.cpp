@@ -1,0 +1,45 @@
+// A host's findings count only as a whole set.
+#include "heartbeat/agreement/messages.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::agreement::host_reports_test {
+namespace {
+
+using placement::Finding;
+
+TEST_CASE("host reports: a lost datagram keeps the last whole set of findings") {
+    const MemberId n2(2);
+    const placement::Findings two{{Finding::Kind::missing, "no bridge br0", 0, {VmUuid{}}},
+                                  {Finding::Kind::examined, "", 0, {VmUuid{}}}};
+    const std::uint64_t digest = digest_of_findings(two);
+    const RoomReport room{{.ready = true}, true, digest, 2};
+    HostReports reports;
+    const auto findings = [&] { return reports.hosts(Instant()).at(0).findings; };
+    reports.take(n2, FindingReport{digest, two[1]});
+    reports.take(n2, room, Instant());
+    CHECK(findings() == nullptr);
+    reports.take(n2, FindingReport{digest, two[0]});
+    CHECK(*findings() == two);
+    reports.take(n2, RoomReport{{}, true, 7, 1}, Instant());
+    CHECK(*findings() == two);
+    reports.take(n2, RoomReport{{}, true, digest_of_findings({}), 0}, Instant());
+    CHECK(findings() == nullptr);
+}
+
+TEST_CASE("host reports: the longest ones fit a datagram, and read back") {
+    RoomReport room{.is_detailed = true};
+    room.room.copies.resize(placement::copies_max);
+    room.room.memory.pools.resize(huge_page_pools_max);
+    const FindingReport finding{
+        1,
+        {Finding::Kind::no_connection, std::string(placement::finding_text_bytes_max, 'x'), 3,
+         std::vector<VmUuid>(placement::finding_vms_max)}};
+    for (const Request& request : {Request(room), Request(RoomReport{}), Request(finding)}) {
+        CHECK(encode(request).size() <= 1100);
+        CHECK((decode_request(encode(request)) == request));
+    }
+}
+
+}  // namespace
+}  // namespace inquest::agreement::host_reports_test

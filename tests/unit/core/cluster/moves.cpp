@@ -1,0 +1,107 @@
+// The rules of level 3 for moves, for what uses a restart, and for names and options.
+#include "heartbeat/core/cluster/vm_options.hpp"
+#include "tests/unit/core/cluster/vm_states.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::test::moves_test {
+namespace {
+
+using What = VmFailure::What;
+
+struct Owned : VmsTold {
+    explicit Owned(Level level = 3) {
+        told.accept(LevelSet{level, "0.4"});
+        accept(guarded(1));
+        accept(given(1, 1));
+    }
+    VmMoveFailed move_failed() const {
+        return {uuid(1), id(1), Incarnation(4), 1, vm(1).move.index, FailedMove::Cause::error,
+                "no"};
+    }
+    std::string_view tell_as_owner(ClusterEntry::Body body) {
+        ClusterEntry said = entry(std::move(body));
+        said.asked_by = id(1);
+        return word(apply(told.state, told.state.index + 1, said, {}));
+    }
+};
+
+TEST_CASE("moves: only the owner ends a move, since the target may hold the only copy") {
+    Owned cluster;
+    cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    const VmMoveFailed first = cluster.move_failed();
+    CHECK(cluster.tell(VmWanted{uuid(1), Wanted::running, id(3)}) == "moving");
+    cluster.accept(VmWanted{uuid(1), Wanted::running});
+    CHECK(cluster.vm(1).move.is_cancelled);
+    CHECK(cluster.vm(1).at == id(2));
+    CHECK(cluster.tell_as_owner(first) == "accepted");
+    CHECK(cluster.vm(1).at == nobody);
+    CHECK(cluster.vm(1).failed_move == FailedMove{id(2), FailedMove::Cause::error, "no"});
+    cluster.accept(VmWanted{uuid(1), Wanted::running, id(3)});
+    CHECK_FALSE(cluster.vm(1).failed_move);
+    CHECK_MESSAGE(cluster.tell_as_owner(first) == "already", "a late report ends no later move");
+    condemn(cluster.told);
+    CHECK(cluster.vm(1).failed_move->why == "n3 was lost");
+}
+
+TEST_CASE("moves: below level 3 a wish replaces a move at once") {
+    Owned cluster(2);
+    cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    cluster.accept(VmWanted{uuid(1), Wanted::running, id(3)});
+    CHECK(cluster.vm(1).move == VmMove{});
+    CHECK(cluster.tell(VmWanted{.uuid = uuid(1), .at = id(2), .is_live_only = true}) ==
+          "old-level");
+}
+
+TEST_CASE("restarts: a missing thing and a person's action use none, and push no failure out") {
+    Owned cluster;
+    for (std::int64_t second = 1; second <= 3; ++second)
+        cluster.accept(failed(1, 1, second, What::crashed));
+    for (std::int64_t second = 4; second < 20; ++second) {
+        for (const What what : {What::shut_down, What::lacking, What::destroyed, What::reverted,
+                                What::rebooted, What::saved, What::undefined})
+            cluster.accept(failed(1, 1, second, what));
+    }
+    CHECK(failures_lately(cluster.vm(1)) == 3);
+    CHECK(cluster.vm(1).wanted == Wanted::running);
+    cluster.accept(failed(1, 1, 20, What::crashed));
+    CHECK(has_given_up(cluster.vm(1)));
+
+    Owned old(2);
+    old.accept(failed(1, 1, 1, What::shut_down));
+    CHECK(failures_lately(old.vm(1)) == 1);
+}
+
+TEST_CASE(
+    "options: they change without the definition, and stay-off stops a VM that was shut down") {
+    Owned cluster;
+    VmGuarded options{.uuid = uuid(1), .name = "vm1", .keeps_definition = true};
+    set_on_shutdown(options.settings, OnShutdown::stay_off);
+    set_migration_timeout(options.settings, 90s);
+    cluster.accept(options);
+    CHECK(cluster.vm(1).settings.definition.text() == "<domain/>");
+    CHECK(cluster.vm(1).settings.memory_mib == 1024);
+    CHECK(migration_timeout(cluster.vm(1).settings) == 90s);
+    CHECK(migration_timeout(vm_settings()) == 330s);
+    cluster.accept(failed(1, 1, 1, What::crashed));
+    CHECK(cluster.vm(1).wanted == Wanted::running);
+    cluster.accept(failed(1, 1, 2, What::shut_down));
+    CHECK(cluster.vm(1).wanted == Wanted::stopped);
+}
+
+TEST_CASE("names: from level 3 on a VM can be renamed, and have 255 bytes") {
+    for (const Level level : {Level{2}, Level{3}}) {
+        Owned cluster(level);
+        cluster.accept(guarded(2));
+        VmGuarded renamed = guarded(1);
+        renamed.name = "vm2";
+        CHECK(cluster.tell(renamed) == "vm-name-taken");
+        renamed.name = "Windows 10";
+        CHECK(cluster.tell(renamed) == (level == 3 ? "accepted" : "uuid-taken"));
+        renamed.name = std::string(255, 'y');
+        CHECK(cluster.tell(renamed) == (level == 3 ? "accepted" : "old-level"));
+    }
+}
+
+}  // namespace
+}  // namespace inquest::test::moves_test

@@ -1,0 +1,184 @@
+// A move never costs more than was agreed.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::moves_test {
+namespace {
+
+using Actions = std::vector<VmAction>;
+using Cause = FailedMove::Cause;
+using Is = ListedVm::Is;
+using Part = wire::VmPart;
+using Target = wire::MoveTarget;
+
+struct Source : GuardWorld {
+    Source() {
+        say(Part::run, 4, 1h);
+        settle();
+        done.clear();
+        holds = true;
+        move = {.agreed = {.index = 9}, .timeout = 1min, .can_end = true};
+    }
+    void leave() {
+        say(Part::leave, 4, 1h);
+        settle();
+    }
+    void fail_move(Cause cause = Cause::error) {
+        reconciler.done(
+            {.action = VmAction::move, .uuid = web, .trouble = "refused", .cause = cause}, now());
+        settle();
+    }
+    wire::MoveEnd result() const {
+        const auto ends = reconciler.presence(now()).moves;
+        return ends.empty() ? wire::MoveEnd{} : ends.front();
+    }
+};
+
+TEST_CASE("moves: a live move that fails leaves the guest running, and says why at once") {
+    Source node;
+    node.move.agreed.is_live_only = true;
+    node.leave();
+    node.fail_move(Cause::needs_restart);
+    CHECK(node.result() == wire::MoveEnd{web, 4, "", false, 9, Cause::needs_restart, "refused"});
+    node.wait(2min);
+    CHECK(node.done == Actions{VmAction::move});
+    CHECK(node.seen().state == wire::VmState::running);
+}
+
+TEST_CASE("moves: a restart follows two failures, and only towards a target that reports as fit") {
+    Source node;
+    node.leave();
+    node.fail_move();
+    node.wait(6s);
+    node.fail_move();
+    Actions expected{VmAction::move, VmAction::move};
+    SUBCASE("it is fit") { expected.push_back(VmAction::shut_down); }
+    SUBCASE("its last report is old") { node.move.report_age = 4500ms; }
+    SUBCASE("it is unfit") { node.move.target = Target::unfit; }
+    node.wait(8s);
+    CHECK(node.done == expected);
+    node.wait(target_awaited);
+    CHECK(node.result().why.empty() == node.was(VmAction::shut_down));
+}
+
+TEST_CASE("moves: nothing happens to the guest before the target has confirmed") {
+    for (const Target target : {Target::unconfirmed, Target::unfit, Target::silent}) {
+        Source node;
+        node.move.target = target;
+        node.move.obstacle = "has no bridge";
+        node.leave();
+        node.wait(target_awaited + 1s);
+        CHECK(node.result().why == "n3 has no bridge");
+        node.move.target = Target::ready;
+        node.wait(1min);
+        CHECK_MESSAGE(node.done.empty(), "the ledger may have ended that move already");
+    }
+}
+
+TEST_CASE("moves: an aborted migration ends the move, and restarts nothing") {
+    Source node;
+    node.leave();
+    bool is_by_guard = true;
+    SUBCASE("by virsh domjobabort") { is_by_guard = false; }
+    SUBCASE("by a cancel") { node.move.agreed.is_cancelled = true; }
+    SUBCASE("for a lost target") {
+        node.move.target = Target::silent;
+        node.move.report_age = 9s;
+    }
+    SUBCASE("after its timeout") {
+        node.move.agreed.is_live_only = true;
+        node.wait(1min);
+    }
+    node.wait(1s);
+    CHECK(node.was(VmAction::abort_move) == is_by_guard);
+    CHECK_MESSAGE(node.result().move == 0, "the target keeps its copy while the migration may run");
+    node.fail_move(Cause::cancelled);
+    if (is_by_guard) node.finish(VmAction::abort_move);
+    node.move.target = Target::ready;
+    node.move.report_age = {};
+    node.wait(1min);
+    CHECK(node.result().move == 9);
+    CHECK_FALSE(node.was(VmAction::shut_down));
+    CHECK(std::ranges::count(node.done, VmAction::move) == 1);
+}
+
+TEST_CASE("moves: a migration whose answer is lost ends the move, and its pause is undone") {
+    Source node;
+    node.leave();
+    node.is = Is::paused;
+    node.reconciler.done(
+        {.action = VmAction::move, .uuid = web, .trouble = "gone", .unanswered = true}, node.now());
+    node.holds = false;
+    node.wait(1min);
+    CHECK(node.done == Actions{VmAction::move, VmAction::abort_move, VmAction::resume});
+    CHECK(node.result().why == "gone");
+}
+
+TEST_CASE("moves: a move that has waited for its turn outlives a late report of its target") {
+    Source node;
+    node.say(Part::leave, 4, 1h);
+    node.clock += 1min;
+    node.say(Part::leave, 4, 1h);
+    node.move.target = Target::silent;
+    node.wait(3s);
+    CHECK(node.result().move == 0);
+}
+
+TEST_CASE("moves: the release names the target, also after a restart of the guard") {
+    Source node;
+    node.is = Is::paused;
+    node.leave();
+    REQUIRE(node.done == Actions{VmAction::move});
+    node.reconciler = Reconciler(
+        libvirt_xml(), *parse_notes(to_text(Notes{{web, {4, Noted::leaving, "n3", true}}})));
+    node.show();
+    node.leave();
+    CHECK(node.done.back() == VmAction::abort_move);
+    node.is = Is::migrated;
+    node.finish(VmAction::abort_move);
+    node.settle();
+    CHECK(node.seen().state == wire::VmState::gone);
+    CHECK(node.result() == wire::MoveEnd{web, 4, "n3", true});
+}
+
+TEST_CASE("moves: the ledger's word resumes a copy whose mark is missing; a paused one stays so") {
+    for (const wire::Arrived arrived : {wire::Arrived::running, wire::Arrived::paused}) {
+        GuardWorld node;
+        node.is = Is::paused;
+        node.handover = Handover{4, false};
+        node.adjust = [&](wire::VmDuty& duty) { duty.arrived = arrived; };
+        node.say(Part::run, 5, 1h);
+        node.settle();
+        CHECK(node.done ==
+              (arrived == wire::Arrived::running ? Actions{VmAction::resume} : Actions{}));
+        if (arrived == wire::Arrived::running) continue;
+        node.say(Part::leave, 5, 1h);
+        node.wait(20s);
+        CHECK_MESSAGE(node.done.empty(), "QEMU would crash on its second migration");
+    }
+}
+
+TEST_CASE("moves: a complete copy outlives a move that was called off too late") {
+    for (const bool is_complete : {true, false}) {
+        GuardWorld node;
+        node.is = Is::paused;
+        node.handover = Handover{4, is_complete};
+        node.say(Part::foreign, 4, 1h);
+        node.settle();
+        CHECK(node.was(VmAction::destroy) == !is_complete);
+    }
+}
+
+TEST_CASE("moves: a paused guest that may restart is resumed for its shutdown") {
+    Source node;
+    node.holds = false;
+    node.is = Is::paused;
+    node.faults = {{wire::VmFault::What::needs_restart, "it has a host device", web}};
+    node.wait(11s);
+    node.leave();
+    CHECK(node.done == Actions{VmAction::resume, VmAction::shut_down});
+}
+
+}  // namespace
+}  // namespace inquest::vmguard::moves_test

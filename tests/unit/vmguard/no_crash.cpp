@@ -1,0 +1,169 @@
+// What is no crash of a VM: a person's action, a missing thing, and a hypervisor that is slow.
+#include "tests/unit/vmguard/worlds.hpp"
+
+#include <doctest/doctest.h>
+
+namespace inquest::vmguard::no_crash_test {
+namespace {
+
+using End = ListedVm::End;
+using Fault = wire::VmFault::What;
+using Is = ListedVm::Is;
+using Operation = HookQuestion::Operation;
+using Part = wire::VmPart;
+using What = VmFailure::What;
+
+struct Owner : GuardWorld {
+    Owner() {
+        say(Part::run, 4, 1h);
+        settle();
+        done.clear();
+    }
+    void ends(End how) {
+        is = Is::off;
+        end = how;
+        settle();
+    }
+    std::vector<What> reports() const {
+        std::vector<What> all;
+        for (const auto& one : reconciler.presence(now()).failures) all.push_back(one.what);
+        return all;
+    }
+    bool admits(Operation operation) {
+        return reconciler.answer({operation, web, true}, now()).empty();
+    }
+    bool finds(Fault what) const {
+        return std::ranges::count(fitness.faults, what, &wire::VmFault::what) > 0;
+    }
+};
+
+TEST_CASE("no crash: each end is reported as what it is, and the VM starts again") {
+    for (const auto& [end, what] : {std::pair{End::unknown, What::crashed},
+                                    {End::shut_down, What::shut_down},
+                                    {End::destroyed, What::destroyed}}) {
+        Owner node;
+        node.ends(end);
+        CHECK(node.reports() == std::vector{what});
+        CHECK(node.done == std::vector{VmAction::start});
+    }
+}
+
+TEST_CASE("no crash: a guest that the guard ends after its panic has crashed") {
+    Owner node;
+    node.end = End::destroyed;
+    node.is = Is::crashed;
+    node.settle();
+    CHECK(node.reports() == std::vector{What::crashed});
+}
+
+TEST_CASE("no crash: a running VM keeps no saved memory of an earlier run") {
+    Owner node;
+    node.end = End::saved;
+    node.settle(1);
+    CHECK(node.done == std::vector{VmAction::secure});
+}
+
+TEST_CASE("no crash: with stay-off a shutdown waits for the ledger") {
+    Owner node;
+    node.adjust = [](wire::VmDuty& duty) { duty.stays_off = true; };
+    node.wait(1s);
+    node.ends(End::shut_down);
+    node.wait(1min);
+    CHECK(node.done.empty());
+}
+
+TEST_CASE("no crash: a guest that obeys a button that was withdrawn is not reported") {
+    Owner node;
+    node.say(Part::stop, 4, 1h);
+    node.settle();
+    node.say(Part::run, 4, 1h);
+    node.settle();
+    node.ends(End::shut_down);
+    CHECK(node.reports().empty());
+    CHECK(node.was(VmAction::start));
+}
+
+TEST_CASE("no crash: the hook admits the one start of a revert on the owner") {
+    Owner node;
+    SUBCASE("before a listing has shown the end") {}
+    SUBCASE("after it") { node.ends(End::reverted); }
+    CHECK(node.admits(Operation::prepare));
+    CHECK_FALSE(node.admits(Operation::prepare));
+    CHECK(node.reconciler.presence(node.now()).guests == RunningVms::some);
+    node.is = Is::running;
+    node.wait(10s);
+    CHECK(node.done.empty());
+    CHECK(node.reports().empty());
+}
+
+TEST_CASE("no crash: saved memory is restored only under the ownership that saved it") {
+    Owner node;
+    CHECK_FALSE(node.admits(Operation::restore));
+    node.ends(End::saved);
+    REQUIRE(node.reports() == std::vector{What::saved});
+    node.duty.failures_heard = 1;
+    node.adjust = [](wire::VmDuty& duty) { duty.is_saved = true; };
+    node.wait(1min);
+    CHECK(node.done.empty());
+    CHECK(node.admits(Operation::restore));
+    node.adjust = {};
+    for (const std::uint64_t epoch : {4U, 6U}) {
+        Owner again = node;
+        again.say(Part::run, epoch, 1h);
+        again.settle();
+        CHECK(again.done == std::vector{VmAction::start});
+        CHECK(again.last.restores == (epoch == 4));
+    }
+}
+
+TEST_CASE("no crash: a VM outside its nodes runs on, and is released when it ends") {
+    Owner node;
+    node.adjust = [](wire::VmDuty& duty) { duty.is_allowed = false; };
+    node.wait(5s);
+    node.ends(End::unknown);
+    CHECK(node.done.empty());
+    CHECK(node.seen().state == wire::VmState::gone);
+}
+
+TEST_CASE("no crash: a node rests after a start that lacked something, until that is back") {
+    Owner node;
+    node.holds = true;
+    node.faults = {{Fault::no_link, "br0", web}};
+    node.wait(11s);
+    node.ends(End::destroyed);
+    node.finish(VmAction::start, "an error of unknown words");
+    CHECK(node.reports().back() == What::lacking);
+    node.say(Part::unowned, 4, 1h);
+    node.wait(20s);
+    CHECK(node.finds(Fault::resting));
+    node.faults->clear();
+    node.wait(4s);
+    CHECK(node.fitness.faults.empty());
+}
+
+TEST_CASE("no crash: an examination that hangs is a finding, until a later one has answered") {
+    Owner node;
+    node.faults.reset();
+    node.wait(25s);
+    CHECK(node.finds(Fault::no_answer));
+    for (std::uint64_t number = 2; number < 5; ++number)
+        node.reconciler.examined(number, wire::Fitness{}, node.now());
+    node.wait(1s);
+    CHECK_FALSE(node.finds(Fault::no_answer));
+}
+
+TEST_CASE("no crash: a call that overruns makes the VM unknown, and holds its release") {
+    Owner node;
+    node.holds = true;
+    node.say(Part::stop, 4, 1h);
+    node.wait(31s);
+    CHECK(node.seen().state == wire::VmState::unknown);
+    node.ends(End::shut_down);
+    CHECK(node.seen().state == wire::VmState::unknown);
+    node.finish(VmAction::shut_down);
+    node.settle();
+    CHECK(node.seen().state == wire::VmState::gone);
+}
+
+}  // namespace
+}  // namespace inquest::vmguard::no_crash_test
