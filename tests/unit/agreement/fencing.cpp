@@ -259,8 +259,9 @@ TEST_CASE("agreement: the plan begins again after a last level whose reset canno
     const std::string own = bmc(lost.value).name;
     world.accept(FencePlanSet{lost, plan({own.c_str(), "san+self"})});
     const Watchdog softdog{WatchdogKind::software, Trusted::no, 10s};
-    world.accept(
-        SelfFencingSet{lost, Incarnation(1), world.state(leader.value).timing_index, softdog});
+    const SelfFencingSet terms{lost, Incarnation(1), world.state(leader.value).timing_index,
+                               softdog};
+    REQUIRE(world.fate(world.ask(lost, terms)) == "accepted");
     world.crash(lost);
     const auto answer = [&](FenceStatus result) {
         const MemberId by = world.condemnation(lost).attempt->tasks[0].by;

@@ -105,7 +105,7 @@ TEST_CASE("no crash: saved memory is restored only under the ownership that save
     node.adjust = [](wire::VmDuty& duty) { duty.is_saved = true; };
     node.wait(1min);
     CHECK(node.done.empty());
-    CHECK(node.admits(Operation::restore));
+    CHECK(Owner(node).admits(Operation::restore));
     node.adjust = {};
     for (const std::uint64_t epoch : {4U, 6U}) {
         Owner again = node;

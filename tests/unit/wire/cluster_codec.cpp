@@ -118,7 +118,8 @@ GuardedVms guarded_vms() {
         vm.failures.assign(vm_failures_max, {VmFailure::What::crashed, id(i), 7, wall_seconds_max});
         vms.list.push_back(vm);
     }
-    vms.list[0].settings.definition = VmDefinition(std::string(definition_bytes_max, 'x'));
+    vms.list[0].settings.definition =
+        VmDefinition(std::string(limits_at(0).definition_bytes_of_vm, 'x'));
     vms.arriving = {{VmDefinition::named(1, 2), "x"}, {VmDefinition::named(3, 4), "yz"}};
     return vms;
 }
@@ -226,6 +227,10 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmWanted{.uuid = vm, .from = id(49)});
     add(VmUnguarded{vm, id(50), id(51)});
     add(VmHandedBack{vm, 14, id(52)});
+    add(VmMoveFailed{vm, id(60), Incarnation(61), 16, 17, FailedMove::Cause::needs_restart, "no"});
+    add(OvercommitSet{50});
+    add(VmWanted{.uuid = vm, .at = id(62), .is_live_only = true});
+    add(VmReleased{.uuid = vm, .migrated_to = id(63), .is_paused = true});
     return all;
 }
 
@@ -307,6 +312,11 @@ ClusterState state_of_level_3() {
     }
     state.vms.list[0].settings.disks = most_disks(written_disks_max);
     state.vms.list[0].settings.options = {{"a", ""}, {"b", std::string(255, 'v')}};
+    state.vms.list[0].settings.definition = VmDefinition(std::string(definition_bytes_max, 'x'));
+    state.vms.list[0].name = std::string(vm_name_bytes_max, 'n');
+    state.vms.list[1].move = {11, true, true};
+    state.vms.list[2].failed_move = FailedMove{id(1), FailedMove::Cause::cancelled, "by hand"};
+    state.overcommit_percent = 50;
     state.vms.unguarded = {{{std::byte{8}}, "a", 9, id(1), VmDefinition("<domain/>"), {id(1)}},
                            {{std::byte{9}}, "b", 10, id(1), {}, {id(2), id(3)}}};
     return state;

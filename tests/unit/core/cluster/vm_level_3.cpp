@@ -108,7 +108,8 @@ TEST_CASE("vm unguard: no node keeps a VM that is moving") {
     cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
     CHECK(cluster.tell(VmUnguarded{uuid(1), id(1), id(1)}) == "owned");
     cluster.accept(VmWanted{uuid(1), Wanted::running, id(1)});
-    cluster.accept(VmUnguarded{uuid(1), id(1), id(1)});
+    CHECK_MESSAGE(cluster.tell(VmUnguarded{uuid(1), id(1), id(1)}) == "owned",
+                  "a cancelled move lasts until its owner has ended it");
 }
 
 }  // namespace inquest::test::vm_level_3_test

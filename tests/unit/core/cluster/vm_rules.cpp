@@ -39,7 +39,7 @@ TEST_CASE("guest rules: what is guarded") {
         {"without a name", [](VmGuarded& said) { said.name = ""; }, "malformed"},
         {"a name as long as may be", [](VmGuarded& said) { said.name = std::string(63, 'x'); },
          "accepted"},
-        {"a longer one", [](VmGuarded& said) { said.name = std::string(64, 'x'); }, "malformed"},
+        {"a longer one", [](VmGuarded& said) { said.name = std::string(64, 'x'); }, "old-level"},
         {"another VM's name", [](VmGuarded& said) { said.name = "vm1"; }, "vm-name-taken"},
         {"another VM's uuid", [](VmGuarded& said) { said.uuid = uuid(1); }, "uuid-taken"},
         {"both, and nothing new", [](VmGuarded& said) { said = guarded(1); }, "already"},
@@ -53,7 +53,8 @@ TEST_CASE("guest rules: what is guarded") {
          "malformed"},
         {"as much XML as may be",
          [](VmGuarded& said) {
-             said.settings.definition = VmDefinition(std::string(definition_bytes_max, 'x'));
+             said.settings.definition =
+                 VmDefinition(std::string(limits_at(0).definition_bytes_of_vm, 'x'));
          },
          "accepted"},
         {"more",
