@@ -93,6 +93,7 @@ class GuardWorld {
         clock += 1ms;
         if (trouble.empty()) {
             if (action == VmAction::start || action == VmAction::resume) is = ListedVm::Is::running;
+            if (action == VmAction::start && end == ListedVm::End::saved) end = {};
             if (action == VmAction::destroy) is = ListedVm::Is::off;
             if (action == VmAction::pause) is = ListedVm::Is::paused;
             if (action == VmAction::move) is = ListedVm::Is::migrated;
