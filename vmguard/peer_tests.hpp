@@ -14,7 +14,7 @@ namespace inquest::vmguard {
 
 class PeerTests {
  public:
-    /// Only a node that owns a VM tests. A peer that returns is tested anew.
+    /// Only a node that owns a VM tests. A peer that returns is tested again.
     void follow(const wire::Duty& duty);
     /// The peers to test now; `finish` is to follow for each.
     std::vector<wire::MigrationPeer> begin_due(Instant now);

@@ -105,8 +105,12 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
     // A frozen member sends heartbeats, but never learns of its order. It comes last, whatever its
     // probes have said.
     const auto gets_orders = [this](MemberId member) { return answers(member); };
-    FenceHands hands = proposals.fit;
-    std::stable_partition(hands.begin(), hands.end(), gets_orders);
+    FenceHands hands;
+    for (const bool is_first : {true, false}) {
+        for (const MemberId member : proposals.fit) {
+            if (gets_orders(member) == is_first) hands.push_back(member);
+        }
+    }
     std::vector<DeviceProbe> probes = probes_;
     for (DeviceProbe& probe : probes) probe.ready = probe.ready && gets_orders(probe.by);
     const FenceMeans means{hands, probes, level_off(target, now)};

@@ -1,5 +1,6 @@
 // What the deciding thread does for the guests of this node: the supervisor that feeds the
 // watchdog, the guard that runs them, and the lease that both are told of.
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
@@ -274,7 +275,7 @@ std::string Deciding::override_veto(const std::string& name, const std::string& 
     const ClusterState* state = runner == nullptr ? nullptr : &runner->agreement().state();
     const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(std::string_view(name));
     if (vm == nullptr || !is_owned(*state, *vm))
-        return refused("no node owns it", "see `inquest explain " + name + "`");
+        return refused("no node owns it", "see `inquest explain " + shell_word(name) + "`");
     if (vm->owner->member != identity_.self) {
         const AgreedMember* owner = state->member(vm->owner->member);
         const std::string node = owner == nullptr ? "another node" : owner->name;

@@ -1,5 +1,6 @@
 #include "heartbeat/guests/asked_vms.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/core/cluster/move_rules.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
@@ -145,9 +146,9 @@ tl::expected<MemberId, wire::Complaint> keeper_of(const wire::VmUnguardChange& c
         return refused(change.keeper + " is condemned, and cannot define the VM",
                        "name another node, or wait until that one is back");
     if (named && is_owned(state, vm) && vm.owner->member != *named)
-        return refused(
-            fmt::format("{} runs on {}", vm.name, other_node(state, vm.owner->member)),
-            fmt::format("move it first: `inquest vm move {} {}`", vm.name, change.keeper));
+        return refused(fmt::format("{} runs on {}", vm.name, other_node(state, vm.owner->member)),
+                       fmt::format("move it first: `inquest vm move {} {}`", shell_word(vm.name),
+                                   change.keeper));
     return named;
 }
 

@@ -1,5 +1,6 @@
 #include "heartbeat/guests/host_findings.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "vmguard/domain/back_end.hpp"
 
@@ -196,7 +197,7 @@ std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const Clust
             findings.push_back(
                 {fmt::format("{} did not start here: {}", vm.name, failed->why),
                  failed->uses_restart
-                     ? fmt::format("fix that, then run `inquest vm start {}`", vm.name)
+                     ? fmt::format("fix that, then run `inquest vm start {}`", shell_word(vm.name))
                      : "fix that; the cluster tries again by itself"});
     }
     return findings;

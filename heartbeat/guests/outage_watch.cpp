@@ -1,5 +1,6 @@
 #include "heartbeat/guests/outage_watch.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
@@ -55,7 +56,8 @@ std::string outage_text(const VmPicture& picture, const GuardedVm& vm, Duration 
         standing.state == "unknown"
             ? fmt::format("no node has reported {} as running for {}", vm.name, phrase(length))
             : fmt::format("{} has been down for {} ({})", vm.name, phrase(length), standing.state);
-    if (standing.why.empty()) return fmt::format("{}: see `inquest explain {}`", fact, vm.name);
+    if (standing.why.empty())
+        return fmt::format("{}: see `inquest explain {}`", fact, shell_word(vm.name));
     return fmt::format("{}: {}", fact, standing.why);
 }
 

@@ -1,5 +1,6 @@
 #include "heartbeat/guests/vm_findings.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 #include "vmguard/domain/back_end.hpp"
@@ -42,7 +43,8 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                     "detach the disk from that domain now, then check the file systems on it"};
         case Remark::edited:
             return {"edited", node, fmt::format("it was edited on {}, and starts there next", node),
-                    fmt::format("`inquest vm guard {}` there commits the edit now", vm.name),
+                    fmt::format("`inquest vm guard {}` there commits the edit now",
+                                shell_word(vm.name)),
                     false};
         case Remark::stray_edit:
             return {"stray-edit", node,
@@ -58,7 +60,7 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
                     fmt::format("it has changed on {}{}, and the cluster has not agreed on that",
                                 node, about.empty() ? "" : " (" + about + ")"),
                     fmt::format(
-                        "run `inquest vm guard {}` on {}{}", vm.name, node,
+                        "run `inquest vm guard {}` on {}{}", shell_word(vm.name), node,
                         state.level < 1 ? "; that is needed until all nodes are upgraded" : "")};
         case Remark::live_only:
             return {"live-only", node,
@@ -124,10 +126,10 @@ std::optional<VmFinding> of_unknown_disks(const ClusterState& state, const Guard
     return VmFinding{
         "disks-unknown", vm.owner ? name_of(state, vm.owner->member) : "",
         "its disks are not identified, so a node could start it from other files of the same names",
-        awaits_level
-            ? fmt::format("upgrade all nodes to {}, which knows more than {} disks",
-                          inquest::release_of(3), inline_disks_max)
-            : fmt::format("run `inquest vm guard {}` on a node that reaches all of them", vm.name),
+        awaits_level ? fmt::format("upgrade all nodes to {}, which knows more than {} disks",
+                                   inquest::release_of(3), inline_disks_max)
+                     : fmt::format("run `inquest vm guard {}` on a node that reaches all of them",
+                                   shell_word(vm.name)),
         false};
 }
 

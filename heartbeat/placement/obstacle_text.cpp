@@ -37,7 +37,7 @@ std::string describe(const Obstacle& obstacle, const GuardedVm& vm, const Agreed
     switch (obstacle.kind) {
         case Kind::rules: return refusal_text(obstacle.refusal, member);
         case Kind::silent: return "does not report its VMs";
-        case Kind::not_ready: return "has no lease, or its hypervisor is not ready";
+        case Kind::not_ready: return "has no lease, or its guard or hypervisor is not ready";
         case Kind::wrong_disk:
         case Kind::no_answer:
         case Kind::missing:

@@ -1,4 +1,5 @@
 // Why a VM waits, as people read it.
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/placement/plans.hpp"
 
@@ -28,7 +29,7 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
     const std::string node = where == nullptr ? "its last node" : where->name;
     const std::string remedy = fmt::format(
         "; `inquest vm start {} --from-agreed` starts it from the disks that were agreed on last",
-        vm.name);
+        shell_word(vm.name));
     if (vm.drift.what == VmDrift::What::changing)
         return fmt::format("waits: {} was moving its disks ({}): see which ones are whole{}", node,
                            vm.drift.about, remedy);
@@ -47,7 +48,7 @@ std::string describe(const ClusterState& state, const WaitingVm& waiting) {
             case VmHoldup::given_up:
                 return fmt::format(
                     "has failed more than {} times, and waits for `inquest vm start {}`",
-                    vm.settings.restarts.most, vm.name);
+                    vm.settings.restarts.most, shell_word(vm.name));
             case VmHoldup::pausing: return "has failed, and is tried again in a while";
             case VmHoldup::drifted: return why_drifted(state, vm);
             case VmHoldup::no_node: return "waits: no node can run it";

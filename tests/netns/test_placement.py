@@ -56,7 +56,8 @@ def await_fits(lab: Lab, guest: str, *nodes: str) -> None:
 def expect_at(lab: Lab, guest: str, node: str, boot: int = 1) -> None:
     eventually(lambda: hosts(lab, guest) == [node], f"{guest} is on {node} alone")
     expect(ticks(lab, guest, 10), f"{guest} runs")
-    expect(last_tick(lab.name, guest).boot == boot, f"{guest} has booted {boot} times")
+    tick = last_tick(lab.name, guest)
+    expect(tick is not None and tick.boot == boot, f"{guest} has booted {boot} times")
 
 
 def at_terminal(lab: Lab, typed: str, *answers: str) -> str:

@@ -34,7 +34,7 @@ tidy_test(units_start_in_one_order units.py ${CMAKE_SOURCE_DIR})
 tidy_test(purity_is_checked purity.py --compiler ${CMAKE_CXX_COMPILER} --self-test)
 
 foreach(module inquest_base inquest_core_settings inquest_core_detector inquest_core_node
-               inquest_core_cluster inquest_ledger inquest_agreement)
+               inquest_core_cluster inquest_ledger inquest_placement inquest_agreement)
     get_target_property(type ${module} TYPE)
     if(type STREQUAL "STATIC_LIBRARY")
         list(APPEND pure $<TARGET_FILE:${module}>)

@@ -17,7 +17,7 @@ from pathlib import Path
 # Who may include whom, directly. The build must say the same; where it says more, a wall is gone.
 MAY_INCLUDE = {
     "fence": ["config", "service", "wire"],
-    "agreement": ["wire"],
+    "agreement": ["placement", "wire"],
     "base": [],
     "bus": ["threads", "wire"],
     "cli": ["cli_setup"],
@@ -46,6 +46,7 @@ MAY_INCLUDE = {
     "ledger": ["base"],
     "machine": ["core_cluster", "files"],
     "paths": ["service", "threads", "wire"],
+    "placement": ["core_cluster"],
     "service": ["base"],
     "store": ["ledger", "threads"],
     "threads": ["base"],

@@ -60,7 +60,7 @@ bool hand_over(const Context& context, const std::string& id, const std::optiona
     std::ofstream file(mark_file(id));
     file << mark;
     file.close();
-    // The release in the ledger names the target too, so the move has succeeded all the same.
+    // The release in the ledger names the target too, so the move has still succeeded.
     if (!file) context.log("vm=" + id + " mark=missing why=\"/etc/pve is not writable\"");
     // The target's pmxcfs should have the mark before its guard has the VM.
     std::this_thread::sleep_for(50ms);

@@ -202,6 +202,10 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     if (!vm.note || !vm.note->is_paused) decision.state = State::running;
     if (vm.domain && vm.domain->migration)
         decision.progress = progress_text(lead, *vm.domain->migration);
+    const bool is_in_last_phase =
+        decision.state == State::running && vm.domain && vm.domain->is == Is::paused;
+    if (is_in_last_phase && !decision.progress.empty())
+        decision.progress += "; the guest is paused for the last pages";
     const std::optional<MoveError> abort = reason_to_abort(vm, migrating, host);
     const bool is_settling = !vm.pending.has(VmAction::move) && !migrating.is_abandoned;
     if (!abort || is_settling) return decision;

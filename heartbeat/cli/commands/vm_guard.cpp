@@ -3,6 +3,7 @@
 // Steps of `guard`: 1. the guard of this node shows the VM; 2. its definition is agreed in pieces;
 // 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
 // piece that is missing.
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -174,7 +175,7 @@ std::string advice(const wire::VmGuardChange& change, const Json& vm, const Json
     const std::string& name = change.vm;
     std::string text = untold(name, vms);
     if (text_of(vm, "wanted") == "stopped")
-        text += "It is stopped: `inquest vm start " + name + "` starts it.\n";
+        text += "It is stopped: `inquest vm start " + shell_word(name) + "` starts it.\n";
     if (change.probes.empty())
         text +=
             "No address of the guest is known: with --probe, Inquest would also ask whether it "

@@ -1,4 +1,5 @@
 // inquest vm start, stop, move: what is wanted is agreed on, and then waited for.
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -16,7 +17,8 @@ namespace {
 
 wire::ErrorReply not_guarded(const std::string& what, const std::string& name) {
     return {{what, "no VM of the name " + name + " is guarded",
-             "see `inquest vm list`; `inquest vm guard " + name + "` guards one of this node"},
+             "see `inquest vm list`; `inquest vm guard " + shell_word(name) +
+                 "` guards one of this node"},
             wire::Exit::failed};
 }
 
@@ -44,7 +46,7 @@ Or<Json> await(const Command& command, const Json& before, BlockerOf blocker_of,
             return tl::unexpected(waiting.ended(
                 what,
                 "it is agreed on, and continues without this command: see `inquest explain " +
-                    command.vm.name + "`",
+                    shell_word(command.vm.name) + "`",
                 wire::Exit::failed));
     }
 }
@@ -139,7 +141,7 @@ wire::Exit run_cancel(const Command& command, Waiting& waiting) {
     if (!vm) return refused(vm.error());
     if (const std::string now = text_of(*vm, "owner"); !now.empty() && now != owner)
         return refused(what, "it had gone too far, and " + name + " is on " + now,
-                       "`inquest vm move " + name + " " + owner + "` moves it back");
+                       "`inquest vm move " + shell_word(name) + " " + owner + "` moves it back");
     if (command.json)
         print(line(*vm) + "\n");
     else
@@ -151,7 +153,7 @@ wire::Exit report_move(const Command& command, const EndedMove& ended, const std
                        bool was_there) {
     const Move& move = ended.move;
     if (ended.state.stage == MoveState::Stage::elsewhere)
-        return refused(what, ended.state.text, "see `inquest explain " + move.vm + "`");
+        return refused(what, ended.state.text, "see `inquest explain " + shell_word(move.vm) + "`");
     if (ended.state.stage != MoveState::Stage::arrived)
         return refused(what, ended.state.text,
                        "it stays on " + move.from +
@@ -175,7 +177,7 @@ std::optional<wire::Exit> override_veto(const Command& command, const std::strin
     if (text_of(*vm, "state") != "vetoed")
         return refused(
             what, "no sign of life keeps it from being started: it is " + text_of(*vm, "state"),
-            "leave --override-veto out; `inquest explain " + name + "` says more");
+            "leave --override-veto out; `inquest explain " + shell_word(name) + "` says more");
     const std::string prompt = name + " gives signs of life elsewhere: " + text_of(*vm, "why") +
                                ".\n"
                                "If it runs there, and is started here too, both destroy its disk. "
@@ -214,7 +216,7 @@ Or<std::string> node_of_edit(const Command& command, const std::string& what) {
         if (kind != "edited" || !node.empty() || !is_wanted_there || !fits_on(command, *vm, where))
             return tl::unexpected(wire::ErrorReply{
                 {what, "it was edited on " + where + ", and would start without that edit",
-                 "run `inquest vm guard " + command.vm.name +
+                 "run `inquest vm guard " + shell_word(command.vm.name) +
                      "` there to adopt the edit, or `inquest vm start --from-agreed`"},
                 wire::Exit::failed});
         node = where;
@@ -269,7 +271,7 @@ wire::Exit run_vm_move(const Command& command) {
     if (!fit) return refused(what, fit.error().error.why, fit.error().error.remedy);
     if (const std::string obstacle = text_of(*fit, "obstacle"); !obstacle.empty())
         return refused(what, to + " could not take it now: " + obstacle,
-                       "`inquest explain " + name + "` lists each node");
+                       "`inquest explain " + shell_word(name) + "` lists each node");
     if (const auto edited = node_of_edit(command, what); !edited) return refused(edited.error());
     warn_of_overcommit(name, text_of(*fit, "warning"));
     Move move{text_of(*vm, "uuid"), name, "", to, text_of(*fit, "restart_reason")};

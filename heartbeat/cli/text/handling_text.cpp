@@ -173,7 +173,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::old_arming:
             return {"", "the cluster was armed or disarmed meanwhile", "see `inquest status`"};
         case EntryRefusal::moving:
-            return {"", "another move of that VM has not ended",
+            return {"", "a move of a VM has not ended",
                     "wait for it, or end it with `inquest vm move VM --cancel`"};
         case EntryRefusal::too_many_disks:
             return {"",

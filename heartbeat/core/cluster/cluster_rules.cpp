@@ -206,11 +206,19 @@ Refusal add_key(ClusterState& state, const AgreedKey& added) {
     return Refusal::none;
 }
 
+/// The target of a move may hold the VM's only copy before it owns the VM.
+bool receives_any(const ClusterState& state, const AgreedMember& member) {
+    return !member.condemnation && std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
+        return vm.at == member.id && vm.wanted == Wanted::running && (vm.owner || vm.arrival);
+    });
+}
+
 Refusal make(ClusterState& state, const Removed& removed) {
     const AgreedMember* member = state.member(removed.member);
     if (member == nullptr) return Refusal::no_member;
     if (!others_vote(state, removed.member)) return Refusal::last_member;
     if (owns_any(state, removed.member)) return Refusal::owned;
+    if (state.level >= 3 && receives_any(state, *member)) return Refusal::moving;
     keep_proof(state, removed.member);
     state.tombstones.push_back({member->id, member->name, state.index});
     keep_newest(state.tombstones, tombstones_max);

@@ -16,7 +16,7 @@ std::optional<DefinitionPart> next_part(const GuardedVms& vms, const VmDefinitio
     const auto begun =
         std::find_if(vms.arriving.begin(), vms.arriving.end(),
                      [&](const ArrivingDefinition& one) { return one.whole == whole; });
-    // Where another text came under that digest it is begun anew.
+    // Where another text came under that digest it starts over.
     const bool goes_on = begun != vms.arriving.end() && begun->text.size() < text.size() &&
                          text.substr(0, begun->text.size()) == begun->text;
     const std::size_t from = goes_on ? begun->text.size() : 0;

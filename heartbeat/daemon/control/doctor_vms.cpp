@@ -1,3 +1,4 @@
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/guests/host_findings.hpp"
@@ -21,10 +22,11 @@ void check_vm(const GuardedVm& vm, const wire::VmSeen& seen, ordered_json& check
              seen.state == wire::VmState::unknown)
         checks.push_back(check(name, "warning",
                                fmt::format("{}: {}", wire::word(seen.state), seen.why),
-                               "see `inquest explain " + vm.name + "`"));
+                               "see `inquest explain " + shell_word(vm.name) + "`"));
     else if (seen.epoch == 0 && wire::may_run(seen.state))
-        checks.push_back(check(name, "warning", "it runs here but has no owner",
-                               "`inquest vm guard " + vm.name + "` here assigns it to this node"));
+        checks.push_back(
+            check(name, "warning", "it runs here but has no owner",
+                  "`inquest vm guard " + shell_word(vm.name) + "` here assigns it to this node"));
 }
 
 /// Could this node take them all over?
@@ -134,7 +136,7 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
             checks.push_back(
                 check("vm " + vm.name, "failed",
                       "no node has reported it as running for " + phrase(k.clocks.now - *since),
-                      "see `inquest explain " + vm.name + "`"));
+                      "see `inquest explain " + shell_word(vm.name) + "`"));
         for (const guests::VmFinding& finding :
              guests::findings_of(state, runner->vm_view(), vm, k.clocks.now)) {
             // Snapshots are ordinary, and a node that has some is healthy.

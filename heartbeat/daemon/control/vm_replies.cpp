@@ -174,7 +174,9 @@ void add_placement(const guests::VmPicture& picture, MemberId member, ordered_js
     const placement::Host* host = picture.fit.host(member);
     const HostMemory memory = host == nullptr ? HostMemory{} : host->room.memory;
     room["memory_promised_mib"] = memory.promised_mib;
-    room["memory_placeable_mib"] = std::max<std::int64_t>(picture.fit.unpromised_mib(member), 0);
+    // Placement hears of small changes late, so its figure can lie above the newest report.
+    room["memory_placeable_mib"] = std::clamp<std::int64_t>(
+        picture.fit.unpromised_mib(member), 0, room["memory_free_mib"].get<std::int64_t>());
     room["huge_pages"] = ordered_json::array();
     for (const HugePagePool& pool : memory.pools)
         room["huge_pages"].push_back({{"page_kib", pool.page_kib}, {"free_mib", pool.free_mib}});

@@ -84,9 +84,22 @@ void Circumstances::happened(const World& world, const Event& event) {
     survey_links(world);
     for (const std::size_t host : event.nodes) {
         follow_boot(world, host);
-        if (event.verb == Verb::stop && world.host(host).leaves_at() != end_of_time)
-            hosts_[host].has_left = true;
+        if (event.verb != Verb::stop || world.host(host).leaves_at() == end_of_time) continue;
+        OfHost& known = hosts_[host];
+        known.has_left = true;
+        known.goodbye_heard_by.clear();
+        for (std::size_t peer = 0; peer < hosts_.size(); ++peer) {
+            if (peer != host && world.host(peer).runs() &&
+                carries(world, host, peer, Traffic::beats))
+                known.goodbye_heard_by[peer] = world.host(peer).run();
+        }
     }
+}
+
+bool Circumstances::is_goodbye_remembered(std::size_t host) const {
+    return has_left(host) && std::ranges::any_of(at(host).goodbye_heard_by, [&](const auto& heard) {
+               return is_in_quorum(heard.first) && at(heard.first).run == heard.second;
+           });
 }
 
 void Circumstances::applied(const World& world, std::size_t host) {

@@ -45,6 +45,8 @@ class Circumstances : public Watcher {
     bool is_disarmed(std::size_t host) const { return at(host).is_disarmed; }
     /// Has its daemon said goodbye, and no other one started?
     bool has_left(std::size_t host) const { return at(host).has_left; }
+    /// Is a daemon in the quorum that heard that goodbye? No node stores one.
+    bool is_goodbye_remembered(std::size_t host) const;
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
     /// Has it booted after that entry was committed, and less than boot_grace ago?
     bool is_in_boot_grace(const World& world, std::size_t host, std::uint64_t index) const {
@@ -79,6 +81,8 @@ class Circumstances : public Watcher {
         bool is_disarmed = false;
         bool has_left = false;
         bool is_unfenced = false;
+        /// The hosts that its goodbye reached, each with the run of its daemon then.
+        std::map<std::size_t, std::uint32_t> goodbye_heard_by;
         /// Each "on" of this boot, by device and asking host.
         std::map<std::pair<std::string, std::size_t>, PowerAnswer> said_on;
         /// The devices whose "on" the asker has had time to commit: no restart excuses forgetting.

@@ -128,8 +128,9 @@ bool OutageCauses::is_missing(const AgreedMember& member) const {
         member.condemnation &&
         (member.condemnation->receipt != Receipt::none || !member.condemnation->wished_by.empty());
     return host && member.standing == AgreedMember::Standing::joined &&
-           !truth_.is_in_quorum(*host) && !is_accounted_for && !truth_.has_left(*host) &&
-           !truth_.is_in_maintenance(member) && !truth_.is_seen_off(world_, member);
+           !truth_.is_in_quorum(*host) && !is_accounted_for &&
+           !truth_.is_goodbye_remembered(*host) && !truth_.is_in_maintenance(member) &&
+           !truth_.is_seen_off(world_, member);
 }
 
 /// `inquest release` ends a hold, so it is a person's turn while its reason is true.

@@ -46,6 +46,17 @@ TEST_CASE("moves: a live move that fails leaves the guest running, and says why 
     CHECK(node.seen().state == wire::VmState::running);
 }
 
+TEST_CASE("moves: the progress says when the guest is paused for the last pages") {
+    Source node;
+    node.leave();
+    node.migration = MigrationProgress{};
+    node.settle();
+    CHECK_FALSE(node.seen().why.ends_with("last pages"));
+    node.is = Is::paused;
+    node.settle();
+    CHECK(node.seen().why.ends_with("; the guest is paused for the last pages"));
+}
+
 TEST_CASE("moves: a restart follows two failures, and only towards a target that reports as fit") {
     Source node;
     node.leave();

@@ -55,6 +55,7 @@ class GuardWorld {
         const std::string silent = is == ListedVm::Is::stuck ? "vda" : "";
         if (is) listing.domains.push_back({web, "web", *is, marked, false, handover, silent});
         if (is) listing.domains[0].end = end;
+        if (is) listing.domains[0].migration = migration;
         if (is) listing.domains[0].has_saved_memory = end == ListedVm::End::saved;
         reconciler.see(listing, now());
     }
@@ -135,6 +136,7 @@ class GuardWorld {
     wire::WhenIsolated when_isolated = wire::WhenIsolated::stop;
     wire::Vetoes vetoes = wire::Vetoes::heeded;
     std::string xml = xml_of(web);
+    std::optional<MigrationProgress> migration;
     std::vector<std::string> probes;
     std::string life;  ///< what answers at its addresses
     ShutOut shut_out = ShutOut::no;

@@ -44,6 +44,14 @@ TEST_CASE("moves: only the owner ends a move, since the target may hold the only
     CHECK(cluster.vm(1).failed_move->why == "n3 was lost");
 }
 
+TEST_CASE("moves: from level 3 on the target of a move is not removed") {
+    for (const Level level : {Level{2}, Level{3}}) {
+        Owned cluster(level);
+        cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+        CHECK(cluster.tell(Removed{id(2), key(9)}) == (level == 3 ? "moving" : "accepted"));
+    }
+}
+
 TEST_CASE("moves: below level 3 a wish replaces a move at once") {
     Owned cluster(2);
     cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
