@@ -64,7 +64,8 @@ def test_lost_node_is_condemned_until_it_boots(lab: Lab) -> None:
         text = lab.run(node, "inquest", "explain", "n3").out
         expect("condemned by entry" in text, f"{node} explains it: {text}")
         expect("inquest confirm-off n3" in text, f"and what a person can do: {text}")
-        expect("condemned at" in lab.run(node, "inquest", "status").out, "status says so")
+        status = " ".join(lab.run(node, "inquest", "status").out.split())
+        expect("condemned at" in status, f"status says so: {status}")
     lab.start("n3")
     await_acquitted(lab, "n3", "n1", "n2", "n3")
     await_all(lab, "alive")

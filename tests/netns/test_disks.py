@@ -139,7 +139,7 @@ def test_a_vm_with_thirty_disks_does_not_start_from_other_files(lab: Lab) -> Non
     lab.must("n1", "inquest", "vm", "guard", "vm1", "--nodes", "n2")
     expect(not shown(lab, "n3", "vm1")["findings"], "its disks are known")
     said = lab.run("n1", "inquest", "vm", "start", "vm1", "--timeout", "20s")
-    expect(said.code != 0 and "another disk" in said.err, f"n2 refuses its own files: {said}")
+    expect(said.code != 0 and "local storage" in said.err, f"n2 refuses its own files: {said}")
 
 
 @needs(nodes=2, vms=1, members="ledger")

@@ -371,7 +371,7 @@ def test_what_runs_without_a_right(lab: Lab) -> None:
         eventually(lambda: "vm1" not in guardd.virsh("list", "--name")[1], "n2's is ended")
         inquestd.await_state("vm2", "running")
         expect(inquestd.presence.vms["vm2"].epoch == 0, "nobody's is told without an epoch")
-        expect("nobody owns it" in inquestd.why("vm2"), f"and why: {inquestd.why('vm2')}")
+        expect("has no owner" in inquestd.why("vm2"), f"and why: {inquestd.why('vm2')}")
         inquestd.say(Vm("vm2", RUN, epoch=1))
         eventually(lambda: inquestd.presence.vms["vm2"].epoch == 1, "it is taken over")
         await_ticks(lab, "vm2")

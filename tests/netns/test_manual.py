@@ -142,7 +142,10 @@ def test_fencing_monitoring_and_vms(lab):
     follow(lab, "docs/reference/json.md")
     virsh(lab, "n1", "define", "/etc/libvirt/vm1.xml")
     expect(create(lab, "n1", "vm1").code == 0, "the VM runs before it is guarded")
-    moves = functools.partial(follow, lab, "docs/guides/moves.md")
+
+    def moves() -> None:
+        follow(lab, "docs/guides/moves.md")
+
     follow(lab, "docs/guides/vms.md", {
         "inquest vm stop": moves,
         "inquest vm unguard": lambda: expect_json_fields(lab),
@@ -206,7 +209,7 @@ def false_claims() -> Iterator[str]:
 
 
 def unclaimed() -> Iterator[str]:
-    followed = re.findall(r'(?m)^    follow\(lab, "(.*?)"', manual.text_of(__file__))
+    followed = re.findall(r'(?m)^ +follow\(lab, "(.*?)"', manual.text_of(__file__))
     for page in manual.pages():
         for section, language, body in manual.blocks(page):
             place = f"{page}#{section}"
