@@ -6,7 +6,6 @@ from pathlib import Path
 
 from check import await_all, await_verdict, eventually, expect, needs
 from laboratory import Lab
-from test_cluster import MEMBERS
 from test_condemnations import arm, await_condemned
 from test_keeper import agree_on
 from test_watchdog import CLIENT, DEVICE, TIMING, terms
@@ -26,7 +25,7 @@ def await_words(lab: Lab, node: str, command: str, words: str) -> None:
     )
 
 
-@needs(**MEMBERS)
+@needs(nodes=3, members="ledger")
 def test_explain_names_maintenance_and_boot_grace(lab: Lab) -> None:
     await_all(lab, "alive")
     agree_on(lab, {"condemn_after": "3s", "boot_grace": "2m"})
@@ -46,7 +45,7 @@ def test_explain_names_maintenance_and_boot_grace(lab: Lab) -> None:
     await_words(lab, "n1", "explain n3", "older condemnation during boot_grace")
 
 
-@needs(**MEMBERS)
+@needs(nodes=3, members="ledger")
 def test_the_level_self_with_an_untrusted_watchdog_is_reported(lab: Lab) -> None:
     await_all(lab, "alive")
     agree_on(lab, TIMING)

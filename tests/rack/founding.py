@@ -155,7 +155,10 @@ def guests_run(rack: Rack, node: str) -> None:
         f"cd /share; setsid python3 -c \"{GUARD.format('some')}\" </dev/null >guard.log 2>&1 &"
     )
     rack.must(node, "sh", "-ec", command)
-    eventually(lambda: status(rack, node)["guests"] == "some", f"{node} learns of its guests")
+    # Python starts slowly on an emulated processor that also runs the probes of the BMCs.
+    eventually(
+        lambda: status(rack, node)["guests"] == "some", f"{node} learns of its guests", bound=240
+    )
 
 
 def own_vm(rack: Rack, node: str) -> None:
