@@ -25,6 +25,7 @@ from style import tree
 CLANG = [
     *"clang++ -std=c++20 -w -x c++-header -I/usr/include/libnl3".split(),
     *("-DBOOST_ASIO_SEPARATE_COMPILATION", '-DINQUEST_VERSION=""', '-DINQUEST_COMMIT=""'),
+    '-DRULES_README=""',
 ]
 HEAVY = {
     "boost/asio/io_context.hpp", "chrono", "fmt/format.h", "nlohmann/json.hpp",
