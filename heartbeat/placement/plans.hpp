@@ -21,7 +21,7 @@ namespace inquest::placement {
 enum class VmHoldup : std::uint8_t {
     observing,      ///< the cluster is not armed
     not_proven,     ///< its owner may run it still
-    given_up,       ///< it has failed too often: a person must want it anew
+    given_up,       ///< it has failed too often, and waits for `inquest vm start`
     pausing,        ///< it has failed, and is tried again after a while
     drifted,        ///< only the node that is missed reaches its disks as they are now
     awaits_target,  ///< it has migrated, and its target is not ready for the moment

@@ -30,7 +30,7 @@ class Examinations {
     /// A start has failed for a missing thing. The node takes the VM again after a pause that grows
     /// each time, or as soon as an examination finds that the thing is back.
     void rest(const VmUuid& uuid, const std::string& why, Instant now);
-    /// The VM runs, so its pauses begin anew.
+    /// Resets the back-off between starts, because the VM runs.
     void forget_rests(const VmUuid& uuid);
 
     /// Has the last examination found something that makes a start fail?

@@ -22,8 +22,8 @@ struct DefinitionPart {
 };
 inline constexpr std::size_t definition_part_bytes_max = 900;
 
-/// Guards a VM from now on, or says anew what it needs. Its definition has come before, or is that
-/// of a VM. From level 3 on it may rename the VM.
+/// Guards a VM, or replaces its settings. The ledger has its definition from earlier parts, or from
+/// a guarded VM. From level 3 on the entry may rename the VM.
 struct VmGuarded {
     /// Where its guest is as this is said.
     struct Running {
