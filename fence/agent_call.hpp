@@ -8,7 +8,7 @@
 #pragma once
 
 #include "heartbeat/core/settings/fence_topology.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <cstdint>
 #include <string>

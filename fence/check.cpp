@@ -4,7 +4,7 @@
 #include "fence/run.hpp"
 #include "fence/runnable.hpp"
 #include "fence/secrets_file.hpp"
-#include "heartbeat/wire/fence_check.hpp"
+#include "heartbeat/wire/local/fence_check.hpp"
 
 #include <boost/asio/io_context.hpp>
 

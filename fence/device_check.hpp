@@ -5,7 +5,7 @@
 #pragma once
 
 #include "fence/agent_metadata.hpp"
-#include "heartbeat/wire/fence_check.hpp"
+#include "heartbeat/wire/local/fence_check.hpp"
 
 #include <string>
 #include <string_view>

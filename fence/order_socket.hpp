@@ -1,12 +1,12 @@
 // /run/inquest/fenced.sock: whoever orders, and is answered. SOCK_SEQPACKET, one JSON object a
-// message (heartbeat/wire/fence_line.hpp).
+// message (heartbeat/wire/local/fence_line.hpp).
 //
 // Only root, or the user that this process runs as, is listened to. A client that says what is no
 // order is let go with all that it has asked: half a conversation would be worse than a new one.
 #pragma once
 
 #include "heartbeat/service/acceptor.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>

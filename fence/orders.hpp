@@ -9,7 +9,7 @@
 #include "fence/processes.hpp"
 #include "fence/rehearsal.hpp"
 #include "fence/schedule.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <boost/asio/io_context.hpp>
 

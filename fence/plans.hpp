@@ -11,7 +11,7 @@
 
 #include "fence/agent_call.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "fence/plans.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <cstdint>
 #include <string>

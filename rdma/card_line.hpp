@@ -8,8 +8,8 @@
 #include "heartbeat/paths/endpoint.hpp"
 #include "heartbeat/threads/bell.hpp"
 #include "heartbeat/threads/handover.hpp"
+#include "heartbeat/wire/beats/pulse.hpp"
 #include "heartbeat/wire/digest.hpp"
-#include "heartbeat/wire/pulse.hpp"
 #include "rdma/parts.hpp"
 
 #include <array>

@@ -1,10 +1,10 @@
-// The guard's end of the line to inquestd (heartbeat/wire/guard_line.hpp): connects, and again
-// whenever inquestd has gone. Nothing is kept for it meanwhile: the next Presence says all.
+// The guard's end of the line to inquestd (heartbeat/wire/local/guard_line.hpp): connects, and
+// again whenever inquestd has gone. Nothing is kept for it meanwhile: the next Presence says all.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/wire/guard_line.hpp"
-#include "heartbeat/wire/guard_packets.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
+#include "heartbeat/wire/local/guard_packets.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>

@@ -3,7 +3,7 @@
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/files/try_lock.hpp"
 #include "heartbeat/service/failure.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <fstream>
 #include <iterator>

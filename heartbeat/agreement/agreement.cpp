@@ -2,8 +2,8 @@
 
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 
 #include <fmt/format.h>
 

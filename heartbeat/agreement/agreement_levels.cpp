@@ -6,7 +6,7 @@
 // older one finds such entries there.
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/agreement/messages.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Requests on their way to the coordinator and into the log.
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "heartbeat/agreement/messages.hpp"
 
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/memory_fields.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/memory_fields.hpp"
 
 namespace inquest::agreement {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/client/command_line.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 namespace inquest::cli {
 

@@ -1,7 +1,7 @@
 #include "heartbeat/fencing/fence_view.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <fmt/format.h>
 

@@ -5,7 +5,7 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/fence_readiness.hpp"
 #include "heartbeat/fencing/probes.hpp"
-#include "heartbeat/wire/fence_sight.hpp"
+#include "heartbeat/wire/bus/fence_sight.hpp"
 
 #include <map>
 #include <string>

@@ -4,9 +4,9 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/guests/duties.hpp"
-#include "heartbeat/wire/change.hpp"
-#include "heartbeat/wire/guard_line.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/local/change.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <tl/expected.hpp>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <optional>
 #include <string>

@@ -4,7 +4,7 @@
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/placement/host_report.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <string>
 #include <vector>

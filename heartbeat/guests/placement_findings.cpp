@@ -1,8 +1,8 @@
 // The guard's faults as placement takes them: one finding for each cause, with its VMs.
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/host_findings.hpp"
-#include "heartbeat/wire/fault_effect.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fault_effect.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
 #include <map>

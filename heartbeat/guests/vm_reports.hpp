@@ -8,8 +8,8 @@
 #include "heartbeat/guests/definition_proposals.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/placement/plans.hpp"
-#include "heartbeat/wire/guard_line.hpp"
-#include "heartbeat/wire/vm_sight.hpp"
+#include "heartbeat/wire/bus/vm_sight.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <cstdint>
 #include <functional>

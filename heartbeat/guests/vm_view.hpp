@@ -5,7 +5,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/wire/vm_sight.hpp"
+#include "heartbeat/wire/bus/vm_sight.hpp"
 
 #include <map>
 #include <optional>

@@ -7,9 +7,9 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/threads/bell.hpp"
 #include "heartbeat/threads/handover.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
-#include "heartbeat/wire/disk_slot.hpp"
-#include "heartbeat/wire/poison_pill.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
+#include "heartbeat/wire/beats/disk_slot.hpp"
+#include "heartbeat/wire/beats/poison_pill.hpp"
 
 #include <array>
 #include <atomic>

@@ -12,7 +12,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/wire/disk_slot.hpp"
+#include "heartbeat/wire/beats/disk_slot.hpp"
 
 #include <array>
 #include <cstdint>

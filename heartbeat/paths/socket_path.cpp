@@ -1,7 +1,7 @@
 #include "heartbeat/paths/socket_path.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 
 #include <fmt/format.h>
 

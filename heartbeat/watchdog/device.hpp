@@ -7,7 +7,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <tl/expected.hpp>
 

@@ -1,7 +1,7 @@
 // The ways in which watchdog drivers differ, by the identity that they report. Pure.
 #pragma once
 
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <cstdint>
 #include <string>

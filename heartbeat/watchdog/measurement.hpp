@@ -2,7 +2,7 @@
 // next boot reads how long the watchdog took. Pure.
 #pragma once
 
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <optional>
 #include <string>

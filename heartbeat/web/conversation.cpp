@@ -1,7 +1,7 @@
 #include "heartbeat/web/conversation.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
-#include "heartbeat/wire/reply_pieces.hpp"
+#include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>

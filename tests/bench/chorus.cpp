@@ -9,7 +9,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/paths/endpoint.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <fmt/format.h>

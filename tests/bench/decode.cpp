@@ -2,7 +2,7 @@
 // their MAC, which no decoder can avoid; both run in turn in one process, and what counts is the
 // ratio of the fastest repetition of each, since everything else is the machine's noise.
 // Target: at most 1.2. A slow machine is no error; a beat that is refused is one.
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 
 #include <benchmark/benchmark.h>
 #include <fmt/format.h>

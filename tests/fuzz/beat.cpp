@@ -3,7 +3,7 @@
 // Each input is tried twice: as it came, and signed again with the right key, since no mutation
 // finds a MAC by itself and everything behind it would stay untried.
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 #include "tests/fuzz/fuzz_keyring.hpp"
 
 #include <algorithm>

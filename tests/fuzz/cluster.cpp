@@ -4,7 +4,7 @@
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/placement/plans.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <algorithm>
 #include <cstddef>

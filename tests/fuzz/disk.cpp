@@ -3,9 +3,9 @@
 // Each input is laid over blocks that are sound otherwise, and tried as it came and with its digest
 // or MAC made right again: no mutation finds one by itself.
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/disk_slot.hpp"
+#include "heartbeat/wire/beats/disk_slot.hpp"
+#include "heartbeat/wire/beats/poison_pill.hpp"
 #include "heartbeat/wire/little_endian.hpp"
-#include "heartbeat/wire/poison_pill.hpp"
 #include "heartbeat/wire/seal.hpp"
 #include "tests/fuzz/fuzz_keyring.hpp"
 

@@ -1,9 +1,9 @@
 // Any text on the line between inquestd and inquest-fenced, and any that its check is given: what
 // is understood reads the same when written again.
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/fence_check.hpp"
+#include "heartbeat/wire/local/fence_check.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 // Any bytes on the line between inquestd and inquest-guardd: what is understood means the same when
 // it is written again.
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include "heartbeat/base/assert.hpp"
 

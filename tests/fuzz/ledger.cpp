@@ -2,7 +2,7 @@
 //
 // Each input is tried as both sorts of message; no body is good as both.
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 
 #include <algorithm>
 #include <cstddef>

@@ -4,9 +4,9 @@
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/core/settings/config.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
-#include "heartbeat/wire/last_will.hpp"
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
+#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <algorithm>
 #include <chrono>

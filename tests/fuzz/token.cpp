@@ -2,7 +2,7 @@
 // inside of a token, sealed as one, because no fuzzer guesses a digest.
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/wire/binary_text.hpp"
-#include "heartbeat/wire/join_token.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
 
 #include <sodium.h>
 

@@ -2,7 +2,7 @@
 its guests are numbers in a table. Whatever a Duty wants to run runs, whatever it wants gone is
 gone.
 
-The messages are those of heartbeat/wire/guard_line.hpp.
+The messages are those of heartbeat/wire/local/guard_line.hpp.
 """
 
 from __future__ import annotations

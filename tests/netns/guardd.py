@@ -1,6 +1,6 @@
 """A real inquest-guardd in a node of a lab, and an inquestd that says what a test wants to be true.
 
-The messages are those of heartbeat/wire/guard_line.hpp."""
+The messages are those of heartbeat/wire/local/guard_line.hpp."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 // Could these VMs run on this node, as far as its libvirt and its own files say?
 #pragma once
 
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/libvirt/census.hpp"
 #include "vmguard/libvirt/line.hpp"
 #include "vmguard/rules/hypervisor.hpp"

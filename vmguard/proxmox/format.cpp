@@ -1,6 +1,6 @@
 #include "vmguard/proxmox/format.hpp"
 
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
 #include "vmguard/rules/note.hpp"

@@ -8,7 +8,7 @@
 // The guard keeps this on its disk, because libvirt's definitions outlive a boot too.
 #pragma once
 
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 

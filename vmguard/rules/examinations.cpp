@@ -1,6 +1,6 @@
 #include "vmguard/rules/examinations.hpp"
 
-#include "heartbeat/wire/fault_effect.hpp"
+#include "heartbeat/wire/local/fault_effect.hpp"
 
 #include <algorithm>
 #include <functional>

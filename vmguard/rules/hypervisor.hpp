@@ -7,7 +7,7 @@
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/rbd_image.hpp"

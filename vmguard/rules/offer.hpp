@@ -2,7 +2,7 @@
 // it?
 #pragma once
 
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"

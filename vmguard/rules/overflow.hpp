@@ -2,7 +2,7 @@
 // left out never looks like "nothing found".
 #pragma once
 
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <vector>
 

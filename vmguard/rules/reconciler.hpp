@@ -5,7 +5,7 @@
 
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/detector/arrival.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/decision.hpp"
 #include "vmguard/rules/examinations.hpp"
 #include "vmguard/rules/follower.hpp"

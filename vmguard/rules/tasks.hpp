@@ -1,7 +1,7 @@
 // The work that one step of the rules hands to the daemon around them.
 #pragma once
 
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/rules/definition.hpp"
 #include "vmguard/rules/hypervisor.hpp"

@@ -1,7 +1,7 @@
 #include "heartbeat/cli/client/agreed_config.hpp"
 
 #include "heartbeat/core/settings/fence_text.hpp"
-#include "heartbeat/wire/ledger_backup.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
 
 namespace inquest::cli {
 namespace {

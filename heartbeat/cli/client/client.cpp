@@ -1,7 +1,7 @@
 #include "heartbeat/cli/client/client.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
-#include "heartbeat/wire/reply_pieces.hpp"
+#include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <cerrno>
 #include <cstddef>

@@ -3,7 +3,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <filesystem>
 

@@ -3,7 +3,7 @@
 
 #include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/files/whole_file.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <tl/expected.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <chrono>
 #include <string>

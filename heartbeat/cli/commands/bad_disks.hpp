@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/cli/client/command_line.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <optional>
 #include <string>

@@ -13,7 +13,7 @@
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
-#include "heartbeat/wire/ledger_backup.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
 
 #include <algorithm>
 #include <fstream>

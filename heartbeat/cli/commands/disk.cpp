@@ -10,7 +10,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 #include "heartbeat/wire/binary_text.hpp"
 
 #include <fmt/format.h>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
-#include "heartbeat/wire/disk_slot.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/beats/disk_slot.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <tl/expected.hpp>
 

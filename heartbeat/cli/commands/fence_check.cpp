@@ -3,7 +3,7 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
-#include "heartbeat/wire/fence_check.hpp"
+#include "heartbeat/wire/local/fence_check.hpp"
 
 #include <fmt/format.h>
 

@@ -12,8 +12,8 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/digest.hpp"
 
 #include <sodium.h>

@@ -2,7 +2,7 @@
 //
 // inquestd makes it between two events, so it is of one moment; the file is written whole or not
 // at all.
-#include "heartbeat/wire/ledger_backup.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
 
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"

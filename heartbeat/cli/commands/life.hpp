@@ -2,8 +2,8 @@
 #pragma once
 
 #include "heartbeat/cli/client/command_line.hpp"
-#include "heartbeat/wire/join_token.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 namespace inquest::cli {
 

@@ -3,7 +3,7 @@
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/files/reading.hpp"
-#include "heartbeat/wire/join_token.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include "heartbeat/cli/setup/steps.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/service/program_output.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/setup/session.hpp"
-#include "heartbeat/wire/join_token.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
 
 namespace inquest::cli::setup {
 

@@ -4,8 +4,8 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
-#include "heartbeat/wire/ledger_backup.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <cstdint>
 #include <optional>

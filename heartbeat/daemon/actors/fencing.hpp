@@ -10,7 +10,7 @@
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>

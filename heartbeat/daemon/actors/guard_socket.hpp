@@ -5,8 +5,8 @@
 #pragma once
 
 #include "heartbeat/service/acceptor.hpp"
-#include "heartbeat/wire/guard_line.hpp"
-#include "heartbeat/wire/guard_packets.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
+#include "heartbeat/wire/local/guard_packets.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>

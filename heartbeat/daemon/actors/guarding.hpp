@@ -12,7 +12,7 @@
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/guests/candidate_inquiry.hpp"
 #include "heartbeat/guests/duties.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <boost/asio/io_context.hpp>
 

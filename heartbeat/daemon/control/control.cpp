@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/control/control.hpp"
 
-#include "heartbeat/wire/reply_pieces.hpp"
+#include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <boost/asio/post.hpp>

@@ -13,7 +13,7 @@
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/supervisor/enforcing.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <cstdint>
 #include <map>

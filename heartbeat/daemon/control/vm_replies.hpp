@@ -3,7 +3,7 @@
 
 #include "heartbeat/daemon/control/replies.hpp"
 #include "heartbeat/guests/vm_story.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <optional>
 #include <string>

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/events/alert.hpp"
 
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
 #include <array>

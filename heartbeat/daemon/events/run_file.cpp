@@ -3,7 +3,7 @@
 #include "heartbeat/endings/evidence.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/files/whole_file.hpp"
-#include "heartbeat/wire/last_will.hpp"
+#include "heartbeat/wire/beats/last_will.hpp"
 
 #include <array>
 #include <cerrno>

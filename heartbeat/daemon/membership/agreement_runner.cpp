@@ -7,7 +7,7 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
-#include "heartbeat/wire/join_token.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
 #include "heartbeat/guests/vm_story.hpp"
 #include "heartbeat/service/clocks.hpp"
-#include "heartbeat/wire/release_note.hpp"
+#include "heartbeat/wire/bus/release_note.hpp"
 
 #include <fmt/format.h>
 

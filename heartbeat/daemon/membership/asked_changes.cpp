@@ -2,7 +2,7 @@
 
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
-#include "heartbeat/wire/agreed_keys.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
 
 #include <fmt/format.h>
 #include <sodium.h>

@@ -4,9 +4,9 @@
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/guests/asked_vms.hpp"
-#include "heartbeat/wire/change.hpp"
-#include "heartbeat/wire/join_token.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/local/change.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <tl/expected.hpp>
 

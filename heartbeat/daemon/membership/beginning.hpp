@@ -12,7 +12,7 @@
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/ledger/snapshot.hpp"
 #include "heartbeat/store/database.hpp"
-#include "heartbeat/wire/join_token.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
 
 #include <tl/expected.hpp>
 

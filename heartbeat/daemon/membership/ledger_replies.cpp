@@ -7,9 +7,9 @@
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/endings/wall.hpp"
 #include "heartbeat/wire/binary_text.hpp"
-#include "heartbeat/wire/join_token.hpp"
-#include "heartbeat/wire/ledger_backup.hpp"
-#include "heartbeat/wire/local.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -6,7 +6,7 @@
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
-#include "heartbeat/wire/change.hpp"
+#include "heartbeat/wire/local/change.hpp"
 
 #include <cstdint>
 #include <string>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
-#include "heartbeat/wire/local.hpp"
-#include "heartbeat/wire/recovery.hpp"
+#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/recovery.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -11,8 +11,8 @@
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
-#include "heartbeat/wire/agreed_keys.hpp"
 #include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/digest.hpp"
 #include "vmguard/domain/back_end.hpp"
 

@@ -15,8 +15,8 @@
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/daemon/membership/followed_files.hpp"
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
-#include "heartbeat/wire/local.hpp"
-#include "heartbeat/wire/poison_pill.hpp"
+#include "heartbeat/wire/beats/poison_pill.hpp"
+#include "heartbeat/wire/local/local.hpp"
 
 #include <boost/asio/io_context.hpp>
 

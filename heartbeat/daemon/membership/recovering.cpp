@@ -3,9 +3,9 @@
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/files/own_file.hpp"
-#include "heartbeat/wire/agreed_keys.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/ledger_backup.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
 
 #include <fmt/format.h>
 

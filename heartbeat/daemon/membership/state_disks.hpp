@@ -5,7 +5,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/wire/state_disk_report.hpp"
+#include "heartbeat/wire/bus/state_disk_report.hpp"
 
 #include <chrono>
 #include <map>

@@ -5,9 +5,9 @@
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/event.hpp"
 #include "heartbeat/paths/endpoint.hpp"
+#include "heartbeat/wire/beats/poison_pill.hpp"
+#include "heartbeat/wire/beats/pulse.hpp"
 #include "heartbeat/wire/keys.hpp"
-#include "heartbeat/wire/poison_pill.hpp"
-#include "heartbeat/wire/pulse.hpp"
 #include "netmon/rtnetlink.hpp"
 
 #include <cstdint>

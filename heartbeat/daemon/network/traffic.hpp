@@ -7,11 +7,11 @@
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/network/port.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
-#include "heartbeat/wire/dismissal.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
+#include "heartbeat/wire/beats/dismissal.hpp"
+#include "heartbeat/wire/beats/poison_pill.hpp"
+#include "heartbeat/wire/beats/pulse.hpp"
 #include "heartbeat/wire/keys.hpp"
-#include "heartbeat/wire/poison_pill.hpp"
-#include "heartbeat/wire/pulse.hpp"
 
 #include <array>
 #include <cstdint>

@@ -7,8 +7,8 @@
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/wire/digest.hpp"
-#include "heartbeat/wire/guard_line.hpp"
 #include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <array>
 #include <csignal>

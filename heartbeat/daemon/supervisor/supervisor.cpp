@@ -10,9 +10,9 @@
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/device.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
-#include "heartbeat/wire/last_will.hpp"
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
+#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <fmt/format.h>
 

@@ -5,9 +5,9 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
+#include "heartbeat/wire/beats/last_will.hpp"
 #include "heartbeat/wire/keys.hpp"
-#include "heartbeat/wire/last_will.hpp"
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <optional>
 #include <span>

@@ -1,5 +1,5 @@
 // Writes the first inputs of fuzz_beat: `beat_seeds FOLDER`. Run it again when the format changes.
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 #include "tests/fuzz/fuzz_keyring.hpp"
 
 #include <cstdio>

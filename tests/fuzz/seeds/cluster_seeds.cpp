@@ -2,7 +2,7 @@
 // changes.
 #include "heartbeat/agreement/messages.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <chrono>
 #include <cstdio>

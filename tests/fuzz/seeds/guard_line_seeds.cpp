@@ -1,6 +1,6 @@
 // Writes the first inputs of fuzz_guard_line: `guard_line_seeds FOLDER`. Run it again when the
 // format changes.
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,6 @@
 // Writes the first inputs of fuzz_ledger: `ledger_seeds FOLDER`. Run it again when the format
 // changes.
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 
 #include <cstdio>
 #include <filesystem>

@@ -1,7 +1,7 @@
 // Writes the first inputs of fuzz_supervisor_line: `supervisor_line_seeds FOLDER`. Run it again
 // when a format changes.
-#include "heartbeat/wire/last_will.hpp"
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,6 @@
 // Writes the first inputs of fuzz_token: a token as text, the same cut, and its inside.
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/join_token.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
 
 #include <cstdio>
 #include <filesystem>

@@ -1,7 +1,7 @@
 #include "tests/sim/judges/cause_oracle.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/world.hpp"
 
 namespace inquest::sim {

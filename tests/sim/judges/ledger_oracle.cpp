@@ -3,7 +3,7 @@
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 #include "tests/sim/judges/membership.hpp"
 #include "tests/sim/judges/oracle_facts.hpp"
 #include "tests/sim/world/world.hpp"

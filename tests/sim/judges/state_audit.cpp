@@ -1,7 +1,7 @@
 #include "tests/sim/judges/state_audit.hpp"
 
 #include "heartbeat/core/settings/digest.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <fmt/format.h>
 

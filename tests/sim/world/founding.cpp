@@ -2,7 +2,7 @@
 
 #include "heartbeat/base/assert.hpp"
 #include "heartbeat/core/cluster/expected_votes.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/images.hpp"
 
 #include <fmt/format.h>

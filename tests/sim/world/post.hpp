@@ -7,7 +7,7 @@
 
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/detector/beat.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 #include "tests/sim/world/keys.hpp"
 
 #include <array>

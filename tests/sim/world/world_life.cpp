@@ -1,6 +1,6 @@
 // How members come and go: what people do with `inquest invite`, `join`, `remove` and the rest, and
 // what a node that was removed learns of it.
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "tests/sim/world/founding.hpp"
 #include "tests/sim/world/vms.hpp"
 #include "tests/sim/world/world.hpp"

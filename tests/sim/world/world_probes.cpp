@@ -1,6 +1,6 @@
 // The routine probes of fence devices. This is the part of
 // heartbeat/daemon/membership/agreement_runner_reports.cpp that runs them.
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <algorithm>

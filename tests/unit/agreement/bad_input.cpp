@@ -1,6 +1,6 @@
 // What should not come: histories that differ, entries of a later version, bytes that mean nothing.
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 #include "tests/unit/agreement/world.hpp"
 
 #include <doctest/doctest.h>

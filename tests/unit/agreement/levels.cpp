@@ -1,7 +1,7 @@
 // Levels between the members: when the cluster's is raised, and what becomes of a member whose
 // program is older than its cluster.
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 #include "tests/unit/agreement/world.hpp"
 
 #include <doctest/doctest.h>

@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/expected_votes.hpp"
 #include "heartbeat/core/node/lease.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 // What release 0.3.0 (commit 389b6ca) has stored opens whole, and keeps the forms of level 2.
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/store/opening.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/join_token.hpp"
-#include "heartbeat/wire/ledger_backup.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "tests/unit/compat/kept.hpp"
 #include "tests/unit/store/files.hpp"
 

@@ -5,7 +5,7 @@
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/files/own_file.hpp"
-#include "heartbeat/wire/agreed_keys.hpp"
+#include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "tests/unit/store/files.hpp"
 
 #include <doctest/doctest.h>

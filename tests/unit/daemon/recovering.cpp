@@ -7,8 +7,8 @@
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 #include "heartbeat/daemon/membership/beginning.hpp"
 #include "heartbeat/files/own_file.hpp"
-#include "heartbeat/wire/cluster_codec.hpp"
-#include "heartbeat/wire/ledger_backup.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "tests/unit/agreement/agreed_cluster.hpp"
 #include "tests/unit/store/files.hpp"
 

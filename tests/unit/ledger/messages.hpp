@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "tests/unit/ledger/world.hpp"
 
-#include "heartbeat/wire/ledger_codec.hpp"
+#include "heartbeat/wire/bus/ledger_codec.hpp"
 #include "tests/sim/world/ledger_state.hpp"
 
 #include <fmt/format.h>

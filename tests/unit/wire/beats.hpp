@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/random.hpp"
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Entries and states of the ledger as bytes: one form each, there and back, and no other.
-#include "heartbeat/wire/cluster_codec.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
 
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/ledger/message.hpp"

@@ -1,8 +1,8 @@
 // The blocks of a shared disk: one form each, and nothing is believed that was read half-written.
-#include "heartbeat/wire/disk_slot.hpp"
+#include "heartbeat/wire/beats/disk_slot.hpp"
 
+#include "heartbeat/wire/beats/poison_pill.hpp"
 #include "heartbeat/wire/little_endian.hpp"
-#include "heartbeat/wire/poison_pill.hpp"
 #include "heartbeat/wire/seal.hpp"
 #include "tests/unit/wire/beats.hpp"
 

@@ -1,5 +1,5 @@
 // "You are a member no more": one form, one key, and nothing else is believed.
-#include "heartbeat/wire/dismissal.hpp"
+#include "heartbeat/wire/beats/dismissal.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // What `inquest config check` and `inquest-fenced check` say to each other.
-#include "heartbeat/wire/fence_check.hpp"
+#include "heartbeat/wire/local/fence_check.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // The line between inquestd and inquest-fenced: what is meant comes through, all else is refused.
-#include "heartbeat/wire/fence_line.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // What members tell each other of fence devices, as bytes: only what encode() writes is taken.
-#include "heartbeat/wire/fence_sight.hpp"
+#include "heartbeat/wire/bus/fence_sight.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"

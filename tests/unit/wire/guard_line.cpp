@@ -1,5 +1,5 @@
 // The line between inquestd and inquest-guardd: what is meant comes through, all else is refused.
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
 

@@ -1,6 +1,6 @@
-#include "heartbeat/wire/guard_packets.hpp"
+#include "heartbeat/wire/local/guard_packets.hpp"
 
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // A daemon's will comes through to its supervisor whole, or not at all.
-#include "heartbeat/wire/last_will.hpp"
+#include "heartbeat/wire/beats/last_will.hpp"
 
-#include "heartbeat/wire/beat_codec.hpp"
+#include "heartbeat/wire/beats/beat_codec.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // A backup: there and back, nothing secret in it, and no damage that goes unnoticed.
-#include "heartbeat/wire/ledger_backup.hpp"
+#include "heartbeat/wire/bus/ledger_backup.hpp"
 
 #include "tests/unit/agreement/agreed_cluster.hpp"
 

@@ -1,7 +1,7 @@
 // Ledgers' messages as bytes and back: sizes, round trips, the one form, every refusal.
 #include "heartbeat/bus/message.hpp"
 #include "heartbeat/ledger/settings.hpp"
-#include "heartbeat/wire/ledger_parts.hpp"
+#include "heartbeat/wire/bus/ledger_parts.hpp"
 #include "tests/unit/ledger/messages.hpp"
 #include "tests/unit/ledger/one.hpp"
 

@@ -1,5 +1,5 @@
 // The pulse in a member's memory: what is read is whole and authentic, or nothing.
-#include "heartbeat/wire/pulse.hpp"
+#include "heartbeat/wire/beats/pulse.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // A long reply as several messages, and back.
-#include "heartbeat/wire/reply_pieces.hpp"
+#include "heartbeat/wire/local/reply_pieces.hpp"
 
 #include <doctest/doctest.h>
 

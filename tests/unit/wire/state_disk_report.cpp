@@ -1,7 +1,7 @@
-#include "heartbeat/wire/state_disk_report.hpp"
+#include "heartbeat/wire/bus/state_disk_report.hpp"
 
-#include "heartbeat/wire/fence_sight.hpp"
-#include "heartbeat/wire/release_note.hpp"
+#include "heartbeat/wire/bus/fence_sight.hpp"
+#include "heartbeat/wire/bus/release_note.hpp"
 
 #include <doctest/doctest.h>
 

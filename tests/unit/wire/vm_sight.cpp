@@ -1,5 +1,5 @@
 // How a member's guests fare, as it tells the others: each body fits one datagram.
-#include "heartbeat/wire/vm_sight.hpp"
+#include "heartbeat/wire/bus/vm_sight.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
 // What a daemon and its supervisor say of the watchdog comes through whole, or not at all; and no
 // message of their line is taken for one of another sort.
-#include "heartbeat/wire/watchdog_line.hpp"
+#include "heartbeat/wire/local/watchdog_line.hpp"
 
-#include "heartbeat/wire/last_will.hpp"
+#include "heartbeat/wire/beats/last_will.hpp"
 
 #include <doctest/doctest.h>
 

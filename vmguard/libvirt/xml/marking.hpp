@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 

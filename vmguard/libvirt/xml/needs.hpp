@@ -4,7 +4,7 @@
 // Pure: whether the node has it is asked elsewhere (examination.hpp).
 #pragma once
 
-#include "heartbeat/wire/guard_line.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/format.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 

@@ -1,0 +1,315 @@
+// The fields of guarded VMs in the ledger, and of the sentences about them, in their order: for
+// cluster_codec.cpp alone, which writes and reads the whole.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_entry.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/wire/bus/disk_news.hpp"
+#include "heartbeat/wire/packing.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace inquest::wire {
+
+inline constexpr std::size_t two = 2;  ///< enumerators of a yes or no
+
+// ---- The state's parts --------------------------------------------------------------------------
+
+/// A length or an offset in a definition: two bytes below level 3.
+inline void text_position(Writer& writer, std::uint32_t position) {
+    if (writer.level() >= 3) return writer.number(position);
+    writer.number(static_cast<std::uint16_t>(position));
+}
+
+inline void text_position(Reader& reader, std::uint32_t& position) {
+    if (reader.level() >= 3) return reader.number(position);
+    std::uint16_t narrow = 0;
+    reader.number(narrow);
+    position = narrow;
+}
+
+template <typename Pack>
+void definition_text(Pack& pack, typename Pack::template Of<std::string>& text) {
+    const std::size_t most = limits_at(pack.level()).definition_bytes_of_vm;
+    pack.level() >= 3 ? pack.huge_text(text, most) : pack.long_text(text, most);
+}
+
+/// In a sentence, and of what has not come yet: the text is elsewhere.
+inline void named(Writer& writer, const VmDefinition& definition) {
+    writer.number(definition.digest());
+    text_position(writer, definition.bytes());
+}
+
+inline void named(Reader& reader, VmDefinition& definition) {
+    std::uint64_t digest = 0;
+    std::uint32_t bytes = 0;
+    reader.number(digest);
+    text_position(reader, bytes);
+    reader.must(bytes <= limits_at(reader.level()).definition_bytes_of_vm);
+    definition = VmDefinition::named(digest, bytes);
+}
+
+inline void whole(Writer& writer, const VmDefinition& definition) {
+    definition_text(writer, std::string(definition.text()));
+}
+
+inline void whole(Reader& reader, VmDefinition& definition) {
+    std::string text;
+    definition_text(reader, text);
+    definition = VmDefinition(std::move(text));
+}
+
+/// A text that may be absent.
+inline void whole_if_any(Writer& writer, const VmDefinition& definition) {
+    whole(writer, definition);
+}
+
+inline void whole_if_any(Reader& reader, VmDefinition& definition) {
+    whole(reader, definition);
+    if (definition.bytes() == 0) definition = {};
+}
+
+/// From level 3 on a list of up to 255 has a length of one byte, since an entry has no byte to
+/// spare.
+template <typename T, typename Each>
+void short_list(Writer& writer, const std::vector<T>& values, std::size_t most, Each each) {
+    if (writer.level() < 3) return writer.list(values, most, each);
+    writer.number(static_cast<std::uint8_t>(values.size()));
+    for (const T& value : values) each(value);
+}
+
+template <typename T, typename Each>
+void short_list(Reader& reader, std::vector<T>& values, std::size_t most, Each each) {
+    if (reader.level() < 3) return reader.list(values, most, each);
+    std::uint8_t size = 0;
+    reader.number(size);
+    reader.must(size <= most);
+    values.assign(std::min<std::size_t>(size, most), T{});
+    for (T& value : values) each(value);
+}
+
+/// In a sentence: the disks, or the name of the annex that has them.
+template <typename Pack>
+void disks_or_annex(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all,
+                    typename Pack::template Of<std::optional<VmDefinition>>& annex) {
+    if (pack.level() >= 3) pack.optional(annex, [&](auto& text) { named(pack, text); });
+    if (!annex) disks(pack, all, inline_disks_max);
+}
+
+/// The fields of level 0, without the definition.
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmSettings>& settings) {
+    pack.number(settings.priority);
+    pack.text(settings.group, name_bytes_max);
+    short_list(pack, settings.allowed, limits_at(pack.level()).members,
+               [&](auto& member) { pack.number(member); });
+    pack.word(settings.on_isolation, ways_on_isolation);
+    pack.number(settings.restarts.most);
+    pack.length(settings.restarts.window);
+    short_list(pack, settings.probes, probe_addresses_max,
+               [&](auto& address) { pack.text(address, address_bytes_max); });
+    pack.number(settings.memory_mib);
+    pack.number(settings.vcpus);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
+    pack.fixed(vm.uuid);
+    pack.text(vm.name, limits_at(pack.level()).vm_name_bytes);
+    fields(pack, vm.settings);
+    if (pack.level() >= 1) {
+        disks(pack, vm.settings.disks, limits_at(pack.level()).disks_of_vm);
+        pack.length(vm.settings.shutdown_timeout);
+    }
+    whole(pack, vm.settings.definition);
+    pack.word(vm.wanted, word_count<Wanted>());
+    pack.number(vm.at);
+    pack.number(vm.home);
+    pack.optional(vm.owner, [&](auto& owner) {
+        pack.number(owner.member);
+        pack.number(owner.incarnation);
+        pack.number(owner.boot_tag);
+        pack.number(owner.index);
+    });
+    pack.number(vm.epoch);
+    pack.list(vm.failures, vm_failures_max, [&](auto& failure) {
+        pack.word(failure.what, vm_failure_kinds(pack.level()));
+        pack.number(failure.member);
+        pack.number(failure.epoch);
+        pack.number(failure.wall_seconds);
+        if (pack.level() >= 1) pack.text(failure.why, vm_failure_why_bytes_max);
+        if (pack.level() >= 3) pack.word(failure.uses_restart, two);
+    });
+    if (pack.level() < 1) return;
+    pack.word(vm.drift.what, vm_drifts);
+    pack.number(vm.drift.member);
+    pack.text(vm.drift.about, drift_bytes_max);
+    pack.text(vm.last_stop, last_stop_bytes_max);
+    if (pack.level() < 3) return;
+    pack.list(vm.settings.options, vm_options_max, [&](auto& option) {
+        pack.text(option.name, vm_option_name_bytes_max);
+        pack.text(option.value, vm_option_value_bytes_max);
+    });
+    pack.word(vm.is_released, two);
+    pack.word(vm.is_started_by_hand, two);
+    pack.number(vm.move.index);
+    pack.word(vm.move.is_live_only, two);
+    pack.word(vm.move.is_cancelled, two);
+    pack.optional(vm.failed_move, [&](auto& failed) {
+        pack.number(failed.to);
+        pack.word(failed.cause, word_count<FailedMove::Cause>());
+        pack.text(failed.why, vm_failure_why_bytes_max);
+    });
+    pack.optional(vm.arrival, [&](auto& arrival) {
+        pack.number(arrival.member);
+        pack.number(arrival.epoch);
+        pack.word(arrival.is_paused, two);
+    });
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
+    pack.list(vms.list, limits_at(pack.level()).vms, [&](auto& vm) { fields(pack, vm); });
+    pack.list(vms.arriving, limits_at(pack.level()).texts_arriving, [&](auto& one) {
+        named(pack, one.whole);
+        definition_text(pack, one.text);
+    });
+    if (pack.level() < 3) return;
+    pack.list(vms.unguarded, guarded_vms_max, [&](auto& vm) {
+        pack.fixed(vm.uuid);
+        pack.text(vm.name, limits_at(pack.level()).vm_name_bytes);
+        pack.number(vm.index);
+        pack.number(vm.keeper);
+        whole_if_any(pack, vm.definition);
+        pack.list(vm.pending, members_max, [&](auto& member) { pack.number(member); });
+    });
+}
+
+// ---- The sentences ------------------------------------------------------------------------------
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<DefinitionPart>& part) {
+    named(pack, part.whole);
+    text_position(pack, part.offset);
+    pack.long_text(part.text, definition_part_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
+    pack.fixed(guarded.uuid);
+    pack.text(guarded.name, limits_at(pack.level()).vm_name_bytes);
+    fields(pack, guarded.settings);
+    if (pack.level() >= 1) {
+        disks_or_annex(pack, guarded.settings.disks, guarded.annex);
+        pack.length(guarded.settings.shutdown_timeout);
+    }
+    named(pack, guarded.settings.definition);
+    pack.optional(guarded.running, [&](auto& running) {
+        pack.number(running.member);
+        pack.number(running.incarnation);
+    });
+    // Only a VM that this node's guard has shown can be running.
+    if (pack.level() >= 3 && !guarded.running) pack.word(guarded.keeps_definition, two);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmUnguarded>& unguarded) {
+    pack.fixed(unguarded.uuid);
+    pack.number(unguarded.owner);
+    if (pack.level() >= 3) pack.number(unguarded.keeper);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmHandedBack>& said) {
+    pack.fixed(said.uuid);
+    pack.number(said.unguarded);
+    pack.number(said.member);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmWanted>& wanted) {
+    pack.fixed(wanted.uuid);
+    pack.word(wanted.wanted, word_count<Wanted>());
+    pack.number(wanted.at);
+    if (pack.level() >= 1) pack.word(wanted.from_agreed, two);
+    if (pack.level() < 3) return;
+    pack.number(wanted.from);
+    pack.word(wanted.is_live_only, two);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmGiven>& given) {
+    pack.fixed(given.uuid);
+    pack.number(given.member);
+    pack.number(given.incarnation);
+    pack.number(given.epoch);
+    if (pack.level() >= 3) pack.word(given.has_copy, two);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmReleased>& released) {
+    pack.fixed(released.uuid);
+    pack.number(released.member);
+    pack.number(released.incarnation);
+    pack.number(released.epoch);
+    if (pack.level() >= 1) pack.text(released.how, last_stop_bytes_max);
+    if (pack.level() < 3) return;
+    pack.number(released.migrated_to);
+    pack.word(released.is_paused, two);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmMoveFailed>& failed) {
+    pack.fixed(failed.uuid);
+    pack.number(failed.member);
+    pack.number(failed.incarnation);
+    pack.number(failed.epoch);
+    pack.number(failed.move);
+    pack.word(failed.cause, word_count<FailedMove::Cause>());
+    pack.text(failed.why, vm_failure_why_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<OvercommitSet>& set) {
+    pack.number(set.percent);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmFailed>& failed) {
+    pack.fixed(failed.uuid);
+    pack.number(failed.member);
+    pack.number(failed.incarnation);
+    pack.number(failed.epoch);
+    pack.word(failed.what, vm_failure_kinds(pack.level()));
+    pack.number(failed.wall_seconds);
+    if (pack.level() >= 1) pack.text(failed.why, vm_failure_why_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmFollowed>& followed) {
+    pack.fixed(followed.uuid);
+    pack.number(followed.member);
+    pack.number(followed.incarnation);
+    pack.number(followed.epoch);
+    pack.number(followed.memory_mib);
+    pack.number(followed.vcpus);
+    named(pack, followed.definition);
+    disks_or_annex(pack, followed.disks, followed.annex);
+    if (pack.level() >= 3) pack.text(followed.name, vm_name_bytes_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmDrifted>& drifted) {
+    pack.fixed(drifted.uuid);
+    pack.number(drifted.member);
+    pack.number(drifted.incarnation);
+    pack.number(drifted.epoch);
+    pack.word(drifted.what, vm_drifts);
+    pack.text(drifted.about, drift_bytes_max);
+}
+
+}  // namespace inquest::wire

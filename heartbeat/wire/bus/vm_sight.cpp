@@ -1,0 +1,91 @@
+#include "heartbeat/wire/bus/vm_sight.hpp"
+
+#include "heartbeat/wire/bus/seen_fields.hpp"
+#include "heartbeat/wire/local/fence_line.hpp"
+#include "heartbeat/wire/packing.hpp"
+
+namespace inquest::wire {
+namespace {
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmSight>& sight) {
+    pack.number(sight.incarnation);
+    pack.word(sight.ready, truth_values);
+    pack.text(sight.trouble, guard_why_bytes_max);
+    pack.number(sight.memory_mib);
+    pack.number(sight.memory_free_mib);
+    pack.number(sight.vcpus);
+    pack.list(sight.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+}
+
+Bytes encoded(const VmSight& sight) {
+    Bytes bytes;
+    Writer writer(bytes);
+    writer.number(vm_sight_version);
+    fields(writer, sight);
+    return bytes;
+}
+
+VmSeen fitting(VmSeen vm) {
+    vm.why = presentable(vm.why, guard_why_bytes_max);
+    vm.storage = presentable(vm.storage, guard_storage_bytes_max);
+    return vm;
+}
+
+}  // namespace
+
+std::vector<Bytes> encode(const VmSight& sight) {
+    VmSight part = sight;
+    part.trouble = presentable(part.trouble, guard_why_bytes_max);
+    part.vms.clear();
+    std::vector<Bytes> bodies{encoded(part)};
+    for (const VmSeen& vm : sight.vms) {
+        part.vms.push_back(fitting(vm));
+        Bytes longer = encoded(part);
+        if (longer.size() <= vm_sight_bytes_max) {
+            bodies.back() = std::move(longer);
+            continue;
+        }
+        part.vms.erase(part.vms.begin(), part.vms.end() - 1);
+        bodies.push_back(encoded(part));
+    }
+    return bodies;
+}
+
+std::optional<VmSight> decode_vm_sight(std::span<const std::byte> bytes) {
+    if (bytes.size() > vm_sight_bytes_max) return std::nullopt;
+    Reader reader(bytes);
+    std::uint8_t version = 0;
+    reader.number(version);
+    reader.must(version == vm_sight_version);
+    VmSight sight;
+    fields(reader, sight);
+    if (!reader.complete()) return std::nullopt;
+    return sight;
+}
+
+std::vector<Bytes> encode(const DiskNews& all) {
+    std::vector<Bytes> bodies;
+    const auto add = [&](const DiskNews& part) {
+        Writer writer(bodies.emplace_back());
+        writer.number(disk_news_version);
+        news(writer, part);
+    };
+    for (const DiskQuestion& question : all.questions) add({.questions = {question}});
+    if (!all.reached.empty()) add({.reached = all.reached});
+    for (const VmRemark& remark : all.remarks) add({.remarks = {remark}});
+    return bodies;
+}
+
+std::optional<DiskNews> decode_disk_news(std::span<const std::byte> bytes) {
+    Reader reader(bytes);
+    std::uint8_t version = 0;
+    reader.number(version);
+    reader.must(version == disk_news_version && bytes.size() <= vm_sight_bytes_max);
+    DiskNews all;
+    news(reader, all);
+    if (!reader.complete()) return std::nullopt;
+    return all;
+}
+
+}  // namespace inquest::wire
