@@ -1,4 +1,5 @@
 add_subdirectory(text)
+add_subdirectory(arguments)
 add_subdirectory(client)
 add_subdirectory(commands)
 add_subdirectory(setup)

@@ -1,6 +1,6 @@
 // inquest: asks this node's inquestd, and shows the answer.
-#include "heartbeat/cli/client/command_line.hpp"
-#include "heartbeat/cli/client/completion.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
+#include "heartbeat/cli/arguments/completion.hpp"
 #include "heartbeat/cli/run.hpp"
 
 #include <cstdio>
@@ -12,7 +12,7 @@ int main(int argc, char** argv) {
     using namespace inquest;
     try {
         if (argc > 1 && argv[1] == std::string_view("__complete")) {
-            for (const std::string& word : cli::completions({argv + 2, argv + argc}))
+            for (const std::string& word : cli::completions({argv + 2, argv + argc}, cli::vm_names))
                 std::puts(word.c_str());
             return 0;
         }

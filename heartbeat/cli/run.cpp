@@ -243,4 +243,11 @@ wire::Exit run(const Command& typed) {
     return dispatch(command);
 }
 
+std::vector<std::string> vm_names(const Command& command) {
+    const Json reply = ask(command.run, {.verb = wire::Verb::vms}).value_or(Json());
+    std::vector<std::string> names;
+    for (const Json& vm : list_of(reply, "vms")) names.push_back(text_of(vm, "name"));
+    return names;
+}
+
 }  // namespace inquest::cli

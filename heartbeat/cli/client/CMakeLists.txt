@@ -1,3 +1,3 @@
 inquest_module(inquest_cli_client COLD
-               USES inquest_cli_text inquest_service
-               LIBS CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)
+               USES inquest_cli_arguments inquest_cli_text inquest_service
+               LIBS nlohmann_json::nlohmann_json fmt::fmt Threads::Threads)

@@ -1,7 +1,7 @@
 // Asking the cluster to agree on a change, and waiting until it has.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 

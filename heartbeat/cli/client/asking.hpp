@@ -1,7 +1,7 @@
 // A question to this node's inquestd, and why there is no answer.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/wire/local/local.hpp"

@@ -2,7 +2,7 @@
 // shown until this node is a member.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
 #include "heartbeat/wire/local/local.hpp"
 

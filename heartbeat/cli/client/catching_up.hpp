@@ -4,8 +4,8 @@
 // moment after the command began. Without a coordinator it ends as a change does without a quorum.
 #pragma once
 
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
-#include "heartbeat/cli/client/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 

@@ -1,7 +1,7 @@
 // A person confirms what cannot be taken back: they type the word that names it.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/wire/local/local.hpp"
 
 #include <string>

@@ -1,8 +1,8 @@
 // All events that inquestd has kept, one after the other.
 #pragma once
 
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/client.hpp"
-#include "heartbeat/cli/client/command_line.hpp"
 #include "heartbeat/cli/text/moment.hpp"
 
 #include <functional>

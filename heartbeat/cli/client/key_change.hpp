@@ -1,7 +1,7 @@
 // Waiting until the newest key signs: everybody has to understand it first.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 

@@ -1,7 +1,7 @@
 // The files that make this host a node: what is there, writing them, and taking them away.
 #pragma once
 
-#include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/files/whole_file.hpp"
 #include "heartbeat/wire/local/local.hpp"
 

@@ -2,7 +2,7 @@
 // and loses its lease and its VMs.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/wire/local/local.hpp"
 
 #include <optional>

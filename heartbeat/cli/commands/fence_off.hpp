@@ -2,7 +2,7 @@
 // it.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 
 #include <string>

@@ -6,9 +6,9 @@
 //   3. inquestd starts: it makes ledger.db with the founding entries, then STATE/member, and
 //      removes STATE/begin
 //   4. the checks are shown
+#include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/client/becoming_member.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
-#include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"

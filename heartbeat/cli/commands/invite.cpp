@@ -3,11 +3,11 @@
 // Steps: 1. the invitation is agreed on; 2. the token is made and printed. A command that is killed
 // between the two has lost the secret; given again it invites the same member anew, with another
 // secret, as it does for whoever lost a token, or has one from before a change of keys.
+#include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
-#include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/commands/bad_disks.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/duration.hpp"

@@ -1,7 +1,7 @@
 // The verbs that change a cluster, one file each.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/local/local.hpp"
 

@@ -1,7 +1,7 @@
 // The verbs that look back: incidents, the history of a node, and the report before `inquest arm`.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/wire/local/local.hpp"
 
 namespace inquest::cli {

@@ -1,7 +1,7 @@
 // `inquest rdma selftest`: the cards of two nodes, tried out while inquestd runs on.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/wire/local/local.hpp"
 
 namespace inquest::cli {

@@ -1,8 +1,8 @@
 // inquest readdress NODE PATH=ADDR: a member gets another address, and stays a member.
+#include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
-#include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // inquestd plans the moves.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/vm_mover.hpp"
 #include "heartbeat/wire/local/local.hpp"

@@ -4,10 +4,10 @@
 // 3. the VM itself is, and from then on it is guarded. Given again after a kill it goes on with the
 // piece that is missing.
 #include "heartbeat/base/shell_word.hpp"
+#include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
-#include "heartbeat/cli/client/vm_command_line.hpp"
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/duration.hpp"

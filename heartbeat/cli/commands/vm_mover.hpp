@@ -5,7 +5,7 @@
 // terminal, or by the lack of a terminal.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/text/move_text.hpp"

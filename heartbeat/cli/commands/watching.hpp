@@ -1,7 +1,7 @@
 // `inquest status --watch`: one screen that stays true until `q`.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/wire/local/local.hpp"

@@ -1,5 +1,5 @@
 // Chooses the names and the paths of a new cluster.
-#include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/commands/disk_device.hpp"
 #include "heartbeat/cli/setup/path_proposals.hpp"
 #include "heartbeat/cli/setup/proxmox_hints.hpp"

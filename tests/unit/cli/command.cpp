@@ -1,5 +1,5 @@
 // What was typed, and moments in time.
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/text/moment.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // What a rehearsal has shown, as people and programs read it.
 #include "heartbeat/cli/commands/fence_test.hpp"
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "tests/unit/core/cluster/fence_states.hpp"
 
 #include <doctest/doctest.h>

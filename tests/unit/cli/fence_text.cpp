@@ -1,5 +1,5 @@
 // Which fence devices are ready, as people read it.
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/text/fence_status_text.hpp"
 
 #include <doctest/doctest.h>

@@ -1,8 +1,8 @@
 // The verbs that change a cluster: what is typed, what the daemon's answers mean, and what is
 // drawn.
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
+#include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
-#include "heartbeat/cli/client/placed_address.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/text/handling_text.hpp"
 #include "heartbeat/cli/text/member_checks.hpp"

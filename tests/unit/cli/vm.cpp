@@ -1,6 +1,6 @@
 // Guarded VMs, as people type and read them.
-#include "heartbeat/cli/client/command_line.hpp"
-#include "heartbeat/cli/client/vm_command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
+#include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/cli/text/move_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"

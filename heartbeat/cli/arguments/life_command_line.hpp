@@ -1,7 +1,7 @@
 // The grammar of the verbs that change a cluster, with the help that each of them prints.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 
 namespace CLI {
 class App;

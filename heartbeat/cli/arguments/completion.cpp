@@ -1,7 +1,6 @@
-#include "heartbeat/cli/client/completion.hpp"
+#include "heartbeat/cli/arguments/completion.hpp"
 
-#include "heartbeat/cli/client/command_line.hpp"
-#include "heartbeat/cli/client/conversation.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/config/files.hpp"
 
 #include <CLI/CLI.hpp>
@@ -14,11 +13,6 @@ namespace inquest::cli {
 namespace {
 
 using Words = std::vector<std::string>;
-
-void add_vm_names(const Command& command, Words& names) {
-    const Json reply = ask(command.run, {.verb = wire::Verb::vms}).value_or(Json());
-    for (const Json& vm : list_of(reply, "vms")) names.push_back(text_of(vm, "name"));
-}
 
 void add_disk_devices(const std::string& lead, Words& names) {
     std::error_code ignored;
@@ -35,7 +29,7 @@ Words choices_of(const CLI::Option& option) {
 }
 
 Words values_of(const CLI::Option& option, const CLI::App& verb, const Command& command,
-                const std::string& begun) {
+                const std::string& begun, const VmNames& vm_names) {
     Words names = choices_of(option);
     const std::string name = option.get_name();
     const ClusterConfig cluster =
@@ -43,7 +37,9 @@ Words values_of(const CLI::Option& option, const CLI::App& verb, const Command& 
     if ((name == "node" && verb.get_name() != "invite") || name == "--nodes") {
         for (const MemberConfig& member : cluster.members) names.push_back(member.name);
     }
-    if (name == "name" || verb.get_name() == "explain") add_vm_names(command, names);
+    if (name == "name" || verb.get_name() == "explain") {
+        for (std::string& vm : vm_names(command)) names.push_back(std::move(vm));
+    }
     for (const PathConfig& path : cluster.paths) {
         if (name == "disk" && path.kind == PathKind::disk) names.push_back(path.name);
         if (name == "address" || name == "--address") names.push_back(path.name + "=");
@@ -63,7 +59,7 @@ const CLI::Option* option_named(const std::string& name, const CLI::App* verb) {
 
 }  // namespace
 
-Words completions(const Words& words) {
+Words completions(const Words& words, const VmNames& vm_names) {
     if (words.empty()) return {};
     Command command;
     CLI::App app;
@@ -89,12 +85,12 @@ Words completions(const Words& words) {
         verb->get_options([](const CLI::Option* one) { return one->get_positional(); });
     Words all;
     if (awaited != nullptr) {
-        all = values_of(*awaited, *verb, command, begun);
+        all = values_of(*awaited, *verb, command, begun, vm_names);
     } else if (begun.starts_with('-')) {
         for (const CLI::Option* option : verb->get_options()) all.push_back(option->get_name());
         if (verb != &app) all.emplace_back("--json");
     } else if (arguments < positional.size()) {
-        all = values_of(*positional[arguments], *verb, command, begun);
+        all = values_of(*positional[arguments], *verb, command, begun, vm_names);
     } else {
         for (const CLI::App* below : verb->get_subcommands({})) all.push_back(below->get_name());
     }

@@ -1,8 +1,8 @@
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 
-#include "heartbeat/cli/client/host_command_line.hpp"
-#include "heartbeat/cli/client/life_command_line.hpp"
-#include "heartbeat/cli/client/vm_command_line.hpp"
+#include "heartbeat/cli/arguments/host_command_line.hpp"
+#include "heartbeat/cli/arguments/life_command_line.hpp"
+#include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/config/suggestion.hpp"
 
 #include <CLI/CLI.hpp>

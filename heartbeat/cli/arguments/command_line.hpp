@@ -1,8 +1,8 @@
 // What was typed: the verb and its options, or why it is no command.
 #pragma once
 
-#include "heartbeat/cli/client/life_options.hpp"
-#include "heartbeat/cli/client/vm_options.hpp"
+#include "heartbeat/cli/arguments/life_options.hpp"
+#include "heartbeat/cli/arguments/vm_options.hpp"
 
 #include <tl/expected.hpp>
 

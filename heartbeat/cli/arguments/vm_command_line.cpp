@@ -1,6 +1,6 @@
-#include "heartbeat/cli/client/vm_command_line.hpp"
+#include "heartbeat/cli/arguments/vm_command_line.hpp"
 
-#include "heartbeat/cli/client/grammar.hpp"
+#include "heartbeat/cli/arguments/grammar.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/cluster/vm_options.hpp"
 

@@ -1,7 +1,7 @@
 // The grammar of `inquest vm` and `inquest capacity`, with the help that each of them prints.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 
 #include <tl/expected.hpp>

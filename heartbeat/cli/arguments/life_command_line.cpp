@@ -1,7 +1,7 @@
-#include "heartbeat/cli/client/life_command_line.hpp"
+#include "heartbeat/cli/arguments/life_command_line.hpp"
 
-#include "heartbeat/cli/client/grammar.hpp"
-#include "heartbeat/cli/client/vm_command_line.hpp"
+#include "heartbeat/cli/arguments/grammar.hpp"
+#include "heartbeat/cli/arguments/vm_command_line.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/core/settings/config.hpp"
 

@@ -1,4 +1,4 @@
-#include "heartbeat/cli/client/placed_address.hpp"
+#include "heartbeat/cli/arguments/placed_address.hpp"
 
 #include "heartbeat/config/address.hpp"
 

@@ -1,7 +1,7 @@
 // The parts that the grammars of all verbs share.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/config/duration.hpp"
 
 #include <CLI/CLI.hpp>

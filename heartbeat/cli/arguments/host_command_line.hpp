@@ -1,7 +1,7 @@
 // The grammar of the commands that set this host up and maintain it.
 #pragma once
 
-#include "heartbeat/cli/client/command_line.hpp"
+#include "heartbeat/cli/arguments/command_line.hpp"
 
 namespace inquest::cli {
 

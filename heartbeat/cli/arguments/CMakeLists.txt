@@ -1,0 +1,3 @@
+inquest_module(inquest_cli_arguments COLD
+               USES inquest_config
+               LIBS CLI11::CLI11 fmt::fmt)
