@@ -72,7 +72,7 @@ void DutyLine::hear() {
 void DutyLine::tell(const wire::GuardReport& report) {
     if (!socket_ || (level_ < 1 && std::holds_alternative<wire::DefinitionProposal>(report)))
         return;
-    // Who does not read has a full socket; the next Presence will say the same.
+    // Who does not read has a full socket; the next GuardStatus will say the same.
     outbox_.add(wire::encode(report, level_), level_, sender());
     flush_later();
 }

@@ -1,5 +1,6 @@
 // The guard's end of the line to inquestd (heartbeat/wire/local/guard_line.hpp): connects, and
-// again whenever inquestd has gone. Nothing is kept for it meanwhile: the next Presence says all.
+// again whenever inquestd has gone. Nothing is kept for it meanwhile: the next GuardStatus says
+// all.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"

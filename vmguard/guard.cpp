@@ -96,17 +96,17 @@ void Guard::mark_idle() {
 }
 
 void Guard::hear(const wire::GuardOrder& order) {
-    if (const auto* duty = std::get_if<wire::Duty>(&order)) {
+    if (const auto* duty = std::get_if<wire::DesiredState>(&order)) {
         if (admits_vms(*duty) && !notebook_.mark_idle(false))
             return log_("duty=ignored why=\"guard.idle cannot be removed\"");
         hypervisor_->follow(*duty);
         peers_.follow(*duty);
         reconciler_.hear(*duty, read_clocks());
-    } else if (const auto* lease = std::get_if<wire::LeaseTold>(&order)) {
+    } else if (const auto* lease = std::get_if<wire::LeaseUpdate>(&order)) {
         reconciler_.hear(*lease, read_clocks());
     } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&order)) {
         reconciler_.hear(*piece, read_clocks());
-    } else if (const auto* wanted = std::get_if<wire::CandidateWanted>(&order)) {
+    } else if (const auto* wanted = std::get_if<wire::CandidateRequest>(&order)) {
         ask_for(*wanted);
     }
     act_soon();
@@ -160,7 +160,7 @@ void Guard::carry_out(const Tasks& tasks) {
         log_(fmt::format("vm={} action={}", uuid_text(order.uuid), word(order.action)));
         hypervisor_->carry_out(order);
     }
-    for (const wire::PieceWanted& wanted : tasks.wants) line_.tell(wanted);
+    for (const wire::PieceRequest& wanted : tasks.wants) line_.tell(wanted);
     for (const Tasks::Probe& wanted : tasks.probes) probe(wanted);
     for (const auto& [uuid, definition] : tasks.image_checks) check_images(uuid, definition);
     for (const wire::DefinitionProposal& proposal : tasks.proposals) line_.tell(proposal);
@@ -194,7 +194,7 @@ void Guard::tell(wire::Fitness fitness) {
 /// What has changed at once, and all of it each second.
 void Guard::tell() {
     const Clocks now = read_clocks();
-    wire::Presence presence = reconciler_.presence(now);
+    wire::GuardStatus presence = reconciler_.presence(now);
     if (told_ == presence && now.now < after(told_at_, told_at_least_each)) return;
     line_.tell(presence);
     told_ = std::move(presence);

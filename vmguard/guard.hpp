@@ -49,7 +49,7 @@ class Guard {
 
     void hear(const wire::GuardOrder& order);
     void see(const Listing& listing);
-    void ask_for(const wire::CandidateWanted& wanted);
+    void ask_for(const wire::CandidateRequest& wanted);
     void take(const Candidate& candidate);
     void answer_inquiries();
     /// Soon, once for all that has happened by then.
@@ -80,7 +80,7 @@ class Guard {
     boost::asio::steady_timer timer_;
     std::string silence_;  ///< why the hypervisor does not answer, as logged last
     std::map<std::string, Inquiry> inquiries_;  ///< by the domain's name
-    std::optional<wire::Presence> told_;
+    std::optional<wire::GuardStatus> told_;
     Instant told_at_;
     Instant looked_at_;
     Instant images_due_;

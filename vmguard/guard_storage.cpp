@@ -63,7 +63,7 @@ void Guard::ask_storage(const Tasks& tasks) {
 }
 
 /// inquestd repeats its question until it has the answer.
-void Guard::ask_for(const wire::CandidateWanted& wanted) {
+void Guard::ask_for(const wire::CandidateRequest& wanted) {
     if (inquiries_.size() >= inquiries_max) inquiries_.clear();
     const auto [inquiry, is_new] = inquiries_.emplace(wanted.name, Inquiry{0, read_clocks().now});
     inquiry->second.offset = wanted.offset;

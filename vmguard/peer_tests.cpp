@@ -11,8 +11,8 @@ constexpr Duration bad_peer_tested_each = std::chrono::minutes(1);
 
 }  // namespace
 
-void PeerTests::follow(const wire::Duty& duty) {
-    const bool owns = std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::VmDuty& vm) {
+void PeerTests::follow(const wire::DesiredState& duty) {
+    const bool owns = std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::DesiredVm& vm) {
         return vm.part == wire::VmPart::run || vm.part == wire::VmPart::leave;
     });
     std::map<wire::MigrationPeer, Test> kept;

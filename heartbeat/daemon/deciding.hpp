@@ -95,11 +95,11 @@ class Deciding {
     bool is_disk_hanging() const;
     void report_holder(const Clocks& clocks);
     void report_outages(const AgreementRunner& runner, const Clocks& clocks);
-    std::string guard_said(const std::optional<wire::Presence>& presence);
-    void report_hypervisor(const std::optional<wire::Presence>& presence);
+    std::string guard_said(const std::optional<wire::GuardStatus>& presence);
+    void report_hypervisor(const std::optional<wire::GuardStatus>& presence);
     bool has_lease() const;
-    wire::LeaseTold lease_told() const;
-    wire::LeaseTold bare_lease() const;
+    wire::LeaseUpdate lease_told() const;
+    wire::LeaseUpdate bare_lease() const;
     void ledger_told(const LedgerTold& told);
     Membership::Hooks hooks();
     Knowledge knowledge() const;

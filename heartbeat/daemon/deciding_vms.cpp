@@ -161,10 +161,10 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
             },
             .lease = [this] { return lease_told(); },
             .bare_lease = [this] { return bare_lease(); },
-            .failures_heard =
+            .failures_acked =
                 [this] {
                     const AgreementRunner* runner = membership_->runner();
-                    return runner == nullptr ? 0 : runner->failures_heard();
+                    return runner == nullptr ? 0 : runner->failures_acked();
                 },
             .said = [this](const auto& presence) { return guard_said(presence); },
             .examined = [this] { report_hypervisor(guarding_->presence()); },
@@ -183,7 +183,7 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
 }
 
 /// Why this guard cannot be relied on; empty: it can.
-std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) {
+std::string Deciding::guard_said(const std::optional<wire::GuardStatus>& presence) {
     const RunningVms before = enforcing_.guests();
     std::optional<std::string> problem;
     if (presence)
@@ -203,7 +203,7 @@ std::string Deciding::guard_said(const std::optional<wire::Presence>& presence) 
     return problem.value_or("");
 }
 
-void Deciding::report_hypervisor(const std::optional<wire::Presence>& presence) {
+void Deciding::report_hypervisor(const std::optional<wire::GuardStatus>& presence) {
     membership_->take({.presence = presence,
                        .fitness = guarding_->newest_fitness(),
                        .guard_level = guarding_->guard_level(),
@@ -217,8 +217,8 @@ bool Deciding::has_lease() const {
 /// The right to run guests: a lease, others who know what this boot does without one, and disks
 /// within reach. That it is condemned takes no time from it: it is heard, and acquitted, or its
 /// lease runs out.
-wire::LeaseTold Deciding::lease_told() const {
-    wire::LeaseTold told = bare_lease();
+wire::LeaseUpdate Deciding::lease_told() const {
+    wire::LeaseUpdate told = bare_lease();
     const AgreementRunner* runner = membership_->runner();
     const AgreedMember* self =
         runner == nullptr ? nullptr : runner->agreement().state().member(identity_.self);
@@ -229,10 +229,10 @@ wire::LeaseTold Deciding::lease_told() const {
 }
 
 /// The lease by the heartbeats alone, whatever the ledger says.
-wire::LeaseTold Deciding::bare_lease() const {
-    wire::LeaseTold told{.read = read_clocks().reading()};
+wire::LeaseUpdate Deciding::bare_lease() const {
+    wire::LeaseUpdate told{.read = read_clocks().reading()};
     if (membership_->removed()) return told;
-    told.left = std::min(node_.lease().remaining(told.read), wire::lease_told_max);
+    told.left = std::min(node_.lease().remaining(told.read), wire::lease_left_max);
     told.is_enforced = enforcing_.lease_file().is_enforced();
     return told;
 }
@@ -255,7 +255,7 @@ std::string Deciding::find_domain(const std::string& name) {
     };
     if (!guarding_->has_guard())
         return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
-    const std::string trouble = guarding_->presence() ? guarding_->presence()->trouble : "";
+    const std::string trouble = guarding_->presence() ? guarding_->presence()->error : "";
     if (trouble == wire::hook_unproven || trouble == domain::not_answered_yet)
         return domain_reply(nullptr);
     if (!trouble.empty()) return refused(trouble, "see `journalctl -u inquest-guardd`");

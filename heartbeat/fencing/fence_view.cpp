@@ -50,7 +50,7 @@ class Failures {
 
 }  // namespace
 
-void FenceView::take(MemberId by, const wire::FenceSight& sight, const ClusterState& state,
+void FenceView::take(MemberId by, const wire::FenceDeviceReport& sight, const ClusterState& state,
                      Instant now) {
     if (!is_planned(state, by, sight.target, sight.device)) return;
     // Nothing is older than this clock, or than anybody cares for.

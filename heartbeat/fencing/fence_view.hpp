@@ -5,7 +5,7 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/cluster/fence_readiness.hpp"
 #include "heartbeat/fencing/probes.hpp"
-#include "heartbeat/wire/bus/fence_sight.hpp"
+#include "heartbeat/wire/bus/fence_device_report.hpp"
 
 #include <map>
 #include <string>
@@ -35,7 +35,8 @@ class FenceView {
     };
 
     /// Of a device that the plans do not have that member ask nothing is kept.
-    void take(MemberId by, const wire::FenceSight& sight, const ClusterState& state, Instant now);
+    void take(MemberId by, const wire::FenceDeviceReport& sight, const ClusterState& state,
+              Instant now);
     /// By these plans from now on.
     void follow(const ClusterState& state);
 

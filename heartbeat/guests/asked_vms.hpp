@@ -5,8 +5,8 @@
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/wire/local/change.hpp"
+#include "heartbeat/wire/local/control.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "heartbeat/wire/local/local.hpp"
 
 #include <tl/expected.hpp>
 

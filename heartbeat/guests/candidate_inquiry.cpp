@@ -27,11 +27,11 @@ const wire::CandidateFound* CandidateInquiry::known(const std::string& name) con
     return whole_ && name == name_ ? &so_far_ : nullptr;
 }
 
-std::optional<wire::CandidateWanted> CandidateInquiry::due(Instant now) {
+std::optional<wire::CandidateRequest> CandidateInquiry::due(Instant now) {
     const bool waits = asked_ != Instant{} && now - asked_ < ask_again;
     if (name_.empty() || whole_ || waits) return std::nullopt;
     asked_ = now;
-    return wire::CandidateWanted{name_, static_cast<std::uint32_t>(so_far_.definition.size())};
+    return wire::CandidateRequest{name_, static_cast<std::uint32_t>(so_far_.definition.size())};
 }
 
 /// A piece of another definition than those before it: the domain was changed meanwhile, and all is

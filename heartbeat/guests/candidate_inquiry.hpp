@@ -18,7 +18,7 @@ class CandidateInquiry {
     const wire::CandidateFound* known(const std::string& name) const;
 
     /// What the guard is to be asked now; nothing where it was asked a moment ago, or has answered.
-    std::optional<wire::CandidateWanted> due(Instant now);
+    std::optional<wire::CandidateRequest> due(Instant now);
     void take(const wire::CandidateFound& piece, Instant now);
 
  private:

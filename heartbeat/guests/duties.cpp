@@ -44,7 +44,8 @@ bool is_lost_to_cut(const ClusterState& state, const GuardedVm& vm, const ThisBo
            lies_on(self->condemnation->cut, vm);
 }
 
-/// The definitions of a Duty share the room of the largest. The rest follow as those are done.
+/// The definitions of a DesiredState share the room of the largest. The rest follow as those are
+/// done.
 std::vector<wire::HandBack> hand_backs(const ClusterState& state, MemberId self) {
     std::vector<wire::HandBack> all;
     std::size_t room = definition_bytes_max;
@@ -100,7 +101,7 @@ bool is_saved(const GuardedVm& vm) {
     });
 }
 
-wire::VmDuty vm_duty(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
+wire::DesiredVm vm_duty(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
     const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
     return {.uuid = vm.uuid,
             .name = vm.name,
@@ -178,23 +179,24 @@ wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm)
     return wire::WhenIsolated::stop;
 }
 
-wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests,
-                   const placement::Hosts& hosts) {
+wire::DesiredState duty_of(const ClusterState& state, const ThisBoot& here,
+                           DefinitionDigests& digests, const placement::Hosts& hosts) {
     const AgreedMember* self = state.member(here.self);
-    wire::Duty duty{.member = here.self,
-                    .node = self == nullptr ? "" : self->name,
-                    .incarnation = here.incarnation,
-                    .condemned = self != nullptr && self->condemnation &&
-                                 self->condemnation->incarnation == here.incarnation,
-                    .follows = state.level >= 1,
-                    .disks_max = static_cast<std::uint16_t>(limits_at(state.level).disks_of_vm),
-                    .hand_backs = hand_backs(state, here.self),
-                    .definition_bytes_max =
-                        static_cast<std::uint32_t>(limits_at(state.level).definition_bytes_of_vm),
-                    .peers = migration_peers(state, here.self, hosts)};
+    wire::DesiredState duty{
+        .member = here.self,
+        .node = self == nullptr ? "" : self->name,
+        .incarnation = here.incarnation,
+        .condemned = self != nullptr && self->condemnation &&
+                     self->condemnation->incarnation == here.incarnation,
+        .follows = state.level >= 1,
+        .disks_max = static_cast<std::uint16_t>(limits_at(state.level).disks_of_vm),
+        .hand_backs = hand_backs(state, here.self),
+        .definition_bytes_max =
+            static_cast<std::uint32_t>(limits_at(state.level).definition_bytes_of_vm),
+        .peers = migration_peers(state, here.self, hosts)};
     std::optional<placement::Fit> fit;  // only a move needs it
     for (const GuardedVm& vm : state.vms.list) {
-        wire::VmDuty& one = duty.vms.emplace_back(vm_duty(state, vm, here));
+        wire::DesiredVm& one = duty.vms.emplace_back(vm_duty(state, vm, here));
         one.domain = digests.of(vm);
         if (one.part != wire::VmPart::leave) continue;
         if (!fit) fit.emplace(state, hosts);
@@ -213,27 +215,27 @@ wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDi
 }
 
 placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
-                                          const std::optional<wire::Presence>& presence,
+                                          const std::optional<wire::GuardStatus>& presence,
                                           const wire::Fitness* fitness, std::uint8_t guard_level,
                                           bool leased) {
     if (!presence) return {};
-    placement::HypervisorSeen seen{.ready = leased && presence->trouble.empty(),
+    placement::HypervisorSeen seen{.ready = leased && presence->error.empty(),
                                    .memory = presence->memory,
                                    .vcpus = presence->vcpus,
                                    .examines_arrivals = guard_level >= 2};
     if (fitness != nullptr) seen.findings = placement_findings(*fitness, state, self);
-    for (const wire::VmSeen& vm : presence->vms) {
+    for (const wire::VmStatus& vm : presence->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }
     if (!presence->shuts_down) return seen;
     // It takes only a guest that has migrated in already, and shuts that one down in order.
     seen.memory = {.total_mib = seen.memory.total_mib};
     seen.ready = seen.ready && std::any_of(presence->vms.begin(), presence->vms.end(),
-                                           [](const wire::VmSeen& vm) { return vm.epoch == 0; });
+                                           [](const wire::VmStatus& vm) { return vm.epoch == 0; });
     return seen;
 }
 
-bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence,
+bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& presence,
                        const ThisBoot& here) {
     if (presence.guests != RunningVms::some || presence.vms.size() >= guarded_vms_max) return false;
     // Of guests that are not named nothing is known.
@@ -248,7 +250,7 @@ bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence
            });
 }
 
-std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmSeen& seen,
+std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmStatus& seen,
                                      const ThisBoot& here) {
     if (seen.state != wire::VmState::gone) return std::nullopt;
     const GuardedVm* vm = owned_here(vms, seen.uuid, seen.epoch, here);
@@ -267,9 +269,9 @@ std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::Mo
 }
 
 std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
-                                                  const wire::Presence& presence) {
+                                                  const wire::GuardStatus& presence) {
     std::vector<wire::MoveEnd> ends;
-    for (const wire::VmSeen& seen : presence.vms) {
+    for (const wire::VmStatus& seen : presence.vms) {
         const GuardedVm* vm = vms.vm(seen.uuid);
         if (vm == nullptr || seen.state != wire::VmState::running) continue;
         wire::MoveEnd end{.uuid = vm->uuid, .epoch = seen.epoch, .move = vm->move.index};
@@ -287,7 +289,7 @@ std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
     return ends;
 }
 
-std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
+std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureReport& failure,
                                    const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);
     if (vm == nullptr) return std::nullopt;

@@ -1,12 +1,12 @@
 // What the guard of this node is to see to, made of what is agreed on; and what of its reports the
 // others must agree on.
 //
-//   the agreed VMs, this boot, its lease ──> Duty
-//   Presence, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed
-//   Presence, Fitness ──> HypervisorSeen
+//   the agreed VMs, this boot, its lease ──> DesiredState
+//   GuardStatus, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed
+//   GuardStatus, Fitness ──> HypervisorSeen
 //
-// Pure. Both are level-triggered: a Duty says everything each time, and what the guard tells is
-// asked for until the agreed state shows it.
+// Pure. Both are level-triggered: a DesiredState says everything each time, and what the guard
+// tells is asked for until the agreed state shows it.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -55,21 +55,21 @@ wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisB
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
 
 /// Lease, heard failures and heard news are the caller's.
-wire::Duty duty_of(const ClusterState& state, const ThisBoot& here, DefinitionDigests& digests,
-                   const placement::Hosts& hosts = {});
+wire::DesiredState duty_of(const ClusterState& state, const ThisBoot& here,
+                           DefinitionDigests& digests, const placement::Hosts& hosts = {});
 
 /// What placement is to know of this node. `fitness`: the newest of any age, or null.
 placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
-                                          const std::optional<wire::Presence>& presence,
+                                          const std::optional<wire::GuardStatus>& presence,
                                           const wire::Fitness* fitness, std::uint8_t guard_level,
                                           bool leased);
 
 /// Do guests run here, and may every one of them go on without a lease?
-bool all_outlive_lease(const ClusterState& state, const wire::Presence& presence,
+bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& presence,
                        const ThisBoot& here);
 
 /// The ownership that has ended by this report, if it was this machine's and stands still.
-std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmSeen& seen,
+std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmStatus& seen,
                                      const ThisBoot& here);
 /// The move that has failed by this report; nothing where the ledger knows that already.
 std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
@@ -77,9 +77,9 @@ std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::Mo
 /// A guard of release 0.3 is not told of a move that must not restart its VM, and reports no end
 /// of it. These are the ends that the daemon reports in its place, once the VM runs undisturbed.
 std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
-                                                  const wire::Presence& presence);
+                                                  const wire::GuardStatus& presence);
 /// The same of a guest that did not start or did not last; nothing where that is agreed on already.
-std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureSeen& failure,
+std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureReport& failure,
                                    const ThisBoot& here);
 
 }  // namespace inquest::guests

@@ -40,7 +40,7 @@ Duration fencing_time(const ClusterState& state, const AgreedMember& member) {
     return all;
 }
 
-bool is_running(const wire::VmSeen* seen) {
+bool is_running(const wire::VmStatus* seen) {
     return seen != nullptr && seen->state == wire::VmState::running;
 }
 
@@ -78,7 +78,7 @@ Duration outage_bound(const ClusterState& state) {
 /// A guest that is asked to shut down for a move still runs, until its shutdown timeout.
 bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm,
                         Instant now) {
-    const wire::VmSeen* seen =
+    const wire::VmStatus* seen =
         is_owned(state, vm) ? view.guest(vm.owner->member, vm.uuid, now) : nullptr;
     if (seen != nullptr && seen->state == wire::VmState::stopping) {
         const Duration own = vm.settings.shutdown_timeout;

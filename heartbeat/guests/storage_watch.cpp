@@ -11,7 +11,7 @@ std::string complaint(const ClusterState& state, const VmView& view, MemberId me
     std::string first;
     std::size_t others = 0;
     for (const GuardedVm& vm : state.vms.list) {
-        const wire::VmSeen* seen = view.guest(member, vm.uuid, now);
+        const wire::VmStatus* seen = view.guest(member, vm.uuid, now);
         if (seen == nullptr || seen->storage.empty()) continue;
         if (first.empty())
             first = fmt::format("disk {} of {}", seen->storage, vm.name);

@@ -18,7 +18,7 @@ constexpr Duration others_report_within = std::chrono::milliseconds(900);
 
 }  // namespace
 
-void VmReports::take(const std::optional<wire::Presence>& presence) {
+void VmReports::take(const std::optional<wire::GuardStatus>& presence) {
     // A guard that has begun anew counts its failures from one.
     if (!presence) {
         failures_heard_ = 0;
@@ -54,7 +54,7 @@ bool VmReports::is_waiting(RequestId request) const {
 
 void VmReports::press_releases(const ClusterState& state) {
     std::erase_if(releasing_, [&](const auto& one) { return !is_waiting(one.second); });
-    for (const wire::VmSeen& seen : presence_->vms) {
+    for (const wire::VmStatus& seen : presence_->vms) {
         if (releasing_.size() >= releases_max) return;
         if (releasing_.contains(seen.uuid)) continue;
         auto release = release_of(state.vms, seen, here_);
@@ -102,10 +102,11 @@ void VmReports::press_hand_backs(const ClusterState& state) {
 
 bool VmReports::has_only_own_vms(const ClusterState& state) const {
     if (!presence_ || presence_->guests == RunningVms::unknown) return false;
-    return std::all_of(presence_->vms.begin(), presence_->vms.end(), [&](const wire::VmSeen& seen) {
-        const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here_);
-        return vm != nullptr && is_owned(state, *vm);
-    });
+    return std::all_of(
+        presence_->vms.begin(), presence_->vms.end(), [&](const wire::VmStatus& seen) {
+            const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here_);
+            return vm != nullptr && is_owned(state, *vm);
+        });
 }
 
 /// One that was not handled in its time is told again.
@@ -119,7 +120,7 @@ void VmReports::settle_failure() {
 void VmReports::press_failure(const ClusterState& state) {
     if (failing_ && is_waiting(failing_->request)) return;
     if (failing_) settle_failure();
-    for (wire::VmFailureSeen failure : presence_->failures) {
+    for (wire::VmFailureReport failure : presence_->failures) {
         if (failure.number <= failures_heard_) continue;
         const bool has_kind = state.level >= 3 || wire::fit_to_level_2(failure);
         auto owed = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
@@ -138,20 +139,20 @@ void VmReports::press_failure(const ClusterState& state) {
     }
 }
 
-wire::VmSight VmReports::sight(Level level) const {
-    wire::VmSight sight{.incarnation = here_.incarnation};
+wire::HypervisorReport VmReports::sight(Level level) const {
+    wire::HypervisorReport sight{.incarnation = here_.incarnation};
     if (!presence_) {
-        sight.trouble = guard_absent;
+        sight.error = guard_absent;
         return sight;
     }
-    sight.trouble = presence_->shuts_down ? wire::shutting_down : presence_->trouble;
-    sight.ready = sight.trouble.empty();
+    sight.error = presence_->shuts_down ? wire::shutting_down : presence_->error;
+    sight.ready = sight.error.empty();
     sight.memory_mib = presence_->memory.total_mib;
     sight.memory_free_mib = presence_->memory.available_mib;
     sight.vcpus = presence_->vcpus;
     sight.vms = presence_->vms;
     // Release 0.3 cannot read `unknown`, and shows just that of a VM that is left out.
-    std::erase_if(sight.vms, [&](const wire::VmSeen& vm) {
+    std::erase_if(sight.vms, [&](const wire::VmStatus& vm) {
         return level < 3 && vm.state == wire::VmState::unknown;
     });
     return sight;

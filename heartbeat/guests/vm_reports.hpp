@@ -8,7 +8,7 @@
 #include "heartbeat/guests/definition_proposals.hpp"
 #include "heartbeat/guests/duties.hpp"
 #include "heartbeat/placement/plans.hpp"
-#include "heartbeat/wire/bus/vm_sight.hpp"
+#include "heartbeat/wire/bus/hypervisor_report.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <cstdint>
@@ -27,7 +27,7 @@ class VmReports {
         : here_(here), requests_(std::move(requests)), proposals_(here) {}
 
     /// Nothing: there is no guard.
-    void take(const std::optional<wire::Presence>& presence);
+    void take(const std::optional<wire::GuardStatus>& presence);
     void propose(const wire::DefinitionProposal& proposal) { proposals_.take(proposal); }
     /// Asks for what the state does not show yet. To be called whenever either may have changed.
     void press(const ClusterState& state);
@@ -36,12 +36,12 @@ class VmReports {
     void hand_over(const ClusterState& state, const placement::Hosts& hosts, Instant now);
 
     /// What the other members are told.
-    wire::VmSight sight(Level level) const;
+    wire::HypervisorReport sight(Level level) const;
     /// True if the guard knows its VMs, and has none that this boot does not own. A guard that
-    /// goes by an older Duty still lists a lost VM, whether it runs or not.
+    /// goes by an older DesiredState still lists a lost VM, whether it runs or not.
     bool has_only_own_vms(const ClusterState& state) const;
     /// The highest number of a failure that is dealt with.
-    std::uint32_t failures_heard() const { return failures_heard_; }
+    std::uint32_t failures_acked() const { return failures_heard_; }
 
  private:
     bool is_waiting(RequestId request) const;
@@ -54,7 +54,7 @@ class VmReports {
     ThisBoot here_;
     Requests requests_;
     DefinitionProposals proposals_;
-    std::optional<wire::Presence> presence_;
+    std::optional<wire::GuardStatus> presence_;
     std::map<VmUuid, RequestId> releasing_;  ///< what is under way
     std::map<VmUuid, RequestId> departing_;
     std::map<VmUuid, RequestId> ending_moves_;

@@ -15,7 +15,7 @@ namespace {
 
 using placement::Purpose;
 
-VmStanding as_told(const wire::VmSeen& seen) {
+VmStanding as_told(const wire::VmStatus& seen) {
     using State = wire::VmState;
     const std::string& why = seen.why;
     switch (seen.state) {
@@ -50,7 +50,7 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
                     owner, vm.name,
                     member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
                 ""};
-    const wire::VmSeen* seen = picture.view.guest(id, vm.uuid, picture.now);
+    const wire::VmStatus* seen = picture.view.guest(id, vm.uuid, picture.now);
     // An owner whose ledger lags may have the guest without knowing that it owns it.
     const bool is_unclaimed = seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state);
     if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_told(*seen);
@@ -150,7 +150,7 @@ VmStanding standing_by_ledger(const VmPicture& picture, const GuardedVm& vm) {
 /// Does a member report the VM under an epoch that this state has not reached?
 bool has_later_owner(const VmPicture& picture, const GuardedVm& vm) {
     return std::ranges::any_of(picture.state.members, [&](const AgreedMember& member) {
-        const wire::VmSeen* seen = picture.view.guest(member.id, vm.uuid, picture.now);
+        const wire::VmStatus* seen = picture.view.guest(member.id, vm.uuid, picture.now);
         return seen != nullptr && seen->epoch > vm.epoch;
     });
 }

@@ -15,14 +15,13 @@ bool counts(Instant seen, Instant now) { return now - seen <= counts_for; }
 
 }  // namespace
 
-void VmView::take(MemberId by, const wire::VmSight& sight, Instant now) {
+void VmView::take(MemberId by, const wire::HypervisorReport& sight, Instant now) {
     Told& told = told_[by];
     // What the boot before has said is over.
     if (told.room.incarnation != sight.incarnation) told.guests.clear();
-    told.room = {
-        sight.incarnation, sight.ready, sight.trouble, sight.memory_mib, sight.memory_free_mib,
-        sight.vcpus,       now};
-    for (const wire::VmSeen& seen : sight.vms) {
+    told.room = {sight.incarnation,     sight.ready, sight.error, sight.memory_mib,
+                 sight.memory_free_mib, sight.vcpus, now};
+    for (const wire::VmStatus& seen : sight.vms) {
         told.guests[seen.uuid] = {seen, now};
         if (seen.state == wire::VmState::running || seen.state == wire::VmState::paused)
             last_seen_[seen.uuid] = now;
@@ -30,7 +29,7 @@ void VmView::take(MemberId by, const wire::VmSight& sight, Instant now) {
     std::erase_if(told.guests, [&](const auto& known) { return !counts(known.second.when, now); });
 }
 
-bool VmView::take_news(MemberId by, const wire::DiskNews& news, Instant now) {
+bool VmView::take_news(MemberId by, const wire::DiskReport& news, Instant now) {
     Told& told = told_[by];
     const auto is_over = [&](const auto& known) { return !counts(known.second.second, now); };
     std::erase_if(told.questions, is_over);
@@ -46,10 +45,10 @@ bool VmView::take_news(MemberId by, const wire::DiskNews& news, Instant now) {
 }
 
 /// The newest questions come first: an answered one is not asked again, and makes room.
-wire::DiskNews VmView::news_for(MemberId self, Instant now) const {
+wire::DiskReport VmView::news_for(MemberId self, Instant now) const {
     std::multimap<Instant, wire::DiskQuestion, std::greater<>> questions;
     const auto own = told_.find(self);
-    wire::DiskNews news;
+    wire::DiskReport news;
     for (const auto& [member, told] : told_) {
         if (member == self) continue;
         for (const auto& [key, asked] : told.questions) {
@@ -98,7 +97,7 @@ const VmView::Room* VmView::room(MemberId member, Instant now) const {
     return there ? &known->second.room : nullptr;
 }
 
-const wire::VmSeen* VmView::guest(MemberId member, const VmUuid& uuid, Instant now) const {
+const wire::VmStatus* VmView::guest(MemberId member, const VmUuid& uuid, Instant now) const {
     const auto known = told_.find(member);
     if (known == told_.end()) return nullptr;
     const auto guest = known->second.guests.find(uuid);
@@ -117,7 +116,7 @@ bool VmView::names_silent_disk(MemberId member, Instant now) const {
 
 MemberId VmView::stray(const VmUuid& uuid, Instant now) const {
     for (const auto& [member, told] : told_) {
-        const wire::VmSeen* seen = guest(member, uuid, now);
+        const wire::VmStatus* seen = guest(member, uuid, now);
         if (seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state)) return member;
     }
     return nobody;

@@ -5,7 +5,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/wire/bus/vm_sight.hpp"
+#include "heartbeat/wire/bus/hypervisor_report.hpp"
 
 #include <map>
 #include <optional>
@@ -28,16 +28,16 @@ class VmView {
         Instant seen{};
     };
 
-    void take(MemberId by, const wire::VmSight& sight, Instant now);
+    void take(MemberId by, const wire::HypervisorReport& sight, Instant now);
     /// True: it has a question or an answer that this node's guard has not heard yet.
-    bool take_news(MemberId by, const wire::DiskNews& news, Instant now);
+    bool take_news(MemberId by, const wire::DiskReport& news, Instant now);
     /// Of who is no member any more nothing is kept.
     void follow(const ClusterState& state);
 
     /// Nothing where that member has not said anything lately.
     const Room* room(MemberId member, Instant now) const;
     /// How that member says the VM fares there; nothing where it has said nothing of it lately.
-    const wire::VmSeen* guest(MemberId member, const VmUuid& uuid, Instant now) const;
+    const wire::VmStatus* guest(MemberId member, const VmUuid& uuid, Instant now) const;
     /// How long ago any member last reported the VM as running or paused; nothing: none has since
     /// this daemon started.
     std::optional<Duration> since_seen(const VmUuid& uuid, Instant now) const;
@@ -48,12 +48,12 @@ class VmView {
     /// Does a member other than `self` shut down, and still run a guest?
     bool is_another_stopping(MemberId self, Instant now) const;
     /// The questions and answers of the other members' guards, for the guard of `self`.
-    wire::DiskNews news_for(MemberId self, Instant now) const;
+    wire::DiskReport news_for(MemberId self, Instant now) const;
     std::vector<std::pair<MemberId, wire::VmRemark>> remarks(const VmUuid& uuid, Instant now) const;
 
  private:
     struct Sighting {
-        wire::VmSeen seen;
+        wire::VmStatus seen;
         Instant when{};
     };
     struct Told {

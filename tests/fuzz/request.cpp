@@ -1,7 +1,7 @@
 // Any text on the control socket: a request that reads the same when written again, or a complaint
 // that can be sent back; and any text as the answer that `inquest` reads.
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <cstddef>
 #include <cstdint>

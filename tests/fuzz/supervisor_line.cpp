@@ -5,7 +5,7 @@
 #include "heartbeat/core/node/supervisor_beats.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
-#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/beats/beat_handover.hpp"
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <algorithm>
@@ -25,7 +25,7 @@ void one_form(const wire::Bytes& again, std::span<const std::byte> bytes) {
 }
 
 /// A longer interval than any configuration allows overflows the schedule.
-void speak_for(const LastWill& will) {
+void speak_for(const BeatHandover& will) {
     if (will.beat_interval > beat_interval_max) return;
     SupervisorBeats supervisor;
     supervisor.daemon_speaks(will);
@@ -44,9 +44,9 @@ void speak_for(const LastWill& will) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::span<const std::byte> bytes = std::as_bytes(std::span(data, size));
     const auto order = wire::decode_watchdog_order(bytes);
-    const auto news = wire::decode_watchdog_news(bytes);
-    const auto last_will = wire::decode_last_will(bytes);
-    const bool last_word = size == 1 && bytes[0] == wire::last_word;
+    const auto news = wire::decode_watchdog_reply(bytes);
+    const auto last_will = wire::decode_beat_handover(bytes);
+    const bool last_word = size == 1 && bytes[0] == wire::exit_notice;
     INQUEST_ASSERT(order.has_value() + news.has_value() + last_will.has_value() + last_word <= 1);
     if (order) one_form(wire::encode(*order), bytes);
     if (news) one_form(wire::encode(*news), bytes);

@@ -1,6 +1,6 @@
 """A guard that has no hypervisor: it speaks the line of inquest-guardd to a node's inquestd, and
-its guests are numbers in a table. Whatever a Duty wants to run runs, whatever it wants gone is
-gone.
+its guests are numbers in a table. Whatever a DesiredState wants to run runs, whatever it wants
+gone is gone.
 
 The messages are those of heartbeat/wire/local/guard_line.hpp.
 """
@@ -49,24 +49,25 @@ def long_text(value: str) -> bytes:
 
 
 @dataclass
-class Duty:
+class DesiredState:
     """What shall be, as the last message said it."""
 
     node: str
     incarnation: int
     lease_ms: int
     condemned: bool
-    failures_heard: int
+    failures_acked: int
     vms: dict[str, dict] = field(default_factory=dict)  # by name
 
 
-def read_duty(data: bytes) -> Duty:
+def read_duty(data: bytes) -> DesiredState:
     reader = Reader(data)
     reader.take("B")
     reader.take("H")
     node, incarnation = reader.text(), reader.take("I")
     _, _, lease = (reader.take("q") for _ in range(3))
-    duty = Duty(node, incarnation, lease // 1_000_000, bool(reader.take("B")), reader.take("I"))
+    duty = DesiredState(node, incarnation, lease // 1_000_000, bool(reader.take("B")),
+                        reader.take("I"))
     for _ in range(reader.take("H")):
         vm = {"uuid": reader.raw(16)}
         name = reader.text()
@@ -96,7 +97,7 @@ def uuid_of(name: str) -> bytes:
 
 class Guard(threading.Thread):
     """Until the test ends, or it is told to die. `says` is `some`, `none`, or nothing: then it says
-    what its own guests make of it. With a `pause` it reads only one Duty in that time."""
+    what its own guests make of it. With a `pause` it reads only one DesiredState in that time."""
 
     TICK = 0.05
 
@@ -110,7 +111,7 @@ class Guard(threading.Thread):
         self.refuses: dict[str, str] = {}  # by name: why it does not start
         self.vetoes: dict[str, str] = {}  # by name: what answers elsewhere
         self.failures: list[bytes] = []
-        self.duty: Duty | None = None
+        self.duty: DesiredState | None = None
         self.left = False  # inquestd has closed the line
         self._ends = threading.Event()
         self._line = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
@@ -145,7 +146,7 @@ class Guard(threading.Thread):
             elif data[0] == WANTED:
                 self._show(data)
 
-    def _obey(self, duty: Duty) -> bool:
+    def _obey(self, duty: DesiredState) -> bool:
         before = dict(self.guests)
         for name, vm in duty.vms.items():
             epoch, state, _ = self.guests.get(vm["uuid"], (0, "absent", ""))
@@ -183,7 +184,7 @@ class Guard(threading.Thread):
         message += struct.pack("<H", len(self.guests))
         for vm, (epoch, state, why) in sorted(self.guests.items()):
             message += vm + struct.pack("<QB", epoch, STATES.index(state)) + text(why) + text("")
-        heard = self.duty.failures_heard if self.duty else 0
+        heard = self.duty.failures_acked if self.duty else 0
         message += struct.pack("<H", len(self.failures[heard:])) + b"".join(self.failures[heard:])
         self._send(message)
 

@@ -123,7 +123,7 @@ class Seen:
 
 
 @dataclass(frozen=True)
-class Presence:
+class GuardStatus:
     guests: str
     trouble: str
     memory_mib: int
@@ -133,7 +133,7 @@ class Presence:
     failures: list[tuple[int, int, str]]  # number, what, why
 
     @staticmethod
-    def read(reader: Reader) -> Presence:
+    def read(reader: Reader) -> GuardStatus:
         head = (GUESTS[reader.number("B")], reader.text(), reader.number("I"), reader.number("I"))
         vcpus = reader.number("H")
         vms = {}
@@ -149,7 +149,7 @@ class Presence:
             what = reader.number("B")
             reader.take(8)
             failures.append((number, what, reader.text()))
-        return Presence(*head, vcpus, vms, failures)
+        return GuardStatus(*head, vcpus, vms, failures)
 
 
 class Inquestd:
@@ -161,7 +161,7 @@ class Inquestd:
         self.lease = 5.0  # seconds from each telling on; 0: there is none
         self.silent = False  # what it has said last holds on
         self.condemned = False
-        self.presence: Presence | None = None
+        self.presence: GuardStatus | None = None
         self.found: dict[str, Reader] = {}
         self.faults: set[tuple[str, str, str]] | None = None  # VM, what, about
         self.heard = 0
@@ -249,7 +249,7 @@ class Inquestd:
 
     def _hear(self, kind: int, reader: Reader) -> None:
         if kind == 0xD3:
-            self.presence = Presence.read(reader)
+            self.presence = GuardStatus.read(reader)
         elif kind == 0xD4:
             self._send_piece(reader.take(16), reader.number("Q"), reader.number("I"))
         elif kind == 0xD5:

@@ -324,7 +324,7 @@ def test_libvirt_that_refuses_the_guard(lab: Lab) -> None:
 
         restart_libvirtd(lab, "n1")
         eventually(lambda: inquestd.presence.guests == "some", "all is well again")
-        eventually(lambda: not inquestd.presence.trouble, "the hook is proven again")
+        eventually(lambda: not inquestd.presence.error, "the hook is proven again")
         expect(not inquestd.presence.failures, "no failure is reported")
         await_ticks(lab, "vm1")
         expect(boots(lab, "vm1") == 1, "it has run all the while")
@@ -332,7 +332,7 @@ def test_libvirt_that_refuses_the_guard(lab: Lab) -> None:
 
 def await_trouble(inquestd: Inquestd, text: str) -> None:
     eventually(
-        lambda: inquestd.presence and inquestd.presence.trouble.startswith(text),
+        lambda: inquestd.presence and inquestd.presence.error.startswith(text),
         f"the guard says: {text}",
         seen=lambda: inquestd.presence,
     )

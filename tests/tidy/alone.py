@@ -31,7 +31,7 @@ HEAVY = {
     "boost/asio/io_context.hpp", "chrono", "fmt/format.h", "nlohmann/json.hpp",
     "heartbeat/agreement/agreement.hpp", "heartbeat/core/cluster/cluster_state.hpp",
     "heartbeat/core/cluster/cluster_entry.hpp", "heartbeat/core/node/node.hpp",
-    "heartbeat/wire/local/guard_line.hpp", "heartbeat/wire/local/local.hpp",
+    "heartbeat/wire/local/guard_line.hpp", "heartbeat/wire/local/control.hpp",
 }
 INCLUDE = re.compile(r'^#include [<"](.+)[>"]', re.MULTILINE)
 # The build compiles these one by one.

@@ -10,7 +10,7 @@
 
 namespace inquest::domain {
 
-/// The `trouble` of a Presence while the hypervisor is slow, and has reported no error.
+/// The `trouble` of a GuardStatus while the hypervisor is slow, and has reported no error.
 inline constexpr const char* not_answered_yet = "the hypervisor has not answered yet";
 
 /// Each completes the sentence of one finding in heartbeat/guests. {0} is the thing or VM

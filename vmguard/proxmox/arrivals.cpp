@@ -31,7 +31,7 @@ std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context
     std::map<std::string, std::uint64_t> epochs;
     const auto duty = context.duty();
     std::optional<Survey> cluster;
-    for (const wire::VmDuty& vm : duty->vms) {
+    for (const wire::DesiredVm& vm : duty->vms) {
         const std::string id = vm.part == wire::VmPart::arrive ? id_of(vm.uuid) : "";
         if (id.empty() || !context.has_part(id, wire::VmPart::arrive)) continue;
         if (!cluster) cluster = context.view({}, {}).cluster;

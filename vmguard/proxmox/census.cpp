@@ -49,7 +49,7 @@ HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>
     return memory;
 }
 
-std::string hold_of(const Context::View& view, const wire::Duty& duty, Instant now) {
+std::string hold_of(const Context::View& view, const wire::DesiredState& duty, Instant now) {
     const Survey& cluster = view.cluster;
     if (!view.trouble.empty()) return view.trouble;
     if (now - view.read > survey_lasts)
@@ -188,7 +188,7 @@ vmguard::Listing Census::take(const Context& context, Instant asked) {
     std::sort(listing.domains.begin(), listing.domains.end(),
               [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
     const auto duty = context.duty();
-    listing.hold = hold_of(view, duty ? *duty : wire::Duty{}, asked);
+    listing.hold = hold_of(view, duty ? *duty : wire::DesiredState{}, asked);
     listing.memory = memory_of(view.cluster, listing.domains);
     listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
     return listing;

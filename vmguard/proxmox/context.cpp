@@ -11,20 +11,20 @@ std::string mark_file(const std::string& id) { return "/etc/pve/inquest/" + id; 
 
 std::string id_of(const VmUuid& uuid) { return domain::id_of_uuid(wire::uuid_text(uuid)); }
 
-void Context::follow(const wire::Duty& duty) {
+void Context::follow(const wire::DesiredState& duty) {
     const std::lock_guard lock(mutex_);
-    duty_ = std::make_shared<const wire::Duty>(duty);
+    duty_ = std::make_shared<const wire::DesiredState>(duty);
 }
 
-std::shared_ptr<const wire::Duty> Context::duty() const {
+std::shared_ptr<const wire::DesiredState> Context::duty() const {
     const std::lock_guard lock(mutex_);
     return duty_;
 }
 
-std::optional<wire::VmDuty> Context::duty_of(const std::string& id) const {
+std::optional<wire::DesiredVm> Context::duty_of(const std::string& id) const {
     const auto all = duty();
     if (!all) return std::nullopt;
-    for (const wire::VmDuty& vm : all->vms) {
+    for (const wire::DesiredVm& vm : all->vms) {
         if (vm.name == id && id_of(vm.uuid) == id) return vm;
     }
     return std::nullopt;

@@ -1,4 +1,4 @@
-// The state that the threads of this back end share: the newest Duty and the newest survey.
+// The state that the threads of this back end share: the newest DesiredState and the newest survey.
 #pragma once
 
 #include "vmguard/proxmox/config/survey.hpp"
@@ -46,10 +46,10 @@ class Context {
         std::string trouble = "/etc/pve has not answered yet";
     };
 
-    void follow(const wire::Duty& duty);
+    void follow(const wire::DesiredState& duty);
     /// Null before the first.
-    std::shared_ptr<const wire::Duty> duty() const;
-    std::optional<wire::VmDuty> duty_of(const std::string& id) const;
+    std::shared_ptr<const wire::DesiredState> duty() const;
+    std::optional<wire::DesiredVm> duty_of(const std::string& id) const;
     bool has_lease() const;
     /// Is that this node's part in the VM, under a lease?
     bool has_part(const std::string& id, wire::VmPart part) const;
@@ -66,7 +66,7 @@ class Context {
  private:
     mutable std::mutex mutex_;
     mutable std::condition_variable was_read_;
-    std::shared_ptr<const wire::Duty> duty_;
+    std::shared_ptr<const wire::DesiredState> duty_;
     View view_;
     Instant tried_;
 };

@@ -100,7 +100,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     ~ProxmoxHypervisor() override { revoke_permits(); }
 
-    void follow(const wire::Duty& duty) override {
+    void follow(const wire::DesiredState& duty) override {
         context_->follow(duty);
         once("arrivals", [](Context& context) { watch_arrivals(context); });
     }

@@ -118,7 +118,7 @@ std::string hindrance(const Surveyed& cluster, const std::string& id, const std:
 /// One `qm migrate`.
 class Move {
  public:
-    Move(Context& context, const wire::VmDuty& duty, const MoveControl& control)
+    Move(Context& context, const wire::DesiredVm& duty, const MoveControl& control)
         : context_(context), duty_(duty), control_(control), id_(duty.name), qemu_(Qemu::of(id_)) {}
 
     Failure run() {
@@ -146,7 +146,7 @@ class Move {
 
     bool is_ordered() const {
         return context_.has_part(id_, wire::VmPart::leave) &&
-               context_.duty_of(id_).value_or(wire::VmDuty{}).to_node == duty_.to_node;
+               context_.duty_of(id_).value_or(wire::DesiredVm{}).to_node == duty_.to_node;
     }
     bool is_wanted() const {
         return is_ordered() && !control_.is_aborted &&
@@ -227,7 +227,7 @@ class Move {
     }
 
     Context& context_;
-    const wire::VmDuty& duty_;
+    const wire::DesiredVm& duty_;
     const MoveControl& control_;
     const std::string id_;
     const std::optional<Qemu> qemu_;

@@ -92,7 +92,7 @@ class Start {
     /// A copy that was handed over under this epoch is outdated from this start on.
     bool drops_mark(const Survey& cluster) const {
         const std::string epoch =
-            std::to_string(context_.duty_of(id_).value_or(wire::VmDuty{}).epoch);
+            std::to_string(context_.duty_of(id_).value_or(wire::DesiredVm{}).epoch);
         const auto mark = files::read_start(mark_file(id_));
         if (!mark) return mark.error() == std::errc::no_such_file_or_directory;
         return !mark->starts_with(epoch + " ") ||

@@ -15,7 +15,7 @@ namespace inquest::proxmox {
 vmguard::HookState keep_refusals(const Context& context) {
     std::string trouble = install_hook_script();
     if (const auto duty = context.duty()) {
-        for (const wire::VmDuty& vm : duty->vms) {
+        for (const wire::DesiredVm& vm : duty->vms) {
             if (trouble.empty() && !id_of(vm.uuid).empty()) trouble = add_assertion(id_of(vm.uuid));
         }
     }

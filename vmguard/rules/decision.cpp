@@ -118,7 +118,7 @@ Decision released(const LocalVm& vm, const HostContext& host) {
 }
 
 Decision by_part(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    const wire::VmDuty& duty = *vm.duty;
+    const wire::DesiredVm& duty = *vm.duty;
     if (vm.is_draining()) return {.state = State::stopping, .why = vm.writes.reason()};
     // Nothing follows from the owner that an old ledger names. The lease still ends what runs.
     if (vm.is_duty_old())

@@ -34,13 +34,14 @@ struct HostContext {
     bool is_silent = false;  ///< it has not for so long that its last listing proves nothing
     std::string unwritten;   ///< why nothing can be noted; empty: it can
     Duration shutdown_grace = shutdown_grace_default;
-    bool attended = true;  ///< false: inquestd has gone since its last Duty, so nothing starts
+    bool attended =
+        true;  ///< false: inquestd has gone since its last DesiredState, so nothing starts
     HookState::Is hook = HookState::Is::proven;
     bool is_held = false;  ///< the hypervisor starts nothing now
-    /// Running VMs may run on without `leased`: inquestd has renewed the lease without a Duty, or
-    /// the cluster is disarmed. That lets no VM start, resume or move.
+    /// Running VMs may run on without `leased`: inquestd has renewed the lease without a
+    /// DesiredState, or the cluster is disarmed. That lets no VM start, resume or move.
     bool is_tolerated = false;
-    Instant duty_made{};                      ///< when inquestd made the newest Duty
+    Instant duty_made{};                      ///< when inquestd made the newest DesiredState
     std::optional<Instant> shutdown_began{};  ///< of the machine
     unsigned migrations = 0;                  ///< that run from here now
 

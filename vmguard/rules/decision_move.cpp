@@ -54,14 +54,14 @@ std::string progress_text(const std::string& lead, const MigrationProgress& prog
 
 std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrating& migrating,
                                          const HostContext& host) {
-    const wire::VmDuty& duty = *vm.duty;
+    const wire::DesiredVm& duty = *vm.duty;
     if (migrating.abort) return migrating.abort;
     if (migrating.is_abandoned || duty.part != wire::VmPart::leave || duty.move.agreed.is_cancelled)
         return cancelled;
     if (host.now >= after(migrating.began, duty.move.timeout))
         return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
                                                    duty.to_node, text(duty.move.timeout))};
-    // Only a Duty can tell of the target, so a daemon that is away aborts nothing.
+    // Only a DesiredState can tell of the target, so a daemon that is away aborts nothing.
     if (duty.move.target == Target::silent && duty.move.report_age >= target_lost_after)
         return MoveError{Cause::cancelled,
                          duty.to_node + " stopped answering during the migration"};
@@ -88,7 +88,7 @@ Decision report(const LocalVm& vm, const HostContext& host, const MoveError& err
 std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
                                      Instant waiting_since, Instant since,
                                      const std::string& failure) {
-    const wire::VmDuty& duty = *vm.duty;
+    const wire::DesiredVm& duty = *vm.duty;
     if (duty.move.target == Target::ready && target_heard(vm, host) >= since) return std::nullopt;
     const Instant until =
         after(waiting_since, host.shutdown_began ? destination_awaited : target_awaited);

@@ -22,7 +22,7 @@ bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
 /// A copy that has migrated in goes on only on the word of its last owner: the mark on the copy, or
 /// the release in the ledger. Any other copy may be older than its disks.
 std::optional<Decision> take_over(const LocalVm& vm) {
-    const wire::VmDuty& duty = *vm.duty;
+    const wire::DesiredVm& duty = *vm.duty;
     const auto& handover = vm.domain->handover;
     if (!handover || vm.domain->is == Is::running) return std::nullopt;
     const bool is_new = !vm.note || vm.note->since < duty.since;

@@ -13,7 +13,7 @@ namespace {
 using domain::Disk;
 using wire::VmPart;
 
-bool is_drifted(const wire::VmDuty& duty) { return duty.drift != VmDrift::What::none; }
+bool is_drifted(const wire::DesiredVm& duty) { return duty.drift != VmDrift::What::none; }
 
 /// The rules of definition.hpp, applied to one sighting.
 class Tracker {
@@ -166,7 +166,7 @@ class Tracker {
 
     const Format& format_;
     Definition& it_;
-    const wire::VmDuty& duty_;
+    const wire::DesiredVm& duty_;
     const std::string& agreed_;
     const ListedVm& domain_;
     bool ours_;
@@ -179,7 +179,7 @@ void track(const Format& format, Definition& definition, const Sighting& sightin
     Tracker(format, definition, sighting).look();
 }
 
-void note_written(Definition& definition, const wire::VmDuty& duty, const std::string& defined) {
+void note_written(Definition& definition, const wire::DesiredVm& duty, const std::string& defined) {
     definition.seen = defined;
     definition.pending.clear();
     definition.stray_edit = false;

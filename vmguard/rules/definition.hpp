@@ -38,7 +38,7 @@ using Definitions = std::map<VmUuid, Definition>;
 
 /// One look at a VM.
 struct Sighting {
-    const wire::VmDuty& duty;
+    const wire::DesiredVm& duty;
     const std::string& agreed;  ///< its XML
     const ListedVm& domain;     ///< off and without XML where libvirt has none
 };
@@ -46,7 +46,7 @@ struct Sighting {
 void track(const Format& format, Definition& definition, const Sighting& sighting);
 
 /// The guard has defined the VM for a start; `defined` is what libvirt has made of that.
-void note_written(Definition& definition, const wire::VmDuty& duty, const std::string& defined);
+void note_written(Definition& definition, const wire::DesiredVm& duty, const std::string& defined);
 
 /// The XML for `inquest vm guard` of a VM that is guarded already. The command takes a stray edit
 /// over, and never the outdated disks of the definition in which that edit was made.

@@ -31,7 +31,7 @@ Duration doubled(Duration first, Duration last, unsigned times) {
     return std::min(last, first * (1U << std::min(times, doublings_max)));
 }
 
-bool moves(const wire::VmDuty& duty) {
+bool moves(const wire::DesiredVm& duty) {
     return duty.part == wire::VmPart::arrive || duty.part == wire::VmPart::leave;
 }
 
@@ -60,7 +60,7 @@ Examined examined_form(const LocalVm& vm) {
 bool Examinations::is_due(const LocalVm& vm, Instant now) {
     if (!can_be_examined(&vm)) return false;
     const Record& record = records_[vm.uuid];
-    const wire::VmDuty& duty = *vm.duty;
+    const wire::DesiredVm& duty = *vm.duty;
     const bool is_outdated = record.number == 0 || record.began < record.outdated ||
                              (moves(duty) && record.began < vm.wished_since);
     const bool is_down = duty.part == wire::VmPart::unowned && !duty.is_stopped;

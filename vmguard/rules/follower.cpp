@@ -113,7 +113,7 @@ void Follower::look_at(const LocalVm& guest, const Step& step) {
 /// the same name everywhere.
 bool Follower::is_reached(const Step& step) const {
     const std::set<domain::Source> agreed = sources_of(look_.agreed_disks);
-    const std::vector<std::uint64_t>& reached = step.duty.heard.reached;
+    const std::vector<std::uint64_t>& reached = step.duty.peer_report.reached;
     bool all = true;
     for (const domain::Source& source : sources_of(step.format.disks_of(definition_.current))) {
         if (agreed.contains(source)) continue;
@@ -139,7 +139,7 @@ std::vector<AgreedDisk> Follower::disks_to_agree(const LocalVm& guest, const Ste
 }
 
 wire::DefinitionProposal Follower::proposal(const LocalVm& guest, const Step& step) const {
-    const wire::VmDuty& duty = *guest.duty;
+    const wire::DesiredVm& duty = *guest.duty;
     wire::DefinitionProposal next{.uuid = guest.uuid, .epoch = duty.epoch, .domain = duty.domain};
     // An agreed definition ends the mark, so none is proposed while a block job may pivot.
     if (!look_.jobs.empty() || definition_.unsure) {
@@ -210,7 +210,7 @@ void Follower::remark(const LocalVm& guest, const Step& step) const {
     const auto say = [&](Remark what, std::string about) {
         step.news.remarks.push_back({guest.uuid, what, std::move(about)});
     };
-    const wire::VmDuty& duty = *guest.duty;
+    const wire::DesiredVm& duty = *guest.duty;
     if (!look_.duty) return;
     if (definition_.stray_edit) say(Remark::stray_edit, "");
     if (duty.part == wire::VmPart::unowned && definition_.unagreed && duty.drift == Drift::none)

@@ -29,10 +29,10 @@ class Follower {
     struct Step {
         const Format& format;
         Instant now;
-        const wire::Duty& duty;
+        const wire::DesiredState& duty;
         Identities& identities;
         Tasks& tasks;
-        wire::DiskNews& news;
+        wire::DiskReport& news;
     };
 
     Follower() = default;
@@ -56,7 +56,7 @@ class Follower {
  private:
     /// The results of parsing, which is done again only when the duty or the domain has changed.
     struct Look {
-        std::optional<wire::VmDuty> duty;
+        std::optional<wire::DesiredVm> duty;
         ListedVm domain;
         std::vector<domain::Disk> disks;
         std::vector<domain::Disk> agreed_disks;

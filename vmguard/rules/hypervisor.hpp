@@ -227,7 +227,7 @@ class Hypervisor {
     virtual ~Hypervisor() = default;
 
     /// For a hypervisor whose refusals and clean-ups depend on the ledger.
-    virtual void follow(const wire::Duty& /*duty*/) {}
+    virtual void follow(const wire::DesiredState& /*duty*/) {}
 
     /// Returns why the hook's question is refused, which `rules` decide.
     using Rules = std::function<std::string(const HookQuestion&)>;

@@ -72,10 +72,10 @@ struct LocalVm {
     VmUuid uuid{};
     std::string name;
 
-    std::optional<wire::VmDuty> duty;  ///< nothing: no Duty has named it
-    Instant owned_since;               ///< when the guard first heard of this ownership
-    Instant wished_since;              ///< and of this part, or of this move
-    Instant target_was_ready;          ///< the last Duty that said so of its move's target
+    std::optional<wire::DesiredVm> duty;  ///< nothing: no DesiredState has named it
+    Instant owned_since;                  ///< when the guard first heard of this ownership
+    Instant wished_since;                 ///< and of this part, or of this move
+    Instant target_was_ready;  ///< the last DesiredState that said so of its move's target
     StartText text;
     Holds holds;
 
@@ -100,7 +100,7 @@ struct LocalVm {
 
     /// All that it is started from is here.
     bool has_text() const { return duty && text.complete && text.domain == duty->domain; }
-    /// The Duty comes from a ledger that lags: a newer ownership is noted here.
+    /// The DesiredState comes from a ledger that lags: a newer ownership is noted here.
     bool is_duty_old() const {
         return duty && note && duty->since > 0 && note->since > duty->since;
     }
@@ -131,7 +131,7 @@ struct LocalVm {
 };
 
 /// This boot owns it, whatever shall become of it.
-constexpr bool is_ours(const wire::VmDuty& duty) {
+constexpr bool is_ours(const wire::DesiredVm& duty) {
     return duty.part == wire::VmPart::run || duty.part == wire::VmPart::stop ||
            duty.part == wire::VmPart::leave;
 }

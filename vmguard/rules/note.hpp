@@ -42,7 +42,7 @@ constexpr std::string_view word(Noted noted) {
 }
 
 struct Note {
-    std::uint64_t since = 0;  ///< VmDuty::since
+    std::uint64_t since = 0;  ///< DesiredVm::since
     Noted what = Noted::begun;
     std::string to_node{};   ///< with `leaving`, and with the `ended` that follows a migration
     bool is_paused = false;  ///< with `to_node`: a person had paused the VM

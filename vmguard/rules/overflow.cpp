@@ -7,14 +7,14 @@
 namespace inquest::vmguard {
 
 void bound_faults(std::vector<wire::VmFault>& faults) {
-    constexpr std::size_t kept = wire::vm_faults_told_max - 1;
-    if (faults.size() <= wire::vm_faults_told_max) return;
+    constexpr std::size_t kept = wire::reported_faults_max - 1;
+    if (faults.size() <= wire::reported_faults_max) return;
     faults[kept] = {wire::VmFault::What::unfit,
                     fmt::format("{} more findings about this and other VMs are not shown; mend "
                                 "those above, and run `inquest doctor` again",
                                 faults.size() - kept),
                     faults[kept].vm};
-    faults.resize(wire::vm_faults_told_max);
+    faults.resize(wire::reported_faults_max);
 }
 
 void bound_remarks(std::vector<wire::VmRemark>& remarks) {

@@ -12,7 +12,8 @@ class Permit {
     enum class Operation : std::uint8_t { none, own_start, incoming_migration };
 
     Permit() = default;
-    /// `since`: the ownership that it is given under, as in VmDuty. `ticket`: as in HookQuestion.
+    /// `since`: the ownership that it is given under, as in DesiredVm. `ticket`: as in
+    /// HookQuestion.
     Permit(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket = 0);
 
     /// True at most once: for its own operation, ownership and ticket, and before it expires.

@@ -20,7 +20,7 @@ std::string silent_storage(const LocalVm& guest, Instant now) {
     return is_stuck || is_tried ? guest.storage.disks : "";
 }
 
-wire::VmSeen told(const LocalVm& guest, const Decision& decision, Instant now) {
+wire::VmStatus told(const LocalVm& guest, const Decision& decision, Instant now) {
     const bool is_owned = guest.duty && !guest.is_duty_old() && is_ours(*guest.duty);
     return {.uuid = guest.uuid,
             .epoch = is_owned ? guest.duty->epoch : 0,
@@ -49,12 +49,12 @@ bool Reconciler::is_guarded(const VmUuid& uuid) const {
     return found != cares_.end() && found->second.guest.is_guarded();
 }
 
-wire::Presence Reconciler::presence(const Clocks& now) const {
+wire::GuardStatus Reconciler::presence(const Clocks& now) const {
     const HostContext host = host_context(now);
-    wire::Presence presence{.guests = RunningVms::none,
-                            .trouble = host.in_touch ? listing_.hold : listing_.trouble,
-                            .memory = listing_.memory,
-                            .vcpus = listing_.vcpus};
+    wire::GuardStatus presence{.guests = RunningVms::none,
+                               .error = host.in_touch ? listing_.hold : listing_.trouble,
+                               .memory = listing_.memory,
+                               .vcpus = listing_.vcpus};
     for (const auto& [uuid, care] : cares_) {
         if (care.guest.is_guarded() && care.guest.may_run()) presence.guests = RunningVms::some;
         const bool has_room = presence.vms.size() < guarded_vms_max;
@@ -63,15 +63,15 @@ wire::Presence Reconciler::presence(const Clocks& now) const {
         presence.vms.push_back(told(care.guest, decision, now.now));
         if (auto end = move_end(care.guest, decision)) presence.moves.push_back(std::move(*end));
     }
-    // Before the first Duty nobody knows which domains are guarded.
+    // Before the first DesiredState nobody knows which domains are guarded.
     if (!host.in_touch || !duty_) presence.guests = RunningVms::unknown;
     presence.has_offer = !offered_.empty();
-    if (!host.in_touch && presence.trouble.empty()) presence.trouble = domain::not_answered_yet;
+    if (!host.in_touch && presence.error.empty()) presence.error = domain::not_answered_yet;
     if (host.in_touch && host.hook != HookState::Is::proven)
-        presence.trouble =
+        presence.error =
             wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);
     presence.failures = failures_;
-    presence.news = news_;
+    presence.disk_report = news_;
     presence.shuts_down = handing_over_.has_value();
     presence.handed_back = handed_back();
     return presence;

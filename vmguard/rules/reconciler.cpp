@@ -30,7 +30,7 @@ Phase phase_of(const Note& note) {
     return was_running ? Phase(phase::Running{.is_confirmed = false}) : phase::Stopped{};
 }
 
-bool is_same_wish(const wire::VmDuty& a, const wire::VmDuty& b) {
+bool is_same_wish(const wire::DesiredVm& a, const wire::DesiredVm& b) {
     return a.since == b.since && a.part == b.part && a.to == b.to &&
            a.move.agreed.index == b.move.agreed.index;
 }
@@ -70,7 +70,7 @@ Reconciler::Care& Reconciler::care(const VmUuid& uuid) {
 }
 
 HostContext Reconciler::host_context(const Clocks& now) const {
-    const auto lasts = [&](const wire::LeaseTold& lease) {
+    const auto lasts = [&](const wire::LeaseUpdate& lease) {
         return wire::remaining(lease, now.reading()) > Duration::zero();
     };
     const bool leased = duty_ && lasts(duty_->lease) && lasts(lease_);
@@ -95,7 +95,7 @@ HostContext Reconciler::host_context(const Clocks& now) const {
 
 // ---- What is heard ------------------------------------------------------------------------------
 
-void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
+void Reconciler::hear(const wire::DesiredState& duty, const Clocks& now) {
     const bool is_first = !duty_;
     duty_ = duty;
     lease_ = duty.lease;
@@ -104,15 +104,15 @@ void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
     forget_offers(now.now);
     for (auto& [uuid, care] : cares_) {
         const bool is_named =
-            std::binary_search(duty.vms.begin(), duty.vms.end(), wire::VmDuty{.uuid = uuid},
+            std::binary_search(duty.vms.begin(), duty.vms.end(), wire::DesiredVm{.uuid = uuid},
                                [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
         if (is_named || !care.guest.duty) continue;
         care.guest.duty.reset();
         care.forgotten = now.now;
     }
-    for (const wire::VmDuty& vm : duty.vms) assign(vm, now);
-    std::erase_if(failures_, [&](const wire::VmFailureSeen& failure) {
-        return failure.number <= duty.failures_heard;
+    for (const wire::DesiredVm& vm : duty.vms) assign(vm, now);
+    std::erase_if(failures_, [&](const wire::VmFailureReport& failure) {
+        return failure.number <= duty.failures_acked;
     });
     for (auto& [uuid, care] : cares_) {
         if (is_first && care.guest.is_known()) observe(care, listing_, now);
@@ -120,17 +120,17 @@ void Reconciler::hear(const wire::Duty& duty, const Clocks& now) {
     next_ = now.now;
 }
 
-void Reconciler::hear(const wire::LeaseTold& lease, const Clocks& now) {
+void Reconciler::hear(const wire::LeaseUpdate& lease, const Clocks& now) {
     lease_ = lease;
     next_ = now.now;
 }
 
-void Reconciler::assign(const wire::VmDuty& duty, const Clocks& now) {
+void Reconciler::assign(const wire::DesiredVm& duty, const Clocks& now) {
     Care& care = this->care(duty.uuid);
     LocalVm& guest = care.guest;
     care.forgotten.reset();
     const bool is_new = !guest.duty || guest.duty->since != duty.since;
-    // The first Duty of a restarted guard may name the ownership that its note is of.
+    // The first DesiredState of a restarted guard may name the ownership that its note is of.
     if (is_new && (!guest.note || guest.note->since < duty.since))
         guest.apply(event::NewOwnership{});
     if (is_new) {
@@ -202,7 +202,7 @@ void Reconciler::checked_images(const VmUuid& uuid, ShutOut found, const Clocks&
 
 Decision Reconciler::decide_on(const Care& care, const HostContext& host) const {
     const LocalVm& vm = care.guest;
-    const auto may_keep_it_off = [&](const wire::VmFailureSeen& report) {
+    const auto may_keep_it_off = [&](const wire::VmFailureReport& report) {
         using What = VmFailure::What;
         const bool is_off = report.what == What::shut_down || report.what == What::destroyed;
         return report.uuid == vm.uuid &&
@@ -243,7 +243,7 @@ Tasks Reconciler::step(const Clocks& now) {
 
 void Reconciler::log_state(Care& care, const Decision& decision, Tasks& tasks) {
     const LocalVm& vm = care.guest;
-    // Before the first Duty the guard knows neither the name nor the ledger's word.
+    // Before the first DesiredState the guard knows neither the name nor the ledger's word.
     if (!duty_ || (care.told == decision.state && care.why == decision.why)) return;
     const bool is_owned = vm.duty && is_ours(*vm.duty);
     const bool has_space = vm.name.find(' ') != std::string::npos;
@@ -307,7 +307,8 @@ void Reconciler::carry_out(Care& care, const Decision& decision, const Clocks& n
         !std::exchange(guest.storage.is_checking_images, true))
         tasks.image_checks[guest.uuid] = guest.domain->live;
     const bool is_forgotten = care.forgotten && now.now >= after(*care.forgotten, mark_kept);
-    // A Duty has no room for all unguarded VMs, and a copy that is to go must keep its mark.
+    // A DesiredState has no room for all unguarded VMs, and a copy that is to go must keep its
+    // mark.
     const bool may_unmark = is_forgotten && duty_->hand_backs.empty() && host_context(now).leased;
     if (may_unmark && guest.domain && guest.domain->marked)
         order(care, VmAction::unmark, now, tasks);

@@ -22,8 +22,8 @@
 
 namespace inquest::vmguard {
 
-/// Does the Duty let a VM run on this node, or come in?
-bool admits_vms(const wire::Duty& duty);
+/// Does the DesiredState let a VM run on this node, or come in?
+bool admits_vms(const wire::DesiredState& duty);
 
 class Reconciler {
  public:
@@ -33,8 +33,8 @@ class Reconciler {
                Duration shutdown_grace = shutdown_grace_default,
                const Definitions& definitions = {}, const std::vector<VmUuid>& writers = {});
 
-    void hear(const wire::Duty& duty, const Clocks& now);
-    void hear(const wire::LeaseTold& lease, const Clocks& now);
+    void hear(const wire::DesiredState& duty, const Clocks& now);
+    void hear(const wire::LeaseUpdate& lease, const Clocks& now);
     void hear(const wire::DefinitionPiece& piece, const Clocks& now);
     void see(const Listing& listing, const Clocks& now);
     void done(const Outcome& outcome, const Clocks& now);
@@ -55,15 +55,16 @@ class Reconciler {
     /// The next step sets Tasks::fitness, if anything is known.
     void repeat_fitness() { examinations_.repeat(); }
 
-    /// The line to inquestd has closed: no guest starts before the next Duty.
+    /// The line to inquestd has closed: no guest starts before the next DesiredState.
     void lose_daemon() { attended_ = false; }
-    /// Is it certain that no guarded VM runs here, and that none starts before the next Duty?
+    /// Is it certain that no guarded VM runs here, and that none starts before the next
+    /// DesiredState?
     bool is_idle() const;
     /// The opposite is certain. A guard that has just started is neither idle nor busy.
     bool is_busy() const;
     /// By the ledger, or by its own mark.
     bool is_guarded(const VmUuid& uuid) const;
-    /// The ledger may guard this domain, as it runs, before a Duty says so.
+    /// The ledger may guard this domain, as it runs, before a DesiredState says so.
     void note_offer(const Candidate& candidate, const Clocks& now);
     /// systemd stops the machine: every guest moves or ends, and is released.
     void shut_down(const Clocks& now);
@@ -80,7 +81,7 @@ class Reconciler {
     /// When to step though nothing is heard or seen.
     Instant next_step() const { return next_; }
 
-    wire::Presence presence(const Clocks& now) const;
+    wire::GuardStatus presence(const Clocks& now) const;
     /// Why it is refused; empty: it may begin. What may begin counts as running from now on.
     std::string answer(const HookQuestion& question, const Clocks& now);
 
@@ -95,14 +96,14 @@ class Reconciler {
         Instant refused;  ///< an order failed then, which was no guest's fault; not at once again
         Instant fetched;  ///< when a piece was asked for last
         Permit permit;
-        std::optional<Instant> forgotten;  ///< since when the Duty names it no more
+        std::optional<Instant> forgotten;  ///< since when the DesiredState names it no more
         std::uint64_t handing_back = 0;    ///< HandBack::index of the order in hand
         std::uint64_t handed_back = 0;     ///< and of the last one that has succeeded
     };
 
     Care& care(const VmUuid& uuid);
     HostContext host_context(const Clocks& now) const;
-    void assign(const wire::VmDuty& duty, const Clocks& now);
+    void assign(const wire::DesiredVm& duty, const Clocks& now);
     Decision decide_on(const Care& care, const HostContext& host) const;
     void carry_out(Care& care, const Decision& decision, const Clocks& now, Tasks& tasks);
     /// False: the hypervisor is not asked now.
@@ -140,13 +141,15 @@ class Reconciler {
     const Format* format_;
     Duration shutdown_grace_;
     std::map<VmUuid, Care> cares_;
-    std::optional<wire::Duty> duty_;
-    wire::LeaseTold lease_;  ///< the newest, of a Duty or alone
+    std::optional<wire::DesiredState> duty_;
+    wire::LeaseUpdate lease_;  ///< the newest, of a DesiredState or alone
     Listing listing_;
     bool attended_ = true;
-    bool admits_vms_ = false;  ///< the newest Duty does, and its lease has not been seen to end
+    bool admits_vms_ =
+        false;  ///< the newest DesiredState does, and its lease has not been seen to end
     std::optional<Instant> shutdown_began_;
-    std::map<std::string, Instant> offered_;  ///< running domains that no Duty has named yet
+    std::map<std::string, Instant>
+        offered_;  ///< running domains that no DesiredState has named yet
     Instant votes_until_;
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
     std::optional<Instant> in_touch_;      ///< when the newest good listing was asked
@@ -155,7 +158,7 @@ class Reconciler {
     std::optional<Notes> writing_;
     Instant write_at_;  ///< not before
     std::string write_trouble_;
-    std::vector<wire::VmFailureSeen> failures_;  ///< not heard yet
+    std::vector<wire::VmFailureReport> failures_;  ///< not heard yet
     std::uint32_t last_failure_ = 0;
     Instant next_;
     Identities identities_;
@@ -163,7 +166,7 @@ class Reconciler {
     std::optional<domain::Claims> claims_;
     Instant claimed_at_;
     std::vector<wire::VmRemark> second_writers_;
-    wire::DiskNews news_;  ///< of the last step
+    wire::DiskReport news_;  ///< of the last step
 };
 
 }  // namespace inquest::vmguard

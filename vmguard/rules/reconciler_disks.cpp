@@ -77,7 +77,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
         care(remark.vm).guest.holds.second_writer = remark.about;
     news_.remarks.insert(news_.remarks.begin(), second_writers_.begin(), second_writers_.end());
     bound_remarks(news_.remarks);
-    for (const wire::DiskQuestion& question : duty_->heard.questions) {
+    for (const wire::DiskQuestion& question : duty_->peer_report.questions) {
         const domain::Identity* here =
             identities_.of(domain::parse_source(question.source), now, new_identity_lasts);
         if (here != nullptr && here->is_known() && digest_of(here->disk) == question.disk)

@@ -158,7 +158,7 @@ void Reconciler::observe_end(Care& care, End end, const Clocks& now) {
 void Reconciler::report(const LocalVm& vm, What what, const std::string& why, const Clocks& now) {
     if (!vm.duty || !is_ours(*vm.duty)) return;
     const auto wall = std::chrono::duration_cast<std::chrono::seconds>(now.realtime).count();
-    if (failures_.size() >= wire::vm_failures_told_max) failures_.erase(failures_.begin());
+    if (failures_.size() >= wire::reported_failures_max) failures_.erase(failures_.begin());
     failures_.push_back({++last_failure_, vm.uuid, vm.duty->epoch, what, wall, why});
 }
 

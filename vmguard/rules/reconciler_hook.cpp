@@ -6,7 +6,7 @@ namespace {
 
 /// The source marks the running VM with its epoch, and the mark migrates with it. A start from the
 /// target's own definition has none, and a copy of the source's XML has no ticket.
-bool is_awaited_migration(const HookQuestion& question, const wire::VmDuty& duty) {
+bool is_awaited_migration(const HookQuestion& question, const wire::DesiredVm& duty) {
     return duty.part == wire::VmPart::arrive && question.migration_epoch == duty.epoch &&
            question.ticket != 0;
 }
@@ -14,7 +14,7 @@ bool is_awaited_migration(const HookQuestion& question, const wire::VmDuty& duty
 /// Why no start of the VM may pass here, whoever asks; empty: this node may run it.
 std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
     if (!vm.duty) return "this node's ledger does not know it";
-    const wire::VmDuty& duty = *vm.duty;
+    const wire::DesiredVm& duty = *vm.duty;
     if (vm.is_duty_old()) return "this node's ledger lags: try again in a moment";
     if (vm.is_draining() && duty.part == wire::VmPart::arrive) return vm.writes.reason();
     switch (duty.part) {
@@ -98,7 +98,7 @@ std::string Reconciler::admit(Care& care, const HookQuestion& question, const Cl
     const HostContext host = host_context(now);
     const std::string refusal = refusal_to_start(care.guest, host);
     if (!refusal.empty()) return refusal;
-    const wire::VmDuty& duty = *care.guest.duty;
+    const wire::DesiredVm& duty = *care.guest.duty;
     if (duty.part == wire::VmPart::arrive) {
         const bool is_admitted = is_awaited_migration(question, duty) &&
                                  care.permit.use(Permit::Operation::incoming_migration, duty.since,

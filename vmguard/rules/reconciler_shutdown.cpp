@@ -27,9 +27,9 @@ bool is_on_its_way(const LocalVm& guest, const HostContext& host) {
 
 }  // namespace
 
-bool admits_vms(const wire::Duty& duty) {
+bool admits_vms(const wire::DesiredState& duty) {
     if (duty.lease.left == Duration::zero()) return false;
-    return std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::VmDuty& vm) {
+    return std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::DesiredVm& vm) {
         return is_ours(vm) || vm.part == wire::VmPart::arrive;
     });
 }
@@ -55,14 +55,16 @@ void Reconciler::note_offer(const Candidate& candidate, const Clocks& now) {
 }
 
 void Reconciler::forget_offers(Instant now) {
-    for (const wire::VmDuty& vm : duty_->vms) offered_.erase(vm.name);
+    for (const wire::DesiredVm& vm : duty_->vms) offered_.erase(vm.name);
     std::erase_if(offered_, [&](const auto& one) { return now >= after(one.second, offer_lasts); });
 }
 
 void Reconciler::shut_down(const Clocks& now) {
     if (handing_over_) return;
     handing_over_ = shutdown_began_ = now.now;
-    const auto is_foreign = [](const wire::VmDuty& vm) { return vm.part == wire::VmPart::foreign; };
+    const auto is_foreign = [](const wire::DesiredVm& vm) {
+        return vm.part == wire::VmPart::foreign;
+    };
     if (duty_ && std::any_of(duty_->vms.begin(), duty_->vms.end(), is_foreign))
         votes_until_ = after(now.now, peers_awaited);
     next_ = now.now;

@@ -25,10 +25,10 @@ struct Tasks {
         std::vector<Examined> vms;
     };
     std::optional<Examination> examination;  ///< for the hypervisor; answered by `examined`
-    /// For inquestd, before the next Presence. It comes on each change, and every few seconds.
+    /// For inquestd, before the next GuardStatus. It comes on each change, and every few seconds.
     std::optional<wire::Fitness> fitness;
     std::vector<Order> orders;                        ///< for the hypervisor
-    std::vector<wire::PieceWanted> wants;             ///< for inquestd
+    std::vector<wire::PieceRequest> wants;            ///< for inquestd
     std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd
     std::vector<Probe> probes;                        ///< answered by `probed`
     std::vector<domain::Source> sources;              ///< answered by `identified`

@@ -1,8 +1,8 @@
 // The state machine of one VM on this node. README.md has its table of transitions.
 //
 // A phase holds what the guard must remember between two steps, and nothing else: the desired state
-// comes from the newest Duty, and the actual state from the newest Listing. So a new guard rebuilds
-// its phase from its note and a listing. decision.hpp says what to do in each phase.
+// comes from the newest DesiredState, and the actual state from the newest Listing. So a new guard
+// rebuilds its phase from its note and a listing. decision.hpp says what to do in each phase.
 #pragma once
 
 #include "heartbeat/base/time.hpp"

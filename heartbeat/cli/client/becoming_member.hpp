@@ -4,7 +4,7 @@
 
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/node_files.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 // The control socket of inquestd, from the asking side: one message out, messages back.
 #pragma once
 
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <tl/expected.hpp>
 

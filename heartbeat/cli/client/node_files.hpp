@@ -3,7 +3,7 @@
 
 #include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/files/whole_file.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <tl/expected.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <chrono>
 #include <string>

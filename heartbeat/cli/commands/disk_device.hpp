@@ -3,7 +3,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/wire/beats/disk_slot.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <tl/expected.hpp>
 

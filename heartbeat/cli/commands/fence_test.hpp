@@ -3,8 +3,8 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/settings/config.hpp"
+#include "heartbeat/wire/local/control.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
-#include "heartbeat/wire/local/local.hpp"
 
 #include <functional>
 #include <string>

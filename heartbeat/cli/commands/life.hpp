@@ -3,7 +3,7 @@
 
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 namespace inquest::cli {
 

@@ -4,7 +4,7 @@
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/config/complaint.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <filesystem>
 #include <string>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/arguments/command_line.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 namespace inquest::cli {
 

@@ -5,7 +5,7 @@
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/client/waiting.hpp"
 #include "heartbeat/cli/commands/vm_mover.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <cstdint>
 #include <map>

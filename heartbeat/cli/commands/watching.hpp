@@ -4,7 +4,7 @@
 #include "heartbeat/cli/arguments/command_line.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <string>
 

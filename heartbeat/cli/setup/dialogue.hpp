@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/setup/answers.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <functional>
 #include <string>

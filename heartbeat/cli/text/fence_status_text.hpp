@@ -3,7 +3,7 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <string>
 

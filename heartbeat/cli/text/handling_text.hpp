@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/cli/text/reply.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <cstdint>
 #include <string>

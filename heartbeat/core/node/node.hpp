@@ -85,7 +85,7 @@ class Node {
     /// Both clocks at its last wake.
     Reading latest_reading() const { return {woke_, raw_}; }
     /// What its supervisor says should it die; nothing once it leaves on purpose.
-    std::optional<LastWill> will() const;
+    std::optional<BeatHandover> will() const;
 
  private:
     struct Peer {

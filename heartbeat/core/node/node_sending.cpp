@@ -88,16 +88,16 @@ PeerRow Node::row(std::size_t place, std::size_t path, Instant now) const {
     return row;
 }
 
-std::optional<LastWill> Node::will() const {
+std::optional<BeatHandover> Node::will() const {
     if (leaving_ || !ledger_.speaks) return std::nullopt;
-    LastWill will{.self = identity_.self,
-                  .incarnation = identity_.incarnation,
-                  .session = identity_.session,
-                  .boot_tag = identity_.boot_tag,
-                  .config_hash = config_hash_,
-                  .beat_interval = timing_.beat_interval,
-                  .restart_grace = timing_.restart_grace,
-                  .paths = static_cast<std::uint8_t>(roster_.path_count())};
+    BeatHandover will{.self = identity_.self,
+                      .incarnation = identity_.incarnation,
+                      .session = identity_.session,
+                      .boot_tag = identity_.boot_tag,
+                      .config_hash = config_hash_,
+                      .beat_interval = timing_.beat_interval,
+                      .restart_grace = timing_.restart_grace,
+                      .paths = static_cast<std::uint8_t>(roster_.path_count())};
     for (std::uint8_t path = 0; path < will.paths; ++path) {
         if (on_path(path)) will.speaks_on.push_back(PathId(path));
     }

@@ -4,7 +4,7 @@
 
 namespace inquest {
 
-void SupervisorBeats::daemon_speaks(const std::optional<LastWill>& will) {
+void SupervisorBeats::daemon_speaks(const std::optional<BeatHandover>& will) {
     will_ = will;
     fall_silent();
 }

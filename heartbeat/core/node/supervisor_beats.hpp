@@ -25,7 +25,7 @@ inline constexpr Duration supervisor_rest = std::chrono::minutes(10);
 inline constexpr std::uint64_t supervisor_sequence_min = std::uint64_t{1} << 63;
 
 /// What a daemon leaves to its supervisor.
-struct LastWill {
+struct BeatHandover {
     MemberId self;
     Incarnation incarnation;
     Session session;
@@ -37,14 +37,14 @@ struct LastWill {
     FixedVector<PathId, paths_max> speaks_on;      ///< those that it beat on
     FixedVector<MemberId, members_max - 1> peers;  ///< whom a beat has a row for
 
-    friend constexpr bool operator==(const LastWill&, const LastWill&) = default;
+    friend constexpr bool operator==(const BeatHandover&, const BeatHandover&) = default;
 };
 
 class SupervisorBeats {
  public:
     /// The daemon speaks for itself; this is its will from now on. Nothing: it leaves none, as one
     /// that stops on purpose.
-    void daemon_speaks(const std::optional<LastWill>& will);
+    void daemon_speaks(const std::optional<BeatHandover>& will);
     /// It is dead. Whether that is excused is decided here.
     void daemon_died(Instant now);
     /// Appends a SendBeat for each beat that is due. Pre: now never goes back.
@@ -59,7 +59,7 @@ class SupervisorBeats {
     void fall_silent();
     void send(Schedule::Slot slot, Actions& out) const;
 
-    std::optional<LastWill> will_;
+    std::optional<BeatHandover> will_;
     std::optional<Schedule> schedule_;  ///< while it speaks
     bool spoke_ = false;                ///< since it began to
     std::optional<Instant> ends_;       ///< when it falls silent, whoever speaks then

@@ -66,7 +66,7 @@ void GuardSocket::hear() {
             return lose(
                 "it sent an invalid message: install the same version of inquestd and "
                 "inquest-guardd");
-        const auto* hello = std::get_if<wire::PieceWanted>(&*report);
+        const auto* hello = std::get_if<wire::PieceRequest>(&*report);
         if (hello != nullptr && hello->uuid == wire::guard_hello.uuid)
             level_ = static_cast<std::uint8_t>(std::min(hello->domain, wire::guard_hello.domain));
         else

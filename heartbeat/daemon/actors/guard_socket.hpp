@@ -1,7 +1,8 @@
 // The socket on which this node's guard speaks to inquestd. One guard at a time, and root's alone:
 // two that say what runs could contradict each other.
 //
-// It never waits. What the guard does not take in time is lost, and said again with the next Duty.
+// It never waits. What the guard does not take in time is lost, and said again with the next
+// DesiredState.
 #pragma once
 
 #include "heartbeat/service/acceptor.hpp"

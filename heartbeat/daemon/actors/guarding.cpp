@@ -70,14 +70,14 @@ void Guarding::heard(const wire::GuardReport& report) {
     std::visit([this](const auto& said) { take(said); }, report);
 }
 
-void Guarding::take(const wire::Presence& presence) {
-    const std::string before = presence_ ? presence_->trouble : "";
+void Guarding::take(const wire::GuardStatus& presence) {
+    const std::string before = presence_ ? presence_->error : "";
     // Each start of the guard reports a hypervisor and a hook that have not answered yet.
-    const bool is_starting = !presence_ || presence.trouble == wire::hook_unproven;
-    if (presence.trouble != before)
+    const bool is_starting = !presence_ || presence.error == wire::hook_unproven;
+    if (presence.error != before)
         journal_.say(
-            presence.trouble.empty() || is_starting ? Level::notice : Level::error,
-            "guard: " + (presence.trouble.empty() ? "the hypervisor is ready" : presence.trouble));
+            presence.error.empty() || is_starting ? Level::notice : Level::error,
+            "guard: " + (presence.error.empty() ? "the hypervisor is ready" : presence.error));
     const bool is_first = !presence_;
     const std::string doubt = hooks_.said(presence);
     if (doubt != doubt_ && !doubt.empty())
@@ -87,7 +87,7 @@ void Guarding::take(const wire::Presence& presence) {
     if (is_first && presence_) tell_duty();
 }
 
-void Guarding::take(const wire::PieceWanted& wanted) {
+void Guarding::take(const wire::PieceRequest& wanted) {
     const ClusterState* state = hooks_.agreed();
     const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(wanted.uuid);
     if (vm != nullptr) socket_.say(wire::piece_of(*vm, wanted.offset));
@@ -120,7 +120,7 @@ const wire::CandidateFound* Guarding::find(const std::string& name) {
 /// A lease that a run of inquestd before this one has told the guard of holds still, and this run
 /// has none before its beats were granted: until then it says nothing, rather than that there is
 /// none.
-bool Guarding::may_tell(const wire::LeaseTold& lease) {
+bool Guarding::may_tell(const wire::LeaseUpdate& lease) {
     if (lease.left > Duration::zero()) silent_until_ = {};
     return lease.read.now >= silent_until_;
 }
@@ -128,7 +128,7 @@ bool Guarding::may_tell(const wire::LeaseTold& lease) {
 /// A daemon that has not met a coordinator since its start cannot say which VMs it owns. Its lease
 /// is valid nevertheless. A guard of release 0.3 does not read this message.
 void Guarding::tell_lease() {
-    const wire::LeaseTold lease = hooks_.bare_lease();
+    const wire::LeaseUpdate lease = hooks_.bare_lease();
     const bool is_known =
         lease.left > Duration::zero() || !lease.is_enforced || lease.read.now >= silent_until_;
     if (is_known && socket_.level() >= 2) socket_.say(lease);
@@ -141,17 +141,17 @@ void Guarding::tell_duty() {
     const Instant now = read_clocks().now;
     timer_.set(now + (state == nullptr ? interval_without_ledger : telling_interval(*state)));
     if (const auto wanted = inquiry_.due(now)) socket_.say(*wanted);
-    const wire::LeaseTold lease = hooks_.lease();
+    const wire::LeaseUpdate lease = hooks_.lease();
     if (!presence_) return;
     if (state == nullptr || !may_tell(lease)) return tell_lease();
-    wire::Duty duty = guests::duty_of(*state, here_, digests_, hooks_.hosts());
-    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::VmDuty::part) > 0)
+    wire::DesiredState duty = guests::duty_of(*state, here_, digests_, hooks_.hosts());
+    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
         timer_.set(now + std::min(interval_of_move, telling_interval(*state)));
     duty.lease = lease;
-    duty.heard = hooks_.heard();
+    duty.peer_report = hooks_.heard();
     duty.vote_needed = hooks_.vote_needed();
-    duty.failures_heard = hooks_.failures_heard();
-    for (wire::VmDuty& vm : duty.vms) {
+    duty.failures_acked = hooks_.failures_acked();
+    for (wire::DesiredVm& vm : duty.vms) {
         const auto word = overridden_.find(vm.uuid);
         if (word != overridden_.end() && word->second == vm.epoch)
             vm.vetoes = wire::Vetoes::overridden;

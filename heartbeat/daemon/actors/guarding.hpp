@@ -2,8 +2,8 @@
 // comes up. The guard acts by itself, and knows when this node's lease ends; nothing here waits for
 // it.
 //
-//   what is agreed, this boot, its lease ──> Duty ──> guard
-//   guard ──> Presence ──> the watchdog, and the others (vm_reports.hpp)
+//   what is agreed, this boot, its lease ──> DesiredState ──> guard
+//   guard ──> GuardStatus ──> the watchdog, and the others (vm_reports.hpp)
 #pragma once
 
 #include "heartbeat/core/node/running_vms.hpp"
@@ -32,21 +32,21 @@ class Guarding {
         /// What is agreed; nullptr where there is no ledger, or it is behind what it has known.
         std::function<const ClusterState*()> agreed;
         /// This node's right to run guests; zero where it has none, or does not enforce.
-        std::function<wire::LeaseTold()> lease;
-        /// The lease alone: it keeps running VMs alive while no Duty can be sent.
-        std::function<wire::LeaseTold()> bare_lease;
+        std::function<wire::LeaseUpdate()> lease;
+        /// The lease alone: it keeps running VMs alive while no DesiredState can be sent.
+        std::function<wire::LeaseUpdate()> bare_lease;
         /// The highest number of a failure that is dealt with.
-        std::function<std::uint32_t()> failures_heard;
+        std::function<std::uint32_t()> failures_acked;
         /// The guard says what is; nothing: it has gone. Result: why it is not relied on, and told
         /// nothing; empty: it is.
-        std::function<std::string(const std::optional<wire::Presence>&)> said;
+        std::function<std::string(const std::optional<wire::GuardStatus>&)> said;
         /// newest_fitness() has changed.
         std::function<void()> examined;
         /// The members' reports, which tell a move whether its target is ready.
         std::function<placement::Hosts()> hosts;
         std::function<void(const wire::DefinitionProposal&)> proposed;
         /// The questions and answers of the other nodes' guards.
-        std::function<wire::DiskNews()> heard;
+        std::function<wire::DiskReport()> heard;
         std::function<bool()> vote_needed;
     };
 
@@ -75,7 +75,7 @@ class Guarding {
     Duration owes(Instant now) const {
         return has_guard() ? std::max(now - heard_at_, Duration::zero()) : Duration::zero();
     }
-    const std::optional<wire::Presence>& presence() const { return presence_; }
+    const std::optional<wire::GuardStatus>& presence() const { return presence_; }
     /// What would hinder or harm VMs here; nullptr where the hypervisor has not said it lately.
     const wire::Fitness* fitness() const;
     /// The same of any age; nullptr: this guard has sent none.
@@ -85,14 +85,14 @@ class Guarding {
     void came();
     void heard(const wire::GuardReport& report);
     void left(const std::string& why);
-    void take(const wire::Presence& presence);
-    void take(const wire::PieceWanted& wanted);
+    void take(const wire::GuardStatus& presence);
+    void take(const wire::PieceRequest& wanted);
     void take(const wire::CandidateFound& found);
     void take(const wire::Fitness& fitness);
     void take(const wire::DefinitionProposal& proposal) { hooks_.proposed(proposal); }
     void tell_duty();
     void tell_lease();
-    bool may_tell(const wire::LeaseTold& lease);
+    bool may_tell(const wire::LeaseUpdate& lease);
 
     Journal& journal_;
     guests::ThisBoot here_;
@@ -100,8 +100,8 @@ class Guarding {
     guests::DefinitionDigests digests_;
     std::map<VmUuid, std::uint64_t> overridden_;  ///< the epochs for which a veto is void
     guests::CandidateInquiry inquiry_;
-    Instant heard_at_{};                      ///< by the guard that is there
-    std::optional<wire::Presence> presence_;  ///< of a guard that is relied on
+    Instant heard_at_{};                         ///< by the guard that is there
+    std::optional<wire::GuardStatus> presence_;  ///< of a guard that is relied on
     std::optional<wire::Fitness> fitness_;
     Instant fitness_heard_{};
     std::string doubt_;     ///< why it is not relied on, as told last

@@ -90,7 +90,7 @@ void Control::answer(const Handle& client, const std::string& text) {
     if (!request) {
         return post(client, wire::to_text(wire::ErrorReply{request.error(), wire::Exit::usage}));
     }
-    if (client->callers != Callers::root && !wire::only_looks(request->verb)) {
+    if (client->callers != Callers::root && !wire::is_read_only(request->verb)) {
         return post(client,
                     wire::to_text(wire::ErrorReply{{"request refused", "this socket is read-only",
                                                     "use inquestd.sock as root"},

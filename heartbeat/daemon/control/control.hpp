@@ -10,7 +10,7 @@
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/service/acceptor.hpp"
 #include "heartbeat/service/local_socket.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>

@@ -13,7 +13,7 @@ namespace {
 using nlohmann::ordered_json;
 
 /// Where a guest's fault is one of this node, or would keep it from being started.
-void check_vm(const GuardedVm& vm, const wire::VmSeen& seen, ordered_json& checks) {
+void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, ordered_json& checks) {
     const std::string name = "vm " + vm.name;
     if (!seen.storage.empty())
         checks.push_back(check(name, "failed", "its storage does not answer: " + seen.storage,
@@ -50,7 +50,7 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
 
 void check_hook(const Knowledge& k, ordered_json& checks) {
     if (k.guard == nullptr) return;
-    const std::string& trouble = k.guard->trouble;
+    const std::string& trouble = k.guard->error;
     if (trouble.empty())
         checks.push_back(
             check("hook", "ok", "the hypervisor asks it before a guarded VM starts", ""));
@@ -164,7 +164,7 @@ void check_guard(const Knowledge& k, ordered_json& checks) {
     check_fitness(k, state, self, checks);
     check_placement(k, *member, checks);
     for (const GuardedVm& vm : state.vms.list) {
-        const wire::VmSeen* seen = runner->vm_view().guest(self, vm.uuid, k.clocks.now);
+        const wire::VmStatus* seen = runner->vm_view().guest(self, vm.uuid, k.clocks.now);
         if (seen != nullptr) check_vm(vm, *seen, checks);
     }
 }

@@ -12,7 +12,7 @@
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

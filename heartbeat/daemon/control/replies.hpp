@@ -43,9 +43,9 @@ struct Knowledge {
     const PathHistory& history;
     const std::map<std::string, LastWords>& last_words;  ///< by name of the peer
     const guests::OutageWatch& outages;
-    bool kept = false;                       ///< somebody speaks for this daemon should it die
-    const wire::Fitness* fitness = nullptr;  ///< of this node for guarded VMs; null: not known
-    const wire::Presence* guard = nullptr;   ///< null: none, or one of 0.1, which tests no hook
+    bool kept = false;                         ///< somebody speaks for this daemon should it die
+    const wire::Fitness* fitness = nullptr;    ///< of this node for guarded VMs; null: not known
+    const wire::GuardStatus* guard = nullptr;  ///< null: none, or one of 0.1, which tests no hook
 };
 
 LongReply status_reply(const Knowledge& knowledge);

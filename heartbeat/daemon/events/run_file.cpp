@@ -3,7 +3,7 @@
 #include "heartbeat/endings/evidence.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/files/whole_file.hpp"
-#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/beats/beat_handover.hpp"
 
 #include <array>
 #include <cerrno>
@@ -40,7 +40,7 @@ void catch_fatal(int signal) {
     // Before anything that waits for a disk, as the kernel does when it keeps the dead one's
     // memory.
     static_cast<void>(
-        ::send(last_words.supervisor, &wire::last_word, 1, MSG_DONTWAIT | MSG_NOSIGNAL));
+        ::send(last_words.supervisor, &wire::exit_notice, 1, MSG_DONTWAIT | MSG_NOSIGNAL));
     for (std::size_t i = 0; i < fatal.size(); ++i) {
         if (fatal[i] != signal) continue;
         const ssize_t written =

@@ -66,7 +66,7 @@ struct Followers {
 
 /// The newest reports of this node's guard.
 struct GuardReports {
-    std::optional<wire::Presence> presence;  ///< nothing: there is no guard
+    std::optional<wire::GuardStatus> presence;  ///< nothing: there is no guard
     const wire::Fitness* fitness = nullptr;
     std::uint8_t guard_level = 0;
     bool is_leased = false;  ///< guests may run here
@@ -139,7 +139,7 @@ class AgreementRunner final : private bus::Sink {
     void take(GuardReports guard);
     void propose(const wire::DefinitionProposal& proposal);
     /// The highest number of a guest's failure that is dealt with.
-    std::uint32_t failures_heard() const { return reports_.failures_heard(); }
+    std::uint32_t failures_acked() const { return reports_.failures_acked(); }
 
     /// Somebody is told of an alert.
     void notify(const std::string& program, std::vector<FenceOption> environment) {
@@ -210,7 +210,7 @@ class AgreementRunner final : private bus::Sink {
     fencing::Context storage_context() const;
     void ask(RequestId request, ClusterEntry::Body body, Duration time);
     void ask_and_note(std::optional<RequestId>& open, ClusterEntry::Body body, Duration time);
-    void tell_vms(const wire::DiskNews& news);
+    void tell_vms(const wire::DiskReport& news);
     void take_vms(const bus::Message& message);
     void take_answer(const store::Answer& answer);
     void judge_disk();

@@ -38,12 +38,12 @@ void AgreementRunner::pass_on(const fencing::Fenceability& seen) {
         journal_.say(Level::warning, fmt::format("fence: {} is not ready to fence {}: {}",
                                                  seen.device.name, seen.node, seen.why));
     const Instant now = read_clocks().now;
-    const wire::Bytes body = wire::encode(wire::FenceSight{.device = seen.device.name,
-                                                           .target = seen.target,
-                                                           .ready = ready,
-                                                           .age = now - seen.seen,
-                                                           .held = now - seen.since,
-                                                           .why = seen.why});
+    const wire::Bytes body = wire::encode(wire::FenceDeviceReport{.device = seen.device.name,
+                                                                  .target = seen.target,
+                                                                  .ready = ready,
+                                                                  .age = now - seen.seen,
+                                                                  .held = now - seen.since,
+                                                                  .why = seen.why});
     for (const AgreedMember& member : agreement_.state().members) {
         if (member.id != identity_.self) bus_->send(member.id, bus::Kind::sight, body);
     }
@@ -74,7 +74,7 @@ void AgreementRunner::take_sight(const bus::Message& message) {
     take_disk_report(message);
     if (const auto version = wire::decode_release(message.body))
         versions_[message.sender] = {*version, read_clocks().now};
-    const auto sight = wire::decode_fence_sight(message.body);
+    const auto sight = wire::decode_fence_device_report(message.body);
     if (!sight) return;
     view_.take(message.sender, *sight, agreement_.state(), read_clocks().now);
     judge_fencing(sight->target);
@@ -108,8 +108,8 @@ fencing::Context AgreementRunner::storage_context() const {
 
 /// A node that does not reach its disks is no place for a VM, however well its hypervisor is.
 void AgreementRunner::take(GuardReports guard) {
-    std::optional<wire::Presence>& presence = guard.presence;
-    if (presence && presence->trouble.empty()) presence->trouble = storage_.own_access().trouble();
+    std::optional<wire::GuardStatus>& presence = guard.presence;
+    if (presence && presence->error.empty()) presence->error = storage_.own_access().trouble();
     guard_heard_at_ = read_clocks().now;
     step(guests::hypervisor_seen(agreement_.state(), identity_.self, presence, guard.fitness,
                                  guard.guard_level, guard.is_leased));
@@ -118,7 +118,7 @@ void AgreementRunner::take(GuardReports guard) {
     reports_.take(presence);
     reports_.press(agreement_.state());
     reports_.hand_over(agreement_.state(), agreement_.vm_hosts(), read_clocks().now);
-    tell_vms(presence ? presence->news : wire::DiskNews());
+    tell_vms(presence ? presence->disk_report : wire::DiskReport());
 }
 
 bool AgreementRunner::may_adopt() const {
@@ -137,8 +137,8 @@ void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {
 
 /// The others hear of it at once, and again with what the guard says a second later: what is lost
 /// on the way is not sent again.
-void AgreementRunner::tell_vms(const wire::DiskNews& news) {
-    const wire::VmSight sight = reports_.sight(agreement_.state().level);
+void AgreementRunner::tell_vms(const wire::DiskReport& news) {
+    const wire::HypervisorReport sight = reports_.sight(agreement_.state().level);
     vm_view_.take(identity_.self, sight, read_clocks().now);
     vm_view_.take_news(identity_.self, news, read_clocks().now);
     std::vector<wire::Bytes> bodies = wire::encode(sight);
@@ -155,9 +155,10 @@ void AgreementRunner::report_missing_guard() {
     const Instant now = read_clocks().now;
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(agreement_.state(), identity_.self)) return;
-    const bool is_absent = reports_.sight(agreement_.state().level).trouble == guests::guard_absent;
-    const wire::VmSight sight{.incarnation = identity_.incarnation,
-                              .trouble = is_absent ? guests::guard_absent : guests::guard_silent};
+    const bool is_absent = reports_.sight(agreement_.state().level).error == guests::guard_absent;
+    const wire::HypervisorReport sight{
+        .incarnation = identity_.incarnation,
+        .error = is_absent ? guests::guard_absent : guests::guard_silent};
     vm_view_.take(identity_.self, sight, now);
     const wire::Bytes body = wire::encode(sight).front();
     for (const AgreedMember& member : agreement_.state().members) {
@@ -166,9 +167,9 @@ void AgreementRunner::report_missing_guard() {
 }
 
 void AgreementRunner::take_vms(const bus::Message& message) {
-    const auto sight = wire::decode_vm_sight(message.body);
+    const auto sight = wire::decode_hypervisor_report(message.body);
     if (sight) vm_view_.take(message.sender, *sight, read_clocks().now);
-    const auto news = wire::decode_disk_news(message.body);
+    const auto news = wire::decode_disk_report(message.body);
     if (news && vm_view_.take_news(message.sender, *news, read_clocks().now))
         followers_.disk_news();
 }

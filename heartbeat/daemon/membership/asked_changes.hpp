@@ -6,7 +6,7 @@
 #include "heartbeat/guests/asked_vms.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/local/change.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <tl/expected.hpp>
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 #include "heartbeat/wire/local/recovery.hpp"
 
 #include <cstdint>

@@ -16,7 +16,7 @@
 #include "heartbeat/daemon/membership/followed_files.hpp"
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
 #include "heartbeat/wire/beats/poison_pill.hpp"
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <boost/asio/io_context.hpp>
 

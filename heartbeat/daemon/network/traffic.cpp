@@ -110,7 +110,7 @@ void Traffic::take(std::span<const std::byte> datagram, const Came& came, Node& 
         return;
     }
     if (decoded.error() == wire::Refusal::magic) {
-        const auto dismissal = wire::decode_dismissal(datagram, keyring_);
+        const auto dismissal = wire::decode_removal_notice(datagram, keyring_);
         if (dismissal && dismissal->removed == self_) {
             dismissal_ = *dismissal;
             return;
@@ -131,7 +131,8 @@ void Traffic::answer_stranger(const Came& came, wire::KeyId key) {
     const auto index = removed_at_(beat_.sender);
     if (!index) return;
     stranger_answered_ = came.now;
-    const auto bytes = wire::encode(wire::Dismissal{self_, beat_.sender, *index}, keyring_, key);
+    const auto bytes =
+        wire::encode(wire::RemovalNotice{self_, beat_.sender, *index}, keyring_, key);
     if (bytes) ports_[came.path.value]->answer(*bytes, came.from);
 }
 

@@ -8,9 +8,9 @@
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/network/port.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
-#include "heartbeat/wire/beats/dismissal.hpp"
 #include "heartbeat/wire/beats/poison_pill.hpp"
 #include "heartbeat/wire/beats/pulse.hpp"
+#include "heartbeat/wire/beats/removal_notice.hpp"
 #include "heartbeat/wire/keys.hpp"
 
 #include <array>
@@ -47,7 +47,7 @@ class Traffic {
     using Met = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
     void tell_of_strangers(Met met) { met_ = std::move(met); }
     /// What another member has said of this one since the last call: that it was removed.
-    std::optional<wire::Dismissal> take_dismissal() { return std::exchange(dismissal_, {}); }
+    std::optional<wire::RemovalNotice> take_dismissal() { return std::exchange(dismissal_, {}); }
 
     /// Who is condemned is told so on the disks, for as long as that stands.
     void tell_condemned(const LedgerTold& told);
@@ -108,7 +108,7 @@ class Traffic {
     RemovedAt removed_at_;
     Met met_;
     Instant stranger_answered_{};
-    std::optional<wire::Dismissal> dismissal_;
+    std::optional<wire::RemovalNotice> dismissal_;
     std::optional<wire::PoisonPill> warning_;
     std::vector<wire::PoisonPill> condemned_;  ///< what is said of others on the disks
     wire::Keyring keyring_;

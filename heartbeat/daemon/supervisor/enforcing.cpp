@@ -209,7 +209,8 @@ std::optional<std::string> Enforcing::guard_says(RunningVms guests) {
         files::remove_own_file(run_ / wire::guard_idle_file);
     if (!guard_was_here_) {
         if (auto problem = disk_hangs_ ? "the state disk does not answer" : guard_mark_.set()) {
-            // Without the mark the guard gets no Duty and starts no VM: an idle host stays idle.
+            // Without the mark the guard gets no DesiredState and starts no VM: an idle host stays
+            // idle.
             const bool is_idle = guests == RunningVms::none ||
                                  (guests == RunningVms::unknown && is_marked_idle(run_));
             guests_ = is_idle ? RunningVms::none : RunningVms::unknown;

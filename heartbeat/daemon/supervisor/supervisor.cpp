@@ -11,7 +11,7 @@
 #include "heartbeat/service/local_socket.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
-#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/beats/beat_handover.hpp"
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <fmt/format.h>
@@ -70,8 +70,8 @@ class Supervisor {
     int be_the_daemon(pid_t supervisor, Descriptor line);
     void wait_for_something() const;
     void hear_daemon();
-    void take(wire::LastWillMessage& last_will);
-    wire::WatchdogNews open_watchdog(const wire::OpenWatchdog& order);
+    void take(wire::BeatHandoverMessage& last_will);
+    wire::WatchdogReply open_watchdog(const wire::OpenWatchdog& order);
     void replace_holder(const wire::HoldWatchdog& order, std::vector<Descriptor>& handed);
     std::string start_holder(watchdog::WatchdogDevice& device, const BootMark& mark,
                              Descriptor& daemon);
@@ -160,12 +160,12 @@ int Supervisor::be_the_daemon(pid_t supervisor, Descriptor line) {
 }
 
 void Supervisor::hear_daemon() {
-    static std::array<std::byte, wire::last_will_bytes_max> bytes;
+    static std::array<std::byte, wire::beat_handover_bytes_max> bytes;
     for (;;) {
         std::vector<Descriptor> handed;
         const std::size_t length = receive_with_descriptors(line_.get(), bytes, handed);
         if (length == 0) break;
-        if (length == 1 && bytes[0] == wire::last_word) {
+        if (length == 1 && bytes[0] == wire::exit_notice) {
             supervisor_.daemon_died(read_clocks().now);
             speak();
             continue;
@@ -178,7 +178,7 @@ void Supervisor::hear_daemon() {
                 replace_holder(*hold, handed);
             continue;
         }
-        auto read = wire::decode_last_will(message);
+        auto read = wire::decode_beat_handover(message);
         if (!read) {
             say("inquestd left an invalid last will: sending no heartbeats on its behalf");
             supervisor_.daemon_speaks(std::nullopt);
@@ -191,13 +191,13 @@ void Supervisor::hear_daemon() {
     }
 }
 
-void Supervisor::take(wire::LastWillMessage& last_will) {
+void Supervisor::take(wire::BeatHandoverMessage& last_will) {
     has_spoken_ = true;
     keyring_.emplace(last_will.cluster);
     static_cast<void>(keyring_->add(last_will.key_id, last_will.key));
     wire::wipe(last_will);
     ways_.clear();
-    for (const wire::LastWillMessage::Way& left : last_will.ways) {
+    for (const wire::BeatHandoverMessage::Way& left : last_will.ways) {
         Way& way = ways_.emplace_back(
             Way{left.path, paths::SocketPath({left.interface, left.address, 0}), {}});
         for (const std::string& peer : left.peers) {
@@ -211,7 +211,7 @@ void Supervisor::take(wire::LastWillMessage& last_will) {
 // ---- The watchdog -------------------------------------------------------------------------------
 
 /// Where a holder has died with it open, opening it again would be a feed without a lease.
-wire::WatchdogNews Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
+wire::WatchdogReply Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
     const BootMark mark(order.mark, order.boot_id);
     if (mark.is_set())
         return wire::WatchdogRefused{
@@ -234,7 +234,7 @@ void Supervisor::replace_holder(const wire::HoldWatchdog& order, std::vector<Des
     watchdog::WatchdogDevice device{std::move(handed[0]), order.open};
     const std::string problem = start_holder(device, {order.mark, order.boot_id}, handed[1]);
     if (problem.empty())
-        service::send(handed[1].get(), wire::encode(wire::WatchdogNews(order.open)));
+        service::send(handed[1].get(), wire::encode(wire::WatchdogReply(order.open)));
     else
         say("cannot replace inquest-holder: " + problem);
 }

@@ -32,12 +32,12 @@ bool send_with_descriptors(int line, std::span<std::byte> bytes, std::span<const
 
 }  // namespace
 
-std::optional<wire::LastWillMessage> last_will_of(const Node& node,
-                                                  const config::HostConfig& config,
-                                                  const wire::Keyring& keyring) {
+std::optional<wire::BeatHandoverMessage> last_will_of(const Node& node,
+                                                      const config::HostConfig& config,
+                                                      const wire::Keyring& keyring) {
     auto will = node.will();
     if (!will) return std::nullopt;
-    wire::LastWillMessage last_will{
+    wire::BeatHandoverMessage last_will{
         .will = *will, .cluster = keyring.cluster(), .key_id = keyring.signing()};
     const auto key = keyring.key(0);
     std::copy(key.begin(), key.end(), last_will.key.begin());
@@ -45,11 +45,11 @@ std::optional<wire::LastWillMessage> last_will_of(const Node& node,
         const config::Endpoint* own = config.endpoint(config.self, path);
         // A supervisor speaks by IP alone: it must never wait for a disk.
         if (own == nullptr || !config::is_ip(own->address)) continue;
-        wire::LastWillMessage::Way way{path,
-                                       config.interfaces[path.value].name,
-                                       own->address.text,
-                                       config.ports[path.value],
-                                       {}};
+        wire::BeatHandoverMessage::Way way{path,
+                                           config.interfaces[path.value].name,
+                                           own->address.text,
+                                           config.ports[path.value],
+                                           {}};
         for (const config::Endpoint& other : config.endpoints) {
             if (other.path == path && other.member != config.self)
                 way.peers.push_back(other.address.text);
@@ -59,7 +59,7 @@ std::optional<wire::LastWillMessage> last_will_of(const Node& node,
     return last_will;
 }
 
-bool SupervisorLine::leave(std::optional<wire::LastWillMessage>&& last_will) {
+bool SupervisorLine::leave(std::optional<wire::BeatHandoverMessage>&& last_will) {
     wire::Bytes bytes;
     if (line_.is_open()) bytes = wire::encode(last_will);
     if (last_will) wire::wipe(*last_will);
@@ -82,7 +82,7 @@ std::optional<SupervisorLine::News> SupervisorLine::take() {
     std::array<std::byte, wire::watchdog_message_bytes_max> bytes{};
     std::vector<Descriptor> handed;
     const std::size_t length = receive_with_descriptors(line_.get(), bytes, handed);
-    auto told = wire::decode_watchdog_news(std::span(bytes).first(length));
+    auto told = wire::decode_watchdog_reply(std::span(bytes).first(length));
     if (!told) return std::nullopt;
     return News{std::move(*told), handed.empty() ? Descriptor() : std::move(handed.front())};
 }
@@ -116,7 +116,7 @@ std::size_t receive_with_descriptors(int line, std::span<std::byte> buffer,
 
 bool hand_over(const Descriptor& line, const wire::WatchdogIsOpen& news,
                const Descriptor& watchdog) {
-    wire::Bytes bytes = wire::encode(wire::WatchdogNews(news));
+    wire::Bytes bytes = wire::encode(wire::WatchdogReply(news));
     return send_with_descriptors(line.get(), bytes, std::array{watchdog.get()});
 }
 

@@ -5,7 +5,7 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/beats/beat_handover.hpp"
 #include "heartbeat/wire/keys.hpp"
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
@@ -16,9 +16,9 @@
 namespace inquest::daemon {
 
 /// What the supervisor is to say should this daemon die; nothing where it is to say nothing.
-std::optional<wire::LastWillMessage> last_will_of(const Node& node,
-                                                  const config::HostConfig& config,
-                                                  const wire::Keyring& keyring);
+std::optional<wire::BeatHandoverMessage> last_will_of(const Node& node,
+                                                      const config::HostConfig& config,
+                                                      const wire::Keyring& keyring);
 
 class SupervisorLine {
  public:
@@ -30,7 +30,7 @@ class SupervisorLine {
     bool is_there() const { return line_.is_open(); }
     /// From now on this holds, and nothing that was left before. False where the supervisor did not
     /// take it: it keeps the previous one.
-    bool leave(std::optional<wire::LastWillMessage>&& last_will);
+    bool leave(std::optional<wire::BeatHandoverMessage>&& last_will);
 
     /// False where it was not taken.
     bool ask(const wire::WatchdogOrder& order, std::span<const int> descriptors = {});
@@ -38,7 +38,7 @@ class SupervisorLine {
     bool has_ended(Duration patience = {}) const;
 
     struct News {
-        wire::WatchdogNews told;
+        wire::WatchdogReply told;
         Descriptor fd;  ///< of the watchdog, where it is open
     };
     /// The next message of the supervisor; nothing where there is none.

@@ -7,7 +7,7 @@
 namespace inquest::wire {
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmSeen>& vm) {
+void fields(Pack& pack, typename Pack::template Of<VmStatus>& vm) {
     pack.fixed(vm.uuid);
     pack.number(vm.epoch);
     pack.word(vm.state, vm_states);

@@ -32,12 +32,12 @@ constexpr std::uint8_t tags_of_a_level = 16;
 constexpr std::size_t failure_kinds_of_level_0 = 2;
 constexpr std::size_t vetoes = 2;
 
-constexpr Tag tag_of(const Duty*) { return Tag::duty; }
+constexpr Tag tag_of(const DesiredState*) { return Tag::duty; }
 constexpr Tag tag_of(const DefinitionPiece*) { return Tag::piece; }
-constexpr Tag tag_of(const CandidateWanted*) { return Tag::wanted; }
-constexpr Tag tag_of(const LeaseTold*) { return Tag::lease; }
-constexpr Tag tag_of(const Presence*) { return Tag::presence; }
-constexpr Tag tag_of(const PieceWanted*) { return Tag::piece_wanted; }
+constexpr Tag tag_of(const CandidateRequest*) { return Tag::wanted; }
+constexpr Tag tag_of(const LeaseUpdate*) { return Tag::lease; }
+constexpr Tag tag_of(const GuardStatus*) { return Tag::presence; }
+constexpr Tag tag_of(const PieceRequest*) { return Tag::piece_wanted; }
 constexpr Tag tag_of(const CandidateFound*) { return Tag::found; }
 constexpr Tag tag_of(const Fitness*) { return Tag::fitness; }
 constexpr Tag tag_of(const DefinitionProposal*) { return Tag::proposal; }
@@ -85,13 +85,13 @@ void instant(Reader& pack, Instant& value) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<LeaseTold>& lease) {
+void fields(Pack& pack, typename Pack::template Of<LeaseUpdate>& lease) {
     instant(pack, lease.read.now);
     pack.length(lease.read.raw);
     pack.length(lease.left);
     if (pack.level() >= 2) pack.word(lease.is_enforced, truth_values);
     pack.must(lease.read.now >= Instant() && lease.read.raw >= Duration::zero());
-    pack.must(lease.left >= Duration::zero() && lease.left <= lease_told_max);
+    pack.must(lease.left >= Duration::zero() && lease.left <= lease_left_max);
 }
 
 template <typename Pack>
@@ -109,7 +109,7 @@ void fields(Pack& pack, typename Pack::template Of<MoveTerms>& move) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
+void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.fixed(vm.uuid);
     vm_name(pack, vm.name);
     pack.text(vm.owner, name_bytes_max);
@@ -137,18 +137,18 @@ void fields(Pack& pack, typename Pack::template Of<VmDuty>& vm) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Duty>& duty) {
+void fields(Pack& pack, typename Pack::template Of<DesiredState>& duty) {
     pack.number(duty.member);
     pack.text(duty.node, name_bytes_max);
     pack.number(duty.incarnation);
     fields(pack, duty.lease);
     pack.word(duty.condemned, truth_values);
-    pack.number(duty.failures_heard);
+    pack.number(duty.failures_acked);
     pack.list(duty.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
     pack.must(ascend(duty.vms));
     if (pack.level() < 1) return;
     pack.word(duty.follows, truth_values);
-    news(pack, duty.heard);
+    fields(pack, duty.peer_report);
     pack.word(duty.vote_needed, truth_values);
     pack.list(duty.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
     if (pack.level() < 2) return;
@@ -182,13 +182,13 @@ void fields(Pack& pack, typename Pack::template Of<DefinitionPiece>& piece) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<CandidateWanted>& wanted) {
+void fields(Pack& pack, typename Pack::template Of<CandidateRequest>& wanted) {
     vm_name(pack, wanted.name);
     pack.number(wanted.offset);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmFailureSeen>& failure) {
+void fields(Pack& pack, typename Pack::template Of<VmFailureReport>& failure) {
     pack.number(failure.number);
     pack.fixed(failure.uuid);
     pack.number(failure.epoch);
@@ -199,18 +199,18 @@ void fields(Pack& pack, typename Pack::template Of<VmFailureSeen>& failure) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
+void fields(Pack& pack, typename Pack::template Of<GuardStatus>& presence) {
     pack.word(presence.guests, word_count<RunningVms>());
-    pack.text(presence.trouble, guard_why_bytes_max);
+    pack.text(presence.error, guard_why_bytes_max);
     pack.number(presence.memory.total_mib);
     pack.number(presence.memory.available_mib);
     pack.number(presence.vcpus);
     pack.list(presence.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
-    pack.list(presence.failures, vm_failures_told_max,
+    pack.list(presence.failures, reported_failures_max,
               [&](auto& failure) { fields(pack, failure); });
     pack.must(ascend(presence.vms));
     if (pack.level() < 1) return;
-    news(pack, presence.news);
+    fields(pack, presence.disk_report);
     pack.word(presence.shuts_down, truth_values);
     if (pack.level() < 2) return;
     pack.list(presence.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
@@ -228,7 +228,7 @@ void fields(Pack& pack, typename Pack::template Of<Presence>& presence) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<PieceWanted>& wanted) {
+void fields(Pack& pack, typename Pack::template Of<PieceRequest>& wanted) {
     pack.fixed(wanted.uuid);
     pack.number(wanted.domain);
     pack.number(wanted.offset);
@@ -265,9 +265,9 @@ void fields(Pack& pack, typename Pack::template Of<VmFault>& fault) {
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<Fitness>& fitness) {
-    pack.list(fitness.faults, vm_faults_told_max, [&](auto& fault) { fields(pack, fault); });
+    pack.list(fitness.faults, reported_faults_max, [&](auto& fault) { fields(pack, fault); });
     if (pack.level() < 1) return;
-    pack.list(fitness.storages, storages_told_max,
+    pack.list(fitness.storages, reported_storages_max,
               [&](auto& name) { pack.text(name, storage_name_bytes_max); });
     if (pack.level() < 2) return;
     pack.list(fitness.huge_pages, guarded_vms_max, [&](auto& use) {
@@ -319,8 +319,8 @@ void fit(std::vector<AgreedDisk>& all, std::uint8_t level) {
     if (level < 2 && all.size() > inline_disks_max) all.clear();
 }
 
-Duty fitting(Duty duty, std::uint8_t level) {
-    for (VmDuty& vm : duty.vms) {
+DesiredState fitting(DesiredState duty, std::uint8_t level) {
+    for (DesiredVm& vm : duty.vms) {
         fit(vm.disks, level);
         fit(vm.move.obstacle, vm_failure_why_bytes_max);
         if (level >= 2) continue;
@@ -332,9 +332,9 @@ Duty fitting(Duty duty, std::uint8_t level) {
     return duty;
 }
 
-Presence fitting(Presence presence, std::uint8_t level) {
-    fit(presence.trouble, guard_why_bytes_max);
-    for (VmSeen& vm : presence.vms) {
+GuardStatus fitting(GuardStatus presence, std::uint8_t level) {
+    fit(presence.error, guard_why_bytes_max);
+    for (VmStatus& vm : presence.vms) {
         fit(vm.why, guard_why_bytes_max);
         fit(vm.storage, guard_storage_bytes_max);
         if (level < 2 && vm.state == VmState::unknown) vm.state = VmState::starting;
@@ -342,20 +342,20 @@ Presence fitting(Presence presence, std::uint8_t level) {
     for (MoveEnd& end : presence.moves) fit(end.why, vm_failure_why_bytes_max);
     if (level < 2) {
         std::erase_if(presence.failures,
-                      [](VmFailureSeen& failure) { return !fit_to_level_2(failure); });
-        std::erase_if(presence.news.remarks, [](const VmRemark& remark) {
+                      [](VmFailureReport& failure) { return !fit_to_level_2(failure); });
+        std::erase_if(presence.disk_report.remarks, [](const VmRemark& remark) {
             return remark.what == VmRemark::What::snapshots;
         });
     }
-    shorten(presence.failures, vm_failures_told_max);
-    for (VmFailureSeen& failure : presence.failures) {
+    shorten(presence.failures, reported_failures_max);
+    for (VmFailureReport& failure : presence.failures) {
         fit(failure.why, failure_bytes_max(level));
         if (level < 1 && failure.what == VmFailure::What::shut_down)
             failure.what = VmFailure::What::crashed;
     }
-    shorten(presence.news.questions, disk_questions_max);
-    shorten(presence.news.remarks, vm_remarks_max);
-    for (VmRemark& remark : presence.news.remarks) fit(remark.about, vm_remark_bytes_max);
+    shorten(presence.disk_report.questions, disk_questions_max);
+    shorten(presence.disk_report.remarks, vm_remarks_max);
+    for (VmRemark& remark : presence.disk_report.remarks) fit(remark.about, vm_remark_bytes_max);
     return presence;
 }
 
@@ -377,11 +377,11 @@ Fitness fitting(Fitness fitness, std::uint8_t level) {
     std::erase_if(fitness.faults, [&](const VmFault& fault) {
         return static_cast<std::size_t>(fault.what) >= known.at(level);
     });
-    shorten(fitness.faults, level < 2 ? vm_faults_told_at_level_1 : vm_faults_told_max);
+    shorten(fitness.faults, level < 2 ? reported_faults_at_level_1 : reported_faults_max);
     for (PeerConnection& connection : fitness.connections)
         fit(connection.error, vm_fault_bytes_max);
     for (VmFault& fault : fitness.faults) fit(fault.about, vm_fault_bytes_max);
-    fit(fitness.storages, storages_told_max, storage_name_bytes_max);
+    fit(fitness.storages, reported_storages_max, storage_name_bytes_max);
     return fitness;
 }
 
@@ -419,12 +419,12 @@ bool reads_as(std::span<const std::byte> bytes, std::optional<Message>& message)
 
 }  // namespace
 
-bool fit_to_level_2(VmFailureSeen& failure) {
+bool fit_to_level_2(VmFailureReport& failure) {
     if (failure.what == VmFailure::What::lacking) failure.what = VmFailure::What::start_failed;
     return failure.what <= VmFailure::What::shut_down;
 }
 
-Duration remaining(const LeaseTold& lease, const Reading& now) {
+Duration remaining(const LeaseUpdate& lease, const Reading& now) {
     return std::max(Duration::zero(), lease.left - at_most_between(lease.read, now));
 }
 
@@ -459,18 +459,18 @@ std::uint8_t guard_level_of(std::span<const std::byte> bytes) {
 std::optional<GuardOrder> decode_guard_order(std::span<const std::byte> bytes) {
     std::optional<GuardOrder> order;
     if (bytes.size() > guard_message_bytes_max) return order;
-    reads_as<GuardOrder, Duty>(bytes, order) ||
+    reads_as<GuardOrder, DesiredState>(bytes, order) ||
         reads_as<GuardOrder, DefinitionPiece>(bytes, order) ||
-        reads_as<GuardOrder, CandidateWanted>(bytes, order) ||
-        reads_as<GuardOrder, LeaseTold>(bytes, order);
+        reads_as<GuardOrder, CandidateRequest>(bytes, order) ||
+        reads_as<GuardOrder, LeaseUpdate>(bytes, order);
     return order;
 }
 
 std::optional<GuardReport> decode_guard_report(std::span<const std::byte> bytes) {
     std::optional<GuardReport> report;
     if (bytes.size() > guard_message_bytes_max) return report;
-    reads_as<GuardReport, Presence>(bytes, report) ||
-        reads_as<GuardReport, PieceWanted>(bytes, report) ||
+    reads_as<GuardReport, GuardStatus>(bytes, report) ||
+        reads_as<GuardReport, PieceRequest>(bytes, report) ||
         reads_as<GuardReport, CandidateFound>(bytes, report) ||
         reads_as<GuardReport, Fitness>(bytes, report) ||
         reads_as<GuardReport, DefinitionProposal>(bytes, report);

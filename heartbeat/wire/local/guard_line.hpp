@@ -2,12 +2,13 @@
 // guarded VMs on this node, the other sees to it and says what is true. SOCK_SEQPACKET in
 // /run/inquest/guard.sock, where inquestd listens; guard_packets.hpp puts messages into packets.
 //
-//   inquestd -> guard   Duty          what shall be: on every change, and at least each second
-//                       LeaseTold     the lease alone, while inquestd's ledger is not current
+//   inquestd -> guard   DesiredState          what shall be: on every change, and at least each
+//   second
+//                       LeaseUpdate     the lease alone, while inquestd's ledger is not current
 //                       DefinitionPiece   a piece of what a VM is started from
-//                       CandidateWanted  is there a domain of that name, and can it be guarded?
-//   guard -> inquestd   Presence      what is: on every change, and at least each second
-//                       PieceWanted   the guard lacks what it starts a VM from
+//                       CandidateRequest  is there a domain of that name, and can it be guarded?
+//   guard -> inquestd   GuardStatus      what is: on every change, and at least each second
+//                       PieceRequest   the guard lacks what it starts a VM from
 //                       CandidateFound   the answer, a piece of its definition with each
 //                       Fitness       what would hinder or harm guarded VMs here: now and then
 //                       Proposal      a VM of this node differs from what is agreed
@@ -26,7 +27,7 @@
 #include "heartbeat/core/cluster/host_memory.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
-#include "heartbeat/wire/bus/disk_news.hpp"
+#include "heartbeat/wire/bus/disk_report.hpp"
 #include "heartbeat/wire/packing.hpp"
 
 #include <chrono>
@@ -49,19 +50,19 @@ inline constexpr std::size_t guard_storage_bytes_max = 60;
 inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024;
 inline constexpr std::size_t domain_problems_max = 16;
 inline constexpr std::size_t domain_problem_bytes_max = 250;
-inline constexpr std::size_t vm_failures_told_max = 32;
-/// A Duty names so many unguarded VMs at a time, and carries the definition of one of them.
+inline constexpr std::size_t reported_failures_max = 32;
+/// A DesiredState names so many unguarded VMs at a time, and carries the definition of one of them.
 inline constexpr std::size_t hand_backs_max = 64;
 /// A file beside the socket. While it exists no guarded VM runs on this node, and none starts: the
-/// guard makes it when it has no VM and may start none, and removes it before it heeds a Duty that
-/// gives it one.
+/// guard makes it when it has no VM and may start none, and removes it before it heeds a
+/// DesiredState that gives it one.
 inline constexpr const char* guard_idle_file = "guard.idle";
 
-/// The `trouble` of a Presence while the guard tests the hook. After a failed test the reason
+/// The `error` of a GuardStatus while the guard tests the hook. After a failed test the reason
 /// follows. In both cases the guard knows its guests.
 inline constexpr const char* hook_unproven = "the hook is not proven";
 /// No lease is longer.
-inline constexpr Duration lease_told_max = std::chrono::hours(1);
+inline constexpr Duration lease_left_max = std::chrono::hours(1);
 
 /// What a guarded VM is to this node, as far as its ledger knows.
 enum class VmPart : std::uint8_t {
@@ -102,7 +103,8 @@ struct MoveTerms {
     VmMove agreed{};
     MoveTarget target = MoveTarget::ready;
     std::string obstacle{};  ///< why the target is unfit; cut to vm_failure_why_bytes_max
-    Duration report_age{};   ///< of the target's newest report, when the Duty's lease was read
+    Duration
+        report_age{};  ///< of the target's newest report, when the DesiredState's lease was read
     Duration timeout = std::chrono::hours(24);  ///< of one migration
     bool can_end = false;  ///< the ledger takes the owner's word that the move has failed
 
@@ -113,7 +115,7 @@ struct MoveTerms {
 enum class Arrived : std::uint8_t { no, running, paused };
 inline constexpr std::size_t ways_to_arrive = 3;
 
-struct VmDuty {
+struct DesiredVm {
     VmUuid uuid{};
     std::string name;
     std::string owner;        ///< the name of the node that owns it; empty: nobody
@@ -137,24 +139,24 @@ struct VmDuty {
     bool is_saved = false;  ///< a person has saved its memory here, and not asked for a start since
     bool is_stopped = false;  ///< a person wants it stopped
 
-    friend bool operator==(const VmDuty&, const VmDuty&) = default;
+    friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };
 
 /// A lease as it was when both clocks were read: each program reads the same clocks of the kernel,
 /// so the end is the same instant to both.
-struct LeaseTold {
+struct LeaseUpdate {
     Reading read;             ///< CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW
     Duration left{};          ///< zero: there is none
     bool is_enforced = true;  ///< false: the cluster is disarmed, and running VMs outlive the lease
 
-    friend bool operator==(const LeaseTold& a, const LeaseTold& b) {
+    friend bool operator==(const LeaseUpdate& a, const LeaseUpdate& b) {
         return a.read.now == b.read.now && a.read.raw == b.read.raw && a.left == b.left &&
                a.is_enforced == b.is_enforced;
     }
 };
 
 /// How long it lasts still; zero: there is none.
-Duration remaining(const LeaseTold& lease, const Reading& now);
+Duration remaining(const LeaseUpdate& lease, const Reading& now);
 
 /// A VM that is no longer guarded, and of which this node has not reported its part done.
 struct HandBack {
@@ -175,17 +177,17 @@ struct MigrationPeer {
     friend auto operator<=>(const MigrationPeer&, const MigrationPeer&) = default;
 };
 
-struct Duty {  // NOLINT(clang-analyzer-optin.performance.Padding): a process has only one
+struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a process has only one
     MemberId member;
     std::string node;  ///< its name
     Incarnation incarnation;
-    LeaseTold lease;
+    LeaseUpdate lease;
     bool condemned = false;            ///< this boot: it starts nothing any more
-    std::uint32_t failures_heard = 0;  ///< the highest number of a VmFailureSeen that is dealt
+    std::uint32_t failures_acked = 0;  ///< the highest number of a VmFailureReport that is dealt
                                        ///< with, since this guard connected
-    std::vector<VmDuty> vms;           ///< every guarded VM of the cluster, ascending by uuid
+    std::vector<DesiredVm> vms;        ///< every guarded VM of the cluster, ascending by uuid
     bool follows = false;              ///< the cluster's level lets definitions follow their VMs
-    DiskNews heard{};                  ///< questions and answers of the other nodes' guards
+    DiskReport peer_report{};          ///< questions and answers of the other nodes' guards
     /// Another node shuts its guests down, and needs this node's vote for its lease meanwhile.
     bool vote_needed = false;
     std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
@@ -195,10 +197,10 @@ struct Duty {  // NOLINT(clang-analyzer-optin.performance.Padding): a process ha
     std::uint32_t definition_bytes_max = limits_at(2).definition_bytes_of_vm;
     std::vector<MigrationPeer> peers{};  ///< those whose hypervisors are ready
 
-    friend bool operator==(const Duty&, const Duty&) = default;
+    friend bool operator==(const DesiredState&, const DesiredState&) = default;
 };
 
-/// What VMs are started from is too long for a Duty, and changes seldom.
+/// What VMs are started from is too long for a DesiredState, and changes seldom.
 struct DefinitionPiece {
     VmUuid uuid{};
     std::uint64_t domain = 0;            ///< domain_digest of the whole
@@ -210,14 +212,14 @@ struct DefinitionPiece {
     friend bool operator==(const DefinitionPiece&, const DefinitionPiece&) = default;
 };
 
-struct CandidateWanted {
+struct CandidateRequest {
     std::string name;
     std::uint32_t offset = 0;
 
-    friend bool operator==(const CandidateWanted&, const CandidateWanted&) = default;
+    friend bool operator==(const CandidateRequest&, const CandidateRequest&) = default;
 };
 
-using GuardOrder = std::variant<Duty, DefinitionPiece, CandidateWanted, LeaseTold>;
+using GuardOrder = std::variant<DesiredState, DefinitionPiece, CandidateRequest, LeaseUpdate>;
 
 enum class VmState : std::uint8_t {
     absent,    ///< it does not run here, and nothing hinders it yet
@@ -226,9 +228,10 @@ enum class VmState : std::uint8_t {
     paused,
     stopping,
     gone,  ///< ended for good under this epoch, its last write done, and that noted durably: to be
-           ///< committed as VmReleased. Told until no Duty names that ownership any more
-    failed,  ///< it could not be started, or has crashed; tried again here until the Duty says stop
-    vetoed,  ///< it gives signs of life elsewhere
+           ///< committed as VmReleased. Told until no DesiredState names that ownership any more
+    failed,   ///< it could not be started, or has crashed; tried again here until the DesiredState
+              ///< says stop
+    vetoed,   ///< it gives signs of life elsewhere
     unknown,  ///< the hypervisor does not answer; the VM may run
 };
 
@@ -254,18 +257,18 @@ constexpr bool may_run(VmState state) {
            state == VmState::stopping || state == VmState::unknown;
 }
 
-struct VmSeen {
+struct VmStatus {
     VmUuid uuid{};
     std::uint64_t epoch = 0;  ///< that it runs or ended under; 0: it runs and this node owns it not
     VmState state = VmState::absent;
     std::string why;      ///< for a person; cut to guard_why_bytes_max
     std::string storage;  ///< which disk no longer answers; empty: nothing is known to be wrong
 
-    friend bool operator==(const VmSeen&, const VmSeen&) = default;
+    friend bool operator==(const VmStatus&, const VmStatus&) = default;
 };
 
-/// To be committed as VmFailed, once; told until a Duty has heard its number.
-struct VmFailureSeen {
+/// To be committed as VmFailed, once; told until a DesiredState has heard its number.
+struct VmFailureReport {
     std::uint32_t number = 0;  ///< from 1, rising for as long as this guard runs
     VmUuid uuid{};
     std::uint64_t epoch = 0;
@@ -273,13 +276,14 @@ struct VmFailureSeen {
     std::int64_t wall_seconds = 0;  ///< since 1970
     std::string why;
 
-    friend bool operator==(const VmFailureSeen&, const VmFailureSeen&) = default;
+    friend bool operator==(const VmFailureReport&, const VmFailureReport&) = default;
 };
 
 /// Gives the report a kind that release 0.3 knows. False: that release has none for it.
-bool fit_to_level_2(VmFailureSeen& failure);
+bool fit_to_level_2(VmFailureReport& failure);
 
-/// How a move of this node's VM has ended; told for as long as the Duty names that ownership.
+/// How a move of this node's VM has ended; told for as long as the DesiredState names that
+/// ownership.
 struct MoveEnd {
     VmUuid uuid{};
     std::uint64_t epoch = 0;
@@ -292,35 +296,35 @@ struct MoveEnd {
     friend bool operator==(const MoveEnd&, const MoveEnd&) = default;
 };
 
-struct Presence {
+struct GuardStatus {
     RunningVms guests =
         RunningVms::unknown;  ///< for the watchdog; unknown while the hypervisor is silent
-    std::string trouble;      ///< why the hypervisor cannot be reached; empty: it can
+    std::string error;        ///< why the hypervisor cannot be reached; empty: it can
     HostMemory memory{};
-    std::uint16_t vcpus = 0;  ///< processors of this machine
-    std::vector<VmSeen> vms;  ///< ascending by uuid; those that a Duty named or that run
-    std::vector<VmFailureSeen> failures;  ///< ascending by number
-    DiskNews news{};
+    std::uint16_t vcpus = 0;    ///< processors of this machine
+    std::vector<VmStatus> vms;  ///< ascending by uuid; those that a DesiredState named or that run
+    std::vector<VmFailureReport> failures;  ///< ascending by number
+    DiskReport disk_report{};
     bool shuts_down = false;  ///< systemd stops the machine: the guard hands its VMs over
     std::vector<std::uint64_t> handed_back{};  ///< HandBack::index of those that are done here
     /// `inquest vm guard` has asked for a running VM. The cluster may have made this node its owner
-    /// before a Duty says so.
+    /// before a DesiredState says so.
     bool has_offer = false;
     std::vector<MoveEnd> moves{};
 
-    friend bool operator==(const Presence&, const Presence&) = default;
+    friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
 };
 
-struct PieceWanted {
+struct PieceRequest {
     VmUuid uuid{};
     std::uint64_t domain = 0;
     std::uint32_t offset = 0;
 
-    friend bool operator==(const PieceWanted&, const PieceWanted&) = default;
+    friend bool operator==(const PieceRequest&, const PieceRequest&) = default;
 };
 
 /// Names no VM; `domain` is the newest level that the guard reads.
-inline constexpr PieceWanted guard_hello{.domain = guard_line_level};
+inline constexpr PieceRequest guard_hello{.domain = guard_line_level};
 
 /// A domain of this node's hypervisor, its inactive definition as it would be kept in the ledger:
 /// without secrets, and with the mark that it is guarded.
@@ -381,10 +385,10 @@ struct VmFault {
 inline constexpr std::size_t vm_faults = 25;
 inline constexpr std::size_t vm_faults_of_level_1 = 21;
 inline constexpr std::size_t vm_faults_of_level_0 = 14;
-inline constexpr std::size_t storages_told_max = 512;
+inline constexpr std::size_t reported_storages_max = 512;
 inline constexpr std::size_t storage_name_bytes_max = 127;
-inline constexpr std::size_t vm_faults_told_max = 4096;
-inline constexpr std::size_t vm_faults_told_at_level_1 = 128;
+inline constexpr std::size_t reported_faults_max = 4096;
+inline constexpr std::size_t reported_faults_at_level_1 = 128;
 inline constexpr std::size_t vm_fault_bytes_max = 200;
 
 /// A VM whose memory lies on huge pages.
@@ -432,7 +436,7 @@ struct DefinitionProposal {
 };
 
 using GuardReport =
-    std::variant<Presence, PieceWanted, CandidateFound, Fitness, DefinitionProposal>;
+    std::variant<GuardStatus, PieceRequest, CandidateFound, Fitness, DefinitionProposal>;
 
 /// Of all that a VM is started from: its definition and the addresses that must be silent before.
 std::uint64_t definition_digest(std::string_view definition,

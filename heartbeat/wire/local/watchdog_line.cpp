@@ -74,7 +74,7 @@ Bytes encode(const WatchdogOrder& order) {
     return bytes;
 }
 
-Bytes encode(const WatchdogNews& news) {
+Bytes encode(const WatchdogReply& news) {
     Bytes bytes;
     Writer writer(bytes);
     if (const auto* open = std::get_if<WatchdogIsOpen>(&news)) {
@@ -96,7 +96,7 @@ std::optional<WatchdogOrder> decode_watchdog_order(std::span<const std::byte> by
     return std::nullopt;
 }
 
-std::optional<WatchdogNews> decode_watchdog_news(std::span<const std::byte> bytes) {
+std::optional<WatchdogReply> decode_watchdog_reply(std::span<const std::byte> bytes) {
     if (auto open = decoded<WatchdogIsOpen>(bytes, WatchdogTag::is_open)) return *open;
     if (auto refused = decoded<WatchdogRefused>(bytes, WatchdogTag::refused)) return *refused;
     return std::nullopt;

@@ -65,15 +65,15 @@ struct WatchdogRefused {
     friend bool operator==(const WatchdogRefused&, const WatchdogRefused&) = default;
 };
 
-using WatchdogNews = std::variant<WatchdogIsOpen, WatchdogRefused>;
+using WatchdogReply = std::variant<WatchdogIsOpen, WatchdogRefused>;
 
 inline constexpr std::size_t watchdog_message_bytes_max = 2048;
 
 Bytes encode(const WatchdogOrder& order);
-Bytes encode(const WatchdogNews& news);
+Bytes encode(const WatchdogReply& news);
 
 /// Nothing where the bytes are none; a last will is none either.
 std::optional<WatchdogOrder> decode_watchdog_order(std::span<const std::byte> bytes);
-std::optional<WatchdogNews> decode_watchdog_news(std::span<const std::byte> bytes);
+std::optional<WatchdogReply> decode_watchdog_reply(std::span<const std::byte> bytes);
 
 }  // namespace inquest::wire

@@ -24,11 +24,11 @@ bool write(const std::filesystem::path& file, const Bytes& bytes) {
 bool write_all(const std::filesystem::path& folder) {
     const VmUuid web{std::byte{1}};
     const VmUuid mail{std::byte{2}};
-    Duty duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
+    DesiredState duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
     duty.lease = {{at(100s), 99s}, 5s};
     duty.vms = {{.uuid = web, .name = "web", .owner = "n1", .epoch = 4, .part = VmPart::run},
                 {.uuid = mail, .name = "mail", .owner = "n2", .epoch = 2}};
-    Presence presence{.guests = RunningVms::some, .memory = {64'000}, .vcpus = 16};
+    GuardStatus presence{.guests = RunningVms::some, .memory = {64'000}, .vcpus = 16};
     presence.vms = {{web, 4, VmState::paused, "no lease", "paused at an I/O error"}};
     presence.failures = {{1, web, 4, VmFailure::What::crashed, 1'790'000'000, "it ended"}};
     const CandidateFound found{
@@ -36,9 +36,9 @@ bool write_all(const std::filesystem::path& folder) {
     return write(folder / "duty", encode(GuardOrder(duty))) &&
            write(folder / "piece",
                  encode(GuardOrder(DefinitionPiece{web, 9, {"192.0.2.7"}, 9, 0, "<domain/>"}))) &&
-           write(folder / "wanted", encode(GuardOrder(CandidateWanted{"web", 0}))) &&
+           write(folder / "wanted", encode(GuardOrder(CandidateRequest{"web", 0}))) &&
            write(folder / "presence", encode(GuardReport(presence))) &&
-           write(folder / "piece_wanted", encode(GuardReport(PieceWanted{web, 9, 0}))) &&
+           write(folder / "piece_wanted", encode(GuardReport(PieceRequest{web, 9, 0}))) &&
            write(folder / "found", encode(GuardReport(found)));
 }
 

@@ -1,6 +1,6 @@
 // Writes the first inputs of fuzz_supervisor_line: `supervisor_line_seeds FOLDER`. Run it again
 // when a format changes.
-#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/beats/beat_handover.hpp"
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <chrono>
@@ -16,18 +16,18 @@ using namespace inquest;
 using namespace inquest::wire;
 using namespace std::chrono_literals;
 
-LastWillMessage last_will() {
-    LastWill will{.self = MemberId(3),
-                  .incarnation = Incarnation(5),
-                  .session = Session(2),
-                  .boot_tag = 77,
-                  .config_hash = 7,
-                  .beat_interval = 100ms,
-                  .restart_grace = 3s,
-                  .paths = 2};
+BeatHandoverMessage last_will() {
+    BeatHandover will{.self = MemberId(3),
+                      .incarnation = Incarnation(5),
+                      .session = Session(2),
+                      .boot_tag = 77,
+                      .config_hash = 7,
+                      .beat_interval = 100ms,
+                      .restart_grace = 3s,
+                      .paths = 2};
     for (const PathId path : {PathId(0), PathId(1)}) will.speaks_on.push_back(path);
     for (const MemberId peer : {MemberId(1), MemberId(2)}) will.peers.push_back(peer);
-    LastWillMessage left{.will = will, .cluster = cluster_tag("fuzz"), .key_id = KeyId(4)};
+    BeatHandoverMessage left{.will = will, .cluster = cluster_tag("fuzz"), .key_id = KeyId(4)};
     left.ways = {{PathId(0), "eth0", "192.0.2.3", 7740, {"192.0.2.1", "192.0.2.2"}},
                  {PathId(1), "eth1", "2001:db8::3", 7741, {"2001:db8::1"}}};
     return left;
@@ -63,11 +63,11 @@ bool write_all(const std::filesystem::path& folder) {
     return write(folder / "open_device", encode(WatchdogOrder(device))) &&
            write(folder / "open_mux", encode(WatchdogOrder(mux))) &&
            write(folder / "close", encode(WatchdogOrder(CloseWatchdog{}))) &&
-           write(folder / "is_open", encode(WatchdogNews(is_open))) &&
-           write(folder / "refused", encode(WatchdogNews(WatchdogRefused{"it is in use"}))) &&
+           write(folder / "is_open", encode(WatchdogReply(is_open))) &&
+           write(folder / "refused", encode(WatchdogReply(WatchdogRefused{"it is in use"}))) &&
            write(folder / "testament", encode(last_will())) &&
-           write(folder / "no_testament", encode(std::optional<LastWillMessage>())) &&
-           write(folder / "last_word", {last_word});
+           write(folder / "no_testament", encode(std::optional<BeatHandoverMessage>())) &&
+           write(folder / "last_word", {exit_notice});
 }
 
 }  // namespace

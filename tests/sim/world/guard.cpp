@@ -68,13 +68,13 @@ void Guard::daemon_ends() {
     reported_.reset();
 }
 
-void Guard::hear(const wire::Duty& duty, Moment now) {
+void Guard::hear(const wire::DesiredState& duty, Moment now) {
     if (vmguard::admits_vms(duty)) idle_ = false;
     reconciler_.value().hear(duty, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
 
-void Guard::hear(const wire::LeaseTold& lease, Moment now) {
+void Guard::hear(const wire::LeaseUpdate& lease, Moment now) {
     reconciler_.value().hear(lease, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
@@ -165,7 +165,7 @@ void Guard::store(vmguard::Tasks& tasks, const Clocks& here) {
 
 void Guard::report(Moment now) {
     if (now < connects_at_) return;
-    wire::Presence presence = reconciler_->presence(clocks(now));
+    wire::GuardStatus presence = reconciler_->presence(clocks(now));
     if (reported_ == presence && now < reports_at_) return;
     reports_.emplace_back(presence);
     reported_ = std::move(presence);

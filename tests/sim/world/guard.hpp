@@ -39,8 +39,8 @@ class Guard {
     /// A daemon listens from now on. The guard connects shortly, and starts if it does not run.
     void daemon_starts(Moment now);
     void daemon_ends();
-    void hear(const wire::Duty& duty, Moment now);
-    void hear(const wire::LeaseTold& lease, Moment now);
+    void hear(const wire::DesiredState& duty, Moment now);
+    void hear(const wire::LeaseUpdate& lease, Moment now);
     void hear(const wire::DefinitionPiece& piece, Moment now);
     std::vector<wire::GuardReport> take_reports() { return std::exchange(reports_, {}); }
 
@@ -71,7 +71,7 @@ class Guard {
     Moment looks_at_{};
     Moment connects_at_ = end_of_time;
     Moment reports_at_{};
-    std::optional<wire::Presence> reported_;
+    std::optional<wire::GuardStatus> reported_;
     std::vector<wire::GuardReport> reports_;  ///< inquestd has not read these yet
 };
 

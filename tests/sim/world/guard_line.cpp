@@ -13,14 +13,14 @@ GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests
 
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
                          const Leases& leases, const std::string& storage_trouble) {
-    const wire::LeaseTold& lease = leases.for_duty;
+    const wire::LeaseUpdate& lease = leases.for_duty;
     const ClusterState& state = agreement.state();
     if (guard.has_ended() && presence_) guard_left();
     bool has_news = false;
     for (wire::GuardReport& report : guard.take_reports()) {
-        if (auto* presence = std::get_if<wire::Presence>(&report)) {
+        if (auto* presence = std::get_if<wire::GuardStatus>(&report)) {
             presence_ = std::move(*presence);
-            if (presence_->trouble.empty()) presence_->trouble = storage_trouble;
+            if (presence_->error.empty()) presence_->error = storage_trouble;
             has_news = true;
             reports_.take(presence_);
             pressed_index_ = 0;
@@ -30,7 +30,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
         } else if (const auto* proposal = std::get_if<wire::DefinitionProposal>(&report)) {
             reports_.propose(*proposal);
             pressed_index_ = 0;
-        } else if (const auto* wanted = std::get_if<wire::PieceWanted>(&report)) {
+        } else if (const auto* wanted = std::get_if<wire::PieceRequest>(&report)) {
             const GuardedVm* vm = agreement.is_caught_up() ? state.vms.vm(wanted->uuid) : nullptr;
             if (vm != nullptr) guard.hear(wire::piece_of(*vm, wanted->offset), now);
         }
@@ -53,18 +53,19 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
 }
 
 void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                          const wire::LeaseTold& lease) {
-    wire::Duty duty = guests::duty_of(agreement.state(), here_, digests_, agreement.vm_hosts());
-    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::VmDuty::part) > 0)
+                          const wire::LeaseUpdate& lease) {
+    wire::DesiredState duty =
+        guests::duty_of(agreement.state(), here_, digests_, agreement.vm_hosts());
+    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
         duty_due_ = std::min(duty_due_, lease.read.now + 200ms);
     duty.lease = lease;
-    duty.heard = view_.news_for(here_.self, lease.read.now);
+    duty.peer_report = view_.news_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
-    duty.failures_heard = reports_.failures_heard();
+    duty.failures_acked = reports_.failures_acked();
     guard.hear(duty, now);
 }
 
-void GuardLine::hear(MemberId from, const wire::DiskNews& news, Instant now) {
+void GuardLine::hear(MemberId from, const wire::DiskReport& news, Instant now) {
     if (view_.take_news(from, news, now)) duty_due_ = {};
 }
 

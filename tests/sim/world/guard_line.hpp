@@ -21,8 +21,8 @@ class GuardLine {
     GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests, Instant silent_until);
 
     struct Leases {
-        wire::LeaseTold for_duty;
-        wire::LeaseTold bare;  ///< whatever the ledger says
+        wire::LeaseUpdate for_duty;
+        wire::LeaseUpdate bare;  ///< whatever the ledger says
     };
     /// Reads the guard's reports, and sends it a duty or the bare lease if one is due.
     void exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
@@ -31,14 +31,14 @@ class GuardLine {
         return reports_.has_only_own_vms(state);
     }
     void guard_left();
-    const std::optional<wire::Presence>& presence() const { return presence_; }
+    const std::optional<wire::GuardStatus>& presence() const { return presence_; }
 
     /// The state of the hypervisor for the agreement, once after each report.
     std::optional<placement::HypervisorSeen> take_news();
     /// A member's guard, or this node's, asks or answers about disks.
-    void hear(MemberId from, const wire::DiskNews& news, Instant now);
-    wire::VmSight sight() const { return reports_.sight(level_); }
-    void hear(MemberId from, const wire::VmSight& sight, Instant now) {
+    void hear(MemberId from, const wire::DiskReport& news, Instant now);
+    wire::HypervisorReport sight() const { return reports_.sight(level_); }
+    void hear(MemberId from, const wire::HypervisorReport& sight, Instant now) {
         view_.take(from, sight, now);
     }
     const guests::VmView& view() const { return view_; }
@@ -51,7 +51,7 @@ class GuardLine {
 
  private:
     void send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                   const wire::LeaseTold& lease);
+                   const wire::LeaseUpdate& lease);
 
     guests::ThisBoot here_;
     guests::VmReports reports_;
@@ -60,7 +60,7 @@ class GuardLine {
     Instant outages_due_{};
     std::set<VmUuid> alerted_;
     guests::DefinitionDigests digests_;
-    std::optional<wire::Presence> presence_;
+    std::optional<wire::GuardStatus> presence_;
     wire::Fitness fitness_;
     Level level_ = 0;
     std::optional<placement::HypervisorSeen> news_;

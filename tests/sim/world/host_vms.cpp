@@ -85,8 +85,8 @@ void Host::tend_vms(Moment now, Actions& out) {
     const bool enforced_before = enforces_lease_;
     if (scribe_.agreement().is_caught_up())
         enforces_lease_ = agreement::shall_enforce_lease(state, oneself(), left > Duration::zero());
-    const wire::LeaseTold bare{{clock_.since_boot(now), clock_.raw(now)}, left, enforces_lease_};
-    wire::LeaseTold lease = bare;
+    const wire::LeaseUpdate bare{{clock_.since_boot(now), clock_.raw(now)}, left, enforces_lease_};
+    wire::LeaseUpdate lease = bare;
     if (!may_run_vms(*self, life_.incarnation, card_.reported()) ||
         storage_->own_access().holds_starts())
         lease.left = {};

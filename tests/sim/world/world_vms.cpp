@@ -90,7 +90,7 @@ void World::tell_of_vms(std::size_t place) {
 /// A guard's report takes no time to reach the members that the bus reaches now.
 void World::spread_report(std::size_t from) {
     const auto& presence = hosts_[from].guard_line()->presence();
-    const wire::VmSight sight = hosts_[from].guard_line()->sight();
+    const wire::HypervisorReport sight = hosts_[from].guard_line()->sight();
     for (std::size_t to = 0; to < hosts_.size(); ++to) {
         Host& host = hosts_[to];
         if (host.guard_line() == nullptr || !host.awake(now_)) continue;
@@ -101,7 +101,7 @@ void World::spread_report(std::size_t from) {
         };
         if (to != from && std::none_of(paths.begin(), paths.end(), passes)) continue;
         const Instant there = host.clock().since_boot(now_);
-        if (presence) host.guard_line()->hear(hosts_[from].self(), presence->news, there);
+        if (presence) host.guard_line()->hear(hosts_[from].self(), presence->disk_report, there);
         host.guard_line()->hear(hosts_[from].self(), sight, there);
     }
 }

@@ -5,13 +5,13 @@
 #include "heartbeat/wire/beats/beat_codec.hpp"
 #include "heartbeat/wire/beats/disk_slot.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
-#include "heartbeat/wire/bus/fence_sight.hpp"
+#include "heartbeat/wire/bus/fence_device_report.hpp"
+#include "heartbeat/wire/bus/hypervisor_report.hpp"
 #include "heartbeat/wire/bus/ledger_codec.hpp"
 #include "heartbeat/wire/bus/release_note.hpp"
-#include "heartbeat/wire/bus/vm_sight.hpp"
+#include "heartbeat/wire/local/control.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "heartbeat/wire/local/local.hpp"
 #include "tests/unit/compat/kept.hpp"
 
 #include <doctest/doctest.h>
@@ -70,11 +70,12 @@ Bytes body_again(const bus::Message& heard, const bus::Route& route) {
     if (heard.kind == bus::Kind::sight) {
         if (const auto version = wire::decode_release(heard.body))
             return wire::encode_release(*version);
-        return wire::encode(wire::decode_fence_sight(heard.body).value());
+        return wire::encode(wire::decode_fence_device_report(heard.body).value());
     }
     if (heard.kind == bus::Kind::guests) {
-        if (const auto news = wire::decode_disk_news(heard.body)) return wire::encode(*news).at(0);
-        return wire::encode(wire::decode_vm_sight(heard.body).value()).at(0);
+        if (const auto news = wire::decode_disk_report(heard.body))
+            return wire::encode(*news).at(0);
+        return wire::encode(wire::decode_hypervisor_report(heard.body).value()).at(0);
     }
     const ledger::Message message =
         wire::decode(heard.body, wire::LedgerRoute{route.sender, route.receiver}).value();

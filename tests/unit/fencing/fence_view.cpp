@@ -19,7 +19,7 @@ Told planned() {
     return told;
 }
 
-wire::FenceSight sight(const char* device, bool ready, Duration age = 0s) {
+wire::FenceDeviceReport sight(const char* device, bool ready, Duration age = 0s) {
     return {.device = device,
             .target = id(3),
             .ready = ready,

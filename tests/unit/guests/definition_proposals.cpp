@@ -99,14 +99,14 @@ TEST_CASE("findings: a backup alerts no person, and a disk that one node reaches
 TEST_CASE("disk news: a question goes to the other guards, and its answer back") {
     const wire::DiskQuestion question{"file /srv/top", 7};
     guests::VmView view;
-    const auto tell = [&](int member, const wire::DiskNews& news) {
+    const auto tell = [&](int member, const wire::DiskReport& news) {
         const wire::Bytes body = wire::encode(news).at(0);
-        CHECK_FALSE(wire::decode_vm_sight(body));
-        return view.take_news(id(member), wire::decode_disk_news(body).value(), at(1s));
+        CHECK_FALSE(wire::decode_hypervisor_report(body));
+        return view.take_news(id(member), wire::decode_disk_report(body).value(), at(1s));
     };
     CHECK(tell(3, {.questions = {question}}));
     CHECK_FALSE(tell(3, {.questions = {question}}));
-    CHECK(view.news_for(id(3), at(1s)) == wire::DiskNews{});
+    CHECK(view.news_for(id(3), at(1s)) == wire::DiskReport{});
     CHECK(view.news_for(id(1), at(1s)).questions.at(0) == question);
     CHECK(tell(1, {.reached = {question.key()}}));
     CHECK(view.news_for(id(3), at(1s)).reached.at(0) == question.key());

@@ -26,7 +26,7 @@ std::string_view word(wire::VmPart part) {
     return words[static_cast<std::size_t>(part)];
 }
 
-wire::VmSeen seen(wire::VmState state, std::uint64_t epoch = 1) {
+wire::VmStatus seen(wire::VmState state, std::uint64_t epoch = 1) {
     return {.uuid = uuid(1), .epoch = epoch, .state = state, .why = "", .storage = ""};
 }
 
@@ -118,7 +118,7 @@ TEST_CASE("duties: all VMs are named, with their owner and what they are started
     told.accept(guarded(2, paused));
     told.accept(given(1, 2));
     DefinitionDigests digests;
-    const wire::Duty duty = duty_of(told.told.state, n1, digests);
+    const wire::DesiredState duty = duty_of(told.told.state, n1, digests);
     CHECK((duty.member == id(1) && duty.node == "n1" && duty.incarnation == Incarnation(4)));
     CHECK_FALSE(duty.condemned);
     REQUIRE(duty.vms.size() == 2);
@@ -137,11 +137,11 @@ TEST_CASE("duties: which guests may go on without a lease") {
     struct Row {
         const char* why;
         RunningVms guests;
-        std::vector<wire::VmSeen> vms;
+        std::vector<wire::VmStatus> vms;
         bool outlive;
     };
-    const wire::VmSeen keeps = seen(wire::VmState::running);
-    wire::VmSeen other = keeps;
+    const wire::VmStatus keeps = seen(wire::VmState::running);
+    wire::VmStatus other = keeps;
     other.uuid = uuid(2);
     const Row rows[] = {
         {"one that keeps running", RunningVms::some, {keeps}, true},
@@ -161,7 +161,7 @@ TEST_CASE("duties: which guests may go on without a lease") {
     told.accept(given(2, 1));
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        const wire::Presence presence{.guests = row.guests, .vms = row.vms};
+        const wire::GuardStatus presence{.guests = row.guests, .vms = row.vms};
         CHECK(all_outlive_lease(told.told.state, presence, n1) == row.outlive);
     }
     // A storage cut leaves the power on.
@@ -181,7 +181,7 @@ TEST_CASE("duties: a condemned boot is told so") {
 TEST_CASE("duties: what has ended is released by whoever owned it under this kernel") {
     struct Row {
         const char* why;
-        wire::VmSeen seen;
+        wire::VmStatus seen;
         ThisBoot here;
         bool owed;
     };
@@ -215,7 +215,7 @@ TEST_CASE("duties: the daemon ends a cancelled move that a guard of 0.3 cannot e
     told.told.accept(LevelSet{3, "0.4"});
     told.accept(given(1, 1));
     told.accept(VmWanted{uuid(1), Wanted::running, id(2)});
-    wire::Presence presence;
+    wire::GuardStatus presence;
     presence.vms = {seen(wire::VmState::running)};
     CHECK(move_ends_of_old_guard(told.vms(), presence).empty());
     told.accept(VmWanted{uuid(1), Wanted::running});
@@ -229,12 +229,12 @@ TEST_CASE("duties: the daemon ends a cancelled move that a guard of 0.3 cannot e
 TEST_CASE("duties: a failure is told of the ownership that stands") {
     VmsTold told = with_one();
     told.accept(given(1, 1));
-    wire::VmFailureSeen failure{.number = 1,
-                                .uuid = uuid(1),
-                                .epoch = 1,
-                                .what = VmFailure::What::crashed,
-                                .wall_seconds = 1000,
-                                .why = "panic"};
+    wire::VmFailureReport failure{.number = 1,
+                                  .uuid = uuid(1),
+                                  .epoch = 1,
+                                  .what = VmFailure::What::crashed,
+                                  .wall_seconds = 1000,
+                                  .why = "panic"};
     CHECK(failure_of(told.vms(), failure, n1) == failed(1, 1, 1000, VmFailure::What::crashed));
     told.accept(failed(1, 1, 1000, VmFailure::What::crashed));
     CHECK_MESSAGE(!failure_of(told.vms(), failure, n1), "a daemon that restarts tells it no twice");

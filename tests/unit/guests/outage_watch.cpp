@@ -32,7 +32,7 @@ struct Scene {
         return std::chrono::floor<std::chrono::seconds>(outage_bound(state()));
     }
     /// The node reports `sight` each second for so long.
-    Texts pass(Duration length, const wire::VmSight& sight, int node = 3) {
+    Texts pass(Duration length, const wire::HypervisorReport& sight, int node = 3) {
         Texts texts;
         for (const Instant end = now + length; now < end; now += 1s) {
             view.take(id(node), sight, now);
@@ -42,7 +42,7 @@ struct Scene {
         return texts;
     }
     Texts pass(Duration length, State seen, const std::string& why = "") {
-        wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
+        wire::HypervisorReport sight{.incarnation = Incarnation(4), .ready = true, .error = ""};
         sight.vms.push_back({.uuid = uuid(1), .epoch = 1, .state = seen, .why = why});
         return pass(length, sight);
     }
@@ -99,7 +99,7 @@ TEST_CASE("outage: failovers within the bound do not add up") {
 
 TEST_CASE("outage: none where this node's ledger has missed a move") {
     Scene scene;
-    wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
+    wire::HypervisorReport sight{.incarnation = Incarnation(4), .ready = true, .error = ""};
     sight.vms.push_back({.uuid = uuid(1), .epoch = 2, .state = State::running});
     CHECK(scene.pass(10min, sight, 1).empty());
 }
@@ -113,7 +113,7 @@ TEST_CASE("outage: a shutdown counts only after its timeout") {
 
 TEST_CASE("outage: the report on an owner without a guard says what a person can do") {
     Scene scene;
-    const Texts texts = scene.pass(10min, {.incarnation = Incarnation(4), .trouble = guard_absent});
+    const Texts texts = scene.pass(10min, {.incarnation = Incarnation(4), .error = guard_absent});
     CHECK(texts == Texts{"no node has reported vm1 as running for 2m19s: n3 owns it, and "
                          "inquest-guardd does not run; run `systemctl restart inquest-guardd` "
                          "there, or `inquest fence off n3` to start it elsewhere"});

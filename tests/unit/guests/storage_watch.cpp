@@ -25,7 +25,7 @@ struct Scene {
         told.accept(guarded(2));
     }
     void tell(int number, const std::string& first, const std::string& second = "") {
-        wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = ""};
+        wire::HypervisorReport sight{.incarnation = Incarnation(4), .ready = true, .error = ""};
         for (const auto& [vm, storage] : {std::pair(1, first), std::pair(2, second)})
             sight.vms.push_back({.uuid = uuid(vm),
                                  .epoch = 1,

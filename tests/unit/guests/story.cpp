@@ -24,7 +24,7 @@ struct Scene {
     }
     placement::Hosts hosts;
 
-    void tell(int number, std::vector<wire::VmSeen> vms = {}, std::uint32_t free_mib = 4096,
+    void tell(int number, std::vector<wire::VmStatus> vms = {}, std::uint32_t free_mib = 4096,
               const char* trouble = "") {
         const placement::HostRoom room{.as_of = told.told.state.index,
                                        .ready = std::string_view(trouble).empty(),
@@ -36,7 +36,7 @@ struct Scene {
         view.take(id(number),
                   {.incarnation = Incarnation(4),
                    .ready = std::string_view(trouble).empty(),
-                   .trouble = trouble,
+                   .error = trouble,
                    .memory_mib = 8192,
                    .memory_free_mib = free_mib,
                    .vcpus = 4,
@@ -48,7 +48,7 @@ struct Scene {
     }
 };
 
-wire::VmSeen seen(wire::VmState state, const char* why = "", std::uint64_t epoch = 1) {
+wire::VmStatus seen(wire::VmState state, const char* why = "", std::uint64_t epoch = 1) {
     return {.uuid = uuid(1), .epoch = epoch, .state = state, .why = why, .storage = ""};
 }
 
@@ -147,9 +147,9 @@ TEST_CASE("guest story: one word and one reason") {
         {"a clone reports in the place of its owner",
          [](Scene& scene) {
              scene.told.accept(given(1, 1));
-             scene.view.take(
-                 id(1), {.incarnation = Incarnation(5), .ready = true, .trouble = "", .vms = {}},
-                 start);
+             scene.view.take(id(1),
+                             {.incarnation = Incarnation(5), .ready = true, .error = "", .vms = {}},
+                             start);
          },
          "unknown", "earlier boot"},
         {"the fencing of its owner is held",
@@ -231,7 +231,8 @@ TEST_CASE("guest story: explain names every obstacle of each node") {
 TEST_CASE("guest view: a member's words count for five seconds, and for one boot") {
     VmView view;
     const VmsTold told;
-    wire::VmSight sight{.incarnation = Incarnation(4), .ready = true, .trouble = "", .vms = {}};
+    wire::HypervisorReport sight{
+        .incarnation = Incarnation(4), .ready = true, .error = "", .vms = {}};
     sight.vms = {seen(wire::VmState::running)};
     view.take(id(1), sight, start);
     CHECK(view.room(id(1), start + 5s) != nullptr);

@@ -66,10 +66,11 @@ struct Host {
         for (const Duration ends = clock + time; clock < ends;) {
             clock += 100ms;
             duty.domain = wire::definition_digest(agreed, {});
-            wire::Duty all{.lease = {now().reading(), 5s}, .vms = {duty}, .follows = follows};
-            for (const wire::DiskQuestion& question : guard.presence(now()).news.questions) {
+            wire::DesiredState all{
+                .lease = {now().reading(), 5s}, .vms = {duty}, .follows = follows};
+            for (const wire::DiskQuestion& question : guard.presence(now()).disk_report.questions) {
                 if (question.source.starts_with("file /srv/"))
-                    all.heard.reached.push_back(question.key());
+                    all.peer_report.reached.push_back(question.key());
             }
             guard.hear(all, now());
             const auto bytes = static_cast<std::uint32_t>(agreed.size());
@@ -107,14 +108,14 @@ struct Host {
 
     wire::VmState state() const { return guard.presence(now()).vms.at(0).state; }
     bool remarks(Remark what) const {
-        const auto all = guard.presence(now()).news.remarks;
+        const auto all = guard.presence(now()).disk_report.remarks;
         return all.size() == 1 && all[0].what == what;
     }
 
     Reconciler guard{libvirt_xml(), {}, 1s};
     Duration clock = 100s;
     std::string agreed = as_guarded(base);
-    wire::VmDuty duty{.uuid = web, .name = "web"};
+    wire::DesiredVm duty{.uuid = web, .name = "web"};
     ListedVm seen{.uuid = web, .name = "web", .marked = true};
     ListedVm other{.uuid = mail, .name = "mail"};
     Definitions records;

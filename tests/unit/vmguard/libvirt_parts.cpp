@@ -133,7 +133,7 @@ TEST_CASE("libvirt: an abort stops a move that has not begun, and no later one")
 TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
     using Peers = std::vector<wire::MigrationPeer>;
     const wire::MigrationPeer n2{"n2", "192.0.2.2"}, n3{"n3", "192.0.2.3"};
-    wire::Duty duty;
+    wire::DesiredState duty;
     duty.peers = {n2, n3};
     PeerTests tests;
     tests.follow(duty);

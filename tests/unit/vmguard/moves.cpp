@@ -158,7 +158,7 @@ TEST_CASE("moves: the ledger's word resumes a copy whose mark is missing; a paus
         GuardWorld node;
         node.is = Is::paused;
         node.handover = Handover{4, false};
-        node.adjust = [&](wire::VmDuty& duty) { duty.arrived = arrived; };
+        node.adjust = [&](wire::DesiredVm& duty) { duty.arrived = arrived; };
         node.say(Part::run, 5, 1h);
         node.settle();
         CHECK(node.done ==

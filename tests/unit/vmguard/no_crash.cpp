@@ -65,7 +65,7 @@ TEST_CASE("no crash: a running VM keeps no saved memory of an earlier run") {
 
 TEST_CASE("no crash: with stay-off a shutdown waits for the ledger") {
     Owner node;
-    node.adjust = [](wire::VmDuty& duty) { duty.stays_off = true; };
+    node.adjust = [](wire::DesiredVm& duty) { duty.stays_off = true; };
     node.wait(1s);
     node.ends(End::shut_down);
     node.wait(1min);
@@ -101,8 +101,8 @@ TEST_CASE("no crash: saved memory is restored only under the ownership that save
     CHECK_FALSE(node.admits(Operation::restore));
     node.ends(End::saved);
     REQUIRE(node.reports() == std::vector{What::saved});
-    node.duty.failures_heard = 1;
-    node.adjust = [](wire::VmDuty& duty) { duty.is_saved = true; };
+    node.duty.failures_acked = 1;
+    node.adjust = [](wire::DesiredVm& duty) { duty.is_saved = true; };
     node.wait(1min);
     CHECK(node.done.empty());
     CHECK(Owner(node).admits(Operation::restore));
@@ -118,7 +118,7 @@ TEST_CASE("no crash: saved memory is restored only under the ownership that save
 
 TEST_CASE("no crash: a VM outside its nodes runs on, and is released when it ends") {
     Owner node;
-    node.adjust = [](wire::VmDuty& duty) { duty.is_allowed = false; };
+    node.adjust = [](wire::DesiredVm& duty) { duty.is_allowed = false; };
     node.wait(5s);
     node.ends(End::unknown);
     CHECK(node.done.empty());

@@ -47,9 +47,9 @@ TEST_CASE("the hook's lists: those of earlier releases are checked against each 
 }
 
 TEST_CASE("findings that do not fit the line to inquestd are counted") {
-    std::vector<wire::VmFault> faults(wire::vm_faults_told_max + 9);
+    std::vector<wire::VmFault> faults(wire::reported_faults_max + 9);
     bound_faults(faults);
-    REQUIRE(faults.size() == wire::vm_faults_told_max);
+    REQUIRE(faults.size() == wire::reported_faults_max);
     CHECK(faults.back().about.starts_with("10 more findings"));
 }
 

@@ -77,7 +77,7 @@ TEST_CASE(
                 CAPTURE(part);
                 LocalVm vm{
                     .uuid = web,
-                    .duty = wire::VmDuty{.part = static_cast<wire::VmPart>(part), .since = 4}};
+                    .duty = wire::DesiredVm{.part = static_cast<wire::VmPart>(part), .since = 4}};
                 vm.text.complete = true;
                 vm.listed = at(1s);
                 vm.note = Note{4, Noted::begun};

@@ -381,7 +381,7 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     CHECK(world.seen().state == State::failed);
     world.settle(100);
     CHECK(world.done == std::vector{VmAction::start});
-    world.duty.failures_heard = 1;
+    world.duty.failures_acked = 1;
     world.say(Part::run, 4, 1h);
     CHECK(world.reconciler.presence(world.now()).failures.size() == 1);
 }
@@ -440,7 +440,7 @@ TEST_CASE("a hypervisor that is silent is no lost guest") {
     world.step();
     const auto presence = world.reconciler.presence(world.now());
     CHECK(presence.guests == RunningVms::unknown);
-    CHECK(presence.trouble == "connection refused");
+    CHECK(presence.error == "connection refused");
     CHECK(presence.vms.at(0).state == State::unknown);
     CHECK(presence.failures.empty());
     CHECK(world.done.empty());

@@ -65,7 +65,7 @@ class GuardWorld {
         clock += 1ms;
         Tasks tasks = reconciler.step(now());
         if (tasks.notes) reconciler.noted(notes_fail ? "no space left" : "", now());
-        for (const wire::PieceWanted& wanted : tasks.wants) {
+        for (const wire::PieceRequest& wanted : tasks.wants) {
             reconciler.hear(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
                                                   static_cast<std::uint32_t>(xml.size()),
                                                   wanted.offset, xml.substr(wanted.offset)},
@@ -114,25 +114,25 @@ class GuardWorld {
         }
     }
 
-    /// Time passes, and inquestd repeats its Duty each second.
+    /// Time passes, and inquestd repeats its DesiredState each second.
     void wait(Duration time) {
         for (const Duration until = clock + time; clock < until; settle(2)) {
             clock += 980ms;
-            const wire::VmDuty last_duty = duty.vms.at(0);
+            const wire::DesiredVm last_duty = duty.vms.at(0);
             say(last_duty.part, last_duty.epoch, 1h);
         }
     }
 
     bool was(VmAction action) const { return std::count(done.begin(), done.end(), action) > 0; }
 
-    wire::VmSeen seen() const {
-        const wire::Presence presence = reconciler.presence(now());
-        return presence.vms.empty() ? wire::VmSeen{} : presence.vms.front();
+    wire::VmStatus seen() const {
+        const wire::GuardStatus presence = reconciler.presence(now());
+        return presence.vms.empty() ? wire::VmStatus{} : presence.vms.front();
     }
 
     Reconciler reconciler;
     Duration clock = 100s;
-    wire::Duty duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
+    wire::DesiredState duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
     wire::WhenIsolated when_isolated = wire::WhenIsolated::stop;
     wire::Vetoes vetoes = wire::Vetoes::heeded;
     std::string xml = xml_of(web);
@@ -146,7 +146,7 @@ class GuardWorld {
     std::optional<Handover> handover;
     ListedVm::End end = ListedVm::End::unknown;
     wire::MoveTerms move;
-    std::function<void(wire::VmDuty&)> adjust;
+    std::function<void(wire::DesiredVm&)> adjust;
     /// What an examination finds; nothing: it hangs.
     std::optional<std::vector<wire::VmFault>> faults = std::vector<wire::VmFault>();
     wire::Fitness fitness;

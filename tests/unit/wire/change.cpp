@@ -1,5 +1,5 @@
 // What administrators ask for, as JSON within a request.
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <doctest/doctest.h>
 

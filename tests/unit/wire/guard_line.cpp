@@ -21,17 +21,18 @@ VmUuid uuid(std::size_t number) {
     return made;
 }
 
-Duty duty_of(std::size_t vms) {
-    Duty duty{.member = MemberId(2), .node = "n2", .incarnation = Incarnation(7)};
+DesiredState duty_of(std::size_t vms) {
+    DesiredState duty{.member = MemberId(2), .node = "n2", .incarnation = Incarnation(7)};
     duty.lease = {{at(90s), 89s}, 5s};
-    duty.failures_heard = 3;
-    duty.heard.questions.resize(disk_questions_max, {std::string(disk_source_bytes_max, 'q'), 7});
+    duty.failures_acked = 3;
+    duty.peer_report.questions.resize(disk_questions_max,
+                                      {std::string(disk_source_bytes_max, 'q'), 7});
     for (std::size_t i = 0; i < vms; ++i) {
-        VmDuty vm{.uuid = uuid(i),
-                  .name = std::string(name_bytes_max, 'v'),
-                  .owner = std::string(name_bytes_max, 'n'),
-                  .epoch = 4,
-                  .part = VmPart::run};
+        DesiredVm vm{.uuid = uuid(i),
+                     .name = std::string(name_bytes_max, 'v'),
+                     .owner = std::string(name_bytes_max, 'n'),
+                     .epoch = 4,
+                     .part = VmPart::run};
         vm.when_isolated = WhenIsolated::keep_running;
         vm.vetoes = Vetoes::overridden;
         vm.domain = 77;
@@ -44,8 +45,8 @@ Duty duty_of(std::size_t vms) {
     return duty;
 }
 
-Presence presence_of(std::size_t vms, std::size_t failures) {
-    Presence presence{.guests = RunningVms::some, .trouble = "libvirtd is silent"};
+GuardStatus presence_of(std::size_t vms, std::size_t failures) {
+    GuardStatus presence{.guests = RunningVms::some, .error = "libvirtd is silent"};
     presence.memory.total_mib = 64'000;
     presence.memory.available_mib = 32'000;
     presence.vcpus = 16;
@@ -75,7 +76,7 @@ TEST_CASE("what inquestd tells the guard is the same on both sides") {
                                               definition_bytes_max,
                                               definition_bytes_max - definition_piece_bytes_max,
                                               std::string(definition_piece_bytes_max, 'x')}},
-        {"somebody wants to guard it", CandidateWanted{"web", 32'768}},
+        {"somebody wants to guard it", CandidateRequest{"web", 32'768}},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
@@ -95,8 +96,8 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
     };
     const Row rows[] = {
         {"nothing runs", presence_of(0, 0)},
-        {"all that can be said", presence_of(guarded_vms_max, vm_failures_told_max)},
-        {"it lacks a domain", PieceWanted{uuid(3), 77, 32'768}},
+        {"all that can be said", presence_of(guarded_vms_max, reported_failures_max)},
+        {"it lacks a domain", PieceRequest{uuid(3), 77, 32'768}},
         {"there is one",
          CandidateFound{
              "web", {"disk vda is a local file"}, uuid(3), true, 2048, 4, 77, 12, 9, "</>"}},
@@ -106,7 +107,7 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
         {"all could run here", Fitness{}},
         {"as much as hinders them",
          Fitness{std::vector<VmFault>(
-             vm_faults_told_max,
+             reported_faults_max,
              {VmFault::What::stays_crashed, std::string(vm_fault_bytes_max, 'f'), uuid(3)})}},
         {"there is none", CandidateFound{.name = "web", .problems = {"no domain has that name"}}},
     };
@@ -127,7 +128,7 @@ TEST_CASE("what could mislead the guard is refused") {
         Bytes bytes;
     };
     const auto changed = [](auto change) {
-        Duty duty = duty_of(3);
+        DesiredState duty = duty_of(3);
         change(duty);
         return encode(GuardOrder(duty));
     };
@@ -141,15 +142,17 @@ TEST_CASE("what could mislead the guard is refused") {
         {"something is left over", with_more},
         {"something is missing", cut},
         {"longer than a message", Bytes(guard_message_bytes_max + 1, std::byte{0xd0})},
-        {"one VM twice", changed([](Duty& duty) { duty.vms[1].uuid = duty.vms[0].uuid; })},
-        {"out of order", changed([](Duty& duty) { std::swap(duty.vms[0], duty.vms[2]); })},
+        {"one VM twice", changed([](DesiredState& duty) { duty.vms[1].uuid = duty.vms[0].uuid; })},
+        {"out of order", changed([](DesiredState& duty) { std::swap(duty.vms[0], duty.vms[2]); })},
         {"more VMs than a cluster guards",
-         changed([](Duty& duty) { duty = duty_of(guarded_vms_max + 1); })},
-        {"a lease that nobody gives", changed([](Duty& duty) { duty.lease.left = 2h; })},
-        {"a lease of less than nothing", changed([](Duty& duty) { duty.lease.left = -1ns; })},
-        {"a clock before its zero", changed([](Duty& duty) { duty.lease.read.raw = -1ns; })},
+         changed([](DesiredState& duty) { duty = duty_of(guarded_vms_max + 1); })},
+        {"a lease that nobody gives", changed([](DesiredState& duty) { duty.lease.left = 2h; })},
+        {"a lease of less than nothing",
+         changed([](DesiredState& duty) { duty.lease.left = -1ns; })},
+        {"a clock before its zero",
+         changed([](DesiredState& duty) { duty.lease.read.raw = -1ns; })},
         {"a part that is none",
-         changed([](Duty& duty) { duty.vms[0].part = static_cast<VmPart>(vm_parts); })},
+         changed([](DesiredState& duty) { duty.vms[0].part = static_cast<VmPart>(vm_parts); })},
         {"a piece past the end", encode(GuardOrder(DefinitionPiece{uuid(1), 9, {}, 3, 4, ""}))},
         {"a piece longer than the whole",
          encode(GuardOrder(DefinitionPiece{uuid(1), 9, {}, 3, 1, "xyz"}))},
@@ -163,25 +166,25 @@ TEST_CASE("what could mislead the guard is refused") {
 }
 
 TEST_CASE("whatever a hypervisor says, inquestd can read it") {
-    Presence said = presence_of(1, vm_failures_told_max + 1);
-    said.trouble = "two\nlines";
+    GuardStatus said = presence_of(1, reported_failures_max + 1);
+    said.error = "two\nlines";
     said.vms[0].why = std::string(5000, '\xff');
     const auto read = decode_guard_report(encode(GuardReport(said)));
     REQUIRE(read.has_value());
-    const auto& heard = std::get<Presence>(*read);
-    CHECK(heard.trouble == "two lines");
+    const auto& heard = std::get<GuardStatus>(*read);
+    CHECK(heard.error == "two lines");
     CHECK(heard.vms[0].why.size() <= guard_why_bytes_max);
-    CHECK(heard.failures.size() == vm_failures_told_max);
+    CHECK(heard.failures.size() == reported_failures_max);
 
     const VmFault endless{VmFault::What::no_machine, std::string(5000, 'x'), uuid(1)};
-    const Fitness many{std::vector<VmFault>(vm_faults_told_max + 1, endless)};
+    const Fitness many{std::vector<VmFault>(reported_faults_max + 1, endless)};
     const auto unfit = decode_guard_report(encode(GuardReport(many)));
     REQUIRE(unfit.has_value());
-    CHECK(std::get<Fitness>(*unfit).faults.size() == vm_faults_told_max);
+    CHECK(std::get<Fitness>(*unfit).faults.size() == reported_faults_max);
 }
 
 TEST_CASE("a lease ends by whichever clock says so first") {
-    const LeaseTold lease{{at(100s), 90s}, 5s};
+    const LeaseUpdate lease{{at(100s), 90s}, 5s};
     struct Row {
         const char* why;
         Reading now;

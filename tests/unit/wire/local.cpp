@@ -1,5 +1,5 @@
 // Requests and refusals as JSON text, in both directions.
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include <doctest/doctest.h>
 

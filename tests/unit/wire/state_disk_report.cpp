@@ -1,6 +1,6 @@
 #include "heartbeat/wire/bus/state_disk_report.hpp"
 
-#include "heartbeat/wire/bus/fence_sight.hpp"
+#include "heartbeat/wire/bus/fence_device_report.hpp"
 #include "heartbeat/wire/bus/release_note.hpp"
 
 #include <doctest/doctest.h>
@@ -11,7 +11,7 @@ TEST_CASE("a report on a state disk is read back, and no other reader of its kin
     const StateDiskReport report{StateDisk::failing, "Read-only file system"};
     const Bytes bytes = encode(report);
     CHECK((decode_state_disk_report(bytes) == report));
-    CHECK_FALSE(decode_fence_sight(bytes).has_value());
+    CHECK_FALSE(decode_fence_device_report(bytes).has_value());
     CHECK_FALSE(decode_release(bytes).has_value());
     CHECK_FALSE(decode_state_disk_report(encode_release("0.3.0")).has_value());
     for (std::size_t length = 0; length < bytes.size(); ++length)

@@ -2,7 +2,7 @@
 // message of their line is taken for one of another sort.
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
-#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/beats/beat_handover.hpp"
 
 #include <doctest/doctest.h>
 
@@ -83,7 +83,7 @@ std::vector<WatchdogOrder> orders() {
             CloseWatchdog{}, HoldWatchdog{shared_one(), "/var/lib/inquest/watchdog.boot", "a"}};
 }
 
-std::vector<WatchdogNews> news() {
+std::vector<WatchdogReply> news() {
     return {WatchdogIsOpen{.kind = WatchdogKind::hardware, .timeout = 4s, .identity = "iTCO_wdt"},
             shared_one(),
             longest_news(),
@@ -101,30 +101,30 @@ std::vector<Bytes> order_bytes() {
 
 std::vector<Bytes> news_bytes() {
     std::vector<Bytes> all;
-    for (const WatchdogNews& told : news()) all.push_back(encode(told));
+    for (const WatchdogReply& told : news()) all.push_back(encode(told));
     return all;
 }
 
 /// What else comes over the line: a last will, that there is none, and the word before a death.
 std::vector<Bytes> other_bytes() {
-    LastWill will{.self = MemberId(3),
-                  .incarnation = Incarnation(5),
-                  .session = Session(2),
-                  .beat_interval = 100ms,
-                  .restart_grace = 3s,
-                  .paths = 1};
+    BeatHandover will{.self = MemberId(3),
+                      .incarnation = Incarnation(5),
+                      .session = Session(2),
+                      .beat_interval = 100ms,
+                      .restart_grace = 3s,
+                      .paths = 1};
     will.speaks_on.push_back(PathId(0));
     will.peers.push_back(MemberId(1));
-    LastWillMessage left{.will = will, .cluster = cluster_tag("prod"), .key_id = KeyId(4)};
+    BeatHandoverMessage left{.will = will, .cluster = cluster_tag("prod"), .key_id = KeyId(4)};
     left.ways = {{PathId(0), "eth0", "192.0.2.3", 7740, {"192.0.2.1"}}};
-    return {encode(left), encode(std::optional<LastWillMessage>()), Bytes{last_word}};
+    return {encode(left), encode(std::optional<BeatHandoverMessage>()), Bytes{exit_notice}};
 }
 
 /// Has `check` look at each message of both directions, with the decoder that it is meant for.
 template <typename Check>
 void each_message(Check check) {
     for (const Bytes& bytes : order_bytes()) check(bytes, decode_watchdog_order);
-    for (const Bytes& bytes : news_bytes()) check(bytes, decode_watchdog_news);
+    for (const Bytes& bytes : news_bytes()) check(bytes, decode_watchdog_reply);
 }
 
 TEST_SUITE("watchdog line") {
@@ -137,15 +137,15 @@ TEST_SUITE("watchdog line") {
     }
 
     TEST_CASE("each news comes through as it was told") {
-        for (const WatchdogNews& told : news()) {
-            const auto read = decode_watchdog_news(encode(told));
+        for (const WatchdogReply& told : news()) {
+            const auto read = decode_watchdog_reply(encode(told));
             REQUIRE(read.has_value());
             CHECK(*read == told);
         }
     }
 
     TEST_CASE("the longest message fits into what its reader has room for") {
-        for (const Bytes& bytes : order_bytes()) CHECK(bytes.size() <= last_will_bytes_max);
+        for (const Bytes& bytes : order_bytes()) CHECK(bytes.size() <= beat_handover_bytes_max);
         for (const Bytes& bytes : news_bytes()) CHECK(bytes.size() <= watchdog_message_bytes_max);
     }
 
@@ -155,15 +155,15 @@ TEST_SUITE("watchdog line") {
             CAPTURE(length);
             WatchdogIsOpen open = shared_one();
             open.identity = std::string(length, 'x');
-            const auto read = decode_watchdog_news(encode(WatchdogNews(open)));
+            const auto read = decode_watchdog_reply(encode(WatchdogReply(open)));
             open.identity.resize(text_max);
             REQUIRE(read.has_value());
-            CHECK(*read == WatchdogNews(open));
+            CHECK(*read == WatchdogReply(open));
             WatchdogRefused refused{std::string(length, 'x')};
-            const auto why = decode_watchdog_news(encode(WatchdogNews(refused)));
+            const auto why = decode_watchdog_reply(encode(WatchdogReply(refused)));
             refused.why.resize(text_max);
             REQUIRE(why.has_value());
-            CHECK(*why == WatchdogNews(refused));
+            CHECK(*why == WatchdogReply(refused));
         }
     }
 
@@ -216,7 +216,7 @@ TEST_SUITE("watchdog line") {
             return count;
         };
         CHECK(taken(encode(WatchdogOrder(device_order())), decode_watchdog_order) == 2);
-        CHECK(taken(encode(WatchdogNews(WatchdogIsOpen{})), decode_watchdog_news) ==
+        CHECK(taken(encode(WatchdogReply(WatchdogIsOpen{})), decode_watchdog_reply) ==
               static_cast<int>(watchdog_kinds));
     }
 
@@ -236,15 +236,15 @@ TEST_SUITE("watchdog line") {
     TEST_CASE("a message of one sort is none of another") {
         for (const Bytes& bytes : other_bytes()) {
             CHECK_FALSE(decode_watchdog_order(bytes).has_value());
-            CHECK_FALSE(decode_watchdog_news(bytes).has_value());
+            CHECK_FALSE(decode_watchdog_reply(bytes).has_value());
         }
         for (const Bytes& bytes : order_bytes()) {
-            CHECK_FALSE(decode_last_will(bytes).has_value());
-            CHECK_FALSE(decode_watchdog_news(bytes).has_value());
-            CHECK(bytes != Bytes{last_word});
+            CHECK_FALSE(decode_beat_handover(bytes).has_value());
+            CHECK_FALSE(decode_watchdog_reply(bytes).has_value());
+            CHECK(bytes != Bytes{exit_notice});
         }
         for (const Bytes& bytes : news_bytes()) {
-            CHECK_FALSE(decode_last_will(bytes).has_value());
+            CHECK_FALSE(decode_beat_handover(bytes).has_value());
             CHECK_FALSE(decode_watchdog_order(bytes).has_value());
         }
     }

@@ -33,15 +33,15 @@ std::vector<Beat> spoken(SupervisorBeats& supervisor, Instant from, Instant to) 
     return beats;
 }
 
-std::optional<LastWill> will() {
-    LastWill will{.self = MemberId(3),
-                  .incarnation = Incarnation(5),
-                  .session = Session(2),
-                  .boot_tag = 77,
-                  .config_hash = 7,
-                  .beat_interval = timing.beat_interval,
-                  .restart_grace = timing.restart_grace,
-                  .paths = 3};
+std::optional<BeatHandover> will() {
+    BeatHandover will{.self = MemberId(3),
+                      .incarnation = Incarnation(5),
+                      .session = Session(2),
+                      .boot_tag = 77,
+                      .config_hash = 7,
+                      .beat_interval = timing.beat_interval,
+                      .restart_grace = timing.restart_grace,
+                      .paths = 3};
     for (const PathId path : {PathId(0), PathId(2)}) will.speaks_on.push_back(path);
     for (const MemberId peer : {MemberId(1), MemberId(2)}) will.peers.push_back(peer);
     return will;

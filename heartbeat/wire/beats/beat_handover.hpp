@@ -19,7 +19,7 @@
 
 namespace inquest::wire {
 
-struct LastWillMessage {
+struct BeatHandoverMessage {
     /// One path of the daemon's, and the other ends of it.
     struct Way {
         PathId path;
@@ -30,30 +30,31 @@ struct LastWillMessage {
 
         friend bool operator==(const Way&, const Way&) = default;
     };
-    LastWill will;
+    BeatHandover will;
     ClusterTag cluster;
     KeyId key_id;
     std::array<std::byte, key_bytes> key{};
     std::vector<Way> ways;
 
-    friend bool operator==(const LastWillMessage&, const LastWillMessage&) = default;
+    friend bool operator==(const BeatHandoverMessage&, const BeatHandoverMessage&) = default;
 };
 
 /// No last will is longer: every path, every peer, the longest texts.
-inline constexpr std::size_t last_will_bytes_max = 256 + paths_max * (256 + members_max * 64);
+inline constexpr std::size_t beat_handover_bytes_max = 256 + paths_max * (256 + members_max * 64);
 
 /// Alone in a message, from a daemon that a signal is about to end: it may take a while to be gone.
-inline constexpr std::byte last_word{0xff};
+inline constexpr std::byte exit_notice{0xff};
 
 /// The bytes of a last will, or of "nobody shall speak for me" where there is none.
-Bytes encode(const std::optional<LastWillMessage>& last_will);
+Bytes encode(const std::optional<BeatHandoverMessage>& handover);
 
 /// Nothing where the bytes are not what encode() writes of a sound one; else the last will, or that
 /// there is none.
-std::optional<std::optional<LastWillMessage>> decode_last_will(std::span<const std::byte> bytes);
+std::optional<std::optional<BeatHandoverMessage>> decode_beat_handover(
+    std::span<const std::byte> bytes);
 
 /// Overwrites bytes that held a key.
 void wipe(Bytes& bytes);
-void wipe(LastWillMessage& last_will);
+void wipe(BeatHandoverMessage& handover);
 
 }  // namespace inquest::wire

@@ -26,24 +26,25 @@
 
 namespace inquest::wire {
 
-inline constexpr std::uint8_t dismissal_version = 1;
-inline constexpr std::size_t dismissal_bytes = 40;
+inline constexpr std::uint8_t removal_notice_version = 1;
+inline constexpr std::size_t removal_notice_bytes = 40;
 
-struct Dismissal {
+struct RemovalNotice {
     MemberId sender;
     MemberId removed;
     std::uint64_t index = 0;
 
-    friend bool operator==(const Dismissal&, const Dismissal&) = default;
+    friend bool operator==(const RemovalNotice&, const RemovalNotice&) = default;
 };
 
-using DismissalBytes = std::array<std::byte, dismissal_bytes>;
+using RemovalNoticeBytes = std::array<std::byte, removal_notice_bytes>;
 
 /// Nothing where the keyring has no key of this id any more.
-std::optional<DismissalBytes> encode(const Dismissal& dismissal, const Keyring& keyring, KeyId key);
+std::optional<RemovalNoticeBytes> encode(const RemovalNotice& dismissal, const Keyring& keyring,
+                                         KeyId key);
 
 /// Nothing where it is no authentic dismissal of this cluster in its one form.
-std::optional<Dismissal> decode_dismissal(std::span<const std::byte> datagram,
-                                          const Keyring& keyring);
+std::optional<RemovalNotice> decode_removal_notice(std::span<const std::byte> datagram,
+                                                   const Keyring& keyring);
 
 }  // namespace inquest::wire

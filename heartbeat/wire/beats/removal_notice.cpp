@@ -1,4 +1,4 @@
-#include "heartbeat/wire/beats/dismissal.hpp"
+#include "heartbeat/wire/beats/removal_notice.hpp"
 
 #include "heartbeat/wire/little_endian.hpp"
 
@@ -7,28 +7,28 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::array dismissal_magic{std::byte{'I'}, std::byte{'N'}, std::byte{'R'}};
+constexpr std::array removal_notice_magic{std::byte{'I'}, std::byte{'N'}, std::byte{'R'}};
 
 namespace dismissal_at {
 constexpr std::size_t version = 3, cluster = 4, key = 8, sender = 10, removed = 12, index = 16,
                       mac = 24;
 }
-static_assert(dismissal_at::mac + mac_bytes == dismissal_bytes);
+static_assert(dismissal_at::mac + mac_bytes == removal_notice_bytes);
 
-bool sound(const Dismissal& dismissal) {
+bool sound(const RemovalNotice& dismissal) {
     return dismissal.sender != nobody && dismissal.removed != nobody &&
            dismissal.sender != dismissal.removed && dismissal.index != 0;
 }
 
 }  // namespace
 
-std::optional<DismissalBytes> encode(const Dismissal& dismissal, const Keyring& keyring,
-                                     KeyId key) {
+std::optional<RemovalNoticeBytes> encode(const RemovalNotice& dismissal, const Keyring& keyring,
+                                         KeyId key) {
     const std::size_t place = keyring.place_of(key);
     if (place == keyring.size() || !sound(dismissal)) return std::nullopt;
-    DismissalBytes bytes{};
-    std::copy(dismissal_magic.begin(), dismissal_magic.end(), bytes.begin());
-    store_little_endian(bytes.data() + dismissal_at::version, dismissal_version);
+    RemovalNoticeBytes bytes{};
+    std::copy(removal_notice_magic.begin(), removal_notice_magic.end(), bytes.begin());
+    store_little_endian(bytes.data() + dismissal_at::version, removal_notice_version);
     store_little_endian(bytes.data() + dismissal_at::cluster, keyring.cluster().value);
     store_little_endian(bytes.data() + dismissal_at::key, key.value);
     store_little_endian(bytes.data() + dismissal_at::sender, dismissal.sender.value);
@@ -39,10 +39,10 @@ std::optional<DismissalBytes> encode(const Dismissal& dismissal, const Keyring& 
     return bytes;
 }
 
-std::optional<Dismissal> decode_dismissal(std::span<const std::byte> datagram,
-                                          const Keyring& keyring) {
-    if (datagram.size() != dismissal_bytes ||
-        !std::equal(dismissal_magic.begin(), dismissal_magic.end(), datagram.begin()))
+std::optional<RemovalNotice> decode_removal_notice(std::span<const std::byte> datagram,
+                                                   const Keyring& keyring) {
+    if (datagram.size() != removal_notice_bytes ||
+        !std::equal(removal_notice_magic.begin(), removal_notice_magic.end(), datagram.begin()))
         return std::nullopt;
     const std::byte* bytes = datagram.data();
     const KeyId key(load_u8(bytes + dismissal_at::key));
@@ -51,9 +51,9 @@ std::optional<Dismissal> decode_dismissal(std::span<const std::byte> datagram,
         !keyring.authentic(place, datagram.first(dismissal_at::mac),
                            datagram.subspan<dismissal_at::mac, mac_bytes>()))
         return std::nullopt;
-    const Dismissal dismissal{MemberId(load_u16(bytes + dismissal_at::sender)),
-                              MemberId(load_u16(bytes + dismissal_at::removed)),
-                              load_u64(bytes + dismissal_at::index)};
+    const RemovalNotice dismissal{MemberId(load_u16(bytes + dismissal_at::sender)),
+                                  MemberId(load_u16(bytes + dismissal_at::removed)),
+                                  load_u64(bytes + dismissal_at::index)};
     // What is signed and yet has another form comes from another version.
     const auto again = sound(dismissal) ? encode(dismissal, keyring, key) : std::nullopt;
     if (!again || !std::equal(again->begin(), again->end(), datagram.begin())) return std::nullopt;

@@ -82,7 +82,7 @@ constexpr std::string_view word(Verb verb) {
 inline constexpr std::size_t verbs = word_count<Verb>();
 
 /// Does it only look at what the cluster does? Whoever may not change anything may ask it.
-constexpr bool only_looks(Verb verb) {
+constexpr bool is_read_only(Verb verb) {
     switch (verb) {
         case Verb::status:
         case Verb::paths:

@@ -1,7 +1,7 @@
 // What a member tells the others of a fence device: could it switch that node off, asked from
 // there? It is for people alone: nobody is condemned, and no device chosen, by it.
 //
-//   a body of the bus: version 1, then the fields of FenceSight as packing.hpp writes them
+//   a body of the bus: version 1, then the fields of FenceDeviceReport as packing.hpp writes them
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -15,9 +15,9 @@
 
 namespace inquest::wire {
 
-inline constexpr std::uint8_t fence_sight_version = 1;
+inline constexpr std::uint8_t fence_device_report_version = 1;
 
-struct FenceSight {
+struct FenceDeviceReport {
     std::string device;  ///< at most fence_name_bytes_max
     MemberId target;     ///< that it would switch off
     bool ready = false;
@@ -25,11 +25,11 @@ struct FenceSight {
     Duration held{};  ///< for so long it has been so, >= age
     std::string why;  ///< what was seen; at most fence_why_bytes_max
 
-    friend bool operator==(const FenceSight&, const FenceSight&) = default;
+    friend bool operator==(const FenceDeviceReport&, const FenceDeviceReport&) = default;
 };
 
-Bytes encode(const FenceSight& sight);
+Bytes encode(const FenceDeviceReport& sight);
 /// Nothing: those bytes are none.
-std::optional<FenceSight> decode_fence_sight(std::span<const std::byte> bytes);
+std::optional<FenceDeviceReport> decode_fence_device_report(std::span<const std::byte> bytes);
 
 }  // namespace inquest::wire

@@ -1,5 +1,5 @@
 // What members tell each other of fence devices, as bytes: only what encode() writes is taken.
-#include "heartbeat/wire/bus/fence_sight.hpp"
+#include "heartbeat/wire/bus/fence_device_report.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
@@ -10,12 +10,12 @@
 #include <cstddef>
 #include <string>
 
-namespace inquest::wire::fence_sight_test {
+namespace inquest::wire::fence_device_report_test {
 namespace {
 
 using namespace std::chrono_literals;
 
-FenceSight sight() {
+FenceDeviceReport sight() {
     return {.device = std::string(fence_name_bytes_max, 'd'),
             .target = MemberId(3),
             .ready = true,
@@ -29,22 +29,22 @@ FenceSight sight() {
 TEST_CASE("fence sight: there and back, at its longest") {
     const Bytes bytes = encode(sight());
     CHECK(bytes.size() <= 1184);
-    CHECK(decode_fence_sight(bytes) == sight());
+    CHECK(decode_fence_device_report(bytes) == sight());
 }
 
 TEST_CASE("fence sight: what is cut, longer or absurd is none") {
     const Bytes bytes = encode(sight());
     for (std::size_t length = 0; length < bytes.size(); ++length)
-        CHECK_FALSE(decode_fence_sight(std::span(bytes).first(length)).has_value());
+        CHECK_FALSE(decode_fence_device_report(std::span(bytes).first(length)).has_value());
     Bytes longer = bytes;
     longer.push_back(std::byte{0});
-    CHECK_FALSE(decode_fence_sight(longer).has_value());
+    CHECK_FALSE(decode_fence_device_report(longer).has_value());
     Bytes another = bytes;
-    another[0] = std::byte{fence_sight_version + 1};
-    CHECK_FALSE(decode_fence_sight(another).has_value());
+    another[0] = std::byte{fence_device_report_version + 1};
+    CHECK_FALSE(decode_fence_device_report(another).has_value());
     struct Row {
         const char* why;
-        FenceSight sight;
+        FenceDeviceReport sight;
     };
     Row rows[] = {{"of no device", sight()},
                   {"of no node", sight()},
@@ -56,8 +56,8 @@ TEST_CASE("fence sight: what is cut, longer or absurd is none") {
     rows[3].sight.held = 1s;
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        CHECK_FALSE(decode_fence_sight(encode(row.sight)).has_value());
+        CHECK_FALSE(decode_fence_device_report(encode(row.sight)).has_value());
     }
 }
 
-}  // namespace inquest::wire::fence_sight_test
+}  // namespace inquest::wire::fence_device_report_test

@@ -1,4 +1,4 @@
-#include "heartbeat/wire/bus/vm_sight.hpp"
+#include "heartbeat/wire/bus/hypervisor_report.hpp"
 
 #include "heartbeat/wire/bus/seen_fields.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -8,25 +8,25 @@ namespace inquest::wire {
 namespace {
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmSight>& sight) {
+void fields(Pack& pack, typename Pack::template Of<HypervisorReport>& sight) {
     pack.number(sight.incarnation);
     pack.word(sight.ready, truth_values);
-    pack.text(sight.trouble, guard_why_bytes_max);
+    pack.text(sight.error, guard_why_bytes_max);
     pack.number(sight.memory_mib);
     pack.number(sight.memory_free_mib);
     pack.number(sight.vcpus);
     pack.list(sight.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
 }
 
-Bytes encoded(const VmSight& sight) {
+Bytes encoded(const HypervisorReport& sight) {
     Bytes bytes;
     Writer writer(bytes);
-    writer.number(vm_sight_version);
+    writer.number(hypervisor_report_version);
     fields(writer, sight);
     return bytes;
 }
 
-VmSeen fitting(VmSeen vm) {
+VmStatus fitting(VmStatus vm) {
     vm.why = presentable(vm.why, guard_why_bytes_max);
     vm.storage = presentable(vm.storage, guard_storage_bytes_max);
     return vm;
@@ -34,15 +34,15 @@ VmSeen fitting(VmSeen vm) {
 
 }  // namespace
 
-std::vector<Bytes> encode(const VmSight& sight) {
-    VmSight part = sight;
-    part.trouble = presentable(part.trouble, guard_why_bytes_max);
+std::vector<Bytes> encode(const HypervisorReport& sight) {
+    HypervisorReport part = sight;
+    part.error = presentable(part.error, guard_why_bytes_max);
     part.vms.clear();
     std::vector<Bytes> bodies{encoded(part)};
-    for (const VmSeen& vm : sight.vms) {
+    for (const VmStatus& vm : sight.vms) {
         part.vms.push_back(fitting(vm));
         Bytes longer = encoded(part);
-        if (longer.size() <= vm_sight_bytes_max) {
+        if (longer.size() <= report_bytes_max) {
             bodies.back() = std::move(longer);
             continue;
         }
@@ -52,24 +52,24 @@ std::vector<Bytes> encode(const VmSight& sight) {
     return bodies;
 }
 
-std::optional<VmSight> decode_vm_sight(std::span<const std::byte> bytes) {
-    if (bytes.size() > vm_sight_bytes_max) return std::nullopt;
+std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::byte> bytes) {
+    if (bytes.size() > report_bytes_max) return std::nullopt;
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version == vm_sight_version);
-    VmSight sight;
+    reader.must(version == hypervisor_report_version);
+    HypervisorReport sight;
     fields(reader, sight);
     if (!reader.complete()) return std::nullopt;
     return sight;
 }
 
-std::vector<Bytes> encode(const DiskNews& all) {
+std::vector<Bytes> encode(const DiskReport& all) {
     std::vector<Bytes> bodies;
-    const auto add = [&](const DiskNews& part) {
+    const auto add = [&](const DiskReport& part) {
         Writer writer(bodies.emplace_back());
-        writer.number(disk_news_version);
-        news(writer, part);
+        writer.number(disk_report_version);
+        fields(writer, part);
     };
     for (const DiskQuestion& question : all.questions) add({.questions = {question}});
     if (!all.reached.empty()) add({.reached = all.reached});
@@ -77,13 +77,13 @@ std::vector<Bytes> encode(const DiskNews& all) {
     return bodies;
 }
 
-std::optional<DiskNews> decode_disk_news(std::span<const std::byte> bytes) {
+std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes) {
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version == disk_news_version && bytes.size() <= vm_sight_bytes_max);
-    DiskNews all;
-    news(reader, all);
+    reader.must(version == disk_report_version && bytes.size() <= report_bytes_max);
+    DiskReport all;
+    fields(reader, all);
     if (!reader.complete()) return std::nullopt;
     return all;
 }

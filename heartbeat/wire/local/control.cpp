@@ -1,4 +1,4 @@
-#include "heartbeat/wire/local/local.hpp"
+#include "heartbeat/wire/local/control.hpp"
 
 #include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/local/change_json.hpp"

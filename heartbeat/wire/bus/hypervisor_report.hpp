@@ -1,8 +1,8 @@
 // What a member tells the others of its hypervisor: what room it has, and how the guarded VMs fare
 // there. The coordinator looks for a place by it, and people see one picture on every node.
 //
-//   a body of the bus: version 1, then the fields of VmSight as packing.hpp writes them
-//                      or 2, then those of DiskNews, which release 0.1 ignores
+//   a body of the bus: version 1, then the fields of HypervisorReport as packing.hpp writes them
+//                      or 2, then those of DiskReport, which release 0.1 ignores
 //
 // A body fits one datagram. A node with many guests tells them in several, each of which says the
 // room again: none waits for another, and one that was lost is made up for a second later.
@@ -21,33 +21,33 @@
 
 namespace inquest::wire {
 
-inline constexpr std::uint8_t vm_sight_version = 1;
-inline constexpr std::uint8_t disk_news_version = 2;
+inline constexpr std::uint8_t hypervisor_report_version = 1;
+inline constexpr std::uint8_t disk_report_version = 2;
 /// What the bus carries in one datagram of every carrier.
-inline constexpr std::size_t vm_sight_bytes_max = 1184;
+inline constexpr std::size_t report_bytes_max = 1184;
 
-struct VmSight {
+struct HypervisorReport {
     Incarnation incarnation;  ///< the boot that speaks
     bool ready = false;       ///< a guard is there, and in touch with the hypervisor
-    std::string trouble;      ///< why not; at most guard_why_bytes_max
+    std::string error;        ///< why not; at most guard_why_bytes_max
     std::uint32_t memory_mib = 0;
     std::uint32_t memory_free_mib = 0;
     std::uint16_t vcpus = 0;
-    std::vector<VmSeen> vms;
+    std::vector<VmStatus> vms;
 
-    friend bool operator==(const VmSight&, const VmSight&) = default;
+    friend bool operator==(const HypervisorReport&, const HypervisorReport&) = default;
 };
 
 /// As many bodies as it takes, at least one. Texts are cut to their bounds.
-std::vector<Bytes> encode(const VmSight& sight);
+std::vector<Bytes> encode(const HypervisorReport& sight);
 /// Nothing: those bytes are none.
-std::optional<VmSight> decode_vm_sight(std::span<const std::byte> bytes);
+std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::byte> bytes);
 
 /// One body for each question and remark, and one for all answers.
-std::vector<Bytes> encode(const DiskNews& all);
-std::optional<DiskNews> decode_disk_news(std::span<const std::byte> bytes);
+std::vector<Bytes> encode(const DiskReport& all);
+std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes);
 
-/// The `trouble` of a node whose machine stops.
+/// The `error` of a node whose machine stops.
 inline constexpr const char* shutting_down = "its machine is shutting down";
 
 }  // namespace inquest::wire

@@ -1,4 +1,4 @@
-#include "heartbeat/wire/bus/fence_sight.hpp"
+#include "heartbeat/wire/bus/fence_device_report.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
 
@@ -6,7 +6,7 @@ namespace inquest::wire {
 namespace {
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<FenceSight>& sight) {
+void fields(Pack& pack, typename Pack::template Of<FenceDeviceReport>& sight) {
     pack.text(sight.device, fence_name_bytes_max);
     pack.number(sight.target);
     pack.word(sight.ready, 2);
@@ -17,20 +17,20 @@ void fields(Pack& pack, typename Pack::template Of<FenceSight>& sight) {
 
 }  // namespace
 
-Bytes encode(const FenceSight& sight) {
+Bytes encode(const FenceDeviceReport& sight) {
     Bytes bytes;
     Writer writer(bytes);
-    writer.number(fence_sight_version);
+    writer.number(fence_device_report_version);
     fields(writer, sight);
     return bytes;
 }
 
-std::optional<FenceSight> decode_fence_sight(std::span<const std::byte> bytes) {
+std::optional<FenceDeviceReport> decode_fence_device_report(std::span<const std::byte> bytes) {
     Reader reader(bytes);
     std::uint8_t version = 0;
     reader.number(version);
-    reader.must(version == fence_sight_version);
-    FenceSight sight;
+    reader.must(version == fence_device_report_version);
+    FenceDeviceReport sight;
     fields(reader, sight);
     reader.must(!sight.device.empty() && sight.target != nobody);
     reader.must(Duration::zero() <= sight.age && sight.age <= sight.held);

@@ -1,4 +1,4 @@
-#include "heartbeat/wire/beats/last_will.hpp"
+#include "heartbeat/wire/beats/beat_handover.hpp"
 
 #include "heartbeat/core/settings/config.hpp"
 
@@ -9,12 +9,12 @@
 namespace inquest::wire {
 namespace {
 
-constexpr std::uint8_t last_will_version = 1;
+constexpr std::uint8_t beat_handover_version = 1;
 constexpr std::size_t name_max = 63;     ///< of an interface; Linux takes 15
 constexpr std::size_t address_max = 63;  ///< an IPv6 address has 39 letters
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<LastWill>& will) {
+void fields(Pack& pack, typename Pack::template Of<BeatHandover>& will) {
     pack.number(will.self);
     pack.number(will.incarnation);
     pack.number(will.session);
@@ -28,7 +28,7 @@ void fields(Pack& pack, typename Pack::template Of<LastWill>& will) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<LastWillMessage::Way>& way) {
+void fields(Pack& pack, typename Pack::template Of<BeatHandoverMessage::Way>& way) {
     pack.number(way.path);
     pack.text(way.interface, name_max);
     pack.text(way.address, address_max);
@@ -37,16 +37,16 @@ void fields(Pack& pack, typename Pack::template Of<LastWillMessage::Way>& way) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<LastWillMessage>& last_will) {
-    fields(pack, last_will.will);
-    pack.number(last_will.cluster);
-    pack.number(last_will.key_id);
-    pack.fixed(last_will.key);
-    pack.list(last_will.ways, paths_max, [&](auto& way) { fields(pack, way); });
+void fields(Pack& pack, typename Pack::template Of<BeatHandoverMessage>& handover) {
+    fields(pack, handover.will);
+    pack.number(handover.cluster);
+    pack.number(handover.key_id);
+    pack.fixed(handover.key);
+    pack.list(handover.ways, paths_max, [&](auto& way) { fields(pack, way); });
 }
 
 /// A supervisor makes beats of it: they must have a form on the wire.
-bool sound(const LastWill& will) {
+bool sound(const BeatHandover& will) {
     const bool has_paths = will.paths >= 1 && will.paths <= paths_max &&
                            std::all_of(will.speaks_on.begin(), will.speaks_on.end(),
                                        [&](PathId path) { return path.value < will.paths; });
@@ -59,36 +59,37 @@ bool sound(const LastWill& will) {
            will.restart_grace > Duration::zero() && has_paths && has_peers;
 }
 
-bool sound(const LastWillMessage& last_will) {
-    return last_will.key_id.value != 0 && sound(last_will.will) &&
-           std::all_of(last_will.ways.begin(), last_will.ways.end(), [&](const auto& way) {
-               return way.path.value < last_will.will.paths && way.port != 0;
+bool sound(const BeatHandoverMessage& handover) {
+    return handover.key_id.value != 0 && sound(handover.will) &&
+           std::all_of(handover.ways.begin(), handover.ways.end(), [&](const auto& way) {
+               return way.path.value < handover.will.paths && way.port != 0;
            });
 }
 
 }  // namespace
 
-Bytes encode(const std::optional<LastWillMessage>& last_will) {
+Bytes encode(const std::optional<BeatHandoverMessage>& handover) {
     Bytes bytes;
-    bytes.reserve(last_will_bytes_max);  // no copies of the key are left behind by growing
+    bytes.reserve(beat_handover_bytes_max);  // no copies of the key are left behind by growing
     Writer writer(bytes);
-    writer.number(last_will_version);
-    writer.optional(last_will, [&](const LastWillMessage& held) { fields(writer, held); });
+    writer.number(beat_handover_version);
+    writer.optional(handover, [&](const BeatHandoverMessage& held) { fields(writer, held); });
     return bytes;
 }
 
-std::optional<std::optional<LastWillMessage>> decode_last_will(std::span<const std::byte> bytes) {
+std::optional<std::optional<BeatHandoverMessage>> decode_beat_handover(
+    std::span<const std::byte> bytes) {
     Reader reader(bytes);
     std::uint8_t read = 0;
     reader.number(read);
-    reader.must(read == last_will_version);
-    std::optional<LastWillMessage> last_will;
-    reader.optional(last_will, [&](LastWillMessage& held) {
+    reader.must(read == beat_handover_version);
+    std::optional<BeatHandoverMessage> handover;
+    reader.optional(handover, [&](BeatHandoverMessage& held) {
         fields(reader, held);
         reader.must(sound(held));
     });
     if (!reader.complete()) return std::nullopt;
-    return last_will;
+    return handover;
 }
 
 void wipe(Bytes& bytes) {
@@ -96,8 +97,8 @@ void wipe(Bytes& bytes) {
     bytes.clear();
 }
 
-void wipe(LastWillMessage& last_will) {
-    sodium_memzero(last_will.key.data(), last_will.key.size());
+void wipe(BeatHandoverMessage& handover) {
+    sodium_memzero(handover.key.data(), handover.key.size());
 }
 
 }  // namespace inquest::wire

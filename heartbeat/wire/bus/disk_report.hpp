@@ -1,5 +1,5 @@
 // The news that guards exchange about disks and definitions. It travels from a guard to its
-// inquestd (guard_line.hpp), and from there to all members (vm_sight.hpp).
+// inquestd (guard_line.hpp), and from there to all members (hypervisor_report.hpp).
 //
 // A guard repeats each item every second for as long as it holds.
 #pragma once
@@ -57,16 +57,16 @@ struct VmRemark {
 };
 inline constexpr std::size_t vm_remark_kinds = 10;
 
-struct DiskNews {
+struct DiskReport {
     std::vector<DiskQuestion> questions;
     std::vector<std::uint64_t> reached;  ///< keys of the questions whose answer is yes
     std::vector<VmRemark> remarks;
 
-    friend bool operator==(const DiskNews&, const DiskNews&) = default;
+    friend bool operator==(const DiskReport&, const DiskReport&) = default;
 };
 
 template <typename Pack>
-void news(Pack& pack, typename Pack::template Of<DiskNews>& all) {
+void fields(Pack& pack, typename Pack::template Of<DiskReport>& all) {
     pack.list(all.questions, disk_questions_max, [&](auto& question) {
         pack.long_text(question.source, disk_source_bytes_max);
         pack.number(question.disk);
