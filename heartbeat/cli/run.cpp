@@ -117,7 +117,7 @@ wire::Exit run_events(const Command& command) {
 
 /// From files, so that it can be asked where inquestd does not start.
 wire::Exit run_why_rebooted(const Command& command) {
-    endings::Places places;
+    reboot_reason::Places places;
     places.etc = command.etc;
     places.state = command.state;
     const Json conclusions = why_rebooted(places, command.run, wall_now());

@@ -7,7 +7,7 @@
 #include "heartbeat/daemon/events/alert.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
 #include "heartbeat/daemon/host/wall_time.hpp"
-#include "heartbeat/daemon/network/leg_happening.hpp"
+#include "heartbeat/daemon/network/leg_transition.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 
@@ -71,7 +71,7 @@ Deciding::Deciding(Parts parts)
       identity_(parts.identity),
       journal_(parts.journal),
       supervisor_(std::move(parts.supervisor)),
-      enforcing_(
+      watchdog_(
           {supervisor_, parts.journal, parts.state, parts.boot_id, parts.run, parts.identity}),
       io_(1),
       traffic_(config_, std::move(parts.membership.files.keyring)),
@@ -83,20 +83,20 @@ Deciding::Deciding(Parts parts)
     // A reader of the log that goes away is no reason to stop.
     ::signal(SIGPIPE, SIG_IGN);
     actions_.reserve(actions_reserved);
-    node_.step(read_clocks().now, LeaseInherited{enforcing_.lease_file().inherited()}, actions_);
+    node_.step(read_clocks().now, LeaseInherited{watchdog_.lease_file().inherited()}, actions_);
     links_ = std::make_unique<Links>(
         io_, journal_, Links::Interest{traffic_.wanted(), destinations_of(config_)},
-        Links::Hooks{.ready =
-                         [this] {
-                             read_links();
-                             arm();
-                         },
-                     .leg_changed = [this](const auto& change) { leg_changed(change); }});
+        Links::Callbacks{.ready =
+                             [this] {
+                                 read_links();
+                                 arm();
+                             },
+                         .leg_changed = [this](const auto& change) { leg_changed(change); }});
     traffic_.open(read_clocks().now);
     control_ = std::make_unique<Control>(
         io_, Control::Answers{[this](const wire::Request& request) { return reply(request); },
                               [this](const Question& question) {
-                                  return !is_disk_hanging() && diary_->ask(question);
+                                  return !is_disk_hanging() && event_log_->ask(question);
                               },
                               [](Duration age) {
                                   const Clocks clocks = read_clocks();
@@ -118,12 +118,12 @@ Deciding::Deciding(Parts parts)
                           .keyring = traffic_.keys(),
                           .file_differs = parts.membership.file_differs,
                           .journal = journal_,
-                          .hooks = hooks(),
+                          .callbacks = callbacks(),
                           .leased = [this] { return has_lease(); }});
-    guarding_ = begin_guarding(parts.run);
-    traffic_.tell_removed_members(
+    guard_ = begin_guarding(parts.run);
+    traffic_.set_removed_lookup(
         [this](MemberId member) { return membership_->removed_at(member); });
-    traffic_.tell_of_strangers([this](MemberId stranger, PathId path, const paths::Endpoint& from) {
+    traffic_.on_unknown_sender([this](MemberId stranger, PathId path, const paths::Endpoint& from) {
         membership_->meet(stranger, path, from.address());
     });
     reload_ = std::make_unique<Reload>(io_, std::move(parts.etc),
@@ -131,19 +131,19 @@ Deciding::Deciding(Parts parts)
     std::uint64_t watchdog_us = 0;
     if (::sd_watchdog_enabled(0, &watchdog_us) > 0)
         systemd_interval_ = std::chrono::microseconds(watchdog_us) / 3;
-    tell_supervisor_of_death(supervisor_.fd());
+    report_fatal_signals_to(supervisor_.fd());
     // The run counts as begun only now that nothing can stop it any more.
     const Clocks clocks = read_clocks();
-    const endings::Wall wall = wall_of(clocks.now, clocks);
-    diary_ = std::make_unique<DiaryThread>(
+    const reboot_reason::Wall wall = wall_of(clocks.now, clocks);
+    event_log_ = std::make_unique<EventLogThread>(
         parts.state,
-        endings::RunRecord{.incarnation = parts.identity.incarnation,
-                           .session = parts.identity.session,
-                           .boot_id = parts.boot_id,
-                           .started = wall,
-                           .alive = wall,
-                           .ending = {}},
-        [this](Told news) {
+        reboot_reason::RunRecord{.incarnation = parts.identity.incarnation,
+                                 .session = parts.identity.session,
+                                 .boot_id = parts.boot_id,
+                                 .started = wall,
+                                 .alive = wall,
+                                 .ending = {}},
+        [this](EventLogOutput news) {
             asio::post(io_,
                        [this, carried = std::move(news)]() mutable { told(std::move(carried)); });
         });
@@ -151,10 +151,10 @@ Deciding::Deciding(Parts parts)
 
 Deciding::~Deciding() = default;
 
-Membership::Hooks Deciding::hooks() {
+Membership::Callbacks Deciding::callbacks() {
     return {.follow = [this](HostFiles files) { reconfigure(std::move(files)); },
             .ledger_told = [this](const LedgerTold& told) { ledger_told(told); },
-            .tell = [this](const Transition& told) { tell(told, read_clocks()); },
+            .report = [this](const Transition& told) { report(told, read_clocks()); },
             .fall_silent = [this] { fall_silent(); },
             .end =
                 [this] {
@@ -164,19 +164,19 @@ Membership::Hooks Deciding::hooks() {
             .config = [this]() -> const config::HostConfig& { return config_; },
             .agreed =
                 [this] {
-                    if (guarding_) guarding_->agreed();
+                    if (guard_) guard_->agreed();
                 },
-            .domain = [this](const std::string& name) { return guarding_->found(name); }};
+            .domain = [this](const std::string& name) { return guard_->found(name); }};
 }
 
 int Deciding::run() {
     privileges_ = take_privileges();
     for (const Privilege& privilege : privileges_) {
         if (privilege.granted) continue;
-        journal_.say(Level::warning, fmt::format("{} refused: {}: {}", privilege.name,
+        journal_.log(Level::warning, fmt::format("{} refused: {}: {}", privilege.name,
                                                  privilege.what, privilege.remedy));
     }
-    journal_.say(
+    journal_.log(
         Level::notice,
         fmt::format("inquestd {} runs on {}: cluster {}, {} nodes, {} paths", INQUEST_VERSION,
                     node_.roster().name(node_.roster().self()), config_.cluster.name,
@@ -187,7 +187,7 @@ int Deciding::run() {
     wait_for_timer();
     wait_for_supervisor();
     tell_supervisor();
-    membership_->show_enforcement(enforcing_.lease_file().is_enforced(),
+    membership_->show_enforcement(watchdog_.lease_file().is_enforced(),
                                   config_.watchdog.has_value());
     membership_->begin(node_.roster().name(node_.roster().self()));
     vms_told();
@@ -195,9 +195,9 @@ int Deciding::run() {
     journal_.notify("READY=1");
     io_.run();
     leave_watchdog();
-    enforcing_.hand_back();
+    watchdog_.hand_back();
     journal_.notify("STOPPING=1");
-    journal_.say(Level::notice, failed_ ? "inquestd ends" : "inquestd stopped");
+    journal_.log(Level::notice, failed_ ? "inquestd ends" : "inquestd stopped");
     return failed_ ? 1 : 0;
 }
 
@@ -226,9 +226,9 @@ void Deciding::wake() {
     for (const Traffic::DeviceNews& news : traffic_.watch_devices(clocks.now, node_, actions_))
         tell_local_half(news.path, news.good, news.reason);
     // A guest that has just been begun counts before the watchdog is fed.
-    guarding_->hear();
+    guard_->hear();
     node_.step(clocks.now, Wake{clocks.raw}, actions_);
-    if (enforcing_.watchdog() || armed_ == Armed::yes) hand_lease_on();
+    if (watchdog_.watchdog() || armed_ == Armed::yes) hand_lease_on();
     carry_out(clocks);
     membership_->follow(node_.contacts());
     traffic_.show_pulse({.member = identity_.self,
@@ -239,11 +239,11 @@ void Deciding::wake() {
                          .at = clocks.now,
                          .waits = owed(clocks.now)});
     tell_last_words(clocks);
-    enforcing_.consider(node_, config_, armed_, clocks.now);
+    watchdog_.consider(node_, config_, armed_, clocks.now);
     arm();
     tell_storage(clocks);
     check_health(clocks);
-    for (const Transition& calm : history_.tend(clocks)) tell(calm, clocks);
+    for (const Transition& calm : history_.tend(clocks)) report(calm, clocks);
     pat_systemd(clocks.now);
     show_state();
     control_->serve_waiting();
@@ -255,17 +255,17 @@ void Deciding::wake() {
 /// For how long the disk and the VM guard have not answered.
 PulseWaits Deciding::owed(Instant now) const {
     const AgreementRunner* const runner = membership_->runner();
-    return {runner == nullptr ? Duration::zero() : runner->disk_owes(now), guarding_->owes(now)};
+    return {runner == nullptr ? Duration::zero() : runner->disk_owes(now), guard_->owes(now)};
 }
 
 void Deciding::carry_out(const Clocks& clocks) {
     // Beats first: a device that takes its time must not hold them up, nor what is told to people.
     for (const Action& action : actions_) traffic_.send(action, clocks.now);
     for (const Action& action : actions_) {
-        if (std::holds_alternative<FeedWatchdog>(action)) enforcing_.feed();
+        if (std::holds_alternative<FeedWatchdog>(action)) watchdog_.feed();
     }
     for (const Action& action : actions_) {
-        if (const auto* transition = std::get_if<Transition>(&action)) tell(*transition, clocks);
+        if (const auto* transition = std::get_if<Transition>(&action)) report(*transition, clocks);
     }
     const auto moved = std::find_if(actions_.begin(), actions_.end(), [](const Action& action) {
         return std::holds_alternative<Proposals>(action);
@@ -277,17 +277,17 @@ void Deciding::carry_out(const Clocks& clocks) {
     membership_->move(proposals);
 }
 
-void Deciding::tell(const Transition& transition, const Clocks& clocks) {
+void Deciding::report(const Transition& transition, const Clocks& clocks) {
     const auto flaps = history_.heed(transition, clocks);
-    journal_.say(level_of(transition), transition);
-    Happening happening{transition, wall_of(transition.when, clocks)};
-    if (control_->has_followers()) control_->tell(event_message(happening));
+    journal_.log(level_of(transition), transition);
+    LoggedEvent event{transition, wall_of(transition.when, clocks)};
+    if (control_->has_followers()) control_->report(event_message(event));
     if (!config_.notify.empty() && membership_ && is_alert(transition) &&
         !history_.holds_back(transition))
         membership_->notify(config_.notify,
                             alert_environment(transition, wall_time(transition.when, clocks)));
-    diary_->note(std::move(happening));
-    if (flaps) tell(*flaps, clocks);
+    event_log_->note(std::move(event));
+    if (flaps) report(*flaps, clocks);
     if (transition.kind == Transition::Kind::last_words) return;
     traffic_.write_down(
         fmt::format("{} {}", wall_time(transition.when, clocks), log_line(transition)));
@@ -302,12 +302,12 @@ void Deciding::tell_last_words(const Clocks& clocks) {
         if (!peer) continue;
         last_words_[node_.roster().name(*peer)] = {clocks.now, lines};
         for (const std::string& line : lines)
-            tell({.kind = Transition::Kind::last_words,
-                  .when = clocks.now,
-                  .observer = node_.roster().name(node_.roster().self()),
-                  .peer = node_.roster().name(*peer),
-                  .reason = line},
-                 clocks);
+            report({.kind = Transition::Kind::last_words,
+                    .when = clocks.now,
+                    .observer = node_.roster().name(node_.roster().self()),
+                    .peer = node_.roster().name(*peer),
+                    .reason = line},
+                   clocks);
     }
 }
 
@@ -333,18 +333,18 @@ void Deciding::read_links() {
 void Deciding::leg_changed(const netmon::LegChange& change) {
     const Clocks clocks = read_clocks();
     const std::string& self = node_.roster().name(node_.roster().self());
-    tell(happening_of(change, config_.cluster, self, clocks.now), clocks);
+    report(transition_of(change, config_.cluster, self, clocks.now), clocks);
 }
 
 void Deciding::tell_local_half(std::size_t path, bool good, const std::string& reason) {
-    journal_.say(
+    journal_.log(
         good ? Level::notice : Level::warning,
         fmt::format("path={} local-half={}{}", config_.cluster.paths[path].name,
                     good ? "good" : "broken", good ? "" : fmt::format(" reason=\"{}\"", reason)));
     const Clocks clocks = read_clocks();
     const PathId id(static_cast<std::uint8_t>(path));
     if (const auto flaps = history_.own_half(id, good ? Way::up : Way::down, clocks))
-        tell(*flaps, clocks);
+        report(*flaps, clocks);
 }
 
 void Deciding::wait_for_signal() {
@@ -361,7 +361,7 @@ void Deciding::wait_for_signal() {
 void Deciding::reloaded(Reload::Files files) {
     if (leaving_ || silent_) return;
     if (membership_->follows_ledger()) {
-        journal_.say(Level::warning,
+        journal_.log(Level::warning,
                      "not reloaded: this node uses the replicated configuration: change it with "
                      "`inquest config push`");
         return;
@@ -371,7 +371,7 @@ void Deciding::reloaded(Reload::Files files) {
     if (files && complaints.empty()) return reconfigure(std::move(*files));
     for (const config::Complaint& complaint : complaints) {
         if (complaint.severity == config::Severity::warning) continue;
-        journal_.say(Level::error, fmt::format("configuration not applied, nothing has changed: {}",
+        journal_.log(Level::error, fmt::format("configuration not applied, nothing has changed: {}",
                                                to_string(complaint)));
     }
 }
@@ -391,7 +391,7 @@ void Deciding::reconfigure(HostFiles files) {
     traffic_.set_keys(std::move(files.keyring));
     tell_supervisor();
     for (const config::Complaint& warning : files.warnings)
-        journal_.say(Level::warning, to_string(warning));
+        journal_.log(Level::warning, to_string(warning));
     tell_followed(std::move(told), clocks);
     links_->follow({traffic_.wanted(), destinations_of(config_)});
     read_links();
@@ -401,27 +401,27 @@ void Deciding::reconfigure(HostFiles files) {
 void Deciding::tell_followed(std::vector<std::string> differences, const Clocks& clocks) {
     if (differences.empty()) differences.emplace_back("no difference");
     const std::string& self = node_.roster().name(node_.roster().self());
-    tell({.kind = Transition::Kind::configuration,
-          .when = clocks.now,
-          .observer = self,
-          .peer = self,
-          .path = "",
-          .from = "",
-          .to = "followed",
-          .facts = "",
-          .reason = fmt::format("{}", fmt::join(differences, ", "))},
-         clocks);
+    report({.kind = Transition::Kind::configuration,
+            .when = clocks.now,
+            .observer = self,
+            .peer = self,
+            .path = "",
+            .from = "",
+            .to = "followed",
+            .facts = "",
+            .reason = fmt::format("{}", fmt::join(differences, ", "))},
+           clocks);
 }
 
 /// The goodbye goes out at once on every path, and again with the beats of two more intervals.
 void Deciding::leave(int signal) {
     if (leaving_) return;
     leaving_ = true;
-    diary_->leave(signal);
+    event_log_->leave(signal);
     if (silent_) return io_.stop();
     const Clocks clocks = read_clocks();
     ends_at_ = clocks.now + 2 * config_.cluster.timing.beat_interval;
-    journal_.say(Level::notice, "shutting down, notifying peers");
+    journal_.log(Level::notice, "shutting down, notifying peers");
     node_.step(clocks.now, Leave{}, actions_);
     tell_supervisor();
     carry_out(clocks);
@@ -429,7 +429,7 @@ void Deciding::leave(int signal) {
 
 void Deciding::ledger_told(const LedgerTold& told) {
     armed_ = told.armed ? Armed::yes : Armed::no;
-    traffic_.tell_condemned(told);
+    traffic_.set_condemned(told);
     node_.step(read_clocks().now, told, actions_);
     hand_lease_on();
     arm();
@@ -481,36 +481,35 @@ bool Deciding::has_time() const {
     return node_.next_deadline() - read_clocks().now > answer_time;
 }
 
-Knowledge Deciding::knowledge() const {
-    return {
-        config_,
-        node_,
-        traffic_,
-        privileges_,
-        journal_.dropped(),
-        diary_health_,
-        read_clocks(),
-        *membership_,
-        enforcing_,
-        *links_,
-        history_,
-        last_words_,
-        outages_,
-        supervisor_.is_there(),
-        guarding_->fitness(),
-        guarding_->presence() && guarding_->guard_level() >= 1 ? &*guarding_->presence() : nullptr};
+ReplyContext Deciding::context() const {
+    return {config_,
+            node_,
+            traffic_,
+            privileges_,
+            journal_.dropped(),
+            event_log_health_,
+            read_clocks(),
+            *membership_,
+            watchdog_,
+            *links_,
+            history_,
+            last_words_,
+            outages_,
+            supervisor_.is_there(),
+            guard_->fitness(),
+            guard_->presence() && guard_->guard_level() >= 1 ? &*guard_->presence() : nullptr};
 }
 
 Reply Deciding::reply(const wire::Request& request) {
     switch (request.verb) {
-        case wire::Verb::status: return status_reply(knowledge());
-        case wire::Verb::paths: return paths_reply(knowledge());
-        case wire::Verb::explain: return explain_reply(knowledge(), request.node);
-        case wire::Verb::doctor: return doctor_reply(knowledge());
-        case wire::Verb::vms: return vms_reply(knowledge());
-        case wire::Verb::fit: return fit_reply(knowledge(), request.vm, request.node);
-        case wire::Verb::drain: return drain_reply(knowledge(), request.node);
-        case wire::Verb::health: return health_reply(knowledge());
+        case wire::Verb::status: return status_reply(context());
+        case wire::Verb::paths: return paths_reply(context());
+        case wire::Verb::explain: return explain_reply(context(), request.node);
+        case wire::Verb::doctor: return doctor_reply(context());
+        case wire::Verb::vms: return vms_reply(context());
+        case wire::Verb::fit: return fit_reply(context(), request.vm, request.node);
+        case wire::Verb::drain: return drain_reply(context(), request.node);
+        case wire::Verb::health: return health_reply(context());
         case wire::Verb::domain: return find_domain(request.vm);
         case wire::Verb::override_veto: return override_veto(request.vm, request.person);
         case wire::Verb::ledger:
@@ -526,13 +525,13 @@ Reply Deciding::reply(const wire::Request& request) {
 }
 
 /// What the diary's thread has to say, on this one.
-void Deciding::told(Told told) {
+void Deciding::told(EventLogOutput told) {
     if (auto* answer = std::get_if<Answer>(&told)) {
         control_->page(answer->reader, std::move(answer->page));
     } else if (const auto* remark = std::get_if<Remark>(&told)) {
-        journal_.say(remark->level, remark->text);
-    } else if (auto* health = std::get_if<Diary::Health>(&told)) {
-        diary_health_ = std::move(*health);
+        journal_.log(remark->level, remark->text);
+    } else if (auto* health = std::get_if<EventLog::Health>(&told)) {
+        event_log_health_ = std::move(*health);
     }
 }
 

@@ -8,10 +8,10 @@
 
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/daemon/actors/guarding.hpp"
+#include "heartbeat/daemon/actors/guard_client.hpp"
 #include "heartbeat/daemon/control/control.hpp"
 #include "heartbeat/daemon/control/replies.hpp"
-#include "heartbeat/daemon/events/diary_thread.hpp"
+#include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
@@ -20,8 +20,8 @@
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
 #include "heartbeat/daemon/reload.hpp"
-#include "heartbeat/daemon/supervisor/enforcing.hpp"
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
+#include "heartbeat/daemon/supervisor/watchdog_control.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/guests/storage_watch.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
@@ -68,7 +68,7 @@ class Deciding {
     void leg_changed(const netmon::LegChange& change);
     void tell_local_half(std::size_t path, bool good, const std::string& reason);
     void carry_out(const Clocks& clocks);
-    void tell(const Transition& transition, const Clocks& clocks);
+    void report(const Transition& transition, const Clocks& clocks);
     void tell_last_words(const Clocks& clocks);
     PulseWaits owed(Instant now) const;
     void arm();
@@ -88,7 +88,7 @@ class Deciding {
     void vms_told();
     void follow_adoptions();
     void follow_arming();
-    std::unique_ptr<Guarding> begin_guarding(const std::filesystem::path& run);
+    std::unique_ptr<GuardClient> begin_guarding(const std::filesystem::path& run);
     void tell_findings(const AgreementRunner& runner, const Clocks& clocks);
     void tell_storage(const Clocks& clocks);
     void check_health(const Clocks& clocks);
@@ -101,26 +101,26 @@ class Deciding {
     wire::LeaseUpdate lease_told() const;
     wire::LeaseUpdate bare_lease() const;
     void ledger_told(const LedgerTold& told);
-    Membership::Hooks hooks();
-    Knowledge knowledge() const;
+    Membership::Callbacks callbacks();
+    ReplyContext context() const;
     Reply reply(const wire::Request& request);
     std::string find_domain(const std::string& name);
     std::string override_veto(const std::string& name, const std::string& person);
-    void told(Told told);
+    void told(EventLogOutput told);
     bool has_time() const;
 
     config::HostConfig config_;
     Identity identity_;
     Journal& journal_;
     SupervisorLine supervisor_;
-    Enforcing enforcing_;
+    WatchdogControl watchdog_;
     boost::asio::io_context io_;
     Traffic traffic_;
     Node node_;
     PathHistory history_;
     std::map<std::string, LastWords> last_words_;  ///< by name of the peer, the newest
     Actions actions_;
-    Diary::Health diary_health_;
+    EventLog::Health event_log_health_;
     std::vector<Privilege> privileges_;
     boost::asio::posix::stream_descriptor timer_;
     boost::asio::signal_set signals_;
@@ -129,7 +129,7 @@ class Deciding {
     std::unique_ptr<Control> control_;
     std::unique_ptr<Reload> reload_;
     std::unique_ptr<Membership> membership_;
-    std::unique_ptr<Guarding> guarding_;
+    std::unique_ptr<GuardClient> guard_;
     Armed armed_ = Armed::no;                ///< as the ledger told last
     bool vms_outlive_lease_ = false;         ///< as the guard told last
     std::optional<bool> has_earlier_offer_;  ///< nothing: the guard has not reported yet
@@ -150,7 +150,7 @@ class Deciding {
     bool leaving_ = false;
     std::uint64_t turns_ = 0;  ///< of wake(), for whoever reads this node's pulse
     Instant ends_at_ = never;
-    std::unique_ptr<DiaryThread> diary_;  ///< last: it posts to the others
+    std::unique_ptr<EventLogThread> event_log_;  ///< last: it posts to the others
 };
 
 }  // namespace inquest::daemon

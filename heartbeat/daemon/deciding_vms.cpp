@@ -36,12 +36,12 @@ void Deciding::wait_for_supervisor() {
 void Deciding::hear_supervisor() {
     char byte = 0;
     if (::recv(supervisor_.fd(), &byte, sizeof byte, MSG_PEEK | MSG_DONTWAIT) == 0) return;
-    enforcing_.hear_supervisor();
+    watchdog_.hear_supervisor();
     wait_for_supervisor();
 }
 
 void Deciding::take_watchdog() {
-    const auto opened = enforcing_.take_news();
+    const auto opened = watchdog_.take_news();
     if (!opened) return;
     node_.step(read_clocks().now, *opened, actions_);
     vms_told();
@@ -51,8 +51,8 @@ void Deciding::leave_watchdog() {
     const AgreementRunner* runner = membership_->runner();
     const bool owns =
         runner != nullptr && !silent_ && owns_any(runner->agreement().state(), identity_.self);
-    enforcing_.leave(may_own_more_ || (owns && guarding_->has_guard()),
-                     node_.lease().remaining(read_clocks().reading()));
+    watchdog_.leave(may_own_more_ || (owns && guard_->has_guard()),
+                    node_.lease().remaining(read_clocks().reading()));
 }
 
 /// A lease that has become shorter is in the file before any member hears of that. A condemned node
@@ -62,21 +62,21 @@ void Deciding::hand_lease_on() {
     const AgreedMember* self =
         runner == nullptr ? nullptr : runner->agreement().state().member(identity_.self);
     const bool gives_up =
-        self != nullptr && self->condemnation && enforcing_.guests() != RunningVms::some;
-    enforcing_.lease_file().write(gives_up ? LeaseEnd{}
-                                           : node_.lease().ending(read_clocks().reading()));
+        self != nullptr && self->condemnation && watchdog_.guests() != RunningVms::some;
+    watchdog_.lease_file().write(gives_up ? LeaseEnd{}
+                                          : node_.lease().ending(read_clocks().reading()));
 }
 
 /// What runs here, and what watches it, as far as it is known.
 void Deciding::vms_told() {
-    const bool is_enforced = enforcing_.lease_file().is_enforced();
-    const bool may_own_one = may_own_more_ && enforcing_.guests() == RunningVms::none;
-    const RunningVms guests = may_own_one ? RunningVms::unknown : enforcing_.guests();
+    const bool is_enforced = watchdog_.lease_file().is_enforced();
+    const bool may_own_one = may_own_more_ && watchdog_.guests() == RunningVms::none;
+    const RunningVms guests = may_own_one ? RunningVms::unknown : watchdog_.guests();
     const bool needs_no_lease = !is_enforced || (vms_outlive_lease_ && guests == RunningVms::some);
     node_.step(read_clocks().now, VmsTold{guests, needs_no_lease}, actions_);
-    if (enforcing_.watchdog()) hand_lease_on();
+    if (watchdog_.watchdog()) hand_lease_on();
     membership_->show_enforcement(is_enforced, config_.watchdog.has_value());
-    membership_->show(enforcing_.watchdog(), guests);
+    membership_->show(watchdog_.watchdog(), guests);
     arm();
 }
 
@@ -93,32 +93,33 @@ void Deciding::follow_adoptions() {
 void Deciding::follow_arming() {
     const AgreementRunner* runner = membership_->runner();
     if (runner == nullptr || !runner->agreement().is_caught_up()) return;
-    LeaseFile& file = enforcing_.lease_file();
+    LeaseFile& file = watchdog_.lease_file();
     membership_->show_enforcement(file.is_enforced(), config_.watchdog.has_value());
     const bool shall =
         agreement::shall_enforce_lease(runner->agreement().state(), runner->oneself(), has_lease());
     // A guard of release 0.3 stops its VMs whatever it is told.
-    const bool has_old_guard = guarding_->presence() && guarding_->guard_level() < 2;
+    const bool has_old_guard = guard_->presence() && guard_->guard_level() < 2;
     if (shall == file.is_enforced() || (!shall && has_old_guard)) return;
     file.set_enforced(shall);
     vms_told();
-    guarding_->agreed();
+    guard_->agreed();
 }
 
 void Deciding::tell_findings(const AgreementRunner& runner, const Clocks& clocks) {
     for (const guests::FindingWatch::Change& change :
          findings_.follow(runner.agreement().state(), runner.vm_view(), clocks.now)) {
         const bool over = change.text.empty();
-        tell({.kind = Transition::Kind::vm,
-              .when = clocks.now,
-              .observer = node_.roster().name(node_.roster().self()),
-              .peer = change.node,
-              .from = std::string(over ? change.kind : "none"),
-              .to = std::string(over ? "none" : change.kind),
-              .facts = guests::vm_fact(change.vm),
-              .reason = over ? fmt::format("{}: the finding {} has cleared", change.vm, change.kind)
-                             : change.text},
-             clocks);
+        report(
+            {.kind = Transition::Kind::vm,
+             .when = clocks.now,
+             .observer = node_.roster().name(node_.roster().self()),
+             .peer = change.node,
+             .from = std::string(over ? change.kind : "none"),
+             .to = std::string(over ? "none" : change.kind),
+             .facts = guests::vm_fact(change.vm),
+             .reason = over ? fmt::format("{}: the finding {} has cleared", change.vm, change.kind)
+                            : change.text},
+            clocks);
     }
 }
 
@@ -135,25 +136,25 @@ void Deciding::tell_storage(const Clocks& clocks) {
         const Verdict heard = place ? node_.pronounced(*place) : Verdict::unknown;
         if (heard != Verdict::alive && heard != Verdict::degraded) continue;
         const bool over = change.trouble.empty();
-        tell({.kind = Transition::Kind::verdict,
-              .when = clocks.now,
-              .observer = node_.roster().name(node_.roster().self()),
-              .peer = change.node,
-              .path = "",
-              .from = std::string(word(over ? Verdict::degraded : heard)),
-              .to = std::string(word(over ? heard : Verdict::degraded)),
-              .facts = over ? "storage=answers" : "storage=silent",
-              .reason = over ? "VM storage is responding again" : change.trouble},
-             clocks);
+        report({.kind = Transition::Kind::verdict,
+                .when = clocks.now,
+                .observer = node_.roster().name(node_.roster().self()),
+                .peer = change.node,
+                .path = "",
+                .from = std::string(word(over ? Verdict::degraded : heard)),
+                .to = std::string(word(over ? heard : Verdict::degraded)),
+                .facts = over ? "storage=answers" : "storage=silent",
+                .reason = over ? "VM storage is responding again" : change.trouble},
+               clocks);
     }
 }
 
-std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& run) {
-    return std::make_unique<Guarding>(
+std::unique_ptr<GuardClient> Deciding::begin_guarding(const std::filesystem::path& run) {
+    return std::make_unique<GuardClient>(
         io_, run / "guard.sock", journal_,
         guests::ThisBoot{identity_.self, identity_.incarnation, identity_.boot_tag},
         config_.cluster.timing.lease,
-        Guarding::Hooks{
+        GuardClient::Callbacks{
             .agreed = [this]() -> const ClusterState* {
                 if (!membership_->follows_ledger() || membership_->removed()) return nullptr;
                 const agreement::Agreement& agreement = membership_->runner()->agreement();
@@ -167,7 +168,7 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
                     return runner == nullptr ? 0 : runner->failures_acked();
                 },
             .said = [this](const auto& presence) { return guard_said(presence); },
-            .examined = [this] { report_hypervisor(guarding_->presence()); },
+            .examined = [this] { report_hypervisor(guard_->presence()); },
             .hosts = [this] { return membership_->runner()->agreement().vm_hosts(); },
             .proposed = [this](const auto& proposal) { membership_->propose(proposal); },
             .heard =
@@ -184,19 +185,19 @@ std::unique_ptr<Guarding> Deciding::begin_guarding(const std::filesystem::path& 
 
 /// Why this guard cannot be relied on; empty: it can.
 std::string Deciding::guard_said(const std::optional<wire::GuardStatus>& presence) {
-    const RunningVms before = enforcing_.guests();
+    const RunningVms before = watchdog_.guests();
     std::optional<std::string> problem;
     if (presence)
-        problem = enforcing_.guard_says(presence->guests);
+        problem = watchdog_.take_guard_report(presence->guests);
     else
-        enforcing_.guard_left();
+        watchdog_.guard_left();
     const AgreementRunner* runner = membership_->runner();
     const bool outlive =
         presence && runner != nullptr &&
         guests::all_outlive_lease(runner->agreement().state(), *presence,
                                   {identity_.self, identity_.incarnation, identity_.boot_tag});
     if (presence) has_earlier_offer_ = has_earlier_offer_.value_or(true) && presence->has_offer;
-    const bool is_news = enforcing_.guests() != before || outlive != vms_outlive_lease_;
+    const bool is_news = watchdog_.guests() != before || outlive != vms_outlive_lease_;
     vms_outlive_lease_ = outlive;
     if (is_news) vms_told();
     report_hypervisor(problem ? std::nullopt : presence);
@@ -205,8 +206,8 @@ std::string Deciding::guard_said(const std::optional<wire::GuardStatus>& presenc
 
 void Deciding::report_hypervisor(const std::optional<wire::GuardStatus>& presence) {
     membership_->take({.presence = presence,
-                       .fitness = guarding_->newest_fitness(),
-                       .guard_level = guarding_->guard_level(),
+                       .fitness = guard_->newest_fitness(),
+                       .guard_level = guard_->guard_level(),
                        .is_leased = !leaving_ && lease_told().left > Duration::zero()});
 }
 
@@ -223,7 +224,7 @@ wire::LeaseUpdate Deciding::lease_told() const {
     const AgreedMember* self =
         runner == nullptr ? nullptr : runner->agreement().state().member(identity_.self);
     if (self == nullptr || runner->awaits_storage() ||
-        !may_run_vms(*self, identity_.incarnation, enforcing_.watchdog()))
+        !may_run_vms(*self, identity_.incarnation, watchdog_.watchdog()))
         told.left = {};
     return told;
 }
@@ -233,7 +234,7 @@ wire::LeaseUpdate Deciding::bare_lease() const {
     wire::LeaseUpdate told{.read = read_clocks().reading()};
     if (membership_->removed()) return told;
     told.left = std::min(node_.lease().remaining(told.read), wire::lease_left_max);
-    told.is_enforced = enforcing_.lease_file().is_enforced();
+    told.is_enforced = watchdog_.lease_file().is_enforced();
     return told;
 }
 
@@ -241,7 +242,7 @@ wire::LeaseUpdate Deciding::bare_lease() const {
 void Deciding::tell_supervisor() {
     if (supervisor_.leave(silent_ ? std::nullopt : last_will_of(node_, config_, traffic_.keys())))
         return;
-    journal_.say(
+    journal_.log(
         Level::warning,
         "inquest-keeper did not accept an update: it would report stale state if inquestd crashed");
 }
@@ -253,16 +254,16 @@ std::string Deciding::find_domain(const std::string& name) {
             {"this node's hypervisor is unreachable", std::move(why), std::move(remedy)},
             wire::Exit::failed});
     };
-    if (!guarding_->has_guard())
+    if (!guard_->has_guard())
         return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
-    const std::string trouble = guarding_->presence() ? guarding_->presence()->error : "";
+    const std::string trouble = guard_->presence() ? guard_->presence()->error : "";
     if (trouble == wire::hook_unproven || trouble == domain::not_answered_yet)
         return domain_reply(nullptr);
     if (!trouble.empty()) return refused(trouble, "see `journalctl -u inquest-guardd`");
     // A guard of release 0.3 drops the connection when it is asked for a longer name.
-    if (auto refusal = guests::name_refusal(name, guarding_->guard_level() < 2 ? 2 : level_read))
+    if (auto refusal = guests::name_refusal(name, guard_->guard_level() < 2 ? 2 : level_read))
         return wire::to_text(wire::ErrorReply{std::move(*refusal), wire::Exit::failed});
-    return domain_reply(guarding_->find(name));
+    return domain_reply(guard_->find(name));
 }
 
 /// Only the owner's guard asks for signs of life, so only its inquestd takes the word.
@@ -281,11 +282,11 @@ std::string Deciding::override_veto(const std::string& name, const std::string& 
         const std::string node = owner == nullptr ? "another node" : owner->name;
         return refused(node + " owns it", "run the same command on " + node);
     }
-    journal_.say(Level::warning, fmt::format("{} confirmed that {} runs nowhere else: signs of "
+    journal_.log(Level::warning, fmt::format("{} confirmed that {} runs nowhere else: signs of "
                                              "activity no longer block its start here",
                                              person, name));
-    guarding_->override_veto(vm->uuid, vm->epoch);
-    guarding_->agreed();
+    guard_->override_veto(vm->uuid, vm->epoch);
+    guard_->agreed();
     return R"({"overridden":true})";
 }
 

@@ -5,9 +5,9 @@
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
-#include "heartbeat/endings/boot_id.hpp"
 #include "heartbeat/machine/folder.hpp"
 #include "heartbeat/machine/reading.hpp"
+#include "heartbeat/reboot_reason/boot_id.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"
@@ -61,7 +61,7 @@ int run(const Folders& folders, Descriptor supervisor) {
     make_folder(folders.run);
     make_folder(folders.state);
     const service::InstanceLock only_one(folders.run / "inquestd.lock", "inquestd");
-    const std::string boot_id = must(endings::read_boot_id(folders.etc)).text;
+    const std::string boot_id = must(reboot_reason::read_boot_id(folders.etc)).text;
     const MachineId machine = must(machine::belongs_here(folders.state, marks));
     // A member's guests and its peers' leases must outlive a restart on a read-only disk.
     const std::filesystem::path spare = folders.run / "boot";

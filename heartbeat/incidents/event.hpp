@@ -1,7 +1,7 @@
 // One event as inquestd tells it, to whoever wants to make sense of many.
 #pragma once
 
-#include "heartbeat/endings/wall.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <optional>
 #include <string>
@@ -10,7 +10,7 @@
 namespace inquest::incidents {
 
 struct Event {
-    endings::Wall time{};
+    reboot_reason::Wall time{};
     std::string observer;  ///< whose event it is
     std::string peer;      ///< whom it is about
     std::string kind;      ///< a word of Transition::Kind

@@ -79,14 +79,14 @@ class Grouping {
         if (!now.who.empty() && event.peer == now.who.back()) now.now = event.to;
     }
 
-    void begin(endings::Wall time) {
+    void begin(reboot_reason::Wall time) {
         const bool goes_on =
             !found_.empty() && found_.back().end && time - *found_.back().end < same_within;
         if (!goes_on) found_.push_back({.begin = time});
         found_.back().end.reset();
     }
 
-    void recover(const std::string& name, endings::Wall time) {
+    void recover(const std::string& name, reboot_reason::Wall time) {
         if (ill_.erase(name) > 0 && ill_.empty()) found_.back().end = time;
     }
 
@@ -124,7 +124,7 @@ std::vector<Incident> incidents_of(const std::vector<Event>& events) {
 
 std::string id_of(const Incident& incident) {
     std::string id;
-    for (const char c : endings::wall_phrase(incident.begin)) {
+    for (const char c : reboot_reason::wall_phrase(incident.begin)) {
         if (c >= '0' && c <= '9') id += c;
         if (c == 'T') id += '-';
     }
@@ -149,11 +149,11 @@ std::string headline(const Incident& incident) {
 
 std::string to_json(const Incident& incident) {
     nlohmann::ordered_json json{
-        {"id", id_of(incident)},    {"begin", endings::wall_text(incident.begin)},
+        {"id", id_of(incident)},    {"begin", reboot_reason::wall_text(incident.begin)},
         {"end", nullptr},           {"nodes", incident.nodes},
         {"worst", incident.worst},  {"headline", headline(incident)},
         {"events", incident.events}};
-    if (incident.end) json["end"] = endings::wall_text(*incident.end);
+    if (incident.end) json["end"] = reboot_reason::wall_text(*incident.end);
     return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 

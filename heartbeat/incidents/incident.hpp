@@ -11,15 +11,15 @@
 namespace inquest::incidents {
 
 struct Incident {
-    endings::Wall begin{};
-    std::optional<endings::Wall> end;  ///< nothing: it goes on
-    std::vector<std::string> nodes;    ///< that were not well, in the order in which they were met
-    std::string worst;                 ///< the worst verdict on any of them
-    std::vector<std::string> who;      ///< had that one
-    std::string reason;                ///< why it was given first
-    std::string now;                   ///< the newest verdict on the last of these
-    std::size_t first = 0;             ///< of its events, a place in the list
-    std::size_t events = 0;            ///< how many: all that happened meanwhile
+    reboot_reason::Wall begin{};
+    std::optional<reboot_reason::Wall> end;  ///< nothing: it goes on
+    std::vector<std::string> nodes;  ///< that were not well, in the order in which they were met
+    std::string worst;               ///< the worst verdict on any of them
+    std::vector<std::string> who;    ///< had that one
+    std::string reason;              ///< why it was given first
+    std::string now;                 ///< the newest verdict on the last of these
+    std::size_t first = 0;           ///< of its events, a place in the list
+    std::size_t events = 0;          ///< how many: all that happened meanwhile
 };
 
 /// Of one node's events, oldest first. What breaks out again within a minute is the same incident;

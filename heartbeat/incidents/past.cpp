@@ -39,8 +39,8 @@ std::vector<Availability> availability(const Past& past, const std::vector<Event
 
 std::vector<Unfenceable> unfenceable(const Past& past, const std::vector<Event>& events) {
     std::map<std::string, Unfenceable> all;
-    std::map<std::string, endings::Wall> since;
-    const auto end = [&](const std::string& node, endings::Wall when) {
+    std::map<std::string, reboot_reason::Wall> since;
+    const auto end = [&](const std::string& node, reboot_reason::Wall when) {
         const auto open = since.find(node);
         if (open == since.end()) return;
         all[node].length += when - open->second;
@@ -65,7 +65,7 @@ std::vector<Unfenceable> unfenceable(const Past& past, const std::vector<Event>&
 
 }  // namespace
 
-Past look_back(const std::vector<Event>& events, endings::Wall now) {
+Past look_back(const std::vector<Event>& events, reboot_reason::Wall now) {
     Past past{.begin = events.empty() ? now : events.front().time, .end = now};
     past.incidents = incidents_of(events);
     std::copy_if(events.begin(), events.end(), std::back_inserter(past.failovers),

@@ -27,8 +27,9 @@ struct Unfenceable {
 };
 
 struct Past {
-    endings::Wall begin{};  ///< of what is known; events before it are gone, or were not asked for
-    endings::Wall end{};
+    reboot_reason::Wall
+        begin{};  ///< of what is known; events before it are gone, or were not asked for
+    reboot_reason::Wall end{};
     std::vector<Incident> incidents;
     std::vector<Event> failovers;  ///< that an armed cluster would have begun
     std::vector<Silence> closest;  ///< on no path at all: the longest first, five at most
@@ -37,6 +38,6 @@ struct Past {
 };
 
 /// `events` of one node, oldest first, up to `now`.
-Past look_back(const std::vector<Event>& events, endings::Wall now);
+Past look_back(const std::vector<Event>& events, reboot_reason::Wall now);
 
 }  // namespace inquest::incidents

@@ -70,7 +70,7 @@ std::vector<Silence> whole_silences_of(const std::vector<Event>& events) {
         // Whatever lies in a silence of each path: it can only begin where one of them does.
         for (const Silence& last : parts) {
             std::size_t silent = 0;
-            std::optional<endings::Wall> end;
+            std::optional<reboot_reason::Wall> end;
             for (const Silence& part : parts) {
                 const bool covers =
                     part.begin <= last.begin && (!part.end || *part.end > last.begin);

@@ -11,12 +11,12 @@ namespace inquest::incidents {
 
 struct Silence {
     std::string peer;
-    std::string path;                  ///< empty: on none of them
-    endings::Wall begin{};             ///< the last beat before it
-    std::optional<endings::Wall> end;  ///< nothing: it goes on
+    std::string path;                        ///< empty: on none of them
+    reboot_reason::Wall begin{};             ///< the last beat before it
+    std::optional<reboot_reason::Wall> end;  ///< nothing: it goes on
 
     /// Pre: it has ended, or `now` is behind its begin.
-    Duration length(endings::Wall now) const { return end.value_or(now) - begin; }
+    Duration length(reboot_reason::Wall now) const { return end.value_or(now) - begin; }
 };
 
 /// Of each path, in the order in which they began.

@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/detector/path_state.hpp"
 #include "heartbeat/core/detector/verdict.hpp"
-#include "heartbeat/endings/wall.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -264,7 +264,7 @@ void path_states(Page& page, const std::vector<PeerPath>& all) {
 
 void path_quality(Page& page, const std::vector<PeerPath>& all, const json& status) {
     {
-        const auto now = endings::parse_wall(text(status, "time"));
+        const auto now = reboot_reason::parse_wall(text(status, "time"));
         Family heard = page.gauge("path_last_heard_timestamp_seconds",
                                   "When the last beat of the peer came on the path");
         for (const PeerPath& one : all) {

@@ -28,7 +28,7 @@ class Tallies {
     prometheus::Family<prometheus::Counter>& failovers_;
     prometheus::Family<prometheus::Counter>& attempts_;
     prometheus::Family<prometheus::Histogram>& fencings_;
-    std::map<std::string, endings::Wall> begun_;  ///< by node that is being switched off
+    std::map<std::string, reboot_reason::Wall> begun_;  ///< by node that is being switched off
 };
 
 }  // namespace inquest::web

@@ -53,11 +53,11 @@ std::vector<Json> agreed_since(const std::filesystem::path& run, Duration back) 
 LastEvents last_events(const std::filesystem::path& run, Wall until, Wall now) {
     Client::Or<Client> client = Client::connect(run);
     if (!client) return {};
-    LastEvents result{.daemon = endings::Daemon::runs, .lines = {}, .trouble = ""};
+    LastEvents result{.daemon = reboot_reason::Daemon::runs, .lines = {}, .trouble = ""};
     const Duration back = std::clamp<Duration>(now - until + before, Duration(0), wire::since_max);
     std::deque<std::string> lines;
     const auto done = each_event_since(*client, back, [&](const Json& event) {
-        const auto time = endings::parse_wall(text_of(event, "time"));
+        const auto time = reboot_reason::parse_wall(text_of(event, "time"));
         if (!time || *time > until || *time < until - before) return;
         if (lines.size() == events_max) lines.pop_front();
         lines.push_back(told(event));

@@ -3,7 +3,7 @@
 
 #include "heartbeat/cli/text/moment.hpp"
 #include "heartbeat/cli/text/reply.hpp"
-#include "heartbeat/endings/facts.hpp"
+#include "heartbeat/reboot_reason/facts.hpp"
 
 #include <filesystem>
 #include <string>
@@ -12,7 +12,7 @@
 namespace inquest::cli {
 
 struct LastEvents {
-    endings::Daemon daemon = endings::Daemon::silent;  ///< does anybody listen there?
+    reboot_reason::Daemon daemon = reboot_reason::Daemon::silent;  ///< does anybody listen there?
     std::vector<std::string> lines;  ///< at most five, oldest first, of the minute before `until`
     std::string trouble;             ///< why there are not all of them; empty: there are
 };

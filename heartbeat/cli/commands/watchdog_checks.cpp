@@ -3,8 +3,8 @@
 #include "heartbeat/cli/text/doctor_text.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
-#include "heartbeat/endings/boot_id.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/reboot_reason/boot_id.hpp"
 #include "heartbeat/service/program_output.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
@@ -105,9 +105,9 @@ Json watchdog_checks(const fs::path& etc, const fs::path& state) {
     Json checks = Json::array();
     const auto config = config::read_folder(etc);
     if (!config || !config->watchdog) return checks;
-    const auto boot = endings::read_boot_id(etc).value_or(endings::BootId{});
+    const auto boot = reboot_reason::read_boot_id(etc).value_or(reboot_reason::BootId{});
     std::error_code error;
-    if (boot.kernel == endings::Kernel::own && fs::is_directory("/run/systemd/system", error))
+    if (boot.kernel == reboot_reason::Kernel::own && fs::is_directory("/run/systemd/system", error))
         checks.push_back(
             systemd_watchdog_check(service::output_of({"systemctl", "show"}, 10s).text));
     const auto order = watchdog::order_for(*config->watchdog, config->cluster.timing);

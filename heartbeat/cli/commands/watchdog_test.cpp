@@ -5,8 +5,8 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
-#include "heartbeat/endings/boot_id.hpp"
 #include "heartbeat/files/reading.hpp"
+#include "heartbeat/reboot_reason/boot_id.hpp"
 #include "heartbeat/watchdog/device.hpp"
 #include "heartbeat/watchdog/drivers.hpp"
 #include "heartbeat/watchdog/measurement.hpp"
@@ -157,7 +157,7 @@ wire::Exit run_watchdog_test(const Command& command) {
         return refused(not_tested, "node.toml names none", "add [watchdog] to it");
     if (::access(where.state.c_str(), W_OK) != 0)
         return refused(not_tested, where.state.string() + " is not writable", "run this as root");
-    const auto boot = endings::read_boot_id(where.etc);
+    const auto boot = reboot_reason::read_boot_id(where.etc);
     if (!boot) return refused(not_tested, boot.error(), "then run the command again");
 
     Obstacle why = obstacle(where, found.node);

@@ -20,8 +20,8 @@ Wall booted(Wall now) {
 
 /// The ended run wrote its last sign of life at most this long before its end, or a little more
 /// where the disk was slow; the next run began after it.
-std::optional<Wall> end_at_most(const endings::Facts& facts) {
-    const endings::RunRecord* ended = endings::ended_run(facts);
+std::optional<Wall> end_at_most(const reboot_reason::Facts& facts) {
+    const reboot_reason::RunRecord* ended = reboot_reason::ended_run(facts);
     if (ended == nullptr) return std::nullopt;
     const Wall latest = ended->alive + std::chrono::seconds(15);
     return facts.run ? std::min(latest, facts.run->started) : latest;
@@ -29,10 +29,10 @@ std::optional<Wall> end_at_most(const endings::Facts& facts) {
 
 }  // namespace
 
-Json why_rebooted(const endings::Places& places, const std::filesystem::path& run, Wall now) {
-    endings::Facts facts = endings::gather(places, booted(now));
+Json why_rebooted(const reboot_reason::Places& places, const std::filesystem::path& run, Wall now) {
+    reboot_reason::Facts facts = reboot_reason::gather(places, booted(now));
     // Only a running daemon tells events, and then the run that ended is the one before its own.
-    facts.daemon = endings::Daemon::runs;
+    facts.daemon = reboot_reason::Daemon::runs;
     LastEvents events = last_events(run, end_at_most(facts).value_or(now), now);
     facts.daemon = events.daemon;
     facts.last_events = std::move(events.lines);
@@ -40,7 +40,8 @@ Json why_rebooted(const endings::Places& places, const std::filesystem::path& ru
         facts.unreadable.push_back("the last events could not all be read (" + events.trouble +
                                    ")");
     }
-    return why_rebooted_json(endings::why_boot_ended(facts), endings::why_run_ended(facts));
+    return why_rebooted_json(reboot_reason::why_boot_ended(facts),
+                             reboot_reason::why_run_ended(facts));
 }
 
 }  // namespace inquest::cli

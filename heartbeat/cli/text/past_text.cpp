@@ -11,10 +11,10 @@
 namespace inquest::cli {
 namespace {
 
-using endings::Wall;
-using endings::wall_phrase;
 using incidents::Past;
 using incidents::Silence;
+using reboot_reason::Wall;
+using reboot_reason::wall_phrase;
 
 /// "99.98 %", never rounded up to a hundred.
 std::string percent(double share) {
@@ -116,8 +116,8 @@ std::string report_json(const Past& past, std::optional<Duration> limit) {
     const auto ms = [](Duration length) {
         return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
     };
-    Json json{{"begin", endings::wall_text(past.begin)},
-              {"end", endings::wall_text(past.end)},
+    Json json{{"begin", reboot_reason::wall_text(past.begin)},
+              {"end", reboot_reason::wall_text(past.end)},
               {"incidents", past.incidents.size()},
               {"condemn_after_ms", limit ? Json(ms(*limit)) : Json(nullptr)},
               {"would_have_failed_over", Json::array()},
@@ -125,11 +125,11 @@ std::string report_json(const Past& past, std::optional<Duration> limit) {
               {"paths", Json::array()},
               {"unfenceable", Json::array()}};
     for (const incidents::Event& event : past.failovers)
-        json["would_have_failed_over"].push_back({{"time", endings::wall_text(event.time)},
+        json["would_have_failed_over"].push_back({{"time", reboot_reason::wall_text(event.time)},
                                                   {"node", event.peer},
                                                   {"reason", event.reason}});
     for (const Silence& silence : past.closest)
-        json["closest"].push_back({{"time", endings::wall_text(silence.begin)},
+        json["closest"].push_back({{"time", reboot_reason::wall_text(silence.begin)},
                                    {"node", silence.peer},
                                    {"silence_ms", ms(silence.length(past.end))}});
     for (const incidents::Availability& one : past.paths)

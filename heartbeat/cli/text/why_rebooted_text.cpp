@@ -4,8 +4,8 @@ namespace inquest::cli {
 namespace {
 
 template <typename End>
-Json conclusion_json(const endings::Conclusion<End>& conclusion) {
-    return {{"end", endings::word(conclusion.end)},
+Json conclusion_json(const reboot_reason::Conclusion<End>& conclusion) {
+    return {{"end", reboot_reason::word(conclusion.end)},
             {"claim", conclusion.claim},
             {"facts", conclusion.facts},
             {"unknown", conclusion.unknown}};
@@ -28,8 +28,8 @@ std::string conclusion_text(const Screen& screen, const std::string& what, const
 
 }  // namespace
 
-Json why_rebooted_json(const endings::Conclusion<endings::BootEnd>& boot,
-                       const endings::Conclusion<endings::RunEnd>& run) {
+Json why_rebooted_json(const reboot_reason::Conclusion<reboot_reason::BootEnd>& boot,
+                       const reboot_reason::Conclusion<reboot_reason::RunEnd>& run) {
     return {{"boot", conclusion_json(boot)}, {"run", conclusion_json(run)}};
 }
 

@@ -3,15 +3,15 @@
 
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/cli/text/screen.hpp"
-#include "heartbeat/endings/conclusion.hpp"
+#include "heartbeat/reboot_reason/conclusion.hpp"
 
 #include <string>
 
 namespace inquest::cli {
 
 /// `{"boot":{"end","claim","facts":[..],"unknown":[..]},"run":{..}}`
-Json why_rebooted_json(const endings::Conclusion<endings::BootEnd>& boot,
-                       const endings::Conclusion<endings::RunEnd>& run);
+Json why_rebooted_json(const reboot_reason::Conclusion<reboot_reason::BootEnd>& boot,
+                       const reboot_reason::Conclusion<reboot_reason::RunEnd>& run);
 
 /// The same as sentences.
 std::string why_rebooted_text(const Screen& screen, const Json& conclusions);

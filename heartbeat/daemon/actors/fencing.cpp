@@ -29,7 +29,9 @@ constexpr Duration probe_time = std::chrono::seconds(20);
 constexpr Duration notice_time = std::chrono::seconds(10);
 constexpr std::ptrdiff_t notices_max = 16;
 
-bool say(int fd, const std::string& text) { return service::send(fd, text) == service::Sent::all; }
+bool send_all(int fd, const std::string& text) {
+    return service::send(fd, text) == service::Sent::all;
+}
 
 }  // namespace
 
@@ -63,7 +65,7 @@ bool Fencing::connect() {
 }
 
 void Fencing::ask(const agreement::FenceRequest& order) {
-    journal_.say(Level::notice,
+    journal_.log(Level::notice,
                  fmt::format("fence: asking {} to fence {}{}", order.device.name, order.node,
                              order.look_first ? " (checking status first)" : ""));
     this->order(
@@ -132,7 +134,8 @@ std::uint64_t Fencing::cut_again(const FenceDevice& device, MemberId target,
 void Fencing::give_up(std::uint64_t number) {
     if (waiting_.erase(number) == 0) return;
     if (line_)
-        say(line_->native_handle(), wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
+        send_all(line_->native_handle(),
+                 wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
     arm();
 }
 
@@ -141,7 +144,7 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
         return waits.second.node.empty();
     });
     if (under_way >= notices_max)
-        return journal_.say(
+        return journal_.log(
             Level::warning,
             fmt::format("alerts: dropped an alert: {} is busy with {} others", program, under_way));
     order({.id = {},
@@ -152,7 +155,7 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
            .probed =
                [this, program](bool good, const std::string& why) {
                    if (!good)
-                       journal_.say(Level::warning,
+                       journal_.log(Level::warning,
                                     fmt::format("alerts: delivery to {} failed: {}", program, why));
                }},
           [&](wire::AgentJobId number) -> wire::AgentJob {
@@ -168,7 +171,7 @@ void Fencing::order(Waiting waiting, const std::function<wire::AgentJob(wire::Ag
     std::string failure = waiting.objection;
     waiting_[number] = std::move(waiting);
     const std::string text = wire::to_text(made(wire::AgentJobId(number)));
-    if (failure.empty() && (!connect() || !say(line_->native_handle(), text)))
+    if (failure.empty() && (!connect() || !send_all(line_->native_handle(), text)))
         failure = trouble_.empty() ? "inquest-fenced is not accepting requests" : trouble_;
     // Not at once: the caller is in the middle of a step.
     if (!failure.empty())
@@ -183,9 +186,9 @@ void Fencing::drop(const agreement::FenceRequestId& id) {
             continue;
         }
         if (line_)
-            say(line_->native_handle(),
-                wire::to_text(wire::FenceGiveUp{wire::AgentJobId(waits->first)}));
-        journal_.say(Level::notice, fmt::format("fence: cancelling the request to {} to fence {}",
+            send_all(line_->native_handle(),
+                     wire::to_text(wire::FenceGiveUp{wire::AgentJobId(waits->first)}));
+        journal_.log(Level::notice, fmt::format("fence: cancelling the request to {} to fence {}",
                                                 waits->second.device, waits->second.node));
         waits = waiting_.erase(waits);
     }
@@ -218,7 +221,7 @@ void Fencing::hear() {
 void Fencing::lose(const std::string& why) {
     line_.reset();
     trouble_ = why;
-    journal_.say(Level::error, "fence: " + why);
+    journal_.log(Level::error, "fence: " + why);
     while (!waiting_.empty()) settle(waiting_.begin()->first, false, why);
 }
 
@@ -237,7 +240,7 @@ void Fencing::settle(std::uint64_t number, bool good, const std::string& why) {
     arm();
     const std::string shown = wire::presentable(why, inquest::fence_why_bytes_max);
     if (settled.probed) return settled.probed(good, shown);
-    journal_.say(good ? Level::notice : Level::error,
+    journal_.log(good ? Level::notice : Level::error,
                  fmt::format("fence: {} {} {}: {}", settled.device,
                              good ? "has fenced" : "has not fenced", settled.node, shown));
     answered_({settled.id, good ? FenceStatus::done : FenceStatus::failed, good ? "" : shown,
@@ -254,7 +257,8 @@ void Fencing::give_up_late_ones() {
     }
     for (const std::uint64_t number : late) {
         if (line_)
-            say(line_->native_handle(), wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
+            send_all(line_->native_handle(),
+                     wire::to_text(wire::FenceGiveUp{wire::AgentJobId(number)}));
         settle(number, false, "inquest-fenced timed out");
     }
     arm();

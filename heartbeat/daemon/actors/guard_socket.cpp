@@ -74,7 +74,7 @@ void GuardSocket::hear() {
     }
 }
 
-void GuardSocket::say(const wire::GuardOrder& order) {
+void GuardSocket::send(const wire::GuardOrder& order) {
     if (line_ == nullptr) return;
     write([&](const auto& send) { outbox_.add(wire::encode(order, level_), level_, send); });
 }

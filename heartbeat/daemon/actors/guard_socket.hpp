@@ -38,7 +38,7 @@ class GuardSocket {
 
     /// Everything that the guard has said so far.
     void hear();
-    void say(const wire::GuardOrder& order);
+    void send(const wire::GuardOrder& order);
     bool has_guard() const { return line_ != nullptr; }
     std::uint8_t level() const { return level_; }
 

@@ -17,7 +17,7 @@ constexpr std::size_t saved_bytes_max = std::size_t{64} * 1024;
 std::string saved_in(const std::filesystem::path& file, Journal& journal) {
     auto text = files::read_own_file(file, saved_bytes_max);
     if (text) return text->value_or("");
-    journal.say(Level::warning, "storage: retrying unfencing: " + text.error());
+    journal.log(Level::warning, "storage: retrying unfencing: " + text.error());
     return "";
 }
 
@@ -75,10 +75,10 @@ void StorageDevices::finish(const fencing::DeviceOrder& order, bool is_good,
     if (order.action == fencing::DeviceOrder::Action::on) {
         const std::string trouble = own_access().trouble();
         if (is_good)
-            journal_.say(Level::notice,
+            journal_.log(Level::notice,
                          fmt::format("storage: {} unfenced this node: {}", order.device.name, why));
         else if (trouble != logged_trouble_)
-            journal_.say(Level::error, "storage: no VM is placed on this node: " + trouble);
+            journal_.log(Level::error, "storage: no VM is placed on this node: " + trouble);
         logged_trouble_ = trouble;
     }
     step();
@@ -89,7 +89,7 @@ void StorageDevices::save() {
     if (text == saved_) return;
     saved_ = std::move(text);
     if (const auto problem = files::write_own_file(parts_.file, saved_, files::Readers::owner))
-        journal_.say(Level::warning, *problem);
+        journal_.log(Level::warning, *problem);
 }
 
 }  // namespace inquest::daemon

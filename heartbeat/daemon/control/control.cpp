@@ -124,12 +124,12 @@ void Control::begin_reading(const Handle& client, const wire::Request& request) 
     client->following = request.follow == wire::Follow::yes;
     Question question{.reader = client->reader, .since = {}, .rest = {}};
     if (request.since) question.since = answers_.wall_before(*request.since);
-    ask_diary(client, question);
+    query_event_log(client, question);
 }
 
-void Control::ask_diary(const Handle& client, const Question& question) {
+void Control::query_event_log(const Handle& client, const Question& question) {
     client->rest.reset();
-    if (answers_.ask_diary(question)) return;
+    if (answers_.query_event_log(question)) return;
     post(client, wire::to_text(wire::ErrorReply{
                      {"events cannot be read now", "the disk is too slow", "try again later"},
                      wire::Exit::failed}));
@@ -161,7 +161,7 @@ void Control::end_reading(const Handle& client) {
     if (!client->writing) flush(client);
 }
 
-void Control::tell(const std::string& event) {
+void Control::report(const std::string& event) {
     const std::vector<Handle> all = clients_;
     for (const Handle& client : all) {
         if (!client->following) continue;
@@ -196,7 +196,7 @@ void Control::flush(const Handle& client) {
                                       if (!error && !client->gone) flush(client);
                                   });
     } else if (client->rest) {
-        ask_diary(client, {.reader = client->reader, .since = {}, .rest = client->rest});
+        query_event_log(client, {.reader = client->reader, .since = {}, .rest = client->rest});
     }
 }
 

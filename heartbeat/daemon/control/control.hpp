@@ -6,7 +6,7 @@
 // loses its connection, never our time. Long answers are written on a thread of their own.
 #pragma once
 
-#include "heartbeat/daemon/events/diary_thread.hpp"
+#include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/service/acceptor.hpp"
 #include "heartbeat/service/local_socket.hpp"
@@ -34,9 +34,9 @@ class Control {
         /// The one reply to a request that is not `events`.
         std::function<Reply(const wire::Request&)> reply;
         /// Asks for events; they come through page(). False: not now.
-        std::function<bool(const Question&)> ask_diary;
+        std::function<bool(const Question&)> query_event_log;
         /// Where the clock on the wall stood that long ago.
-        std::function<endings::Wall(Duration)> wall_before;
+        std::function<reboot_reason::Wall(Duration)> wall_before;
         /// Is there time for an answer before the next beat is due?
         std::function<bool()> has_time;
     };
@@ -50,7 +50,7 @@ class Control {
     void open(std::filesystem::path socket, Callers callers);
 
     /// To everybody who follows the events.
-    void tell(const std::string& event);
+    void report(const std::string& event);
     /// The diary's answer. The next page is asked for when the client has taken this one.
     void page(Reader reader, Page page);
     bool has_followers() const;
@@ -68,7 +68,7 @@ class Control {
     void answer(const Handle& client, const std::string& text);
     void write_apart(const Handle& client, LongReply reply);
     void begin_reading(const Handle& client, const wire::Request& request);
-    void ask_diary(const Handle& client, const Question& question);
+    void query_event_log(const Handle& client, const Question& question);
     void end_reading(const Handle& client);
     void post(const Handle& client, std::string message);
     void flush(const Handle& client);

@@ -16,6 +16,6 @@ inline nlohmann::ordered_json check(const std::string& name, const char* state,
 }
 
 /// Adds the lines on the guarded VMs, and on this node as a place for them.
-void check_guard(const Knowledge& knowledge, nlohmann::ordered_json& checks);
+void check_guard(const ReplyContext& context, nlohmann::ordered_json& checks);
 
 }  // namespace inquest::daemon

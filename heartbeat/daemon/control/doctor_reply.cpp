@@ -17,7 +17,7 @@ namespace {
 
 using nlohmann::ordered_json;
 
-void check_paths(const Knowledge& k, ordered_json& checks) {
+void check_paths(const ReplyContext& k, ordered_json& checks) {
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
         if (!k.traffic.port(i).is_here()) continue;
         for (const Port::Check& found : k.traffic.port(i).checks())
@@ -33,7 +33,7 @@ std::string listed(const std::vector<std::string>& names) {
 
 /// One line for each path that the bus goes over: to whom it does not get through, and where its
 /// longest ordinary messages need more than one datagram.
-void check_bus(const Knowledge& k, ordered_json& checks) {
+void check_bus(const ReplyContext& k, ordered_json& checks) {
     if (k.membership.runner() == nullptr || k.membership.removed()) return;
     const auto links = k.membership.runner()->links();
     for (std::size_t i = 0; i < k.config.cluster.paths.size(); ++i) {
@@ -61,7 +61,7 @@ void check_bus(const Knowledge& k, ordered_json& checks) {
     }
 }
 
-bool bus_is_up(const Knowledge& k) {
+bool bus_is_up(const ReplyContext& k) {
     if (k.membership.runner() == nullptr) return false;
     const auto links = k.membership.runner()->links();
     return std::any_of(links.begin(), links.end(), [](const bus::LinkState& link) {
@@ -136,7 +136,7 @@ void check_lease(const LeaseReport& report, const std::string& self, ordered_jso
         fmt::format("see `inquest explain {}` for the voters that grant the lease", self)));
 }
 
-ordered_json check_supervisor(const Knowledge& k) {
+ordered_json check_supervisor(const ReplyContext& k) {
     if (!k.kept)
         return check("keeper", "warning",
                      "none: if inquestd crashes, the other nodes see this node as lost",
@@ -149,10 +149,10 @@ ordered_json check_supervisor(const Knowledge& k) {
 
 /// Nothing where the cluster only observes, or node.toml names none: then no guarded VM may run
 /// here.
-void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_json& checks) {
-    const Enforcing& enforcing = k.enforcing;
-    if (!enforcing.trouble().empty()) {
-        checks.push_back(check("watchdog", "warning", enforcing.trouble(),
+void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered_json& checks) {
+    const WatchdogControl& watchdog = k.watchdog;
+    if (!watchdog.trouble().empty()) {
+        checks.push_back(check("watchdog", "warning", watchdog.trouble(),
                                "no guarded VM runs on this node until it is open"));
         return;
     }
@@ -164,9 +164,9 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
                                ""));
         return;
     }
-    if (!enforcing.holder_trouble().empty())
+    if (!watchdog.holder_trouble().empty())
         checks.push_back(
-            check("holder", "failed", enforcing.holder_trouble(),
+            check("holder", "failed", watchdog.holder_trouble(),
                   "see `journalctl -u inquestd`; run `inquest maintenance on` before a restart"));
     if (!report.fed) {
         checks.push_back(
@@ -176,25 +176,25 @@ void check_watchdog(const Knowledge& k, const WatchdogReport& report, ordered_js
                   "see `inquest explain self`"));
         return;
     }
-    if (const std::string error = enforcing.feed_failure(); !error.empty()) {
+    if (const std::string error = watchdog.feed_failure(); !error.empty()) {
         checks.push_back(
             check("watchdog", "failed",
                   fmt::format("it cannot be fed ({}), so this machine may be reset", error),
                   "move the VMs away, then check the device or watchdog-mux"));
         return;
     }
-    const bool is_trusted = !enforcing.watchdog() || enforcing.watchdog()->trusted == Trusted::yes;
+    const bool is_trusted = !watchdog.watchdog() || watchdog.watchdog()->trusted == Trusted::yes;
     checks.push_back(check("watchdog", is_trusted ? "ok" : "warning",
                            fmt::format("{}: resets this machine within {} of its last lease{}",
-                                       enforcing.device(), phrase(report.reset_within),
-                                       enforcing.doubt().empty() ? "" : "; " + enforcing.doubt()),
+                                       watchdog.device(), phrase(report.reset_within),
+                                       watchdog.doubt().empty() ? "" : "; " + watchdog.doubt()),
                            is_trusted ? ""
                                       : "configure a hardware watchdog, or state why this one is "
                                         "reliable in `trusted_because` in node.toml"));
 }
 
 /// New rules wait for members that do not know them; only the coordinator is told who that is.
-void check_releases(const Knowledge& k, ordered_json& checks) {
+void check_releases(const ReplyContext& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || k.membership.removed()) return;
     std::vector<std::string> older;
@@ -210,7 +210,7 @@ void check_releases(const Knowledge& k, ordered_json& checks) {
 }
 
 /// How long it takes until a node that nobody hears has certainly reset itself.
-void check_takeover(const Knowledge& k, ordered_json& checks) {
+void check_takeover(const ReplyContext& k, ordered_json& checks) {
     if (!k.membership.follows_ledger() || k.membership.removed()) return;
     const ClusterState& state = k.membership.runner()->agreement().state();
     std::vector<std::string> waits;
@@ -246,18 +246,19 @@ void check_takeover(const Knowledge& k, ordered_json& checks) {
               "time from a node's last heartbeat to its guaranteed reset: " + listed(waits), ""));
 }
 
-ordered_json check_events(const Diary::Health& diary) {
+ordered_json check_events(const EventLog::Health& event_log) {
     const std::string lost =
-        diary.lost == 0 ? "" : fmt::format("; {} are lost since the start", diary.lost);
-    if (diary.trouble.empty()) {
-        return check("events", diary.lost == 0 ? "ok" : "warning", "written to events.db" + lost,
-                     diary.lost == 0 ? "" : "check whether the disk is full or slow");
+        event_log.lost == 0 ? "" : fmt::format("; {} are lost since the start", event_log.lost);
+    if (event_log.trouble.empty()) {
+        return check("events", event_log.lost == 0 ? "ok" : "warning",
+                     "written to events.db" + lost,
+                     event_log.lost == 0 ? "" : "check whether the disk is full or slow");
     }
-    return check("events", "warning", diary.trouble,
-                 fmt::format("{} are kept in memory meanwhile{}", diary.unsaved, lost));
+    return check("events", "warning", event_log.trouble,
+                 fmt::format("{} are kept in memory meanwhile{}", event_log.unsaved, lost));
 }
 
-void check_state_disks(const Knowledge& k, ordered_json& checks) {
+void check_state_disks(const ReplyContext& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return;
     for (const MemberConfig& member : k.config.cluster.members) {
@@ -268,7 +269,7 @@ void check_state_disks(const Knowledge& k, ordered_json& checks) {
     }
 }
 
-void check_fences(const Knowledge& k, ordered_json& checks) {
+void check_fences(const ReplyContext& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || runner->fenceability().empty()) return;
     std::size_t ready = 0;
@@ -289,7 +290,7 @@ void check_fences(const Knowledge& k, ordered_json& checks) {
 
 }  // namespace
 
-std::string doctor_reply(const Knowledge& k) {
+std::string doctor_reply(const ReplyContext& k) {
     const NodeReport report = k.node.report(k.clocks.now);
     ordered_json checks = ordered_json::array();
     for (const Privilege& privilege : k.privileges) {
@@ -318,7 +319,7 @@ std::string doctor_reply(const Knowledge& k) {
                                              "inquestd real-time priority and a CPU"
                                            : ""));
     check_fences(k, checks);
-    checks.push_back(check_events(k.diary));
+    checks.push_back(check_events(k.event_log));
     check_state_disks(k, checks);
     if (k.log_dropped > 0) {
         checks.push_back(check("log", "warning",

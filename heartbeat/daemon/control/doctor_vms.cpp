@@ -30,7 +30,7 @@ void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, ordered_json& che
 }
 
 /// Could this node take them all over?
-void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
+void check_fitness(const ReplyContext& k, const ClusterState& state, MemberId self,
                    ordered_json& checks) {
     constexpr const char* name = "guarded VMs";
     if (k.fitness == nullptr) {
@@ -48,7 +48,7 @@ void check_fitness(const Knowledge& k, const ClusterState& state, MemberId self,
         checks.push_back(check(name, "ok", "this node has what they need to run here", ""));
 }
 
-void check_hook(const Knowledge& k, ordered_json& checks) {
+void check_hook(const ReplyContext& k, ordered_json& checks) {
     if (k.guard == nullptr) return;
     const std::string& trouble = k.guard->error;
     if (trouble.empty())
@@ -99,7 +99,7 @@ void check_migration(const wire::Fitness& fitness, ordered_json& checks) {
 }
 
 /// A full node is no fault: `inquest capacity` judges whether the cluster has enough room.
-void check_placement(const Knowledge& k, const AgreedMember& self, ordered_json& checks) {
+void check_placement(const ReplyContext& k, const AgreedMember& self, ordered_json& checks) {
     const AgreementRunner& runner = *k.membership.runner();
     const ClusterState& state = runner.agreement().state();
     const placement::Fit fit(state, runner.agreement().vm_hosts());
@@ -125,7 +125,7 @@ void check_placement(const Knowledge& k, const AgreedMember& self, ordered_json&
 }  // namespace
 
 /// The guard is not checked on a witness, or while no VM is guarded.
-void check_guard(const Knowledge& k, ordered_json& checks) {
+void check_guard(const ReplyContext& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return;
     const ClusterState& state = runner->agreement().state();

@@ -10,7 +10,7 @@ namespace inquest::daemon {
 
 using nlohmann::ordered_json;
 
-ordered_json fence_seen_here(const Knowledge& k) {
+ordered_json fence_seen_here(const ReplyContext& k) {
     ordered_json all = ordered_json::array();
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return all;
@@ -42,7 +42,7 @@ void add_fence_of_others(ordered_json& all, const std::vector<fencing::FenceView
     }
 }
 
-ordered_json fenceable(const Knowledge& k) {
+ordered_json fenceable(const ReplyContext& k) {
     ordered_json all = ordered_json::array();
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return all;

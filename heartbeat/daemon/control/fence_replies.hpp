@@ -10,7 +10,7 @@
 namespace inquest::daemon {
 
 /// Each device for each node that it could switch off.
-nlohmann::ordered_json fence_seen_here(const Knowledge& k);
+nlohmann::ordered_json fence_seen_here(const ReplyContext& k);
 
 /// The same as the other members have told it.
 void add_fence_of_others(nlohmann::ordered_json& all,
@@ -18,7 +18,7 @@ void add_fence_of_others(nlohmann::ordered_json& all,
                          const ClusterState& state, const Clocks& clocks);
 
 /// Of each node: would its levels switch it off, by what all members have lately seen?
-nlohmann::ordered_json fenceable(const Knowledge& k);
+nlohmann::ordered_json fenceable(const ReplyContext& k);
 
 /// Levels that could report a node off while it runs.
 nlohmann::ordered_json fence_warnings(const ClusterConfig& cluster);

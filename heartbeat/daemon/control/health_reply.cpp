@@ -20,7 +20,7 @@ ordered_json bounds() {
     return all;
 }
 
-ordered_json round_trips(const NodeReport& report, const Knowledge& k) {
+ordered_json round_trips(const NodeReport& report, const ReplyContext& k) {
     ordered_json all = ordered_json::array();
     for (const PeerReport& peer : report.peers) {
         for (const PathReport& path : peer.paths) {
@@ -34,7 +34,7 @@ ordered_json round_trips(const NodeReport& report, const Knowledge& k) {
     return all;
 }
 
-ordered_json ledger(const Knowledge& k) {
+ordered_json ledger(const ReplyContext& k) {
     const AgreementRunner* const runner = k.membership.runner();
     if (runner == nullptr) return nullptr;
     const agreement::Agreement& agreement = runner->agreement();
@@ -45,7 +45,7 @@ ordered_json ledger(const Knowledge& k) {
 
 }  // namespace
 
-std::map<std::string, std::uint64_t> refused_beats(const Knowledge& k) {
+std::map<std::string, std::uint64_t> refused_beats(const ReplyContext& k) {
     std::map<std::string, std::uint64_t> refused = k.traffic.refused();
     for (std::size_t i = 1; i < k.node.refused().size(); ++i) {
         if (k.node.refused()[i] == 0) continue;
@@ -54,7 +54,7 @@ std::map<std::string, std::uint64_t> refused_beats(const Knowledge& k) {
     return refused;
 }
 
-std::string health_reply(const Knowledge& k) {
+std::string health_reply(const ReplyContext& k) {
     const NodeReport report = k.node.report(k.clocks.now);
     return dump({{"node", report.name},
                  {"config", fmt::format("{:08x}", k.config.cluster.hash)},
@@ -63,7 +63,7 @@ std::string health_reply(const Knowledge& k) {
                    {"total_us", us(report.stalls.total)},
                    {"longest_us", us(report.stalls.longest)}}},
                  {"refused", refused_beats(k)},
-                 {"events", {{"unsaved", k.diary.unsaved}, {"lost", k.diary.lost}}},
+                 {"events", {{"unsaved", k.event_log.unsaved}, {"lost", k.event_log.lost}}},
                  {"bounds_us", bounds()},
                  {"ledger", ledger(k)},
                  {"round_trips", round_trips(report, k)}});

@@ -10,8 +10,8 @@
 namespace inquest::daemon {
 
 /// Beats and datagrams that were refused since the start, by reason.
-std::map<std::string, std::uint64_t> refused_beats(const Knowledge& knowledge);
+std::map<std::string, std::uint64_t> refused_beats(const ReplyContext& context);
 
-std::string health_reply(const Knowledge& knowledge);
+std::string health_reply(const ReplyContext& context);
 
 }  // namespace inquest::daemon

@@ -11,7 +11,7 @@ namespace {
 using nlohmann::ordered_json;
 
 /// Of paths that are in use, and of which nobody has said yet that they share a fate.
-std::vector<JointLosses::Pair> unexplained(const Knowledge& k) {
+std::vector<JointLosses::Pair> unexplained(const ReplyContext& k) {
     const std::vector<PathConfig>& paths = k.config.cluster.paths;
     std::vector<JointLosses::Pair> found = k.history.joint_losses().meaningful();
     std::erase_if(found, [&](const JointLosses::Pair& pair) {
@@ -26,7 +26,7 @@ std::vector<JointLosses::Pair> unexplained(const Knowledge& k) {
 
 }  // namespace
 
-ordered_json flapping(const Knowledge& k) {
+ordered_json flapping(const ReplyContext& k) {
     ordered_json all = ordered_json::array();
     for (const Flapping::Flap& flap : k.history.flapping().flapping()) {
         const Duration left = std::max(flap.calm_at - k.clocks.now, Duration::zero());
@@ -41,7 +41,7 @@ ordered_json flapping(const Knowledge& k) {
     return all;
 }
 
-ordered_json lost_together(const Knowledge& k) {
+ordered_json lost_together(const ReplyContext& k) {
     ordered_json all = ordered_json::array();
     for (const JointLosses::Pair& pair : unexplained(k)) {
         const auto name = [&](PathId path) { return k.config.cluster.paths[path.value].name; };
@@ -52,7 +52,7 @@ ordered_json lost_together(const Knowledge& k) {
     return all;
 }
 
-std::vector<netmon::Finding> joint_loss_findings(const Knowledge& k) {
+std::vector<netmon::Finding> joint_loss_findings(const ReplyContext& k) {
     std::vector<netmon::Finding> found;
     for (const JointLosses::Pair& pair : unexplained(k)) {
         const std::vector<PathConfig>& paths = k.config.cluster.paths;

@@ -11,10 +11,10 @@
 namespace inquest::daemon {
 
 /// Paths and legs whose alerts are held back, with the time that this lasts at least.
-nlohmann::ordered_json flapping(const Knowledge& knowledge);
+nlohmann::ordered_json flapping(const ReplyContext& context);
 
 /// Pairs of paths that are lost together, unless cluster.toml gives both one fate.
-nlohmann::ordered_json lost_together(const Knowledge& knowledge);
-std::vector<netmon::Finding> joint_loss_findings(const Knowledge& knowledge);
+nlohmann::ordered_json lost_together(const ReplyContext& context);
+std::vector<netmon::Finding> joint_loss_findings(const ReplyContext& context);
 
 }  // namespace inquest::daemon

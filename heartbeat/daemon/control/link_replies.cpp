@@ -22,7 +22,7 @@ std::int64_t milliseconds(Duration length) {
 }
 
 /// Null: the path goes over no RDMA card, or its port was not seen yet.
-const netmon::HcaPort* hca_port(const Knowledge& k, PathId path) {
+const netmon::HcaPort* hca_port(const ReplyContext& k, PathId path) {
     const Port& port = k.traffic.port(path.value);
     const std::vector<netmon::HcaPort>& all = k.links.hca_ports();
     const auto found = std::find_if(all.begin(), all.end(), [&](const netmon::HcaPort& each) {
@@ -32,12 +32,12 @@ const netmon::HcaPort* hca_port(const Knowledge& k, PathId path) {
 }
 
 /// What bears the path; null: none, or it is a disk.
-const netmon::Link* bearer_of(const Knowledge& k, PathId path) {
+const netmon::Link* bearer_of(const ReplyContext& k, PathId path) {
     const netmon::HcaPort* const hca = hca_port(k, path);
     return hca == nullptr ? k.links.link_of(path) : k.links.table().link(hca->interface);
 }
 
-std::vector<netmon::PathOnLink> paths_on_links(const Knowledge& k) {
+std::vector<netmon::PathOnLink> paths_on_links(const ReplyContext& k) {
     std::vector<netmon::PathOnLink> found;
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
         const netmon::Link* link = bearer_of(k, PathId(static_cast<std::uint8_t>(i)));
@@ -47,7 +47,7 @@ std::vector<netmon::PathOnLink> paths_on_links(const Knowledge& k) {
 }
 
 /// Two paths over one switch, as far as cluster.toml says so.
-void check_fates(const Knowledge& k, std::vector<Finding>& found) {
+void check_fates(const ReplyContext& k, std::vector<Finding>& found) {
     const std::vector<PathConfig>& paths = k.config.cluster.paths;
     for (std::size_t i = 0; i < paths.size(); ++i) {
         for (std::size_t j = i + 1; j < paths.size(); ++j) {
@@ -61,7 +61,7 @@ void check_fates(const Knowledge& k, std::vector<Finding>& found) {
 }
 
 /// What this host's links have in common already says more.
-void check_history(const Knowledge& k, std::vector<Finding>& found) {
+void check_history(const ReplyContext& k, std::vector<Finding>& found) {
     for (Finding& finding : joint_loss_findings(k)) {
         const bool is_explained =
             std::any_of(found.begin(), found.end(),
@@ -72,7 +72,7 @@ void check_history(const Knowledge& k, std::vector<Finding>& found) {
 
 }  // namespace
 
-ordered_json links_of_path(const Knowledge& k, PathId path) {
+ordered_json links_of_path(const ReplyContext& k, PathId path) {
     ordered_json links = ordered_json::array();
     const netmon::Link* top = bearer_of(k, path);
     if (top == nullptr) return links;
@@ -90,7 +90,7 @@ ordered_json links_of_path(const Knowledge& k, PathId path) {
     return links;
 }
 
-ordered_json bond_of_path(const Knowledge& k, PathId path) {
+ordered_json bond_of_path(const ReplyContext& k, PathId path) {
     const netmon::Link* top = k.links.link_of(path);
     const netmon::Link* bond = top == nullptr ? nullptr : netmon::bond_under(k.links.table(), *top);
     if (bond == nullptr) return nullptr;
@@ -110,7 +110,7 @@ ordered_json bond_of_path(const Knowledge& k, PathId path) {
             {"legs", std::move(legs)}};
 }
 
-ordered_json hca_of_path(const Knowledge& k, PathId path) {
+ordered_json hca_of_path(const ReplyContext& k, PathId path) {
     const netmon::HcaPort* const port = hca_port(k, path);
     if (port == nullptr) return nullptr;
     ordered_json faults = ordered_json::object();
@@ -123,7 +123,7 @@ ordered_json hca_of_path(const Knowledge& k, PathId path) {
             {"interface", port->interface}, {"faults", std::move(faults)}};
 }
 
-ordered_json way_to(const Knowledge& k, PathId path, const std::string& peer) {
+ordered_json way_to(const ReplyContext& k, PathId path, const std::string& peer) {
     const std::vector<netmon::Way>& ways = k.links.ways();
     const auto way = std::find_if(ways.begin(), ways.end(), [&](const netmon::Way& each) {
         return each.destination.path == path && each.destination.peer == peer;
@@ -135,7 +135,7 @@ ordered_json way_to(const Knowledge& k, PathId path, const std::string& peer) {
             {"answered", netmon::word(way->answer)}};
 }
 
-std::vector<Finding> link_findings(const Knowledge& k) {
+std::vector<Finding> link_findings(const ReplyContext& k) {
     const std::vector<netmon::PathOnLink> paths = paths_on_links(k);
     std::vector<Finding> found = netmon::findings(k.links.table(), paths);
     for (const netmon::PathOnLink& path : paths) {
@@ -161,7 +161,7 @@ std::vector<Finding> link_findings(const Knowledge& k) {
     return found;
 }
 
-nlohmann::ordered_json shared_paths(const Knowledge& k) {
+nlohmann::ordered_json shared_paths(const ReplyContext& k) {
     const std::vector<netmon::PathOnLink> paths = paths_on_links(k);
     auto all = nlohmann::ordered_json::array();
     for (const auto& found : {netmon::findings(k.links.table(), paths),

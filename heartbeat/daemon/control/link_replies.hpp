@@ -12,22 +12,22 @@
 namespace inquest::daemon {
 
 /// The link that bears the path and all below it, from the top down, with their counters.
-nlohmann::ordered_json links_of_path(const Knowledge& knowledge, PathId path);
+nlohmann::ordered_json links_of_path(const ReplyContext& context, PathId path);
 
 /// The bond that the path goes over, and each of its legs; null: it goes over none.
-nlohmann::ordered_json bond_of_path(const Knowledge& knowledge, PathId path);
+nlohmann::ordered_json bond_of_path(const ReplyContext& context, PathId path);
 
 /// The port of the RDMA card that the path goes over, with its faults; null: it goes over none.
-nlohmann::ordered_json hca_of_path(const Knowledge& knowledge, PathId path);
+nlohmann::ordered_json hca_of_path(const ReplyContext& context, PathId path);
 
 /// How datagrams get to a peer on the path: `by` which link, over which `router`, and whether
 /// anybody has `answered` for its address; null: it has none, or it was not looked at yet.
-nlohmann::ordered_json way_to(const Knowledge& knowledge, PathId path, const std::string& peer);
+nlohmann::ordered_json way_to(const ReplyContext& context, PathId path, const std::string& peer);
 
 /// What somebody should look after, before it costs a path; without a remedy: a bond that is well.
-std::vector<netmon::Finding> link_findings(const Knowledge& knowledge);
+std::vector<netmon::Finding> link_findings(const ReplyContext& context);
 
 /// For `status`: the findings that make two paths worth one.
-nlohmann::ordered_json shared_paths(const Knowledge& k);
+nlohmann::ordered_json shared_paths(const ReplyContext& k);
 
 }  // namespace inquest::daemon

@@ -76,8 +76,8 @@ std::vector<placement::Move> way_back(ClusterState state, const placement::Hosts
 
 }  // namespace
 
-LongReply fit_reply(const Knowledge& k, const std::string& vm, const std::string& node) {
-    return [known = vm_knowledge(k), vm, node] {
+LongReply fit_reply(const ReplyContext& k, const std::string& vm, const std::string& node) {
+    return [known = vm_snapshot(k), vm, node] {
         const GuardedVm* guarded = known.state.vms.vm(std::string_view(vm));
         if (guarded == nullptr)
             return refusal("no VM of the name " + vm + " is guarded", "see `inquest vm list`");
@@ -86,8 +86,8 @@ LongReply fit_reply(const Knowledge& k, const std::string& vm, const std::string
     };
 }
 
-LongReply drain_reply(const Knowledge& k, const std::string& node) {
-    return [known = vm_knowledge(k), node] {
+LongReply drain_reply(const ReplyContext& k, const std::string& node) {
+    return [known = vm_snapshot(k), node] {
         const ClusterState& state = known.state;
         const AgreedMember* member = state.member(std::string_view(node));
         if (member == nullptr) return no_node(node);

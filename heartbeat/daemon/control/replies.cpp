@@ -27,7 +27,7 @@ std::string why(const PathReport& path) {
     return std::string(word(path.cell.reason));
 }
 
-ordered_json path_of_peer(const PathReport& path, const Knowledge& k) {
+ordered_json path_of_peer(const PathReport& path, const ReplyContext& k) {
     const PathConfig& config = k.config.cluster.paths[path.path];
     return {{"name", config.name}, {"kind", word(config.kind)}, {"state", word(path.cell.state)},
             {"reason", why(path)}, {"age_ms", ms(path.age)},    {"rtt_us", us(path.rtt)},
@@ -55,13 +55,13 @@ ordered_json quality(const PathReport& path) {
 }
 
 /// By what was agreed; without a ledger there is none.
-bool in_maintenance(MemberId id, const Knowledge& k) {
+bool in_maintenance(MemberId id, const ReplyContext& k) {
     if (!k.membership.follows_ledger()) return false;
     const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
     return member != nullptr && member->maintenance == Maintenance::on;
 }
 
-ordered_json names_of(const Electorate& voters, const Knowledge& k) {
+ordered_json names_of(const Electorate& voters, const ReplyContext& k) {
     ordered_json names = ordered_json::array();
     for (const MemberId voter : voters) {
         const auto place = k.node.roster().place(voter);
@@ -72,7 +72,7 @@ ordered_json names_of(const Electorate& voters, const Knowledge& k) {
 }
 
 /// By what was agreed; null where no condemnation of it stands.
-ordered_json condemned(MemberId id, const Knowledge& k) {
+ordered_json condemned(MemberId id, const ReplyContext& k) {
     if (!k.membership.follows_ledger()) return nullptr;
     const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
     if (member == nullptr || !member->condemnation) return nullptr;
@@ -80,7 +80,7 @@ ordered_json condemned(MemberId id, const Knowledge& k) {
     const std::chrono::seconds since_1970(stands.wall_seconds);
     return {{"entry", stands.index},
             {"incarnation", stands.incarnation.value},
-            {"time", endings::wall_phrase(endings::Wall(since_1970))},
+            {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
             {"cause", stands.wished_by.empty() ? word(stands.cause) : "person"},
             {"silence_ms", ms(stands.silence)},
             {"witnesses", names_of(stands.witnesses, k)},
@@ -94,7 +94,7 @@ ordered_json condemned(MemberId id, const Knowledge& k) {
 }
 
 /// What is being done to switch the member off, and what keeps the cluster from it.
-std::vector<Explanation> fencing_of(const std::string& name, const Knowledge& k) {
+std::vector<Explanation> fencing_of(const std::string& name, const ReplyContext& k) {
     std::vector<Explanation> all;
     if (!k.membership.follows_ledger()) return all;
     const agreement::Agreement& agreement = k.membership.runner()->agreement();
@@ -115,7 +115,7 @@ std::vector<Explanation> fencing_of(const std::string& name, const Knowledge& k)
 }
 
 /// What it had told last before it hung; nothing where it did not, or has been heard since.
-std::optional<Explanation> last_words_of(const std::string& name, const Knowledge& k) {
+std::optional<Explanation> last_words_of(const std::string& name, const ReplyContext& k) {
     const auto found = k.last_words.find(name);
     const auto place = k.node.roster().place(name);
     if (found == k.last_words.end() || !place) return std::nullopt;
@@ -134,7 +134,7 @@ std::optional<Explanation> last_words_of(const std::string& name, const Knowledg
 }
 
 /// What the member has committed about itself; null: it enforces nothing.
-ordered_json self_fencing_of(MemberId id, const Knowledge& k) {
+ordered_json self_fencing_of(MemberId id, const ReplyContext& k) {
     if (!k.membership.follows_ledger()) return nullptr;
     const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
     if (member == nullptr || !member->self_fencing) return nullptr;
@@ -146,13 +146,13 @@ ordered_json self_fencing_of(MemberId id, const Knowledge& k) {
 }
 
 /// When its lease and its watchdog have run out for certain, in whole seconds, a little late.
-ordered_json safe_at(std::optional<Duration> left, const Knowledge& k) {
+ordered_json safe_at(std::optional<Duration> left, const ReplyContext& k) {
     if (!left) return nullptr;
-    const endings::Wall exact = wall_of(k.clocks.now + *left, k.clocks);
-    return endings::wall_phrase(std::chrono::ceil<std::chrono::seconds>(exact));
+    const reboot_reason::Wall exact = wall_of(k.clocks.now + *left, k.clocks);
+    return reboot_reason::wall_phrase(std::chrono::ceil<std::chrono::seconds>(exact));
 }
 
-wire::StateDiskReport disk_of(MemberId id, const Knowledge& k) {
+wire::StateDiskReport disk_of(MemberId id, const ReplyContext& k) {
     const AgreementRunner* runner = k.membership.runner();
     return runner == nullptr ? wire::StateDiskReport{} : runner->disk_of(id);
 }
@@ -165,7 +165,8 @@ struct Pronounced {
     std::string storage;  ///< what is wrong with its disks; empty: nothing, or something worse is
 };
 
-Pronounced pronounced(Verdict heard, const std::string& reason, MemberId id, const Knowledge& k) {
+Pronounced pronounced(Verdict heard, const std::string& reason, MemberId id,
+                      const ReplyContext& k) {
     const bool is_heard = heard == Verdict::alive || heard == Verdict::degraded;
     const AgreementRunner* runner = k.membership.runner();
     if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
@@ -179,7 +180,7 @@ Pronounced pronounced(Verdict heard, const std::string& reason, MemberId id, con
 }
 
 /// Empty: not known. The first release reports no version.
-std::string version_of(MemberId id, const PeerReport& report, const Knowledge& k) {
+std::string version_of(MemberId id, const PeerReport& report, const ReplyContext& k) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return "";
     const std::string reported = runner->version_of(id, k.clocks.now);
@@ -189,7 +190,7 @@ std::string version_of(MemberId id, const PeerReport& report, const Knowledge& k
                                                                                     : reported;
 }
 
-ordered_json peer(const PeerReport& report, const Knowledge& k) {
+ordered_json peer(const PeerReport& report, const ReplyContext& k) {
     ordered_json paths = ordered_json::array();
     for (const PathReport& path : report.paths) paths.push_back(path_of_peer(path, k));
     const auto place = k.node.roster().place(report.name);
@@ -253,7 +254,7 @@ ordered_json cannot_testify(const NodeReport& report) {
                        phrase(report.stalls.longest));
 }
 
-ordered_json tree(const Explanation& explanation, const Knowledge& k) {
+ordered_json tree(const Explanation& explanation, const ReplyContext& k) {
     ordered_json because = ordered_json::array();
     for (const Explanation& part : explanation.because) because.push_back(tree(part, k));
     ordered_json json{{"claim", explanation.claim},
@@ -268,7 +269,7 @@ ordered_json tree(const Explanation& explanation, const Knowledge& k) {
     return json;
 }
 
-const Tombstone* tombstone_of(const std::string& name, const Knowledge& k) {
+const Tombstone* tombstone_of(const std::string& name, const ReplyContext& k) {
     if (!k.membership.follows_ledger()) return nullptr;
     const std::vector<Tombstone>& all = k.membership.runner()->agreement().state().tombstones;
     const auto found = std::find_if(all.rbegin(), all.rend(),
@@ -276,7 +277,7 @@ const Tombstone* tombstone_of(const std::string& name, const Knowledge& k) {
     return found == all.rend() ? nullptr : &*found;
 }
 
-std::string no_such_node(const std::string& name, const Knowledge& k) {
+std::string no_such_node(const std::string& name, const ReplyContext& k) {
     if (const Tombstone* gone = tombstone_of(name, k))
         return wire::to_text(wire::ErrorReply{
             {name + " is not a member",
@@ -295,20 +296,20 @@ std::string no_such_node(const std::string& name, const Knowledge& k) {
 }
 
 /// Whoever leads the ledger, as far as this node knows.
-ordered_json coordinator(const Knowledge& k) {
+ordered_json coordinator(const ReplyContext& k) {
     if (!k.membership.follows_ledger() || k.membership.removed()) return nullptr;
     const agreement::Agreement& agreement = k.membership.runner()->agreement();
     const AgreedMember* member = agreement.state().member(agreement.coordinator());
     return member == nullptr ? ordered_json(nullptr) : ordered_json(member->name);
 }
 
-bool armed(const Knowledge& k) {
+bool armed(const ReplyContext& k) {
     return k.membership.follows_ledger() &&
            k.membership.runner()->agreement().state().armed == Armed::yes;
 }
 
 /// The last time that a lost majority was given up: nothing where that never was.
-ordered_json recovered(const Knowledge& k) {
+ordered_json recovered(const ReplyContext& k) {
     if (!k.membership.follows_ledger() || k.membership.removed()) return nullptr;
     const ClusterState& state = k.membership.runner()->agreement().state();
     if (state.recoveries.empty()) return nullptr;
@@ -321,13 +322,13 @@ ordered_json recovered(const Knowledge& k) {
     }
     const std::chrono::seconds since_1970(last.wall_seconds);
     return {{"generation", last.generation},
-            {"time", endings::wall_phrase(endings::Wall(since_1970))},
+            {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
             {"survivor", survivor == nullptr ? "" : survivor->name},
             {"person", last.person},
             {"left_out", std::move(left_out)}};
 }
 
-std::string trouble(const Knowledge& k) {
+std::string trouble(const ReplyContext& k) {
     if (!k.membership.word().empty()) return k.membership.word();
     return k.membership.follows_ledger() ? k.membership.runner()->trouble() : "";
 }
@@ -354,21 +355,21 @@ ordered_json lease(const LeaseReport& report) {
             {"grants", std::move(grants)}};
 }
 
-ordered_json watchdog(const WatchdogReport& report, const Knowledge& k) {
-    const std::string feed_error = k.enforcing.feed_failure();
+ordered_json watchdog(const WatchdogReport& report, const ReplyContext& k) {
+    const std::string feed_error = k.watchdog.feed_failure();
     return {{"open", report.open},
-            {"device", k.enforcing.device()},
+            {"device", k.watchdog.device()},
             {"fed", report.fed && feed_error.empty()},
             {"starved_for_ms", ms(report.starved_for)},
             {"reset_within_ms", report.open ? ms(report.reset_within) : ordered_json(nullptr)},
-            {"trouble", k.enforcing.trouble()},
+            {"trouble", k.watchdog.trouble()},
             {"feed_error", feed_error},
-            {"enforces_lease", k.enforcing.lease_file().is_enforced()},
-            {"holder_error", k.enforcing.holder_trouble()}};
+            {"enforces_lease", k.watchdog.lease_file().is_enforced()},
+            {"holder_error", k.watchdog.holder_trouble()}};
 }
 
 /// Without the lists that grow with the square of the members, or with the VMs.
-ordered_json brief_status(const NodeReport& report, const Knowledge& k) {
+ordered_json brief_status(const NodeReport& report, const ReplyContext& k) {
     ordered_json peers = ordered_json::array();
     for (const PeerReport& entry : report.peers) peers.push_back(peer(entry, k));
     return {{"time", wall_time(k.clocks.now, k.clocks)},
@@ -409,12 +410,12 @@ ordered_json brief_status(const NodeReport& report, const Knowledge& k) {
 
 }  // namespace
 
-LongReply status_reply(const Knowledge& k) {
+LongReply status_reply(const ReplyContext& k) {
     NodeReport report = k.node.report(k.clocks.now);
     ordered_json brief = brief_status(report, k);
     const AgreementRunner* runner = k.membership.runner();
     return [status = std::move(brief), seen = std::move(report), cluster = k.config.cluster,
-            known = vm_knowledge(k),
+            known = vm_snapshot(k),
             told = runner == nullptr ? std::vector<fencing::FenceView::Told>()
                                      : runner->fence_view().told()]() mutable {
         add_fence_of_others(status["fence"], told, known.state, known.clocks);
@@ -426,7 +427,7 @@ LongReply status_reply(const Knowledge& k) {
     };
 }
 
-std::string paths_reply(const Knowledge& k) {
+std::string paths_reply(const ReplyContext& k) {
     const NodeReport report = k.node.report(k.clocks.now);
     const AgreementRunner* runner = k.membership.runner();
     const auto links = runner == nullptr ? std::vector<bus::LinkState>() : runner->links();
@@ -480,7 +481,7 @@ std::string paths_reply(const Knowledge& k) {
                  {"lost_together", lost_together(k)}});
 }
 
-std::string explain_reply(const Knowledge& k, const std::string& node) {
+std::string explain_reply(const ReplyContext& k, const std::string& node) {
     if (k.membership.removed())
         return wire::to_text(
             wire::ErrorReply{{"this node does not monitor any peers", k.membership.word(),

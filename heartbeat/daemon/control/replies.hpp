@@ -3,15 +3,15 @@
 
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
-#include "heartbeat/daemon/events/diary.hpp"
-#include "heartbeat/daemon/events/happening.hpp"
+#include "heartbeat/daemon/events/event_log.hpp"
+#include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/membership.hpp"
 #include "heartbeat/daemon/network/links.hpp"
 #include "heartbeat/daemon/network/path_history.hpp"
 #include "heartbeat/daemon/network/traffic.hpp"
-#include "heartbeat/daemon/supervisor/enforcing.hpp"
+#include "heartbeat/daemon/supervisor/watchdog_control.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
@@ -29,16 +29,16 @@ struct LastWords {
 };
 
 /// All that answers are made of.
-struct Knowledge {
+struct ReplyContext {
     const config::HostConfig& config;
     const Node& node;
     const Traffic& traffic;
     const std::vector<Privilege>& privileges;
     std::uint64_t log_dropped = 0;
-    const Diary::Health& diary;
+    const EventLog::Health& event_log;
     Clocks clocks;
     const Membership& membership;
-    const Enforcing& enforcing;
+    const WatchdogControl& watchdog;
     const Links& links;
     const PathHistory& history;
     const std::map<std::string, LastWords>& last_words;  ///< by name of the peer
@@ -48,10 +48,10 @@ struct Knowledge {
     const wire::GuardStatus* guard = nullptr;  ///< null: none, or one of 0.1, which tests no hook
 };
 
-LongReply status_reply(const Knowledge& knowledge);
-std::string paths_reply(const Knowledge& knowledge);
+LongReply status_reply(const ReplyContext& context);
+std::string paths_reply(const ReplyContext& context);
 /// An error reply where there is no such node.
-std::string explain_reply(const Knowledge& knowledge, const std::string& node);
-std::string doctor_reply(const Knowledge& knowledge);
+std::string explain_reply(const ReplyContext& context, const std::string& node);
+std::string doctor_reply(const ReplyContext& context);
 
 }  // namespace inquest::daemon

@@ -17,7 +17,7 @@ namespace {
 
 using nlohmann::ordered_json;
 
-const ClusterState* agreed(const Knowledge& k) {
+const ClusterState* agreed(const ReplyContext& k) {
     const bool follows = k.membership.follows_ledger() && !k.membership.removed();
     return follows ? &k.membership.runner()->agreement().state() : nullptr;
 }
@@ -51,7 +51,7 @@ ordered_json history(const ClusterState& state, const GuardedVm& vm, Listed list
                        {"node", name_of(state, failure.member)},
                        {"epoch", failure.epoch},
                        {"why", failure.why},
-                       {"time", endings::wall_phrase(endings::Wall(since_1970))},
+                       {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
                        {"uses_restart", failure.uses_restart}});
     }
     return all;
@@ -96,7 +96,7 @@ ordered_json storages(const StorageNames& known, const GuardedVm& vm) {
 }
 
 /// Null unless the VM is down beyond its bound.
-ordered_json down_ms(const VmKnowledge& known, const GuardedVm& vm) {
+ordered_json down_ms(const VmSnapshot& known, const GuardedVm& vm) {
     const std::optional<Instant> since = known.outages.overdue_since(vm.uuid);
     return since ? ordered_json(ms(known.clocks.now - *since)) : ordered_json(nullptr);
 }
@@ -145,7 +145,7 @@ std::string vm(const guests::VmPicture& picture, const StorageNames& known, cons
         .text();
 }
 
-std::string vms(const VmKnowledge& known, const guests::VmPicture& picture,
+std::string vms(const VmSnapshot& known, const guests::VmPicture& picture,
                 const StorageNames& storages) {
     JsonText all = JsonText::array();
     // Most VMs fit the same nodes.
@@ -228,7 +228,7 @@ ordered_json unguarded(const guests::VmPicture& picture) {
 
 }  // namespace
 
-VmKnowledge vm_knowledge(const Knowledge& k) {
+VmSnapshot vm_snapshot(const ReplyContext& k) {
     const ClusterState* state = agreed(k);
     if (state == nullptr) return {{}, {}, {}, k.clocks};
     const AgreementRunner& runner = *k.membership.runner();
@@ -238,7 +238,7 @@ VmKnowledge vm_knowledge(const Knowledge& k) {
             k.clocks, is_in_quorum,     k.outages};
 }
 
-guests::VmPicture vm_picture(const VmKnowledge& known) {
+guests::VmPicture vm_picture(const VmSnapshot& known) {
     guests::VmPicture seen =
         guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
                            known.clocks.realtime / std::chrono::seconds(1));
@@ -246,7 +246,7 @@ guests::VmPicture vm_picture(const VmKnowledge& known) {
     return seen;
 }
 
-std::string vms_of_status(const VmKnowledge& known) {
+std::string vms_of_status(const VmSnapshot& known) {
     JsonText all = JsonText::array();
     const guests::VmPicture seen = vm_picture(known);
     for (const GuardedVm& one : known.state.vms.list) {
@@ -264,14 +264,14 @@ std::string vms_of_status(const VmKnowledge& known) {
     return all.text();
 }
 
-LongReply vms_reply(const Knowledge& k) {
+LongReply vms_reply(const ReplyContext& k) {
     StorageNames names;
     if (k.fitness != nullptr) {
         for (const std::string& name : k.fitness->storages)
             names.emplace_back(digest_of(name), name);
     }
     return
-        [known = vm_knowledge(k), storage_names = std::move(names),
+        [known = vm_snapshot(k), storage_names = std::move(names),
          node = k.node.roster().name(k.node.roster().self()), has_ledger = agreed(k) != nullptr] {
             const guests::VmPicture seen = vm_picture(known);
             const std::optional<std::uint16_t> overcommit = known.state.overcommit_percent;
@@ -288,8 +288,8 @@ LongReply vms_reply(const Knowledge& k) {
         };
 }
 
-std::optional<ExplainedVm> explained_vm(const Knowledge& k, const std::string& name) {
-    const VmKnowledge known = vm_knowledge(k);
+std::optional<ExplainedVm> explained_vm(const ReplyContext& k, const std::string& name) {
+    const VmSnapshot known = vm_snapshot(k);
     const GuardedVm* vm = known.state.vms.vm(std::string_view(name));
     if (vm == nullptr) return std::nullopt;
     const guests::VmPicture seen = vm_picture(known);

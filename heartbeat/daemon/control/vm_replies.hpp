@@ -13,7 +13,7 @@
 namespace inquest::daemon {
 
 /// A copy of what is agreed and known of the guarded VMs, for a LongReply.
-struct VmKnowledge {
+struct VmSnapshot {
     ClusterState state;
     guests::VmView view;
     placement::Hosts hosts;
@@ -22,20 +22,20 @@ struct VmKnowledge {
     guests::OutageWatch outages{};
 };
 /// Without a ledger its state is empty.
-VmKnowledge vm_knowledge(const Knowledge& knowledge);
+VmSnapshot vm_snapshot(const ReplyContext& context);
 /// It refers to `known`.
-guests::VmPicture vm_picture(const VmKnowledge& known);
+guests::VmPicture vm_picture(const VmSnapshot& known);
 
 /// `vms` of `inquest status --json`: name, owner, epoch, state.
-std::string vms_of_status(const VmKnowledge& known);
+std::string vms_of_status(const VmSnapshot& known);
 /// All of them with all that is agreed and known, and the room that each node has.
-LongReply vms_reply(const Knowledge& knowledge);
+LongReply vms_reply(const ReplyContext& context);
 struct ExplainedVm {
     std::string_view state;
     Explanation explanation;
 };
 /// Nothing where no VM of that name is guarded.
-std::optional<ExplainedVm> explained_vm(const Knowledge& knowledge, const std::string& name);
+std::optional<ExplainedVm> explained_vm(const ReplyContext& context, const std::string& name);
 
 /// A VM of this node's hypervisor as it would be guarded; nullptr: the guard is being asked.
 std::string domain_reply(const wire::CandidateFound* found);

@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/events/run_file.hpp"
 
-#include "heartbeat/endings/evidence.hpp"
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/files/whole_file.hpp"
+#include "heartbeat/reboot_reason/evidence.hpp"
 #include "heartbeat/wire/beats/beat_handover.hpp"
 
 #include <array>
@@ -54,16 +54,16 @@ void catch_fatal(int signal) {
 // ---- Files -------------------------------------------------------------------------------------
 
 /// Where the record of the newest run goes when another one begins.
-void set_aside(const path& state, const endings::RunRecord& record) {
-    const path newest = state / endings::run_file;
-    const path earlier = state / endings::earlier_run_file;
-    const auto text = files::read_start(newest, endings::record_bytes + 1);
+void set_aside(const path& state, const reboot_reason::RunRecord& record) {
+    const path newest = state / reboot_reason::run_file;
+    const path earlier = state / reboot_reason::earlier_run_file;
+    const auto text = files::read_start(newest, reboot_reason::record_bytes + 1);
     if (!text) return;
-    const auto last = endings::parse_record(*text);
+    const auto last = reboot_reason::parse_record(*text);
     if (!last) return;  // damaged: it says nothing to anybody
     if (last->boot_id == record.boot_id) {
         ::rename(newest.c_str(), earlier.c_str());
-    } else if (::rename(newest.c_str(), (state / endings::last_boot_file).c_str()) == 0) {
+    } else if (::rename(newest.c_str(), (state / reboot_reason::last_boot_file).c_str()) == 0) {
         ::unlink(earlier.c_str());
     }
 }
@@ -80,38 +80,42 @@ Result<Descriptor> make(const path& file, const std::string& text) {
 
 }  // namespace
 
-Result<RunFile> RunFile::begin(const path& state, const endings::RunRecord& record) {
+Result<RunFile> RunFile::begin(const path& state, const reboot_reason::RunRecord& record) {
     set_aside(state, record);
-    Result<Descriptor> fd = make(state / endings::run_file, endings::record_text(record));
+    Result<Descriptor> fd =
+        make(state / reboot_reason::run_file, reboot_reason::record_text(record));
     if (!fd) return tl::unexpected(fd.error());
     RunFile file;
     file.fd_ = std::move(*fd);
-    if (const auto synced = files::sync_folder_of(state / endings::run_file); !synced)
+    if (const auto synced = files::sync_folder_of(state / reboot_reason::run_file); !synced)
         return tl::unexpected(synced.error());
     return file;
 }
 
-Result<void> RunFile::alive(endings::Wall now) { return write(endings::alive_piece(now)); }
-
-Result<void> RunFile::ending(const endings::Ending& ending) {
-    return write(endings::ending_piece(ending));
+Result<void> RunFile::alive(reboot_reason::Wall now) {
+    return write(reboot_reason::alive_piece(now));
 }
 
-Result<void> RunFile::write(const endings::Piece& piece) {
+Result<void> RunFile::ending(const reboot_reason::Ending& ending) {
+    return write(reboot_reason::ending_piece(ending));
+}
+
+Result<void> RunFile::write(const reboot_reason::Piece& piece) {
     const ssize_t written =
         ::pwrite(fd_.get(), piece.text.data(), piece.text.size(), static_cast<off_t>(piece.place));
     if (written < 0 || ::fdatasync(fd_.get()) != 0) return failed(errno);
     return {};
 }
 
-void tell_supervisor_of_death(int line) {
+void report_fatal_signals_to(int line) {
     last_words.supervisor = line < 0 ? -1 : ::fcntl(line, F_DUPFD_CLOEXEC, 0);
 }
 
 void RunFile::catch_fatal_signals() const {
     last_words.fd = ::fcntl(fd_.get(), F_DUPFD_CLOEXEC, 0);
     for (std::size_t i = 0; i < fatal.size(); ++i) {
-        const endings::Piece piece = endings::ending_piece({endings::Word::died, fatal[i]});
+        const reboot_reason::Piece piece =
+            reboot_reason::ending_piece({reboot_reason::Word::died, fatal[i]});
         last_words.bytes = piece.text.size();
         last_words.place = static_cast<off_t>(piece.place);
         std::memcpy(last_words.text[i].data(), piece.text.data(), piece.text.size());

@@ -1,5 +1,5 @@
 // The record of this run in the state folder, for `inquest why-rebooted`: begun at the start,
-// touched every ten seconds, closed at the end. heartbeat/endings says what is in it.
+// touched every ten seconds, closed at the end. heartbeat/reboot_reason says what is in it.
 //
 // Every write is one of a few bytes within one sector that is already there, so a full disk takes
 // none of it away. All but the catching of signals is the diary thread's work: it waits for the
@@ -8,7 +8,7 @@
 
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/result.hpp"
-#include "heartbeat/endings/run_record.hpp"
+#include "heartbeat/reboot_reason/run_record.hpp"
 
 #include <filesystem>
 
@@ -19,21 +19,21 @@ inline constexpr Duration alive_interval = std::chrono::seconds(10);
 
 /// The handler of a fatal signal tells the supervisor at the other end of this line first; -1:
 /// nobody. The line is kept open until the end. Once, before catch_fatal_signals().
-void tell_supervisor_of_death(int line);
+void report_fatal_signals_to(int line);
 
 class RunFile {
  public:
     /// Puts the records of earlier runs in their places and begins this one's.
     static Result<RunFile> begin(const std::filesystem::path& state,
-                                 const endings::RunRecord& record);
+                                 const reboot_reason::RunRecord& record);
 
-    Result<void> alive(endings::Wall now);
-    Result<void> ending(const endings::Ending& ending);
+    Result<void> alive(reboot_reason::Wall now);
+    Result<void> ending(const reboot_reason::Ending& ending);
     /// From now on a fatal signal is noted before it ends the process. Once in a process's life.
     void catch_fatal_signals() const;
 
  private:
-    Result<void> write(const endings::Piece& piece);
+    Result<void> write(const reboot_reason::Piece& piece);
 
     Descriptor fd_;
 };

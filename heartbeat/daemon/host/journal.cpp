@@ -68,11 +68,11 @@ Journal::~Journal() {
     thread_.join();
 }
 
-void Journal::say(Level level, const std::string& text) {
+void Journal::log(Level level, const std::string& text) {
     put({Target::log, level, text, false, {}});
 }
 
-void Journal::say(Level level, const Transition& transition) {
+void Journal::log(Level level, const Transition& transition) {
     put({Target::log, level, log_line(transition), true, transition});
 }
 

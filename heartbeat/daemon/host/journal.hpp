@@ -28,8 +28,8 @@ class Journal {
     Journal(const Journal&) = delete;
     Journal& operator=(const Journal&) = delete;
 
-    void say(Level level, const std::string& text);
-    void say(Level level, const Transition& transition);
+    void log(Level level, const std::string& text);
+    void log(Level level, const Transition& transition);
     /// sd_notify(3): "READY=1", "WATCHDOG=1", "STATUS=...".
     void notify(const std::string& state);
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/endings/wall.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
 #include "heartbeat/service/clocks.hpp"
 
 #include <string>
@@ -10,7 +10,7 @@
 namespace inquest::daemon {
 
 /// When `instant` was, by the clock on the wall.
-endings::Wall wall_of(Instant instant, const Clocks& clocks);
+reboot_reason::Wall wall_of(Instant instant, const Clocks& clocks);
 /// The same as text: 2026-11-22T14:02:07.412318Z.
 std::string wall_time(Instant instant, const Clocks& clocks);
 

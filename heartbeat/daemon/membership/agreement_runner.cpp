@@ -186,7 +186,7 @@ void AgreementRunner::begin(const std::string& name) {
 }
 
 void AgreementRunner::follow(const config::HostConfig& config, const wire::Keyring& keyring) {
-    if (const auto problem = bus_->set_keys(keyring)) journal_.say(Level::error, *problem);
+    if (const auto problem = bus_->set_keys(keyring)) journal_.log(Level::error, *problem);
     know(config);
     reach_bus_peers();
 }
@@ -212,7 +212,7 @@ void AgreementRunner::reach_bus_peers() {
     std::erase_if(peers_, [&](const bus::Peer& peer) { return !bus_peers_.has(peer.id); });
     for (const std::string& problem :
          bus_->set_peers(quick_pings_until_ ? pinged_quickly(peers_) : peers_))
-        journal_.say(Level::warning, problem);
+        journal_.log(Level::warning, problem);
 }
 
 void AgreementRunner::meet(MemberId stranger, const bus::Lane& lane) {
@@ -220,7 +220,7 @@ void AgreementRunner::meet(MemberId stranger, const bus::Lane& lane) {
     auto peer = std::find_if(peers_.begin(), peers_.end(),
                              [&](const bus::Peer& known) { return known.id == stranger; });
     if (peer == peers_.end()) {
-        journal_.say(Level::notice,
+        journal_.log(Level::notice,
                      fmt::format("member {} is unknown here and no leader is reachable: its "
                                  "heartbeats carry the cluster key, so the bus contacts it at {}",
                                  stranger.value, lane.remote));
@@ -320,7 +320,7 @@ void AgreementRunner::heard(const bus::Message& message) {
 void AgreementRunner::said(const bus::LogLine& line) {
     if (line.severity == bus::Severity::info || line.severity == bus::Severity::debug) return;
     if (const auto text = bus_log_.pass(line.text, read_clocks().now))
-        journal_.say(Level::warning, "bus: " + *text);
+        journal_.log(Level::warning, "bus: " + *text);
 }
 
 std::string AgreementRunner::trouble() const {
@@ -359,7 +359,7 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
         !facts.empty() && applied.outcome == EntryRefusal::none)
         told.facts += " " + facts;
     told.reason = applied.sentence;
-    followers_.tell(told);
+    followers_.report(told);
     if (applied.outcome != EntryRefusal::none) return;
     storage_.take(applied);
     followed();
@@ -391,7 +391,7 @@ void AgreementRunner::carry(const agreement::Answered& answered) {
             trouble_ =
                 "the token was used before, and this node has lost its state since: remove this "
                 "node on a member, run `inquest reset-node` here, and invite it again";
-            journal_.say(Level::error, trouble_);
+            journal_.log(Level::error, trouble_);
         } else if (!done && outcome != EntryRefusal::none &&
                    outcome != EntryRefusal::joined_already) {
             refused_invitation_ = outcome;
@@ -399,7 +399,7 @@ void AgreementRunner::carry(const agreement::Answered& answered) {
                 "the invitation was not accepted ({}): run `inquest invite` for this node again, "
                 "and `inquest join` here with the new token",
                 word(outcome));
-            journal_.say(Level::error, trouble_);
+            journal_.log(Level::error, trouble_);
         }
     }
     if (answered.request == telling_fence_) telling_fence_.reset();
@@ -411,7 +411,7 @@ void AgreementRunner::carry(const agreement::Answered& answered) {
                 "this boot is not accepted ({}): another machine runs as this node, or its state "
                 "is an old copy: remove it, reset it and invite it again",
                 word(outcome));
-            journal_.say(Level::error, trouble_);
+            journal_.log(Level::error, trouble_);
         }
     }
 }
@@ -427,7 +427,7 @@ void AgreementRunner::wait_for_former_machine(bool waits) {
         "this one when that one is proven off: see `inquest explain {0}` on another node; if you "
         "have powered it off: `inquest confirm-off {0}` there",
         name_);
-    journal_.say(Level::warning, not_accepted_);
+    journal_.log(Level::warning, not_accepted_);
 }
 
 void AgreementRunner::carry(const agreement::CoordinatorChanged& changed) {
@@ -440,7 +440,7 @@ void AgreementRunner::carry(const agreement::CoordinatorChanged& changed) {
     told.to = shown(changed.coordinator);
     told.facts = fmt::format("term={}", changed.term);
     coordinator_ = changed.coordinator;
-    followers_.tell(told);
+    followers_.report(told);
 }
 
 void AgreementRunner::carry(const agreement::FenceRequest& order) {
@@ -457,7 +457,7 @@ void AgreementRunner::carry(const agreement::Diverged& diverged) {
         "the cluster state of {} differs from this node's at entry {}: one of the two has a faulty "
         "disk or program",
         name_of(diverged.member), diverged.index);
-    journal_.say(Level::error, trouble_);
+    journal_.log(Level::error, trouble_);
 }
 
 void AgreementRunner::carry(const agreement::Unreadable& unreadable) {
@@ -474,7 +474,7 @@ void AgreementRunner::carry(const agreement::Outdated& outdated) {
         "it is upgraded (its VMs keep running): install the release that the other nodes run, then "
         "`systemctl restart inquestd`",
         outdated.release);
-    journal_.say(Level::error, trouble_);
+    journal_.log(Level::error, trouble_);
 }
 
 agreement::Oneself AgreementRunner::oneself() const {

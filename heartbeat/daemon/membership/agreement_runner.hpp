@@ -21,7 +21,7 @@
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/log_limit.hpp"
-#include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/daemon/membership/bootstrap.hpp"
 #include "heartbeat/daemon/membership/state_disks.hpp"
 #include "heartbeat/fencing/fence_view.hpp"
 #include "heartbeat/fencing/probes.hpp"
@@ -51,7 +51,7 @@ struct Followers {
     /// What the core is told of the ledger has changed; before anything else comes of it.
     std::function<void(const LedgerTold&)> ledger_told;
     /// For log and events.
-    std::function<void(const Transition&)> tell;
+    std::function<void(const Transition&)> report;
     /// The invitation was accepted: nothing is to be begun any more.
     std::function<void()> joined;
     /// The others have removed this node.

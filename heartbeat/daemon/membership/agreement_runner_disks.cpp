@@ -90,7 +90,7 @@ void AgreementRunner::tell_disk(MemberId member, wire::StateDisk before) {
     told.to = event_word(report.state);
     told.reason = report.state == wire::StateDisk::ok ? "voting again: the state disk takes writes"
                                                       : disk_trouble(report);
-    followers_.tell(told);
+    followers_.report(told);
 }
 
 }  // namespace inquest::daemon

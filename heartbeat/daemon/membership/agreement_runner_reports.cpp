@@ -32,10 +32,10 @@ void AgreementRunner::pass_on(const fencing::Fenceability& seen) {
     const bool ready = seen.ready.value_or(false);
     const bool is_news = seen.since == seen.seen;
     if (is_news && ready)
-        journal_.say(Level::notice,
+        journal_.log(Level::notice,
                      fmt::format("fence: {} is ready to fence {}", seen.device.name, seen.node));
     if (is_news && !ready)
-        journal_.say(Level::warning, fmt::format("fence: {} is not ready to fence {}: {}",
+        journal_.log(Level::warning, fmt::format("fence: {} is not ready to fence {}: {}",
                                                  seen.device.name, seen.node, seen.why));
     const Instant now = read_clocks().now;
     const wire::Bytes body = wire::encode(wire::FenceDeviceReport{.device = seen.device.name,
@@ -67,7 +67,7 @@ void AgreementRunner::tell_cut(const fencing::CutAlert& alert) {
     told.from = alert.from;
     told.to = alert.to;
     told.reason = alert.reason;
-    followers_.tell(told);
+    followers_.report(told);
 }
 
 void AgreementRunner::take_sight(const bus::Message& message) {
@@ -89,7 +89,7 @@ void AgreementRunner::judge_fencing(MemberId only) {
         told.from = word(change.from);
         told.to = word(change.to);
         if (change.to != FenceReadiness::ready) told.reason = change.why;
-        followers_.tell(told);
+        followers_.report(told);
     }
 }
 

@@ -4,7 +4,7 @@
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/settings/digest.hpp"
-#include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/daemon/membership/bootstrap.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
@@ -84,8 +84,8 @@ void FollowedFiles::note_level(const ClusterState& state) {
     });
 }
 
-void FollowedFiles::end_beginning() {
-    boost::asio::post(thread_, [this] { daemon::end_beginning(state_); });
+void FollowedFiles::end_bootstrap() {
+    boost::asio::post(thread_, [this] { daemon::end_bootstrap(state_); });
 }
 
 void FollowedFiles::end_recovery() {

@@ -41,7 +41,7 @@ class FollowedFiles {
         level_.reset();
     }
     /// The beginning is over: the secret of the invitation is not needed any more.
-    void end_beginning();
+    void end_bootstrap();
     /// The generation has begun, and the files say so: nothing is to be recovered any more.
     void end_recovery();
     /// The last writing failed: the files are older than what was agreed.

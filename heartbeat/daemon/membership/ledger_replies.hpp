@@ -5,7 +5,7 @@
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
-#include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/daemon/membership/bootstrap.hpp"
 #include "heartbeat/wire/local/change.hpp"
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 namespace inquest::daemon {
 
 /// All that these answers are made of. `agreeing` is nullptr where there is no ledger.
-struct LedgerKnowledge {
+struct LedgerContext {
     LedgerStart::Mode mode = LedgerStart::Mode::files_only;
     std::string word;  ///< why there is none
     MemberId self;
@@ -27,20 +27,20 @@ struct LedgerKnowledge {
 };
 
 /// Is it heard by this node, on whatever path?
-bool reached(const LedgerKnowledge& knowledge, const AgreedMember& member);
+bool reached(const LedgerContext& context, const AgreedMember& member);
 
-std::string ledger_reply(const LedgerKnowledge& knowledge);
-std::string handling_reply(const LedgerKnowledge& knowledge, RequestId request);
+std::string ledger_reply(const LedgerContext& context);
+std::string handling_reply(const LedgerContext& context, RequestId request);
 /// The token for a member that was invited with this secret.
-std::string token_reply(const LedgerKnowledge& knowledge, const std::string& node,
+std::string token_reply(const LedgerContext& context, const std::string& node,
                         const wire::Secret& secret, std::int64_t expires_seconds);
-std::string state_text_reply(const LedgerKnowledge& knowledge);
+std::string state_text_reply(const LedgerContext& context);
 /// `made`: now, as people write it.
-Reply backup_reply(const LedgerKnowledge& knowledge, const std::string& made);
+Reply backup_reply(const LedgerContext& context, const std::string& made);
 /// Where there is no ledger to ask.
-std::string no_ledger_reply(const LedgerKnowledge& knowledge);
+std::string no_ledger_reply(const LedgerContext& context);
 
 /// "too few voters reach each other: n2 and n3 are silent; 1 of 3 votes, 2 needed".
-std::string blocker(const LedgerKnowledge& knowledge, agreement::Holdup holdup);
+std::string blocker(const LedgerContext& context, agreement::Holdup holdup);
 
 }  // namespace inquest::daemon

@@ -19,10 +19,9 @@ struct Obstacle {
 };
 
 /// Pre: there is a ledger.
-std::optional<Obstacle> obstacle_to_recovery(const LedgerKnowledge& knowledge);
+std::optional<Obstacle> obstacle_to_recovery(const LedgerContext& context);
 
 /// The same, and whether what was confirmed is what there is.
-std::optional<Obstacle> obstacle_to(const wire::RecoveryOrder& order,
-                                    const LedgerKnowledge& knowledge);
+std::optional<Obstacle> obstacle_to(const wire::RecoveryOrder& order, const LedgerContext& context);
 
 }  // namespace inquest::daemon

@@ -7,8 +7,8 @@
 #include "heartbeat/daemon/membership/asked_changes.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/daemon/membership/recovering.hpp"
-#include "heartbeat/endings/wall.hpp"
 #include "heartbeat/files/own_file.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/wire/binary_text.hpp"
@@ -33,7 +33,7 @@ using namespace std::chrono_literals;
 constexpr Duration request_time = 60s;
 constexpr std::chrono::seconds token_life = 1h;
 
-endings::Wall read_wall() { return endings::Wall(read_clock(CLOCK_REALTIME)); }
+reboot_reason::Wall read_wall() { return reboot_reason::Wall(read_clock(CLOCK_REALTIME)); }
 
 /// What the ledger knows to be agreed becomes the state; it was told to people long ago.
 agreement::Agreement opened(const Identity& identity, const Timing& timing,
@@ -147,11 +147,11 @@ Membership::Membership(Parts parts)
       mode_(parts.start.mode),
       word_(parts.start.mode == LedgerStart::Mode::ledger ? "" : parts.start.word),
       journal_(parts.journal),
-      hooks_(std::move(parts.hooks)),
+      callbacks_(std::move(parts.callbacks)),
       files_(parts.etc, parts.state,
              [this, &io = parts.io](std::string problem) {
                  boost::asio::post(io, [this, problem = std::move(problem)] {
-                     journal_.say(Level::error, problem);
+                     journal_.log(Level::error, problem);
                  });
              }),
       file_differs_(parts.file_differs),
@@ -170,16 +170,16 @@ Membership::Membership(Parts parts)
         .fenced = parts.fenced,
         .journal = parts.journal,
         .followers = {.followed = [this](const ClusterState& state) { followed(state); },
-                      .ledger_told = hooks_.ledger_told,
-                      .tell = hooks_.tell,
-                      .joined = [this] { files_.end_beginning(); },
+                      .ledger_told = callbacks_.ledger_told,
+                      .report = callbacks_.report,
+                      .joined = [this] { files_.end_bootstrap(); },
                       .removed = [this](const std::string& word) { be_removed(word); },
                       .failed =
                           [this](const std::string& line) {
-                              journal_.say(Level::error, line);
-                              hooks_.end();
+                              journal_.log(Level::error, line);
+                              callbacks_.end();
                           },
-                      .disk_news = [this] { hooks_.agreed(); },
+                      .disk_news = [this] { callbacks_.agreed(); },
                       .disk_recovered = [this] { write_files_again(); }},
         .leased = std::move(parts.leased)});
     keys_ = runner_->agreement().keys();
@@ -192,20 +192,20 @@ void Membership::begin(const std::string& name) {
     switch (mode_) {
         case LedgerStart::Mode::files_only: break;
         case LedgerStart::Mode::ledger: runner_->begin(name); break;
-        case LedgerStart::Mode::ledger_lost: journal_.say(Level::error, word_); break;
+        case LedgerStart::Mode::ledger_lost: journal_.log(Level::error, word_); break;
         case LedgerStart::Mode::removed: be_removed(word_); break;
     }
 }
 
 /// A node that begins a generation alone is no quiet matter.
 void Membership::tell_recovery() {
-    journal_.say(Level::error, recovery_);
-    hooks_.tell({.kind = Transition::Kind::agreed,
-                 .when = since_,
-                 .observer = name_,
-                 .peer = name_,
-                 .to = generation_began_ ? "accepted" : "given-up",
-                 .reason = recovery_});
+    journal_.log(Level::error, recovery_);
+    callbacks_.report({.kind = Transition::Kind::agreed,
+                       .when = since_,
+                       .observer = name_,
+                       .peer = name_,
+                       .to = generation_began_ ? "accepted" : "given-up",
+                       .reason = recovery_});
     if (!generation_began_) return;
     const agreement::Agreement& agreement = runner_->agreement();
     files_.write(agreement.state(), agreement.keys());
@@ -215,11 +215,11 @@ void Membership::tell_recovery() {
 
 /// The files are written anew at every change of what they say, and only then.
 void Membership::followed(const ClusterState& state) {
-    hooks_.agreed();
+    callbacks_.agreed();
     if (!is_member(state, identity_.self)) return;
     if (runner_->agreement().is_caught_up()) files_.list_guarded(state, identity_.self);
     files_.note_level(state);
-    const config::HostConfig& before = hooks_.config();
+    const config::HostConfig& before = callbacks_.config();
     const std::vector<AgreedKey> keys = runner_->agreement().keys();
     HostFiles files = as_agreed(state, before, keys);
     const bool same_cluster = files.config.cluster == before.cluster &&
@@ -230,7 +230,7 @@ void Membership::followed(const ClusterState& state) {
     files_.write(state, keys);
     file_differs_ = false;
     runner_->follow(files.config, files.keyring);
-    hooks_.follow(std::move(files));
+    callbacks_.follow(std::move(files));
 }
 
 /// Their last writes may have failed with the disk.
@@ -246,10 +246,10 @@ void Membership::be_removed(const std::string& word) {
     if (mode_ != LedgerStart::Mode::removed) mark_removed(state_, word);
     mode_ = LedgerStart::Mode::removed;
     word_ = word;
-    journal_.say(Level::error,
+    journal_.log(Level::error,
                  word + ": it is no longer a member: run `inquest reset-node` to clear its state");
     // Its own bus and store may be what calls: they end when the loop comes round.
-    hooks_.fall_silent();
+    callbacks_.fall_silent();
 }
 
 void Membership::move(const Proposals& proposals) {
@@ -282,7 +282,7 @@ std::optional<std::uint64_t> Membership::removed_at(MemberId member) const {
 
 void Membership::meet(MemberId stranger, PathId path, const std::string& address) {
     if (runner_ == nullptr || removed()) return;
-    const config::HostConfig& here = hooks_.config();
+    const config::HostConfig& here = callbacks_.config();
     const config::Endpoint* own = here.endpoint(here.self, path);
     if (own == nullptr || !is_ip(here.cluster.paths[path.value].kind)) return;
     runner_->meet(stranger, {path, own->address.text, address});
@@ -290,7 +290,7 @@ void Membership::meet(MemberId stranger, PathId path, const std::string& address
 
 void Membership::dismissed(MemberId by, std::uint64_t index) {
     if (removed()) return;
-    const std::vector<MemberConfig>& members = hooks_.config().cluster.members;
+    const std::vector<MemberConfig>& members = callbacks_.config().cluster.members;
     const auto known = std::find_if(members.begin(), members.end(),
                                     [by](const MemberConfig& member) { return member.id == by; });
     const std::string name = known == members.end() ? "another member" : known->name;
@@ -300,7 +300,7 @@ void Membership::dismissed(MemberId by, std::uint64_t index) {
 
 // ---- What is asked ------------------------------------------------------------------------------
 
-LedgerKnowledge Membership::knowledge(const Node& node) const {
+LedgerContext Membership::context(const Node& node) const {
     return {.mode = mode_,
             .word = word_,
             .self = identity_.self,
@@ -313,7 +313,7 @@ LedgerKnowledge Membership::knowledge(const Node& node) const {
 }
 
 Reply Membership::reply(const wire::Request& request, const Node& node) {
-    const LedgerKnowledge known = knowledge(node);
+    const LedgerContext known = context(node);
     if (request.verb == wire::Verb::ledger) return ledger_reply(known);
     if (known.runner == nullptr) return no_ledger_reply(known);
     if (request.verb == wire::Verb::ask) return ask(request);
@@ -323,12 +323,12 @@ Reply Membership::reply(const wire::Request& request, const Node& node) {
                            wall_seconds() + token_life.count());
     if (request.verb == wire::Verb::state_text) return state_text_reply(known);
     if (request.verb == wire::Verb::recover) return recover(*request.recovery, known);
-    return backup_reply(known, endings::wall_phrase(read_wall()));
+    return backup_reply(known, reboot_reason::wall_phrase(read_wall()));
 }
 
 /// What is confirmed is carried out by the next start, which begins with what is on the disk and
 /// nothing else; so this run ends at once, before it can vote or follow any more.
-std::string Membership::recover(const wire::RecoveryOrder& order, const LedgerKnowledge& known) {
+std::string Membership::recover(const wire::RecoveryOrder& order, const LedgerContext& known) {
     constexpr const char* what = "cannot start a new generation";
     const auto refused = [&](std::string why, std::string remedy) {
         return wire::to_text(
@@ -348,12 +348,12 @@ std::string Membership::recover(const wire::RecoveryOrder& order, const LedgerKn
     if (const auto problem = files::write_own_file(recover_file(state_), recovery_text(confirmed),
                                                    files::Readers::owner))
         return refused(*problem, "wait, then run the command again");
-    journal_.say(
+    journal_.log(
         Level::error,
         fmt::format(
             "{} declared the quorum of generation {} lost: restarting to begin generation {}",
             order.person, order.generation, confirmed.generation));
-    boost::asio::post(io_, [this] { hooks_.end(); });
+    boost::asio::post(io_, [this] { callbacks_.end(); });
     return nlohmann::ordered_json{{"generation", confirmed.generation}}.dump();
 }
 
@@ -378,7 +378,7 @@ std::string Membership::ask(const wire::Request& request) {
     const auto* guarded = std::get_if<wire::VmGuardChange>(&*request.change);
     const AskedHere here{
         {identity_.self, identity_.incarnation, identity_.boot_tag},
-        guarded == nullptr || guarded->keeps_definition ? nullptr : hooks_.domain(guarded->vm)};
+        guarded == nullptr || guarded->keeps_definition ? nullptr : callbacks_.domain(guarded->vm)};
     // What runs would be its own from that moment, and nothing of its own runs before that.
     if (here.found != nullptr && here.found->running && runner_->awaits_storage())
         return wire::to_text(

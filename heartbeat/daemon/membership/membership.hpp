@@ -12,7 +12,7 @@
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/host/reply.hpp"
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
-#include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/daemon/membership/bootstrap.hpp"
 #include "heartbeat/daemon/membership/followed_files.hpp"
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
 #include "heartbeat/wire/beats/poison_pill.hpp"
@@ -46,10 +46,10 @@ MembershipStart gather(const Identity& identity, const std::filesystem::path& et
 class Membership {
  public:
     /// What the deciding thread does on its word.
-    struct Hooks {
+    struct Callbacks {
         std::function<void(HostFiles)> follow;
         std::function<void(const LedgerTold&)> ledger_told;
-        std::function<void(const Transition&)> tell;
+        std::function<void(const Transition&)> report;
         std::function<void()> fall_silent;  ///< removed: it beats no more
         std::function<void()> end;          ///< the process must end, with an error
         std::function<const config::HostConfig&()> config;
@@ -70,7 +70,7 @@ class Membership {
         const wire::Keyring& keyring;
         bool file_differs = false;
         Journal& journal;
-        Hooks hooks;
+        Callbacks callbacks;
         std::function<bool()> leased;  ///< do the others grant this boot a lease?
     };
 
@@ -127,9 +127,9 @@ class Membership {
     void write_files_again();
     void be_removed(const std::string& word);
     std::string ask(const wire::Request& request);
-    std::string recover(const wire::RecoveryOrder& order, const LedgerKnowledge& known);
+    std::string recover(const wire::RecoveryOrder& order, const LedgerContext& known);
     void tell_recovery();
-    LedgerKnowledge knowledge(const Node& node) const;
+    LedgerContext context(const Node& node) const;
 
     boost::asio::io_context& io_;
     Identity identity_;
@@ -137,7 +137,7 @@ class Membership {
     LedgerStart::Mode mode_;
     std::string word_;
     Journal& journal_;
-    Hooks hooks_;
+    Callbacks callbacks_;
     FollowedFiles files_;
     std::unique_ptr<AgreementRunner> runner_;
     std::string name_;

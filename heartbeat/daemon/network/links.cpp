@@ -28,10 +28,10 @@ netmon::Watch open_watch(std::vector<netmon::Wanted> wanted) {
 
 }  // namespace
 
-Links::Links(boost::asio::io_context& io, Journal& journal, Interest interest, Hooks hooks)
+Links::Links(boost::asio::io_context& io, Journal& journal, Interest interest, Callbacks callbacks)
     : journal_(journal),
       interest_(std::move(interest)),
-      hooks_(std::move(hooks)),
+      callbacks_(std::move(callbacks)),
       watch_(open_watch(interest_.halves)),
       readable_(io, ::dup(watch_.fd())),
       survey_(io, [this](Result<Surroundings> found) { surveyed(std::move(found)); }) {}
@@ -42,7 +42,7 @@ void Links::wait() {
     readable_.async_wait(boost::asio::posix::descriptor_base::wait_read,
                          [this](boost::system::error_code error) {
                              if (error) return;
-                             hooks_.ready();
+                             callbacks_.ready();
                              wait();
                          });
 }
@@ -56,18 +56,18 @@ std::vector<netmon::Change> Links::read(Instant now) {
     auto news = watch_.read();
     retry_at_ = news ? never : now + retry_time;
     if (!news) {
-        journal_.say(Level::warning,
+        journal_.log(Level::warning,
                      fmt::format("rtnetlink: {}: retrying in a second", news.error().message()));
         return {};
     }
     std::vector<netmon::LegChange> of_legs;
     legs_.judge(watch_.table(), interest_.halves, now, of_legs);
-    for (const netmon::LegChange& change : of_legs) hooks_.leg_changed(change);
+    for (const netmon::LegChange& change : of_legs) callbacks_.leg_changed(change);
     return std::move(news->changes);
 }
 
 void Links::tend(Instant now) {
-    if (now >= retry_at_) hooks_.ready();
+    if (now >= retry_at_) callbacks_.ready();
     if (surveying_ || (now < survey_due_ && !watch_.needs_survey())) return;
     surveying_ = true;
     watch_.expect_survey();
@@ -81,9 +81,9 @@ void Links::surveyed(Result<Surroundings> found) {
         watch_.learn(std::move(found->links));
         ways_ = std::move(found->ways);
         hca_ports_ = std::move(found->hca_ports);
-        return hooks_.ready();
+        return callbacks_.ready();
     }
-    journal_.say(Level::warning, fmt::format("rtnetlink: {}: rescanning links in a second",
+    journal_.log(Level::warning, fmt::format("rtnetlink: {}: rescanning links in a second",
                                              found.error().message()));
 }
 

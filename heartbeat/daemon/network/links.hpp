@@ -18,7 +18,7 @@ namespace inquest::daemon {
 
 class Links {
  public:
-    struct Hooks {
+    struct Callbacks {
         std::function<void()> ready;  ///< there is something to read()
         /// By read(): something is new about a leg of a bond under the paths.
         std::function<void(const netmon::LegChange&)> leg_changed;
@@ -31,7 +31,7 @@ class Links {
     };
 
     /// Throws service::Failure where the kernel is mute.
-    Links(boost::asio::io_context& io, Journal& journal, Interest interest, Hooks hooks);
+    Links(boost::asio::io_context& io, Journal& journal, Interest interest, Callbacks callbacks);
 
     /// From now on the hooks are called.
     void begin();
@@ -57,7 +57,7 @@ class Links {
     Interest interest_;
     std::vector<netmon::Way> ways_;
     std::vector<netmon::HcaPort> hca_ports_;
-    Hooks hooks_;
+    Callbacks callbacks_;
     netmon::Watch watch_;
     netmon::Legs legs_;
     boost::asio::posix::stream_descriptor readable_;

@@ -51,7 +51,7 @@ void Traffic::set_keys(wire::Keyring keyring) {
 }
 
 /// What is only appended may never be agreed on.
-void Traffic::tell_condemned(const LedgerTold& told) {
+void Traffic::set_condemned(const LedgerTold& told) {
     condemned_.clear();
     for (const KnownCondemnation& known : told.condemned) {
         const bool stands = known.stage != KnownCondemnation::Stage::appended;
@@ -148,13 +148,13 @@ void Traffic::send(const Action& action, Instant now) {
 
 void Traffic::link_changed(const netmon::Change& change, Instant now, Node& node, Actions& out) {
     ports_[change.path.value]->link_changed(change, now);
-    tell(change.path.value, now, node, out);
+    report(change.path.value, now, node, out);
 }
 
 void Traffic::reopen(Instant now, Node& node, Actions& out) {
     for (std::size_t path = 0; path < ports_.size(); ++path) {
         Port& port = *ports_[path];
-        if (port.is_here() && port.reopen(now) != Port::Change::none) tell(path, now, node, out);
+        if (port.is_here() && port.reopen(now) != Port::Change::none) report(path, now, node, out);
     }
 }
 
@@ -163,13 +163,13 @@ std::vector<Traffic::DeviceNews> Traffic::watch_devices(Instant now, Node& node,
     for (std::size_t path = 0; path < ports_.size(); ++path) {
         Port& port = *ports_[path];
         const Port::Change change = port.is_here() ? port.watch(now) : Port::Change::none;
-        if (change != Port::Change::none) tell(path, now, node, out);
+        if (change != Port::Change::none) report(path, now, node, out);
         if (change == Port::Change::logged) news.push_back({path, port.good(), port.reason()});
     }
     return news;
 }
 
-void Traffic::tell(std::size_t path, Instant now, Node& node, Actions& out) const {
+void Traffic::report(std::size_t path, Instant now, Node& node, Actions& out) const {
     const PathId id(static_cast<std::uint8_t>(path));
     if (ports_[path]->good())
         node.step(now, LocalHalfGood{id}, out);

@@ -42,15 +42,15 @@ class Traffic {
     /// The entry that removed a member; nothing: it is none that was removed.
     using RemovedAt = std::function<std::optional<std::uint64_t>(MemberId)>;
     /// Who was removed and beats all the same is told so, on the path on which it came.
-    void tell_removed_members(RemovedAt removed_at) { removed_at_ = std::move(removed_at); }
+    void set_removed_lookup(RemovedAt removed_at) { removed_at_ = std::move(removed_at); }
     /// Somebody beats who is no member by the configuration: who, on which path, from where.
     using Met = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
-    void tell_of_strangers(Met met) { met_ = std::move(met); }
+    void on_unknown_sender(Met met) { met_ = std::move(met); }
     /// What another member has said of this one since the last call: that it was removed.
     std::optional<wire::RemovalNotice> take_dismissal() { return std::exchange(dismissal_, {}); }
 
     /// Who is condemned is told so on the disks, for as long as that stands.
-    void tell_condemned(const LedgerTold& told);
+    void set_condemned(const LedgerTold& told);
     /// What a disk has said to this node since the last call: that it is condemned.
     std::optional<wire::PoisonPill> take_warning() { return std::exchange(warning_, {}); }
 
@@ -98,7 +98,7 @@ class Traffic {
     };
     class Intake;
 
-    void tell(std::size_t path, Instant now, Node& node, Actions& out) const;
+    void report(std::size_t path, Instant now, Node& node, Actions& out) const;
     void leave_pills();
     void take(std::span<const std::byte> datagram, const Came& came, Node& node, Actions& out);
     void meet_stranger(const Came& came, wire::KeyId key);

@@ -77,7 +77,7 @@ class Supervisor {
                              Descriptor& daemon);
     void speak();
     void send(const Beat& beat);
-    void say(const std::string& text) const;
+    void log(const std::string& text) const;
 
     const DaemonMain& daemon_;
     std::filesystem::path run_;
@@ -131,7 +131,7 @@ std::optional<int> Supervisor::start() {
     start_at_ = read_clocks().now + restart_pause;  // should it fail here
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
-        say(fmt::format("socketpair: {}: retrying", std::strerror(errno)));
+        log(fmt::format("socketpair: {}: retrying", std::strerror(errno)));
         return std::nullopt;
     }
     line_ = Descriptor(ends[0]);
@@ -140,7 +140,7 @@ std::optional<int> Supervisor::start() {
     const pid_t child = ::fork();
     if (child == 0) return be_the_daemon(supervisor, std::move(other_end));
     if (child < 0)
-        say(fmt::format("inquestd cannot be started: {}: retrying", std::strerror(errno)));
+        log(fmt::format("inquestd cannot be started: {}: retrying", std::strerror(errno)));
     else
         child_ = child;
     return std::nullopt;
@@ -180,7 +180,7 @@ void Supervisor::hear_daemon() {
         }
         auto read = wire::decode_beat_handover(message);
         if (!read) {
-            say("inquestd left an invalid last will: sending no heartbeats on its behalf");
+            log("inquestd left an invalid last will: sending no heartbeats on its behalf");
             supervisor_.daemon_speaks(std::nullopt);
         } else if (!*read) {
             supervisor_.daemon_speaks(std::nullopt);
@@ -230,13 +230,13 @@ wire::WatchdogReply Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
 /// The device stays open throughout, so this is no feed. The new holder begins connected to the
 /// daemon: it neither feeds nor disarms behind the daemon's back.
 void Supervisor::replace_holder(const wire::HoldWatchdog& order, std::vector<Descriptor>& handed) {
-    if (handed.size() != 2) return say("cannot replace inquest-holder: too many files are open");
+    if (handed.size() != 2) return log("cannot replace inquest-holder: too many files are open");
     watchdog::WatchdogDevice device{std::move(handed[0]), order.open};
     const std::string problem = start_holder(device, {order.mark, order.boot_id}, handed[1]);
     if (problem.empty())
         service::send(handed[1].get(), wire::encode(wire::WatchdogReply(order.open)));
     else
-        say("cannot replace inquest-holder: " + problem);
+        log("cannot replace inquest-holder: " + problem);
 }
 
 /// Returns the error, if any. The holder keeps nothing of the supervisor but its blocked signals.
@@ -270,25 +270,25 @@ std::optional<int> Supervisor::has_ended(int status) {
         if (ending_ || code == 0 || !has_spoken_ || !is_held) return code;
         // The holder feeds only until the lease ends.
         start_at_ = now + restart_pause;
-        say(fmt::format("inquestd exited with {}: restarting it because the watchdog is open",
+        log(fmt::format("inquestd exited with {}: restarting it because the watchdog is open",
                         code));
         return std::nullopt;
     }
     const std::string how = fmt::format("inquestd was killed by signal {} ({})", WTERMSIG(status),
                                         ::strsignal(WTERMSIG(status)));
     if (ending_) {
-        say(how);
+        log(how);
         return aborted_ ? 1 : 0;
     }
     if (!has_spoken_) {
-        say(how + " during startup: not restarting it");
+        log(how + " during startup: not restarting it");
         return 1;
     }
     // What it left on the line before it died is read by now.
     supervisor_.daemon_died(now);
     start_at_ = supervisor_.speaks() ? now : now + restart_pause;
     speak();
-    say(how + (supervisor_.speaks()
+    log(how + (supervisor_.speaks()
                    ? ": restarting it; inquest-keeper sends heartbeats meanwhile"
                    : ": restarting it in a second; no heartbeats are sent meanwhile"));
     return std::nullopt;
@@ -360,9 +360,9 @@ void Supervisor::send(const Beat& beat) {
 }
 
 /// Rather nothing than to wait for whoever reads the log.
-void Supervisor::say(const std::string& text) const {
-    pollfd log{STDERR_FILENO, POLLOUT, 0};
-    if (::poll(&log, 1, 0) != 1 || (log.revents & POLLOUT) == 0) return;
+void Supervisor::log(const std::string& text) const {
+    pollfd output{STDERR_FILENO, POLLOUT, 0};
+    if (::poll(&output, 1, 0) != 1 || (output.revents & POLLOUT) == 0) return;
     const Clocks clocks = read_clocks();
     const bool to_journald = ::getenv("JOURNAL_STREAM") != nullptr;
     const std::string line =

@@ -263,14 +263,16 @@ TEST_SUITE("cli text") {
     }
 
     TEST_CASE("two conclusions are sentences, with what they rest on") {
-        const endings::Conclusion<endings::BootEnd> boot{.end = endings::BootEnd::crashed,
-                                                         .claim = "The kernel crashed.",
-                                                         .facts = {"It left a record."},
-                                                         .unknown = {"Why."}};
-        const endings::Conclusion<endings::RunEnd> run{.end = endings::RunEnd::not_known,
-                                                       .claim = "No run has ended.",
-                                                       .facts = {},
-                                                       .unknown = {}};
+        const reboot_reason::Conclusion<reboot_reason::BootEnd> boot{
+            .end = reboot_reason::BootEnd::crashed,
+            .claim = "The kernel crashed.",
+            .facts = {"It left a record."},
+            .unknown = {"Why."}};
+        const reboot_reason::Conclusion<reboot_reason::RunEnd> run{
+            .end = reboot_reason::RunEnd::not_known,
+            .claim = "No run has ended.",
+            .facts = {},
+            .unknown = {}};
         const Json conclusions = why_rebooted_json(boot, run);
         CHECK(conclusions["boot"]["end"] == "kernel-crashed");
         CHECK(conclusions["run"]["facts"].empty());

@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/host/boot_mark.hpp"
 
-#include "heartbeat/daemon/supervisor/enforcing.hpp"
 #include "heartbeat/daemon/supervisor/holder.hpp"
-#include "tests/unit/endings/files.hpp"
+#include "heartbeat/daemon/supervisor/watchdog_control.hpp"
+#include "tests/unit/reboot_reason/files.hpp"
 
 #include <doctest/doctest.h>
 
@@ -14,31 +14,31 @@ namespace inquest::daemon::boot_mark_test {
 
 TEST_SUITE("boot mark") {
     TEST_CASE("an idle host stays idle while the guard's mark cannot be written") {
-        const endings::Folder folder;
+        const reboot_reason::Folder folder;
         SupervisorLine supervisor{Descriptor()};
         Journal journal;
-        Enforcing enforcing({supervisor, journal, folder.path(), "boot-1", folder.path(), {}});
-        enforcing.set_disk_hangs(true);
+        WatchdogControl watchdog({supervisor, journal, folder.path(), "boot-1", folder.path(), {}});
+        watchdog.set_disk_hangs(true);
         for (const RunningVms reported : {RunningVms::unknown, RunningVms::none}) {
-            CHECK(enforcing.guard_says(reported).has_value());
-            CHECK((enforcing.guests() == RunningVms::none));
+            CHECK(watchdog.take_guard_report(reported).has_value());
+            CHECK((watchdog.guests() == RunningVms::none));
             CHECK(is_marked_idle(folder.path()));
         }
         SUBCASE("until the guard reports a VM") {
             for (const RunningVms reported : {RunningVms::some, RunningVms::unknown}) {
-                CHECK(enforcing.guard_says(reported).has_value());
-                CHECK((enforcing.guests() == RunningVms::unknown));
+                CHECK(watchdog.take_guard_report(reported).has_value());
+                CHECK((watchdog.guests() == RunningVms::unknown));
             }
         }
         SUBCASE("or may be given one") {
-            enforcing.set_disk_hangs(false);
-            CHECK(!enforcing.guard_says(RunningVms::none));
+            watchdog.set_disk_hangs(false);
+            CHECK(!watchdog.take_guard_report(RunningVms::none));
         }
         CHECK(!is_marked_idle(folder.path()));
     }
 
     TEST_CASE("a mark is set for one boot, also in the format of 0.3") {
-        const endings::Folder folder;
+        const reboot_reason::Folder folder;
         const BootMark mark(folder.path() / "guard.boot", "boot-1");
         const BootMark next_boot(mark.file(), "boot-2");
         CHECK(!mark.is_set());
@@ -55,7 +55,7 @@ TEST_SUITE("boot mark") {
     }
 
     TEST_CASE("a damaged mark counts as set, until the next boot") {
-        const endings::Folder folder;
+        const reboot_reason::Folder folder;
         const BootMark mark(folder.path() / "guard.boot", "boot-1");
         const BootMark next_boot(mark.file(), "boot-2");
         const std::string damaged[] = {

@@ -19,7 +19,7 @@ namespace {
 ///   .    nothing happens for a while
 class Teller {
  public:
-    void tell(const std::string& story) {
+    void report(const std::string& story) {
         std::istringstream words(story);
         for (std::string word; words >> word;) {
             now_ += word == "." ? Duration(10s) : Duration(50ms);
@@ -94,8 +94,8 @@ TEST_CASE("joint losses: what four times the same says of the paths") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         Teller teller;
-        teller.tell(row.before);
-        for (int i = 0; i < 4; ++i) teller.tell(row.story);
+        teller.report(row.before);
+        for (int i = 0; i < 4; ++i) teller.report(row.story);
         CHECK(teller.found() == row.found);
     }
 }
@@ -105,9 +105,9 @@ TEST_CASE("joint losses: several times, and seldom one alone") {
     const std::string one = " -2a . +2a .";
     const auto found = [&](int together, int alone) {
         Teller teller;
-        teller.tell("+2a +2b +2c");
-        for (int i = 0; i < together; ++i) teller.tell(both);
-        for (int i = 0; i < alone; ++i) teller.tell(one);
+        teller.report("+2a +2b +2c");
+        for (int i = 0; i < together; ++i) teller.report(both);
+        for (int i = 0; i < alone; ++i) teller.report(one);
         return teller.found();
     };
     CHECK(found(2, 0).empty());

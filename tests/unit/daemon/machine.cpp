@@ -1,7 +1,7 @@
 // Whether other nodes may rely on this machine's reset.
 #include "heartbeat/daemon/supervisor/machine.hpp"
 
-#include "tests/unit/endings/files.hpp"
+#include "tests/unit/reboot_reason/files.hpp"
 
 #include <doctest/doctest.h>
 
@@ -28,7 +28,7 @@ struct Root {
     std::string doubt() const { return why_no_reset_is_certain(folder.path()); }
     bool doubts(const char* words) const { return doubt().find(words) != std::string::npos; }
 
-    endings::Folder folder;
+    reboot_reason::Folder folder;
 };
 
 }  // namespace

@@ -5,7 +5,7 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/reader.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/daemon/membership/beginning.hpp"
+#include "heartbeat/daemon/membership/bootstrap.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"

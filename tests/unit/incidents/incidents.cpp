@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const endings::Wall midnight = *endings::parse_wall("2026-12-20T00:00:00Z");
+const reboot_reason::Wall midnight = *reboot_reason::parse_wall("2026-12-20T00:00:00Z");
 
 Event verdict(Duration after, const std::string& peer, const std::string& to,
               const std::string& reason = "") {

@@ -1,7 +1,7 @@
 // What the state folder remembers of its machine from one start to the next.
 #include "heartbeat/machine/folder.hpp"
 
-#include "tests/unit/endings/files.hpp"
+#include "tests/unit/reboot_reason/files.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -29,7 +29,7 @@ TEST_CASE("machine: a mark that one start could not read still tells a copy from
     };
     for (const Row& row : rows) {
         INFO(std::string(row.why));
-        const endings::Folder state;
+        const reboot_reason::Folder state;
         const auto id = belongs_here(state.path(), original);
         REQUIRE(id.has_value());
         CHECK(belongs_here(state.path(), row.incomplete) == id);
@@ -39,7 +39,7 @@ TEST_CASE("machine: a mark that one start could not read still tells a copy from
 }
 
 TEST_CASE("machine: cards can be replaced one after the other") {
-    const endings::Folder state;
+    const reboot_reason::Folder state;
     const auto id = belongs_here(state.path(), {board, {"a", "b"}, "i"});
     REQUIRE(id.has_value());
     CHECK(belongs_here(state.path(), {board, {"b", "c"}, "i"}) == id);
@@ -50,7 +50,7 @@ TEST_CASE("machine: one with hundreds of virtual functions starts a second time"
     Marks marks{board, {}, "i"};
     for (int card = 0; card < 512; ++card)
         marks.cards.push_back(fmt::format("02:00:00:00:{:02x}:{:02x}", card / 256, card % 256));
-    const endings::Folder state;
+    const reboot_reason::Folder state;
     const auto id = belongs_here(state.path(), marks);
     REQUIRE(id.has_value());
     CHECK(belongs_here(state.path(), marks) == id);

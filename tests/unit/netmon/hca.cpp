@@ -1,7 +1,7 @@
 // RDMA ports as the kernel's files show them; some drivers leave files out, or write nonsense.
 #include "netmon/hca.hpp"
 
-#include "tests/unit/endings/files.hpp"
+#include "tests/unit/reboot_reason/files.hpp"
 
 #include <doctest/doctest.h>
 
@@ -18,7 +18,7 @@ std::string place(const char* device, const char* port, const char* file) {
 
 TEST_SUITE("netmon.hca") {
     TEST_CASE("a port with all that the kernel tells") {
-        const endings::Folder folder;
+        const reboot_reason::Folder folder;
         const auto write = [&](const char* file, const char* text) {
             folder.write(place("mlx5_0", "1", file), text);
         };
@@ -57,7 +57,7 @@ TEST_SUITE("netmon.hca") {
     }
 
     TEST_CASE("a port of which next to nothing is told is down, and no error") {
-        const endings::Folder folder;
+        const reboot_reason::Folder folder;
         folder.write(place("rxe0", "1", "state"), "1: DOWN\n");
         folder.write(place("rxe0", "2", "state"), "");
         const std::vector<HcaPort> ports = hca_ports(folder.path());
@@ -69,7 +69,7 @@ TEST_SUITE("netmon.hca") {
     }
 
     TEST_CASE("a host without such cards has no ports") {
-        const endings::Folder folder;
+        const reboot_reason::Folder folder;
         CHECK(hca_ports(folder.path() / "infiniband").empty());
         CHECK(hca_ports(folder.path()).empty());
     }

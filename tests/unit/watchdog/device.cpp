@@ -2,7 +2,7 @@
 // device itself is for the lab: it resets the machine.
 #include "heartbeat/watchdog/device.hpp"
 
-#include "tests/unit/endings/files.hpp"
+#include "tests/unit/reboot_reason/files.hpp"
 
 #include <csignal>
 #include <cstring>
@@ -17,7 +17,7 @@ namespace inquest::watchdog::device_test {
 namespace {
 
 using namespace std::chrono_literals;
-using endings::Folder;
+using reboot_reason::Folder;
 
 wire::OpenWatchdog device_at(const std::string& path) {
     return {.door = WatchdogDoor::device, .path = path, .timeout = 4s, .reset_time = 1s};

@@ -51,7 +51,7 @@ std::string served(const std::vector<prometheus::MetricFamily>& families) {
 }
 
 incidents::Event fencing(Duration after, const std::string& facts) {
-    return {.time = endings::Wall(after), .kind = "agreed", .facts = "index=7 " + facts};
+    return {.time = reboot_reason::Wall(after), .kind = "agreed", .facts = "index=7 " + facts};
 }
 
 }  // namespace

@@ -1,0 +1,219 @@
+#include "heartbeat/daemon/events/event_log_thread.hpp"
+
+#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/service/failure.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <pthread.h>
+#include <unistd.h>
+#include <utility>
+
+namespace inquest::daemon {
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::steady_clock;
+
+constexpr std::size_t queue_max = 1024;
+/// What happens waits so long for company, or until there are so many.
+constexpr Duration batch_time = 1s;
+constexpr std::size_t batch_size = 256;
+/// A disk that refused is asked again after this.
+constexpr Duration retry_time = 10s;
+
+reboot_reason::Wall wall_now() { return reboot_reason::Wall(read_clock(CLOCK_REALTIME)); }
+
+/// The daemon's signals are the deciding thread's affair. Fatal ones are each thread's own.
+std::thread begin_without_signals(const std::function<void()>& work) {
+    sigset_t all;
+    sigset_t before;
+    ::sigfillset(&all);
+    for (const int signal : {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT}) ::sigdelset(&all, signal);
+    ::pthread_sigmask(SIG_SETMASK, &all, &before);
+    std::thread thread(work);
+    ::pthread_setname_np(thread.native_handle(), "inquest-diary");
+    ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+    return thread;
+}
+
+}  // namespace
+
+EventLogThread::EventLogThread(std::filesystem::path state, reboot_reason::RunRecord record,
+                               Sink sink)
+    : state_(std::move(state)),
+      record_(std::move(record)),
+      sink_(std::move(sink)),
+      event_log_({.file = state_ / "events.db"}),
+      alive_at_(steady_clock::now()),
+      queue_(queue_max) {
+    if (!wake_.is_open()) throw service::Failure(fmt::format("eventfd: {}", std::strerror(errno)));
+    thread_ = begin_without_signals([this] { run(); });
+}
+
+EventLogThread::~EventLogThread() {
+    ending_ = true;
+    wake_.ring();
+    thread_.join();
+}
+
+// ---- On the deciding thread --------------------------------------------------------------------
+
+void EventLogThread::note(LoggedEvent event) {
+    put({.kind = Note::Kind::event, .event = std::move(event)});
+}
+
+bool EventLogThread::ask(const Question& question) {
+    const bool taken = queue_.push({.kind = Note::Kind::question, .question = question});
+    if (taken) wake_.ring();
+    return taken;
+}
+
+void EventLogThread::leave(int signal) { put({.kind = Note::Kind::leaving, .signal = signal}); }
+
+std::string EventLogThread::record_error() const {
+    const int error = record_errno_;
+    if (error == 0) return "";
+    return fmt::format("{}: cannot be written ({})", (state_ / "run").string(),
+                       std::strerror(error));
+}
+
+void EventLogThread::put(Note note) {
+    if (queue_.push(std::move(note)))
+        wake_.ring();
+    else
+        overflow_.fetch_add(1, std::memory_order_relaxed);
+}
+
+// ---- On the diary's thread ---------------------------------------------------------------------
+
+void EventLogThread::run() {
+    note_alive();
+    save(steady_clock::now());
+    for (;;) {
+        wait(next_duty());
+        const bool last = ending_;
+        take_notes();
+        const Moment now = steady_clock::now();
+        const bool many = reported_health_.trouble.empty() && event_log_.unsaved() >= batch_size;
+        if (last || many || now >= save_at_) save(now);
+        if (last) break;
+        if (now >= alive_at_.load()) note_alive();
+    }
+    event_log_.close();
+    if (signal_ != 0) note_ending(reboot_reason::Word::left);
+}
+
+void EventLogThread::begin_record() {
+    record_.alive = wall_now();
+    auto begun = RunFile::begin(state_, record_);
+    if (!begun) {
+        // Other errors may come from a damaged record, and say nothing of the disk.
+        const int error = begun.error().value();
+        record_errno_ = error == EIO || error == EROFS ? error : 0;
+        return complain(begun.error());
+    }
+    record_errno_ = 0;
+    run_file_.emplace(std::move(*begun));
+    run_file_->catch_fatal_signals();
+}
+
+void EventLogThread::wait(Moment until) const {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - steady_clock::now());
+    wake_.wait(std::chrono::milliseconds(std::clamp<std::int64_t>(left.count(), 0, 60'000)));
+}
+
+EventLogThread::Moment EventLogThread::next_duty() const {
+    return std::min(save_at_, alive_at_.load());
+}
+
+void EventLogThread::take_notes() {
+    // Bounded: one that is noted meanwhile waits for the next turn.
+    for (std::size_t i = 0; i < queue_max; ++i) {
+        std::optional<Note> note = queue_.pop();
+        if (!note) break;
+        take(*note);
+    }
+}
+
+void EventLogThread::take(const Note& note) {
+    switch (note.kind) {
+        case Note::Kind::event:
+            event_log_.add(note.event.wall, event_message(note.event));
+            if (save_at_ == Moment::max()) save_at_ = steady_clock::now() + batch_time;
+            break;
+        case Note::Kind::question: answer(note.question); break;
+        case Note::Kind::leaving:
+            signal_ = note.signal;
+            note_ending(reboot_reason::Word::told);
+            break;
+    }
+}
+
+void EventLogThread::answer(const Question& question) {
+    const Bookmark bookmark = question.rest ? *question.rest : event_log_.begin(question.since);
+    sink_(Answer{question.reader, event_log_.read(bookmark)});
+}
+
+void EventLogThread::save(Moment now) {
+    event_log_.save();
+    save_at_ = event_log_.unsaved() == 0 ? Moment::max() : now + retry_time;
+    if (const std::string line = event_log_.take_set_aside(); !line.empty()) {
+        sink_(Remark{Level::warning, line});
+    }
+    report_health();
+}
+
+/// Says once that writing fails, and once that it goes on; the figures go to `inquest doctor`.
+void EventLogThread::report_health() {
+    EventLog::Health health = event_log_.health();
+    health.lost += overflow_.load(std::memory_order_relaxed);
+    if (health == reported_health_) return;
+    if (!health.trouble.empty() && reported_health_.trouble.empty()) {
+        sink_(Remark{Level::warning,
+                     fmt::format("{}; events are kept in memory meanwhile", health.trouble)});
+    }
+    if (health.trouble.empty() && !reported_health_.trouble.empty()) {
+        sink_(Remark{Level::notice, "writing events to disk again"});
+    }
+    if (health.lost != reported_health_.lost) {
+        sink_(Remark{Level::warning, fmt::format("{} events are lost: they could not be written",
+                                                 health.lost - reported_health_.lost)});
+    }
+    reported_health_ = health;
+    sink_(health);
+}
+
+// ---- The record of this run --------------------------------------------------------------------
+
+void EventLogThread::note_alive() {
+    if (run_file_) {
+        const auto done = run_file_->alive(wall_now());
+        record_errno_ = done ? 0 : done.error().value();
+        if (!done) complain(done.error());
+    } else {
+        begin_record();
+    }
+    alive_at_ = steady_clock::now() + alive_interval;
+}
+
+void EventLogThread::note_ending(reboot_reason::Word word) {
+    if (!run_file_) return;
+    const auto alive = run_file_->alive(wall_now());
+    const auto done = alive.and_then([&] { return run_file_->ending({word, signal_}); });
+    if (!done) complain(done.error());
+}
+
+void EventLogThread::complain(const std::error_code& error) {
+    if (std::exchange(run_file_failed_, true)) return;
+    sink_(Remark{Level::warning,
+                 fmt::format("{}: cannot be written ({}): `inquest why-rebooted` will lack details "
+                             "of this run: free space or fix the disk",
+                             (state_ / "run").string(), error.message())});
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,120 @@
+// The diary's own thread: it writes what happened, and this run's record, so that no disk ever
+// delays a beat.
+//
+//     deciding thread --note--> bounded queue --> diary, on this thread --told--> deciding thread
+//
+// What happens is written in batches; a disk that hangs holds up this thread and the end of the
+// process, and nothing else.
+#pragma once
+
+#include "heartbeat/daemon/events/event_log.hpp"
+#include "heartbeat/daemon/events/logged_event.hpp"
+#include "heartbeat/daemon/events/run_file.hpp"
+#include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/threads/bell.hpp"
+#include "heartbeat/threads/handover.hpp"
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <thread>
+#include <variant>
+
+namespace inquest::daemon {
+
+/// Whose question it is: answers carry it back.
+using Reader = std::uint64_t;
+
+/// A reader wants events: from the beginning (all, or since an instant), or from a bookmark on.
+struct Question {
+    Reader reader = 0;
+    std::optional<reboot_reason::Wall> since;
+    std::optional<Bookmark> rest;
+};
+
+struct Answer {
+    Reader reader = 0;
+    Page page;
+};
+
+/// A line for the log.
+struct Remark {
+    Level level = Level::warning;
+    std::string text;
+};
+
+using EventLogOutput = std::variant<Answer, Remark, EventLog::Health>;
+
+class EventLogThread {
+ public:
+    /// Runs on the diary's thread: it posts what it gets, and does nothing else.
+    using Sink = std::function<void(EventLogOutput)>;
+
+    EventLogThread(std::filesystem::path state, reboot_reason::RunRecord record, Sink sink);
+    /// Writes what is left, closes the file and ends the thread. Takes as long as the disk does.
+    ~EventLogThread();
+    EventLogThread(const EventLogThread&) = delete;
+    EventLogThread& operator=(const EventLogThread&) = delete;
+
+    // By the deciding thread, never waiting.
+
+    /// What finds no room is counted, and told as lost.
+    void note(LoggedEvent event);
+    /// False: there is no room now.
+    [[nodiscard]] bool ask(const Question& question);
+    /// The process was told to stop by `signal`. When the thread ends it has come to its end.
+    void leave(int signal);
+    /// The run record is written every alive_interval, which tests the disk on a quiet day too.
+    /// Why its last write failed; empty: it succeeded.
+    std::string record_error() const;
+    /// True while that write is due and has not returned.
+    bool is_record_overdue() const { return std::chrono::steady_clock::now() > alive_at_.load(); }
+
+ private:
+    /// What crosses to the thread; the field of its kind counts.
+    struct Note {
+        enum class Kind : std::uint8_t { event, question, leaving } kind = Kind::event;
+        LoggedEvent event;
+        Question question;
+        int signal = 0;
+    };
+    using Moment = std::chrono::steady_clock::time_point;
+
+    void put(Note note);
+    void run();
+    void begin_record();
+    void wait(Moment until) const;
+    Moment next_duty() const;
+    void take_notes();
+    void take(const Note& note);
+    void answer(const Question& question);
+    void save(Moment now);
+    void report_health();
+    void note_alive();
+    void note_ending(reboot_reason::Word word);
+    void complain(const std::error_code& error);
+
+    std::filesystem::path state_;
+    reboot_reason::RunRecord record_;
+    Sink sink_;
+    EventLog event_log_;
+    std::optional<RunFile> run_file_;
+    bool run_file_failed_ = false;
+    EventLog::Health reported_health_;
+    std::uint64_t overflow_reported_ = 0;
+    Moment save_at_ = Moment::max();
+    std::atomic<Moment> alive_at_;
+    std::atomic<int> record_errno_{0};
+    int signal_ = 0;  ///< that told the process to stop
+    threads::Queue<Note> queue_;
+    std::atomic<std::uint64_t> overflow_{0};
+    threads::Bell wake_;
+    std::atomic<bool> ending_{false};
+    std::thread thread_;  ///< last, so that it finds all others
+};
+
+}  // namespace inquest::daemon

@@ -1,0 +1,19 @@
+// A transition with the instant that it had by the clock on the wall.
+#pragma once
+
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
+
+#include <string>
+
+namespace inquest::daemon {
+
+struct LoggedEvent {
+    Transition transition;
+    reboot_reason::Wall wall{};  ///< as the clock stood then
+};
+
+/// One line of `inquest events --json`.
+std::string event_message(const LoggedEvent& event);
+
+}  // namespace inquest::daemon

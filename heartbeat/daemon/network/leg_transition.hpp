@@ -1,0 +1,18 @@
+// The loss of a bond's leg, its return and a change over to another one, as something that happens
+// to this node: for log, events and alerts. The path itself stays good meanwhile.
+#pragma once
+
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/core/settings/config.hpp"
+#include "netmon/legs.hpp"
+
+#include <string>
+
+namespace inquest::daemon {
+
+/// `facts` names bond and leg; `path` all paths that go over the bond, with commas between them.
+/// `self` is this node's name.
+Transition transition_of(const netmon::LegChange& change, const ClusterConfig& cluster,
+                         const std::string& self, Instant now);
+
+}  // namespace inquest::daemon

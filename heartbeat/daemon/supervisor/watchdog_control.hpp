@@ -1,0 +1,110 @@
+// This node's watchdog and its guests, between the core, the supervisor and the guard.
+//
+//   armed, and a lease is held ──> the supervisor opens the watchdog ──> the holder ──> the core
+//   the core: FeedWatchdog ──────> one byte to the device; a thread of its own waits for a BMC
+//   the guard: what runs ────────> the core
+//
+// It decides nothing: when to feed is the core's, when to open follows from what is agreed.
+#pragma once
+
+#include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/node/node.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
+#include "heartbeat/daemon/host/boot_mark.hpp"
+#include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/daemon/supervisor/lease_file.hpp"
+#include "heartbeat/daemon/supervisor/supervisor_line.hpp"
+#include "heartbeat/watchdog/feeder.hpp"
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+namespace inquest::daemon {
+
+class WatchdogControl {
+ public:
+    struct Parts {
+        SupervisorLine& supervisor;
+        Journal& journal;
+        std::filesystem::path state;
+        std::string boot_id;
+        std::filesystem::path run;
+        Identity identity;
+    };
+    explicit WatchdogControl(const Parts& parts);
+
+    /// Asks for the watchdog as soon as it is wanted and may be fed.
+    void consider(const Node& node, const config::HostConfig& config, Armed armed, Instant now);
+    /// Reads the supervisor's answers.
+    void hear_supervisor();
+    /// The event for the core, once the holder has handed the watchdog over.
+    std::optional<WatchdogOpened> take_news();
+    void feed();
+    const LeaseFile& lease_file() const { return lease_file_; }
+    LeaseFile& lease_file() { return lease_file_; }
+    /// A guard says what runs, or has gone. Error: why that cannot be noted; then it is not known.
+    std::optional<std::string> take_guard_report(RunningVms guests);
+    void guard_left() { guests_ = unreported(); }
+    /// The daemon leaves, or takes no part any more: a watchdog that nobody needs is switched off.
+    /// `may_start`: a guard may have been told to start a VM, whatever it has reported.
+    void leave(bool may_start, Duration lease_left);
+    /// After leave() and the last feed. The holder feeds from now on, however long the daemon's
+    /// exit waits for its disk.
+    void hand_back();
+    /// While the state disk hangs, nothing here writes to it.
+    void set_disk_hangs(bool hangs) { disk_hangs_ = hangs; }
+
+    RunningVms guests() const { return guests_; }
+    /// What this boot says of itself to the others; nothing while no watchdog is open.
+    const std::optional<Watchdog>& watchdog() const { return watchdog_; }
+    /// "iTCO_wdt, 4 s"; empty while none is open.
+    const std::string& device() const { return device_; }
+    /// Why there is none, for a person; empty where nothing is wrong.
+    const std::string& trouble() const { return trouble_; }
+    /// Why its reset is in doubt, with a person's reason to trust it; empty where it is not.
+    const std::string& doubt() const { return doubt_; }
+    /// Why the last feed of the open watchdog failed; empty if it succeeded.
+    std::string feed_failure() const;
+    /// Why a restart of this daemon would reset the machine; empty: a holder keeps the watchdog.
+    const std::string& holder_trouble() const { return holder_trouble_; }
+
+ private:
+    void accept(const wire::WatchdogIsOpen& open);
+    RunningVms unreported() const;
+    void call_holder();
+    void watch_holder(Instant now);
+    void replace_holder();
+    void start_feeder();
+    int feed_error();
+    void close();
+
+    SupervisorLine& supervisor_;
+    Journal& journal_;
+    std::filesystem::path run_;
+    LeaseFile lease_file_;
+    SupervisorLine holder_{Descriptor()};
+    BootMark watchdog_mark_;
+    BootMark guard_mark_;
+    bool guard_was_here_;  ///< in this boot; the mark says so
+    RunningVms guests_;
+    Descriptor fd_;
+    std::optional<watchdog::Feeder> feeder_;  ///< of a driver that blocks
+    std::optional<Watchdog> watchdog_;
+    wire::WatchdogIsOpen opened_;  ///< as the holder handed it over
+    std::optional<Instant> holder_died_at_;
+    Instant holder_due_{};  ///< the next look at the holder
+    std::string holder_trouble_;
+    std::string device_;
+    std::string trouble_;
+    std::string doubt_;
+    Instant ask_at_{};    ///< not before
+    int feed_errno_ = 0;  ///< of the last feed
+    bool has_called_ = false;
+    bool disk_hangs_ = false;
+    bool leaving_ = false;
+};
+
+}  // namespace inquest::daemon

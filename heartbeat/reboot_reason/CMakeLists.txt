@@ -1,0 +1,3 @@
+inquest_module(inquest_reboot_reason COLD
+               USES inquest_core_settings inquest_files
+               LIBS fmt::fmt)
