@@ -1,8 +1,12 @@
 #include "heartbeat/daemon/deciding.hpp"
 
 #include "heartbeat/config/following.hpp"
+#include "heartbeat/daemon/control/doctor_reply.hpp"
+#include "heartbeat/daemon/control/explain_reply.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
 #include "heartbeat/daemon/control/move_replies.hpp"
+#include "heartbeat/daemon/control/paths_reply.hpp"
+#include "heartbeat/daemon/control/status_reply.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/events/alert.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"

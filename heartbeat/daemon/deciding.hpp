@@ -10,7 +10,7 @@
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/daemon/actors/guard_client.hpp"
 #include "heartbeat/daemon/control/control.hpp"
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 #include "heartbeat/daemon/events/event_log_thread.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/journal.hpp"

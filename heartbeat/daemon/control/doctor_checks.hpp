@@ -1,7 +1,7 @@
 // The lines of `inquest doctor` that inquestd contributes.
 #pragma once
 
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,3 +1,5 @@
+#include "heartbeat/daemon/control/doctor_reply.hpp"
+
 #include "heartbeat/core/cluster/fence_story.hpp"
 #include "heartbeat/core/node/lease.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
@@ -5,7 +7,6 @@
 #include "heartbeat/daemon/control/doctor_checks.hpp"
 #include "heartbeat/daemon/control/health_reply.hpp"
 #include "heartbeat/daemon/control/link_replies.hpp"
-#include "heartbeat/daemon/control/replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,7 @@
 // `fence` and `fenceable` of `inquest status --json`: whether the fence devices are ready.
 #pragma once
 
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -1,7 +1,7 @@
 // What is counted for machines to watch: how well this daemon itself does.
 #pragma once
 
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 
 #include <cstdint>
 #include <map>

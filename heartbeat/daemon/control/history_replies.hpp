@@ -1,7 +1,7 @@
 // What the history of the paths is worth telling: in `status`, in `paths`, and in `inquest doctor`.
 #pragma once
 
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 #include "netmon/findings.hpp"
 
 #include <nlohmann/json_fwd.hpp>

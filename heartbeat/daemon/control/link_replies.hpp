@@ -1,7 +1,7 @@
 // What is said of the links under the paths: in `inquest paths`, and in `inquest doctor`.
 #pragma once
 
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 #include "netmon/findings.hpp"
 
 #include <nlohmann/json_fwd.hpp>

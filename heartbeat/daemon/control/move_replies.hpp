@@ -1,7 +1,7 @@
 // What the control socket answers about moves that a command is about to ask for, as JSON.
 #pragma once
 
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 // What the control socket answers about guarded VMs, as JSON.
 #pragma once
 
-#include "heartbeat/daemon/control/replies.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
 #include "heartbeat/guests/vm_story.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 

@@ -61,7 +61,7 @@ class DiskPort final : public DevicePort<paths::DiskPath> {
             std::copy_n(block.begin(), saying.word.size(), saying.word.begin());
             sayings.push_back(saying);
         }
-        device_->report(sayings);
+        device_->tell(sayings);
     }
 
     std::string interface() const override { return device_ ? device_->options().device : ""; }

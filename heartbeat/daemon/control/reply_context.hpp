@@ -1,4 +1,7 @@
-// What the control socket answers: reports of the core as the JSON that `inquest --json` promises.
+// A read-only view of the daemon, from which the replies of the control socket are built.
+//
+// It holds references: use it on the event loop's thread, and only until the reply function
+// returns.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
@@ -22,13 +25,12 @@
 
 namespace inquest::daemon {
 
-/// What a hung peer had told last, as its memory was read.
+/// A hung peer's last events, read from its memory over RDMA.
 struct LastWords {
     Instant read{};
     std::vector<std::string> lines;  ///< oldest first
 };
 
-/// All that answers are made of.
 struct ReplyContext {
     const config::HostConfig& config;
     const Node& node;
@@ -43,15 +45,9 @@ struct ReplyContext {
     const PathHistory& history;
     const std::map<std::string, LastWords>& last_words;  ///< by name of the peer
     const guests::OutageWatch& outages;
-    bool kept = false;                         ///< somebody speaks for this daemon should it die
+    bool kept = false;                         ///< inquest-keeper supervises this daemon
     const wire::Fitness* fitness = nullptr;    ///< of this node for guarded VMs; null: not known
     const wire::GuardStatus* guard = nullptr;  ///< null: none, or one of 0.1, which tests no hook
 };
-
-LongReply status_reply(const ReplyContext& context);
-std::string paths_reply(const ReplyContext& context);
-/// An error reply where there is no such node.
-std::string explain_reply(const ReplyContext& context, const std::string& node);
-std::string doctor_reply(const ReplyContext& context);
 
 }  // namespace inquest::daemon

@@ -1,0 +1,29 @@
+#include "heartbeat/daemon/control/reported_verdict.hpp"
+
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/guests/storage_watch.hpp"
+
+#include <vector>
+
+namespace inquest::daemon {
+
+wire::StateDiskReport disk_of(MemberId id, const ReplyContext& k) {
+    const AgreementRunner* runner = k.membership.runner();
+    return runner == nullptr ? wire::StateDiskReport{} : runner->disk_of(id);
+}
+
+ReportedVerdict reported_verdict(Verdict heard, const std::string& reason, MemberId id,
+                                 const ReplyContext& k) {
+    const bool is_heard = heard == Verdict::alive || heard == Verdict::degraded;
+    const AgreementRunner* runner = k.membership.runner();
+    if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
+    const std::string storage =
+        guests::storage_trouble(runner->agreement().state(), runner->vm_view(), id, k.clocks.now);
+    std::vector<std::string> reasons{disk_trouble(runner->disk_of(id)), storage};
+    std::erase(reasons, "");
+    if (reasons.empty()) return {word(heard), reason, ""};
+    if (!reason.empty()) reasons.push_back(reason);
+    return {word(Verdict::degraded), join(reasons, "; "), storage};
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,251 @@
+#include "heartbeat/daemon/control/status_reply.hpp"
+
+#include "heartbeat/core/cluster/fence_story.hpp"
+#include "heartbeat/core/node/lease.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/daemon/control/fence_replies.hpp"
+#include "heartbeat/daemon/control/history_replies.hpp"
+#include "heartbeat/daemon/control/matrix_replies.hpp"
+#include "heartbeat/daemon/control/paths_reply.hpp"
+#include "heartbeat/daemon/control/reported_verdict.hpp"
+#include "heartbeat/daemon/control/vm_replies.hpp"
+#include "heartbeat/daemon/host/json_text.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace inquest::daemon {
+namespace {
+
+using nlohmann::ordered_json;
+
+/// False without a ledger.
+bool in_maintenance(MemberId id, const ReplyContext& k) {
+    if (!k.membership.follows_ledger()) return false;
+    const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
+    return member != nullptr && member->maintenance == Maintenance::on;
+}
+
+ordered_json names_of(const Electorate& voters, const ReplyContext& k) {
+    ordered_json names = ordered_json::array();
+    for (const MemberId voter : voters) {
+        const auto place = k.node.roster().place(voter);
+        names.push_back(place ? k.node.roster().name(*place)
+                              : fmt::format("member-{}", voter.value));
+    }
+    return names;
+}
+
+/// The member's committed condemnation; null if it has none.
+ordered_json condemned(MemberId id, const ReplyContext& k) {
+    if (!k.membership.follows_ledger()) return nullptr;
+    const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
+    if (member == nullptr || !member->condemnation) return nullptr;
+    const Condemnation& stands = *member->condemnation;
+    const std::chrono::seconds since_1970(stands.wall_seconds);
+    return {{"entry", stands.index},
+            {"incarnation", stands.incarnation.value},
+            {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
+            {"cause", stands.wished_by.empty() ? word(stands.cause) : "person"},
+            {"silence_ms", ms(stands.silence)},
+            {"witnesses", names_of(stands.witnesses, k)},
+            {"attempts", stands.attempts},
+            {"held", stands.hold != Hold::none},
+            {"fencing", fence_headline(k.membership.runner()->agreement().state(), *member)},
+            {"receipt", stands.receipt == Receipt::none ? "" : word(stands.receipt)},
+            {"person", stands.person},
+            {"wished_by", stands.wished_by},
+            {"switched_by", switched_by(k.membership.runner()->agreement().state(), *member)}};
+}
+
+/// What the member has committed about itself; null: it enforces nothing.
+ordered_json self_fencing_of(MemberId id, const ReplyContext& k) {
+    if (!k.membership.follows_ledger()) return nullptr;
+    const AgreedMember* member = k.membership.runner()->agreement().state().member(id);
+    if (member == nullptr || !member->self_fencing) return nullptr;
+    const SelfFencing& self_fencing = *member->self_fencing;
+    return {{"watchdog", word(self_fencing.watchdog.kind)},
+            {"trusted", self_fencing.watchdog.trusted == Trusted::yes},
+            {"reset_within_ms", ms(self_fencing.watchdog.reset_within)},
+            {"lease_ms", ms(self_fencing.lease)}};
+}
+
+/// When its lease and its watchdog have run out for certain, in whole seconds, a little late.
+ordered_json safe_at(std::optional<Duration> left, const ReplyContext& k) {
+    if (!left) return nullptr;
+    const reboot_reason::Wall exact = wall_of(k.clocks.now + *left, k.clocks);
+    return reboot_reason::wall_phrase(std::chrono::ceil<std::chrono::seconds>(exact));
+}
+
+/// Empty: not known. The first release reports no version.
+std::string version_of(MemberId id, const PeerReport& report, const ReplyContext& k) {
+    const AgreementRunner* runner = k.membership.runner();
+    if (runner == nullptr) return "";
+    const std::string reported = runner->version_of(id, k.clocks.now);
+    const bool is_settled =
+        report.verdict == Verdict::alive && k.clocks.now - report.since > std::chrono::seconds(5);
+    return reported.empty() && is_settled && runner->agreement().state().level == 0 ? "0.1.0"
+                                                                                    : reported;
+}
+
+ordered_json peer(const PeerReport& report, const ReplyContext& k) {
+    ordered_json paths = ordered_json::array();
+    for (const PathReport& path : report.paths) paths.push_back(path_of_peer(path, k));
+    const auto place = k.node.roster().place(report.name);
+    const MemberConfig& member = k.config.cluster.members[place.value_or(0)];
+    const ReportedVerdict reported = reported_verdict(report.verdict, report.reason, member.id, k);
+    return {{"name", report.name},
+            {"role", word(member.role)},
+            {"version", version_of(member.id, report, k)},
+            {"standing", member.joined ? "joined" : "invited"},
+            {"maintenance", in_maintenance(member.id, k)},
+            {"terms", self_fencing_of(member.id, k)},
+            {"condemned", condemned(member.id, k)},
+            {"self_fence_left_ms", ms(report.self_fence_left)},
+            {"safe_at", safe_at(report.self_fence_left, k)},
+            {"votes", report.votes},
+            {"verdict", reported.verdict},
+            {"since", wall_time(report.since, k.clocks)},
+            {"reason", reported.reason},
+            {"incarnation", report.incarnation.value},
+            {"session", report.session.value},
+            {"state_disk", word(disk_of(member.id, k).state)},
+            {"relayed", report.relayed},
+            {"config_differs", report.config_differs},
+            {"margin_ms", ms(report.margin)},
+            {"paths", std::move(paths)}};
+}
+
+ordered_json cannot_testify(const NodeReport& report) {
+    if (!report.stalls.cannot_testify) return nullptr;
+    return fmt::format("woke late {} times, at worst by {}", report.stalls.count,
+                       phrase(report.stalls.longest));
+}
+
+/// The ledger's leader as this node knows it.
+ordered_json coordinator(const ReplyContext& k) {
+    if (!k.membership.follows_ledger() || k.membership.removed()) return nullptr;
+    const agreement::Agreement& agreement = k.membership.runner()->agreement();
+    const AgreedMember* member = agreement.state().member(agreement.coordinator());
+    return member == nullptr ? ordered_json(nullptr) : ordered_json(member->name);
+}
+
+bool armed(const ReplyContext& k) {
+    return k.membership.follows_ledger() &&
+           k.membership.runner()->agreement().state().armed == Armed::yes;
+}
+
+/// The latest quorum recovery; null if there has been none.
+ordered_json recovered(const ReplyContext& k) {
+    if (!k.membership.follows_ledger() || k.membership.removed()) return nullptr;
+    const ClusterState& state = k.membership.runner()->agreement().state();
+    if (state.recoveries.empty()) return nullptr;
+    const Recovery& last = state.recoveries.back();
+    const AgreedMember* survivor = state.member(last.survivor);
+    ordered_json left_out = ordered_json::array();
+    for (const Tombstone& gone : state.tombstones) {
+        if (gone.index == last.index && state.member(gone.name) == nullptr)
+            left_out.push_back(gone.name);
+    }
+    const std::chrono::seconds since_1970(last.wall_seconds);
+    return {{"generation", last.generation},
+            {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
+            {"survivor", survivor == nullptr ? "" : survivor->name},
+            {"person", last.person},
+            {"left_out", std::move(left_out)}};
+}
+
+std::string trouble(const ReplyContext& k) {
+    if (!k.membership.word().empty()) return k.membership.word();
+    return k.membership.follows_ledger() ? k.membership.runner()->trouble() : "";
+}
+
+ordered_json lease(const LeaseReport& report) {
+    ordered_json grants = ordered_json::array();
+    for (const GrantReport& grant : report.grants)
+        grants.push_back({{"voter", grant.voter}, {"age_ms", ms(grant.age)}});
+    return {{"length_ms", ms(report.length)},
+            {"needed", report.grants.empty() ? 0 : blocking(report.grants.size())},
+            {"grants", std::move(grants)}};
+}
+
+ordered_json watchdog(const WatchdogReport& report, const ReplyContext& k) {
+    const std::string feed_error = k.watchdog.feed_failure();
+    return {{"open", report.open},
+            {"device", k.watchdog.device()},
+            {"fed", report.fed && feed_error.empty()},
+            {"starved_for_ms", ms(report.starved_for)},
+            {"reset_within_ms", report.open ? ms(report.reset_within) : ordered_json(nullptr)},
+            {"trouble", k.watchdog.trouble()},
+            {"feed_error", feed_error},
+            {"enforces_lease", k.watchdog.lease_file().is_enforced()},
+            {"holder_error", k.watchdog.holder_trouble()}};
+}
+
+/// Without the lists that grow with the square of the members, or with the VMs.
+ordered_json brief_status(const NodeReport& report, const ReplyContext& k) {
+    ordered_json peers = ordered_json::array();
+    for (const PeerReport& entry : report.peers) peers.push_back(peer(entry, k));
+    return {{"time", wall_time(k.clocks.now, k.clocks)},
+            {"version", INQUEST_VERSION},
+            {"level",
+             k.membership.follows_ledger() ? k.membership.runner()->agreement().state().level : 0},
+            {"cluster", k.config.cluster.name},
+            {"node", report.name},
+            {"incarnation", report.incarnation.value},
+            {"session", report.session.value},
+            {"quorate", report.quorate},
+            {"votes_together", report.votes_together},
+            {"votes_needed", votes_needed(report.voters)},
+            {"voters", report.voters},
+            {"coordinator", coordinator(k)},
+            {"armed", armed(k)},
+            {"maintenance", in_maintenance(k.node.roster().id(k.node.roster().self()), k)},
+            {"condemned", condemned(k.node.roster().id(k.node.roster().self()), k)},
+            {"ledger", k.membership.follows_ledger()},
+            {"removed", k.membership.removed()},
+            {"recovered", recovered(k)},
+            {"trouble", trouble(k)},
+            {"state_disk", word(disk_of(k.node.roster().id(k.node.roster().self()), k).state)},
+            {"isolated", report.isolated},
+            {"cannot_testify", cannot_testify(report)},
+            {"lease_remaining_ms", ms(report.lease.remaining)},
+            {"lease", lease(report.lease)},
+            {"guests", word(report.watchdog.guests)},
+            {"watchdog", watchdog(report.watchdog, k)},
+            {"terms", self_fencing_of(k.node.roster().id(k.node.roster().self()), k)},
+            {"peers", std::move(peers)},
+            {"flapping", flapping(k)},
+            {"shared_paths", shared_paths(k)},
+            {"fence", fence_seen_here(k)},
+            {"fenceable", fenceable(k)},
+            {"fence_warnings", fence_warnings(k.config.cluster)}};
+}
+
+}  // namespace
+
+LongReply status_reply(const ReplyContext& k) {
+    NodeReport report = k.node.report(k.clocks.now);
+    ordered_json brief = brief_status(report, k);
+    const AgreementRunner* runner = k.membership.runner();
+    return [status = std::move(brief), seen = std::move(report), cluster = k.config.cluster,
+            known = vm_snapshot(k),
+            reported = runner == nullptr ? std::vector<fencing::FenceView::Told>()
+                                         : runner->fence_view().told()]() mutable {
+        add_fence_of_others(status["fence"], reported, known.state, known.clocks);
+        JsonText all = JsonText::object();
+        for (const auto& field : status.items()) all.add(field.key(), field.value());
+        return all.add_text("matrix", matrix_of_status(seen, cluster))
+            .add_text("vms", vms_of_status(known))
+            .text();
+    };
+}
+
+}  // namespace inquest::daemon
