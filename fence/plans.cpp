@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* doubt = "status ended with code 2 but did not say off";
 
-/// The order's time was up in the midst of it; whatever was said before says more.
+/// True if the order's timeout cut the call short. The previous result then explains more.
 bool is_cut_short(const ProcessEnd& end, Duration left) {
     return end.how == ProcessEnd::How::out_of_time && left < pause_min;
 }
@@ -57,7 +57,7 @@ Step OffPlan::heard(const ProcessEnd& end, Duration left) {
                 last_ = described(fmt::format("{}, and monitor", doubt), end);
             return not_off(left);
         case State::switching:
-            // It may be off all the same; whoever ordered it can have the status looked at first.
+            // The node may be off anyway. The next order can check the status first.
             if (!end.was_good()) return Conclude{AgentOutcome::failed, described("off", end)};
             last_ = "off succeeded, but no time was left to check the status";
             return left > Duration::zero() ? become(State::asking, left) : not_off(left);
@@ -108,7 +108,7 @@ Step OnPlan::heard(const ProcessEnd& end, Duration left) {
         case StatusWord::on: return Conclude{AgentOutcome::done, "status says on"};
         case StatusWord::unclear:
             return Conclude{AgentOutcome::done, "on succeeded, and status does not contradict it"};
-        // An agent that has just ended with 0 can be read: no doubt is left in a 2.
+        // The agent has just exited with 0, so exit code 2 is not an interpreter error.
         case StatusWord::off_by_code_alone:
         case StatusWord::off: break;
     }

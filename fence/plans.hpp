@@ -1,12 +1,13 @@
-// What is asked of a device, in what order, and what its answers amount to. Pure: whoever runs it
+// The sequence of fence agent calls for one order, and its result. Pure.
+//
+// The caller calls begin(), carries out each Step and reports its end, until it gets Conclude. It
 // starts the agents and keeps the time.
 //
-// `off` is the agent's `off` and then its `status`, again and again until it says off: an exit
-// code of 0 from `off` says only that the device has taken the order. All that is not a status of
-// off, in time, is `failed`.
+// A power-off runs the agent's `off`, and then polls `status` until that says off. Exit code 0 from
+// `off` only means that the device has accepted the command. Anything but a status of off within
+// the timeout is `failed`.
 //
-// `on` proves nothing to anybody, so its exit code of 0 is enough, unless `status` goes on to say
-// off.
+// No recovery depends on `on`, so its exit code 0 is enough, unless `status` keeps saying off.
 #pragma once
 
 #include "fence/agent_call.hpp"
@@ -22,7 +23,7 @@ namespace inquest::fence {
 
 struct RunAgent {
     AgentAction action = AgentAction::status;
-    Duration limit{};  ///< ended then
+    Duration limit{};  ///< the agent is killed after this
 };
 struct Pause {
     Duration length{};
@@ -33,17 +34,17 @@ struct Conclude {
 };
 using Step = std::variant<RunAgent, Pause, Conclude>;
 
-/// Between two questions for the status: short at first, for most devices are quick.
+/// The pause between two status calls. It starts short, because most devices are quick.
 inline constexpr Duration pause_min = std::chrono::milliseconds(200);
 inline constexpr Duration pause_max = std::chrono::seconds(2);
-/// A question that gets no answer must leave time for others.
+/// The least timeout of one status call. A call that hangs must leave time for others.
 inline constexpr Duration question_min = std::chrono::seconds(3);
 
 class OffPlan {
  public:
     explicit OffPlan(wire::LookFirst look_first) : look_first_(look_first) {}
 
-    // `left` is what is left of the order's time.
+    // `left` is the remaining time of the order.
     Step begin(Duration left);
     Step heard(const ProcessEnd& end, Duration left);
     Step paused(Duration left);
@@ -58,11 +59,11 @@ class OffPlan {
     wire::LookFirst look_first_;
     State state_ = State::looking;
     Duration pause_ = pause_min;
-    bool was_asked_ = false;  ///< for its status, after off
-    std::string last_;        ///< what the status said last
+    bool was_asked_ = false;  ///< a status call has followed `off`
+    std::string last_;        ///< the last status, for the error message
 };
 
-/// Lets a node back to its storage.
+/// Unfencing: restores a node's access to its storage.
 class OnPlan {
  public:
     static Step begin(Duration left);
@@ -74,7 +75,7 @@ class OnPlan {
     Duration pause_ = pause_min;
 };
 
-/// Could the device do it? Its status must be on or off.
+/// Checks that the device works: its status must be on or off.
 class ProbePlan {
  public:
     Step begin(Duration left);
@@ -84,7 +85,7 @@ class ProbePlan {
     bool is_confirming_ = false;
 };
 
-/// How long one of several questions may take.
+/// The timeout of one status call.
 Duration question_limit(Duration left);
 
 }  // namespace inquest::fence

@@ -15,7 +15,7 @@ namespace {
 
 using Refusal = EntryRefusal;
 
-/// Voters, each once, and a majority of them.
+/// True if the list has only voters, each once, and a majority of them.
 bool are_a_majority(const ClusterState& state, const Electorate& witnesses) {
     const bool ascend = std::adjacent_find(witnesses.begin(), witnesses.end(),
                                            std::greater_equal<>()) == witnesses.end();
@@ -27,7 +27,7 @@ bool are_a_majority(const ClusterState& state, const Electorate& witnesses) {
            has_quorum(static_cast<int>(witnesses.size()), static_cast<int>(state.votes()));
 }
 
-/// Whoever lies silent is condemned by what the cluster sees, and only where it may act by itself.
+/// An automatic condemnation needs an armed cluster and the testimony of a majority.
 EntryRefusal check_silence(const ClusterState& state, const Condemned& condemned) {
     if (state.armed == Armed::no) return Refusal::not_armed;
     if (condemned.silence <= Duration::zero()) return Refusal::malformed;
@@ -42,7 +42,7 @@ bool is_by_person_alone(const Condemned& condemned) {
            condemned.person.size() <= name_bytes_max;
 }
 
-/// A person needs neither; but there must be something that can do what they want.
+/// An administrator needs neither, but the member must have a fence device.
 EntryRefusal check_wish(const AgreedMember& member, const Condemned& condemned) {
     if (!is_by_person_alone(condemned)) return Refusal::malformed;
     const auto& levels = member.fence.levels;
@@ -50,7 +50,8 @@ EntryRefusal check_wish(const AgreedMember& member, const Condemned& condemned) 
                                                                  : Refusal::no_switch;
 }
 
-/// The cluster condemns no node that maintenance spares, so a person's word must do both.
+/// A node in maintenance mode is not condemned automatically, so `confirm-off` both condemns it and
+/// gives the receipt.
 EntryRefusal check_confirmation(const AgreedMember& member, const Condemned& condemned) {
     if (condemned.person.empty() || !is_by_person_alone(condemned)) return Refusal::malformed;
     if (member.condemnation) return Refusal::condemned;
@@ -70,15 +71,15 @@ bool replaces(const ClusterState& state, const Condemned& condemned, const Conde
            !stands.attempt;
 }
 
-/// The member's condemnation at that index; nothing where another one stands, or none.
+/// The member's current condemnation if it has that index, else nullptr.
 Condemnation* standing(AgreedMember* member, std::uint64_t index) {
     const bool stands =
         member != nullptr && member->condemnation && member->condemnation->index == index;
     return stands ? &*member->condemnation : nullptr;
 }
 
-/// Has the node ended its guests itself, by its lease and watchdog or by its own report? Then no
-/// start elsewhere rests on a device's answer.
+/// True if the node has stopped its VMs itself, as its watchdog or its own report confirms. Then no
+/// start elsewhere depends on a device's answer.
 bool has_fenced_itself(const Condemnation& condemnation) {
     const auto& tasks = condemnation.attempt->tasks;
     return condemnation.receipt == Receipt::no_vms ||
@@ -88,8 +89,8 @@ bool has_fenced_itself(const Condemnation& condemnation) {
            });
 }
 
-/// After a receipt no device's answer is recorded any more. An order that is open then is
-/// abandoned, so that it delays an acquittal only until it must have ended.
+/// After a receipt, answers of devices are no longer recorded. An open order is abandoned, so that
+/// it delays an acquittal only until its timeout.
 void abandon_after_receipt(const ClusterState& state, Condemnation& stands) {
     if (state.level >= 3 && stands.attempt && stands.receipt != Receipt::none)
         abandon_orders(state, stands);
@@ -100,7 +101,7 @@ bool is_abandoned(const Condemnation& stands) {
            stands.abandoned->index > stands.attempt->index;
 }
 
-/// A device may still be at work, or its answer is all that keeps the node's guests from running
+/// True if a device may still be running, or if only its answer keeps the node's VMs from running
 /// twice.
 bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation) {
     if (!condemnation.attempt || has_come_to_nothing(*condemnation.attempt)) return false;
@@ -149,7 +150,7 @@ EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
     if (is_being_fenced(state, *stands)) return Refusal::being_fenced;
     if (stands->abandoned && acquitted.waited < order_lifetime(*stands->abandoned))
         return Refusal::too_soon;
-    // It is kept from their disks still, so they go on elsewhere.
+    // The node is still cut off from its storage, so its VMs are recovered elsewhere.
     if (!stands->cut.empty()) keep_proof(state, acquitted.member);
     if (!stands->cut.empty() && state.level >= 3) member->loss_index = state.index;
     member->condemnation.reset();
@@ -184,7 +185,7 @@ EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
     const bool by_person = lifted.because == HoldLifted::Because::person;
     const bool rages =
         storm_rages(state, stands->index, lifted.wall_seconds, lifted.last_fence_age);
-    // Also one that is held by nothing but a storm that broke loose since it was condemned.
+    // An administrator can also release a node that only a later fencing storm holds back.
     const bool waits = stands->hold != Hold::none || (by_person && rages && !stands->hold_lifted);
     if (!waits) return Refusal::already;
     const bool is_over = stands->hold == Hold::storm && !rages;
@@ -220,7 +221,7 @@ EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared) 
     Condemnation* stands = standing(state.member(declared.member), declared.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
     if (stands->receipt != Receipt::none) return Refusal::already;
-    // Who is to be switched off is not off because it runs nothing.
+    // `inquest fence off` asks for a power-off, also of a node without VMs.
     if (!stands->wished_by.empty()) return Refusal::being_fenced;
     stands->receipt = Receipt::no_vms;
     abandon_after_receipt(state, *stands);

@@ -1,5 +1,7 @@
-// When the sentences about condemnations are accepted, and what they make of the state. Each takes
-// a state that it may spoil where it refuses (cluster_rules.hpp works on a copy).
+// The rules for the ledger's entries about condemnations.
+//
+// Each function applies one entry to the state, or returns why it is refused. A refusal may leave
+// the state half changed, so the caller passes a copy (cluster_rules.hpp).
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -7,23 +9,23 @@
 
 namespace inquest {
 
-/// Of a member's newest boot: in an armed cluster, by a majority of the voters as witnesses; or by
-/// a person's wish, where a device can switch it off.
+/// Condemns a member's newest boot. This needs an armed cluster and the testimony of a majority of
+/// the voters, or an administrator's request and a fence device.
 EntryRefusal condemn(ClusterState& state, const Condemned& condemned);
-/// The others name the condemnation; one that names another, or none that stands, is refused.
-/// Not while a device may be at work, or has done its work: from when an attempt begins to when
-/// each device of it has answered, and one of them that it failed.
+/// This entry and those below name a condemnation by its index, and are refused unless it is the
+/// current one. An acquittal is also refused from the start of a fence attempt until every device
+/// has answered and one has failed: a device may be running, or may have succeeded.
 EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted);
 EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed);
-/// Until something was done because of it: nothing is yet that could not wait for another proof.
+/// Revokes `inquest confirm-off`. The condemnation then waits for another receipt.
 EntryRefusal withdraw_word(ClusterState& state, const WordWithdrawn& withdrawn);
 EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted);
-/// Not against a person who has released the node, or wants it off.
+/// Refused after `inquest release` or `inquest fence off` for this node.
 EntryRefusal set_hold(ClusterState& state, const HoldSet& set);
-/// Only where the incarnation's self-fencing times say when it resets itself, and that this can be
-/// trusted; a hold keeps nobody from it, since nothing is switched off by it.
+/// Accepted only if the incarnation has committed its self-fencing times and its watchdog is
+/// trusted. A hold does not prevent it, since it powers nothing off.
 EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& elapsed);
-/// Not of who is to be switched off by a person's wish.
+/// The node reports that it runs no guarded VM. Refused after `inquest fence off`.
 EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared);
 
 }  // namespace inquest

@@ -18,7 +18,7 @@ int probe_rank(const FenceMeans& means, MemberId by, MemberId target, const Fenc
     return 1;
 }
 
-/// How often that level has been tried. Below level 3 the state counts only all attempts together.
+/// How often that fence level has been tried. Below cluster level 3 the state has only the total.
 std::size_t tries_of(const ClusterState& state, const AgreedMember& target, std::size_t level) {
     if (state.level >= 3) return target.condemnation->tries[level];
     return target.condemnation->attempts;
@@ -39,12 +39,12 @@ MemberId hand_for(const FenceDevice& device, MemberId target, const FenceMeans& 
 }
 
 /// Only a power-off frees the VMs of a node that does not enforce its lease. Any other level would
-/// harm them for nothing, or wait for ever.
+/// harm them without freeing them, or never finish.
 bool is_futile(const ClusterState& state, const AgreedMember& target, const FenceLevel& level) {
     if (target.enforcement == Enforcement::on) return false;
     if (target.condemnation->wished_by.empty())
         return !is_confirmed_by_power(state, {.levels = {level}});
-    // A person gets any level that ends, or that at least switches the node off.
+    // An administrator gets any level that finishes, or that at least powers the node off.
     return has_itself(level) &&
            std::none_of(level.begin(), level.end(), [&](const FencePart& part) {
                const FenceDevice* device = state.device(part.device);
@@ -52,7 +52,7 @@ bool is_futile(const ClusterState& state, const AgreedMember& target, const Fenc
            });
 }
 
-/// Nothing where no member can ask one of the level's devices now, or where it has none.
+/// Returns nullopt if the level has no device, or if no member can run one of its devices now.
 std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& target,
                                 const FenceMeans& means, std::size_t level) {
     if (is_futile(state, target, target.fence.levels[level])) return std::nullopt;
@@ -72,7 +72,7 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
     return begun;
 }
 
-/// The first level from this one on that can be begun now. A hold leaves only the one that is off.
+/// The first level from `first` on that can begin now. A hold allows only one that reports off.
 std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember& target,
                                    const FenceMeans& means, std::size_t first) {
     const bool is_held = target.condemnation->hold != Hold::none;
@@ -83,7 +83,7 @@ std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember
     return std::nullopt;
 }
 
-/// Of a device that is gone from the files, what is usual.
+/// How long a task may take. A device that is no longer configured gets the default timeout.
 Duration patience(const ClusterState& state, const FenceTask& task) {
     const FenceDevice* device = state.device(task.part.device);
     return (device == nullptr ? fence_timeout_default : device->timeout) + fence_answer_time;
@@ -124,7 +124,7 @@ bool awaits_device(const FenceAttempt& attempt) {
 
 bool is_proof_awaited(const ClusterState& state, const AgreedMember& member) {
     const Condemnation& stands = *member.condemnation;
-    // At level 0 a person could not have a condemned node switched off afterwards.
+    // At cluster level 0, `inquest fence off` cannot fence a condemned node later.
     if (state.level < 1 || !stands.wished_by.empty() || !stands.cut.empty()) return true;
     return owns_any(state, member.id) || (stands.attempt && awaits_device(*stands.attempt));
 }
@@ -149,7 +149,7 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
     if (!condemnation.attempt) {
         if (condemnation.cause == Cause::no_lease && waits.condemned < own_report_time)
             return std::nullopt;
-        // The delay is for nodes that miss each other; a person misses nobody.
+        // The delay prevents a fence race, so it does not apply to an administrator's request.
         const bool waits_longer = waits.condemned < target.fence.delay;
         if (waits_longer && condemnation.wished_by.empty()) return std::nullopt;
         return begin_at(state, target, means, means.level_off.value_or(0));
@@ -163,7 +163,7 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
         return begin_at(state, target, means, 0);
     }
     if (!is_stuck(state, attempt, means.hands, waits.begun)) return std::nullopt;
-    // By the same level, or where nobody can ask that any more, by whatever there is.
+    // Retry the same level. If no member can run it any more, start from the first.
     if (auto again = begin_at(state, target, means, attempt.level)) return again;
     return begin_at(state, target, means, 0);
 }

@@ -1,10 +1,12 @@
-// What the coordinator does next about one condemned incarnation: which devices are asked, by whom,
-// and when. The order of levels, takeovers and repetitions is decided here and nowhere else.
+// Plans the next fence attempt for a condemned incarnation: which devices, run by which members,
+// and when. No other code decides the order of fence levels, takeovers and retries.
 //
-// An attempt is one level. It ends when one of its devices has failed; then the next level follows
-// at once, and behind the last one the first again, after a pause. It is taken over when a member
-// that asks a device is lost itself or has not answered in time: then somebody else asks, and looks
-// first whether the work is done. A level that reports the node off goes first, past any hold.
+// The coordinator calls next_fence() repeatedly, and proposes the entry that it returns.
+//
+// An attempt runs one fence level. If one of its devices fails, the next level follows at once;
+// after the last level the first follows after a pause. If the member that runs a device is lost or
+// times out, another member takes over, and first checks the device's status. A level that already
+// reports the node off goes first, even during a hold.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -21,10 +23,10 @@
 
 namespace inquest {
 
-/// Who can be asked to ask a device; the coordinator first, then the others as it would have them.
+/// The members that can run a fence agent, in order of preference: the coordinator first.
 using FenceHands = FixedVector<MemberId, members_max>;
 
-/// What a member's last probe of a device said, for one node.
+/// The result of a member's last probe of a device, for one target.
 struct DeviceProbe {
     MemberId by;
     MemberId target;
@@ -32,7 +34,7 @@ struct DeviceProbe {
     bool ready = false;
 };
 
-/// What the coordinator knows beside the agreed state.
+/// What the coordinator knows beyond the replicated state.
 struct FenceMeans {
     const FenceHands& hands;
     std::span<const DeviceProbe> probes{};
@@ -40,17 +42,17 @@ struct FenceMeans {
     std::optional<std::size_t> level_off{};
 };
 
-/// How long the coordinator has known, by its own clock; one that is new knows nothing for longer
-/// than it coordinates.
+/// Times since the coordinator learnt of each event, by its own clock. A new coordinator counts
+/// from its election.
 struct FenceWaits {
-    Duration condemned{};  ///< that it is condemned
-    Duration begun{};      ///< that the attempt has begun
-    Duration ended{};      ///< that a device of it has failed, or that all of it was not enough
+    Duration condemned{};  ///< the condemnation
+    Duration begun{};      ///< the start of the attempt
+    Duration ended{};      ///< the attempt failed, or completed without a receipt
 };
 
-/// What a member that asks a device may need beyond the device's own time-out to say so.
+/// Time beyond the device's timeout for a member to report the result.
 inline constexpr Duration fence_answer_time{std::chrono::seconds(5)};
-/// A node without a lease may still reach the ledger, and report that its guests have ended.
+/// A node without a lease may still reach the ledger, and report that its VMs have stopped.
 inline constexpr Duration own_report_time{std::chrono::seconds(5)};
 inline constexpr Duration fence_pause_first{std::chrono::seconds(10)};
 inline constexpr Duration fence_pause_longest{std::chrono::minutes(5)};
@@ -63,28 +65,28 @@ constexpr Duration order_lifetime(const OpenOrder& order) {
     return confirmation_lasts + order.timeout + fence_answer_time;
 }
 
-/// Has something in it failed, so that it comes to nothing?
+/// True if any task of the attempt has failed.
 bool has_failed(const FenceAttempt& attempt);
-/// Is all of it done? Where that has proven too little, the next level follows.
+/// True if every task is done. If that gave no receipt, the next level follows.
 bool is_complete(const FenceAttempt& attempt);
-/// Does it wait for a device's answer?
+/// True if a device has not answered yet.
 bool awaits_device(const FenceAttempt& attempt);
-/// One has failed, and nobody is at work any more.
+/// True if a task has failed and no device is still running.
 inline bool has_come_to_nothing(const FenceAttempt& attempt) {
     return has_failed(attempt) && !awaits_device(attempt);
 }
 
-/// Does a VM or a person wait for the proof that this condemned member is off?
+/// True if a VM or an administrator waits for a receipt of this condemned member.
 bool is_proof_awaited(const ClusterState& state, const AgreedMember& member);
 
-/// May that member ask this device?
+/// True if that member may run this device.
 bool may_ask(const FenceDevice& device, MemberId member);
 
-/// Before a plan is begun once more; it has been tried `rounds` times.
+/// The pause before the levels are tried again, after `rounds` full passes.
 Duration fence_pause(int rounds);
 
-/// What a fence would begin with now; nothing: not yet, or there is nothing that could be asked.
-/// Whether it is accepted is for the rules (fence_rules.hpp).
+/// The attempt to begin now; nullopt if it is too early or no device can be run. fence_rules.hpp
+/// decides whether the ledger accepts it.
 std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMember& target,
                                      const FenceMeans& means, const FenceWaits& waits);
 

@@ -1,5 +1,5 @@
-// The rules for a move that is under way (VmMove): how a person changes or cancels it, and how it
-// ends without a new owner. `want` in vm_rules.hpp begins a move.
+// The rules for a move that is under way (VmMove): how an administrator changes or cancels it, and
+// how it ends without a new owner. `want` in vm_rules.hpp begins a move.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -10,10 +10,10 @@ namespace inquest {
 /// True while only the owner can end the VM's move.
 bool is_move_under_way(const ClusterState& state, const GuardedVm& vm);
 
-/// A wish that the VM runs at `said.at`. Pre: is_move_under_way().
+/// Applies a new request to the running move. Pre: is_move_under_way().
 EntryRefusal change_move(GuardedVm& vm, const VmWanted& said);
 EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& said);
-/// The member is condemned: the VMs that were to move there stay where they are.
+/// Cancels all moves to a condemned member. Their VMs stay where they are.
 void end_moves_to(ClusterState& state, const AgreedMember& member);
 
 }  // namespace inquest

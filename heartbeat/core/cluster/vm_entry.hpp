@@ -1,5 +1,4 @@
-// The sentences about guarded VMs that members can agree on; vm_rules.hpp says when each of them
-// is accepted.
+// The ledger's entries about guarded VMs. vm_rules.hpp decides when each is accepted.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
@@ -11,12 +10,12 @@
 
 namespace inquest {
 
-/// An entry has no room for a domain's definition: it comes before VmGuarded, in its order. What is
-/// begun and not ended makes room for what is begun later.
+/// A VM's definition does not fit one entry, so its parts precede VmGuarded, in order. A later
+/// transfer may evict an unfinished one.
 struct DefinitionPart {
-    VmDefinition whole;  ///< named only
+    VmDefinition whole;  ///< digest and size only
     std::uint32_t offset = 0;
-    std::string text;  ///< from there on, at most xml_part_bytes_max
+    std::string text;  ///< at most definition_part_bytes_max
 
     friend bool operator==(const DefinitionPart&, const DefinitionPart&) = default;
 };
@@ -25,9 +24,9 @@ inline constexpr std::size_t definition_part_bytes_max = 900;
 /// Guards a VM, or replaces its settings. The ledger has its definition from earlier parts, or from
 /// a guarded VM. From level 3 on the entry may rename the VM.
 struct VmGuarded {
-    /// Where its guest is as this is said.
+    /// The node on which the VM runs at the time of this entry.
     struct Running {
-        MemberId member;  ///< the one that says so
+        MemberId member;  ///< the proposer
         Incarnation incarnation;
 
         friend constexpr bool operator==(const Running&, const Running&) = default;
@@ -35,28 +34,27 @@ struct VmGuarded {
     VmUuid uuid{};
     std::string name;
     VmSettings settings;
-    /// That boot owns it from now on. Nothing: it is stopped, and stays so until somebody wants it.
+    /// That boot becomes the owner. If empty, the VM stays stopped until a start is requested.
     std::optional<Running> running{};
     /// Names the text that has `settings.disks` and `settings.options`, which are then empty here.
     std::optional<VmDefinition> annex{};
-    /// Only the options of a guarded VM change: its name, definition, size and disks stay as
-    /// agreed.
+    /// Only the options of a guarded VM change. Its name, definition, size and disks stay.
     bool keeps_definition = false;
 
     friend bool operator==(const VmGuarded&, const VmGuarded&) = default;
 };
 
-/// Its owner may say so as well, and let the guest go on as nobody's.
+/// Stops guarding a VM. If its owner proposes this, the VM keeps running unguarded.
 struct VmUnguarded {
     VmUuid uuid{};
-    MemberId owner = nobody;  ///< the one that says so; nobody: it has none
+    MemberId owner = nobody;  ///< the proposer; nobody: the VM has no owner
     /// The one node that keeps a definition of it; nobody: every node keeps what it has.
     MemberId keeper = nobody;
 
     friend bool operator==(const VmUnguarded&, const VmUnguarded&) = default;
 };
 
-/// That node has done its part for an unguarded VM (UnguardedVm).
+/// That node has cleaned up its definition of an unguarded VM (UnguardedVm).
 struct VmHandedBack {
     VmUuid uuid{};
     std::uint64_t unguarded = 0;  ///< the index of that entry
@@ -68,44 +66,44 @@ struct VmHandedBack {
 struct VmWanted {
     VmUuid uuid{};
     Wanted wanted = Wanted::running;
-    MemberId at = nobody;  ///< next, if it can be; nobody: wherever it is or fits
-    /// A person's word: start it as it is agreed, though it has gone on from there elsewhere.
+    MemberId at = nobody;  ///< the target node; nobody: any node
+    /// An administrator's override: start from the stored definition although the VM has drifted.
     bool from_agreed = false;
-    /// A drain or a shutdown moves the VM only while it is still wanted running on this owner, so
-    /// that it never undoes a stop. Nobody: without that condition.
+    /// A drain or a shutdown moves the VM only while it should still run on this owner, so that it
+    /// never undoes a stop. `nobody`: no such condition.
     MemberId from = nobody;
     bool is_live_only = false;  ///< as in VmMove
 
     friend bool operator==(const VmWanted&, const VmWanted&) = default;
 };
 
-/// That boot of a member owns it from now on, and nobody else.
+/// Makes that boot of a member the VM's only owner.
 struct VmGiven {
     VmUuid uuid{};
     MemberId member;
     Incarnation incarnation;
     std::uint64_t epoch = 0;  ///< the one after the last
-    /// The guest is on that member already, so neither maintenance nor `allowed` stands against it.
+    /// The VM is on that member already, so maintenance mode and `allowed` do not apply.
     bool has_copy = false;
 
     friend bool operator==(const VmGiven&, const VmGiven&) = default;
 };
 
-/// The owner itself says that the guest is gone and its last write is done; it has noted so before,
-/// and starts it no more under this epoch.
+/// The owner reports that the VM's process is gone and its last write is done. It has recorded that
+/// on disk first, and never starts the VM again in this epoch.
 struct VmReleased {
     VmUuid uuid{};
     MemberId member;
     Incarnation incarnation;
     std::uint64_t epoch = 0;
     std::string how{};              ///< GuardedVm::last_stop, from level 1 on
-    MemberId migrated_to = nobody;  ///< as in VmArrival; nobody: the guest has ended
+    MemberId migrated_to = nobody;  ///< as in VmArrival; nobody: the VM has stopped
     bool is_paused = false;
 
     friend bool operator==(const VmReleased&, const VmReleased&) = default;
 };
 
-/// The owner says that no migration of that move runs any more, and that it has kept the guest.
+/// The owner reports that no migration of that move runs any more, and that it has kept the VM.
 struct VmMoveFailed {
     VmUuid uuid{};
     MemberId member;
@@ -118,14 +116,14 @@ struct VmMoveFailed {
     friend bool operator==(const VmMoveFailed&, const VmMoveFailed&) = default;
 };
 
-/// Automatic placement may promise the guests of a host this much more than its memory.
+/// The share of a host's memory by which automatic placement may overcommit it.
 struct OvercommitSet {
     std::uint16_t percent = 0;
 
     friend constexpr bool operator==(const OvercommitSet&, const OvercommitSet&) = default;
 };
 
-/// The owner itself says that the guest did not start, or did not last. It owns it still.
+/// The owner reports that the VM failed to start, or stopped. It remains the owner.
 struct VmFailed {
     VmUuid uuid{};
     MemberId member;
@@ -138,8 +136,8 @@ struct VmFailed {
     friend bool operator==(const VmFailed&, const VmFailed&) = default;
 };
 
-/// The owner's guard has seen the VM run, or be defined, as this: it is started so from now on. Its
-/// definition has come before. What a person says of it (VmGuarded) stays.
+/// The owner reports a changed definition, which later starts use. The definition's parts precede
+/// this entry. The administrator's settings (VmGuarded) stay.
 struct VmFollowed {
     VmUuid uuid{};
     MemberId member;
@@ -150,12 +148,12 @@ struct VmFollowed {
     VmDefinition definition;
     std::vector<AgreedDisk> disks;
     std::optional<VmDefinition> annex{};  ///< names the text that has `disks`
-    std::string name{};                   ///< its new name; empty: it keeps the one that it has
+    std::string name{};                   ///< its new name; empty: unchanged
 
     friend bool operator==(const VmFollowed&, const VmFollowed&) = default;
 };
 
-/// The owner's guard has seen that other nodes cannot follow the VM, or can again.
+/// The owner reports that other nodes cannot start the VM with its current disks, or can again.
 struct VmDrifted {
     VmUuid uuid{};
     MemberId member;
@@ -167,16 +165,16 @@ struct VmDrifted {
     friend bool operator==(const VmDrifted&, const VmDrifted&) = default;
 };
 
-/// The text that an entry names: one that has arrived in parts, or that of a VM. Without a text
-/// where there is neither.
+/// The text that an entry names, from a finished transfer or from a guarded VM. If there is
+/// neither, the result has no text.
 VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named);
 
-/// What must be said next so that `wanted`, whose definition has its text, is guarded: its parts
-/// one after the other, those of an annex if it needs one, and then itself. Asked for until the
-/// state shows it.
+/// The next entry to propose in order to guard `wanted`: the parts of its definition, those of an
+/// annex if it needs one, and then `wanted` itself. Call it until the state shows the VM. Pre: the
+/// definition has its text.
 std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
                                                       const VmGuarded& wanted);
-/// The same for a definition that is to be followed.
+/// The same for a changed definition.
 std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
                                                         const VmFollowed& wanted);
 

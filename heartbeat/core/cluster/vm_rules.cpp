@@ -42,8 +42,7 @@ bool well_formed(const VmSettings& settings) {
 
 // ---- Its disks ----------------------------------------------------------------------------------
 
-/// Does a guarded VM other than `uuid` write to one of these disks, though not both of them let
-/// others do so?
+/// True if another guarded VM writes to one of these disks, unless both mark it shareable.
 bool is_written_by_another(const ClusterState& state, const VmUuid& uuid,
                            const std::vector<AgreedDisk>& disks) {
     const auto collides = [&](const AgreedDisk& other) {
@@ -86,7 +85,7 @@ void consume(GuardedVms& vms, const VmDefinition& text) {
     std::erase_if(vms.arriving, [&](const ArrivingDefinition& one) { return one.whole == text; });
 }
 
-/// Moves what an annex says into the settings.
+/// Copies the disks and options from an annex into the settings.
 Refusal unpack(GuardedVms& vms, const VmDefinition& named, VmSettings& settings) {
     const VmDefinition text = known_text(vms, named);
     if (!text.has_text()) return Refusal::no_definition;
@@ -119,8 +118,8 @@ Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarna
     return Refusal::none;
 }
 
-/// Where a VM that a person wants elsewhere goes back to: the first node that it has made room on.
-/// One that leaves a node on which nobody works has moved for good.
+/// The node to which the VM returns after maintenance: the first one that it was drained from. A
+/// move from a node that is not in maintenance mode is permanent.
 MemberId home_of(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     if (owner == nullptr || owner->maintenance == Maintenance::off) return nobody;
@@ -132,8 +131,7 @@ bool waits_for_proof(const ClusterState& state, const GuardedVm& vm) {
     return owner != nullptr && owner->condemnation;
 }
 
-/// A VM that nobody owns may be running where somebody has started it in the last moment: that node
-/// says so, and gets it.
+/// A VM without an owner may already run on a node. That node reports it, and becomes its owner.
 Refusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running) {
     const Refusal refusal = own(state, vm, running.member, running.incarnation);
     if (refusal == Refusal::none) vm.wanted = Wanted::running;
@@ -279,7 +277,7 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
     return can_follow ? Refusal::none : Refusal::drifted;
 }
 
-/// The first part begins it, also anew; what was begun longest ago makes room.
+/// A first part starts or restarts the transfer. The oldest unfinished one is evicted if needed.
 EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said) {
     std::vector<ArrivingDefinition>& all = state.vms.arriving;
     const std::size_t through = said.offset + said.text.size();
@@ -350,7 +348,7 @@ EntryRefusal want(ClusterState& state, const VmWanted& said) {
     if (said.wanted == Wanted::running && is_move_under_way(state, *vm))
         return change_move(*vm, said);
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
-    // Without its mark a storage cut could free a VM that still runs on other disks.
+    // Without the drift mark, a storage cut could free a VM that still runs on other disks.
     if (said.from_agreed && had_drifted && waits_for_proof(state, *vm)) return Refusal::owned;
     if (said.from_agreed) vm->drift = {};
     const bool is_there = is_owned(state, *vm) && vm->owner->member == said.at;
@@ -373,7 +371,7 @@ EntryRefusal want(ClusterState& state, const VmWanted& said) {
     vm->at = at;
     vm->last_stop.clear();
     if (at != nobody) vm->home = home_of(state, *vm);
-    // Who wants it to run has seen why it failed.
+    // A start request clears the failures, like a resource cleanup.
     if (said.wanted == Wanted::running) vm->failures.clear();
     return Refusal::none;
 }
@@ -423,7 +421,7 @@ EntryRefusal note_failure(ClusterState& state, const VmFailed& said) {
     return Refusal::none;
 }
 
-/// Of the very epoch, by an owner that is not condemned: what a condemned one says comes too late.
+/// Accepted only for the current epoch. A condemned owner's report comes too late.
 EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
     GuardedVm* vm = state.vms.vm(said.uuid);
     if (vm == nullptr) return Refusal::no_vm;

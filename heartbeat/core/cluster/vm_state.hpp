@@ -1,8 +1,7 @@
-// What is agreed on about the VMs that Inquest guards: what each one needs, what is wanted of it,
-// and who owns it.
+// The replicated state of the guarded VMs: their settings, desired state and owner.
 //
-// An owner is a boot of a member, under an epoch that rises with each of them. vm_entry.hpp has
-// the sentences that change all this, vm_rules.hpp when each of them is accepted.
+// An owner is one boot of a member. Each new owner gets a higher epoch. vm_entry.hpp has the
+// entries that change this state, and vm_rules.hpp decides when they are accepted.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -27,7 +26,7 @@ inline constexpr std::size_t vm_name_bytes_max = limits_at(level_read).vm_name_b
 inline constexpr Duration shutdown_timeout_max = std::chrono::hours(24);
 inline constexpr std::size_t last_stop_bytes_max = 120;
 inline constexpr std::size_t probe_addresses_max = 8;
-/// Failures are remembered, the newest of them; each limit of restarts is lower.
+/// The newest failures are kept. Every restart limit is lower than this.
 inline constexpr std::size_t vm_failures_max = 16;
 /// Disks that one VM writes, and that all guarded VMs write together.
 inline constexpr std::size_t written_disks_max = limits_at(level_read).disks_of_vm;
@@ -38,17 +37,17 @@ inline constexpr std::size_t vm_options_max = 64;
 inline constexpr std::size_t vm_option_name_bytes_max = 63;
 inline constexpr std::size_t vm_option_value_bytes_max = 255;
 
-/// The end of the year 9999: what is later is no clock.
+/// The end of the year 9999. A later timestamp is malformed.
 inline constexpr std::int64_t wall_seconds_max = 253'402'300'799;
 
 using VmUuid = std::array<std::byte, 16>;
 
-/// What becomes of the guest when its node holds no lease any more.
+/// What happens to the VM when its node loses the lease.
 enum class OnIsolation : std::uint8_t {
     automatic,  ///< keep_running where that is allowed, else stop
     stop,
-    pause,         ///< bridges the time to the watchdog only
-    keep_running,  ///< only where nothing but a device that confirms it counts as a proof
+    pause,         ///< only until the watchdog fires
+    keep_running,  ///< only if every fence level is confirmed by devices
 };
 
 constexpr std::string_view word(OnIsolation way) {
@@ -72,7 +71,7 @@ constexpr std::string_view word(Wanted wanted) {
     return "?";
 }
 
-/// A guest that fails more often than this waits for a person.
+/// A VM that fails more often than this stays stopped until an administrator starts it.
 struct RestartLimit {
     std::uint8_t most = 3;
     Duration window{std::chrono::hours(1)};
@@ -80,8 +79,8 @@ struct RestartLimit {
     friend constexpr bool operator==(const RestartLimit&, const RestartLimit&) = default;
 };
 
-/// A disk that a VM writes, by what it is and not by what a node calls it: digest_of() its identity
-/// and the storage that it lies on (vmguard/domain). Device numbers and local paths are none.
+/// A disk that a VM writes: digest_of() its identity and of its storage (vmguard/domain). Device
+/// numbers and local paths differ between nodes, so they are no identities.
 struct AgreedDisk {
     std::uint64_t disk = 0;
     std::uint64_t storage = 0;
@@ -99,14 +98,14 @@ struct VmOption {
     friend bool operator==(const VmOption&, const VmOption&) = default;
 };
 
-/// What its operator says of a guarded VM.
+/// The administrator's settings of a guarded VM.
 struct VmSettings {
     std::uint16_t priority = 0;     ///< higher ones are recovered first
-    std::string group;              ///< no two of one group on one node; empty: none
+    std::string group;              ///< anti-affinity group; empty: none
     std::vector<MemberId> allowed;  ///< ascending; empty: every node
     OnIsolation on_isolation = OnIsolation::automatic;
     RestartLimit restarts;
-    std::vector<std::string> probes;  ///< the guest's own addresses: silent before it starts
+    std::vector<std::string> probes;  ///< guest addresses; none may answer before a start
     std::uint32_t memory_mib = 0;     ///< > 0
     std::uint16_t vcpus = 0;          ///< > 0
     VmDefinition definition;
@@ -119,18 +118,18 @@ struct VmSettings {
     friend bool operator==(const VmSettings&, const VmSettings&) = default;
 };
 
-/// The boot that a VM belongs to. Its kernel too, because the next number may be given to the same
-/// kernel, under which the guest would still run.
+/// The boot that owns a VM. `boot_tag` identifies the kernel, because a newer incarnation can
+/// belong to the same kernel, under which the VM would still run.
 struct VmOwner {
     MemberId member;
     Incarnation incarnation;
     std::uint32_t boot_tag = 0;
-    std::uint64_t index = 0;  ///< of the entry by which it owns it
+    std::uint64_t index = 0;  ///< of the entry that made it the owner
 
     friend constexpr bool operator==(const VmOwner&, const VmOwner&) = default;
 };
 
-/// A failure of a VM, or an action of a person on it, as its owner has reported it.
+/// A failure of a VM, or an administrator's action on it, as its owner has reported it.
 struct VmFailure {
     enum class What : std::uint8_t {
         start_failed,  ///< another node may do better
@@ -189,7 +188,7 @@ constexpr bool is_failed_start(VmFailure::What what) {
     return what == VmFailure::What::start_failed || what == VmFailure::What::lacking;
 }
 
-/// False for the action of a person or of the guest's own system.
+/// False for an action of an administrator or of the guest's own system.
 constexpr bool is_failure(VmFailure::What what) {
     return is_failed_start(what) || what == VmFailure::What::crashed;
 }
@@ -201,24 +200,24 @@ constexpr std::size_t vm_failure_kinds(Level level) {
 inline constexpr std::size_t vm_failure_why_bytes_max = 240;
 inline constexpr std::size_t vm_failure_reasons_kept = 4;
 
-/// The VM has gone on from what is agreed, and other nodes cannot follow it.
+/// The VM's disks differ from the stored definition, so other nodes cannot start it.
 struct VmDrift {
     enum class What : std::uint8_t {
         none,
-        changing,     ///< a block job moves its disks, or its new disks are not agreed on yet
+        changing,     ///< a block job is running, or its new disks are not committed yet
         unreachable,  ///< it writes disks that other nodes do not reach
     };
     What what = What::none;
-    MemberId member = nobody;  ///< where: only there does it start without a person's word
-    std::string about;         ///< for people: which disks
+    MemberId member = nobody;  ///< the only node where it starts without an override
+    std::string about;         ///< which disks, for display
 
     friend bool operator==(const VmDrift&, const VmDrift&) = default;
 };
 inline constexpr std::size_t vm_drifts = 3;
 inline constexpr std::size_t drift_bytes_max = 200;
 
-/// The terms of the move to GuardedVm::at. From level 3 on the owner ends a move, by a release or
-/// by VmMoveFailed: until then the target may hold the guest's only copy.
+/// The options of the move to GuardedVm::at. From level 3 on only the owner ends a move, by a
+/// release or by VmMoveFailed: until then the target may hold the VM's only copy.
 struct VmMove {
     std::uint64_t index = 0;    ///< of the entry that asked for it
     bool is_live_only = false;  ///< false: the owner may restart the VM if it cannot migrate
@@ -250,7 +249,7 @@ constexpr std::string_view word(FailedMove::Cause cause) {
     return "?";
 }
 
-/// The owner of `epoch` has migrated the guest to that member, which then held its only copy.
+/// The owner of `epoch` has migrated the VM to that member, which then held its only copy.
 struct VmArrival {
     MemberId member;
     std::uint64_t epoch = 0;
@@ -264,16 +263,16 @@ struct GuardedVm {
     std::string name;
     VmSettings settings;
     Wanted wanted = Wanted::stopped;
-    MemberId at = nobody;    ///< where a person wants it next; nobody: wherever it fits
-    MemberId home = nobody;  ///< it made room there for maintenance, and goes back afterwards
+    MemberId at = nobody;    ///< the requested next node; nobody: wherever it fits
+    MemberId home = nobody;  ///< the node to which it returns after maintenance
     std::optional<VmOwner> owner;
     std::uint64_t epoch = 0;          ///< of the last owner; 0: it never had one
     std::vector<VmFailure> failures;  ///< oldest first
     VmDrift drift{};
-    /// For people: its last owner cut its power, or could not move it live. Empty: neither.
+    /// For display: why its last owner powered it off or could not migrate it. Otherwise empty.
     std::string last_stop{};
     bool is_released = false;  ///< its last owner gave it up itself; from level 3 on
-    /// A person has asked for its start, which may exceed the limit of overcommit.
+    /// An administrator has requested its start, which may exceed the overcommit limit.
     bool is_started_by_hand = false;
     VmMove move{};
     std::optional<FailedMove> failed_move{};  ///< until its next move or owner
@@ -282,9 +281,9 @@ struct GuardedVm {
     friend bool operator==(const GuardedVm&, const GuardedVm&) = default;
 };
 
-/// A definition of which some parts have come.
+/// A definition of which only some parts are committed.
 struct ArrivingDefinition {
-    VmDefinition whole;  ///< named only
+    VmDefinition whole;  ///< digest and size only
     std::string text;    ///< so far
 
     friend bool operator==(const ArrivingDefinition&, const ArrivingDefinition&) = default;
@@ -322,11 +321,11 @@ const VmFailure* last_counted_failure(const GuardedVm& vm);
 /// The restarts that it has used within its window before that failure, that one included.
 std::size_t failures_lately(const GuardedVm& vm);
 
-/// Has it failed more often than its limit allows? Then it waits until a person wants it to run.
+/// True if it has exceeded its restart limit. It then waits for an administrator's start.
 bool has_given_up(const GuardedVm& vm);
 
-/// Shall the guest run at that member, as long as that is its owner? Otherwise the owner ends it
-/// and says so: also where its start has failed, since another node may do better.
+/// True if the VM should run on that member while it is the owner. Otherwise the owner stops and
+/// releases it. That includes a failed start, since another node may do better.
 bool shall_run_at(const GuardedVm& vm, MemberId owner);
 
 }  // namespace inquest

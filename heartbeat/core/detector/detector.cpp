@@ -7,8 +7,8 @@
 namespace inquest {
 namespace {
 
-/// A number further than this from the base says nothing about time: start over rather than
-/// overflow. Four mean deviations of it still fit.
+/// A sequence number further than this from the base restarts the estimate, to avoid an overflow.
+/// Four mean deviations of this size still fit.
 constexpr Duration reach_max = Duration::max() / 64;
 
 /// One arrival's weight is one eighth in the mean and one quarter in the deviation (RFC 6298).
@@ -56,7 +56,7 @@ void Detector::heard(Instant arrived, Instant next, Duration margin) {
     if (arrived < last_arrival_) return;
     last_arrival_ = arrived;
     counted_from_ = std::max(counted_from_, arrived);
-    // One missed beat is no news: the deadline is that of the beat after next.
+    // One missed beat is tolerated: the deadline is that of the beat after next.
     const Instant floor = counted_from_ + 2 * limits_.interval;
     late_after_ = std::clamp(next + limits_.interval + margin, floor, silent_at());
 }

@@ -1,10 +1,13 @@
-// When is a path late, when is it silent? One detector a path, one record of arrivals a peer.
+// The failure detector of one path: it turns arrival times into `fresh`, `late` or `silent`.
 //
-// The intuition: somebody who rings every day at noon is not missed at one minute past noon, and
-// is missed on the second day without a ring. A deadline that follows the *expected* arrival needs
-// less slack than a time-out that restarts at each arrival, and errs less (Chen, Toueg, Aguilera,
-// "On the quality of service of failure detectors", IEEE Transactions on Computers 51(5), 2002,
-// section 5). The floor keeps one lost beat from being an alarm, the limit bounds it from above.
+// The caller keeps one Detector for each path to a peer and one Arrivals for each peer. It reports
+// every beat with heard() and its own stalls with extend(), and then calls judge(). A late path
+// only raises doubt. A silent path counts as testimony against the peer.
+//
+// A deadline that follows the *expected* arrival needs less slack than a timeout that restarts at
+// each arrival, and makes fewer mistakes (Chen, Toueg, Aguilera, "On the quality of service of
+// failure detectors", IEEE Transactions on Computers 51(5), 2002, section 5). The deadline is at
+// least two intervals, so that one lost beat raises no alarm, and at most the limit.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -16,18 +19,18 @@
 
 namespace inquest {
 
-/// When a peer's beats are due, learnt from those that came on any path: beat number s left at
-/// `offset + s * slot` on the peer's clock, so all paths share one offset. Chen's estimate is the
-/// mean of the last arrivals; here the mean is exponential, which needs no window.
+/// Estimates when a peer's beats are due, from its beats on all paths. Beat number s left at
+/// `offset + s * slot` on the peer's clock, so all paths share one offset. Chen uses the mean of
+/// the last arrivals; this mean is exponential, which needs no window.
 class Arrivals {
  public:
     /// Pre: slot > 0. `slot` is the peer's beat interval divided by its number of paths.
     explicit Arrivals(Duration slot) : slot_(slot) {}
 
     void heard(Sequence sequence, Instant arrived);
-    /// Forgets everything: the peer's numbers start anew.
+    /// Discards the estimate. Call it when the peer's sequence numbers restart.
     void restart() { learnt_ = 0; }
-    /// The same with slots of another length. Pre: slot > 0.
+    /// The same, with a new slot length. Pre: slot > 0.
     void restart(Duration slot) {
         slot_ = slot;
         learnt_ = 0;
@@ -35,7 +38,7 @@ class Arrivals {
 
     /// When beat number `sequence` should arrive. Pre: at least one beat was heard.
     Instant expected(Sequence sequence) const;
-    /// Slack for jitter: four mean deviations, as TCP's retransmission timer has it (RFC 6298).
+    /// Slack for jitter: four mean deviations, as in TCP's retransmission timer (RFC 6298).
     Duration margin() const { return 4 * deviation_; }
 
  private:
@@ -57,7 +60,7 @@ class Detector {
         Duration limit;     ///< silence that makes the path silent, >= 3 intervals
     };
 
-    /// Of two pairs of limits what grants more time.
+    /// The longer interval and the longer limit of the two.
     static constexpr Limits laxer(Limits a, Limits b) {
         return {std::max(a.interval, b.interval), std::max(a.limit, b.limit)};
     }
@@ -67,17 +70,16 @@ class Detector {
     /// A beat arrived; the next one on this path is expected at `next`, give or take `margin`.
     /// An arrival older than the newest one changes nothing.
     void heard(Instant arrived, Instant next, Duration margin);
-    /// The same under other limits, which hold from this arrival on and not for the silence before.
+    /// The same with new limits. They apply from this arrival on, not to the silence before it.
     void heard(Instant arrived, Instant next, Duration margin, Limits limits);
-    /// Grants at least so much time from now on. What is late or silent already stays so: only a
-    /// beat ends that.
+    /// Raises the limits to at least these. A late or silent path stays so until a beat arrives.
     void widen(Limits limits, Instant now);
-    /// This node saw nothing for `stall` until `now`: that time counts against nobody.
+    /// This node stalled for `stall`, until `now`. That time does not count as silence.
     void extend(Duration stall, Instant now);
 
     PathState judge(Instant now) const;
 
-    /// Its silence counts from later than the last arrival.
+    /// True if a local stall has moved the start of the silence past the last arrival.
     bool put_off() const { return counted_from_ > last_arrival_; }
 
     const Limits& limits() const { return limits_; }

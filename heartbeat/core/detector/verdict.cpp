@@ -8,10 +8,10 @@
 namespace inquest {
 namespace {
 
-/// An age that a beat cannot carry is at least this long.
+/// An age too large for a beat's field is at least this.
 constexpr Duration age_max = std::chrono::milliseconds(age_unknown_ms);
 
-/// Sorts the component's members by what they say of the peer.
+/// Sorts the members of this partition by their testimony about the peer.
 void hear_witnesses(Finding& finding, const Matrix& matrix, const Roster& roster,
                     const Question& question, Instant now) {
     for (std::size_t i = 0; i < roster.size(); ++i) {
@@ -27,7 +27,7 @@ void hear_witnesses(Finding& finding, const Matrix& matrix, const Roster& roster
             case Testimony::doubts: finding.doubting.push_back(place); break;
             case Testimony::none: finding.mute.push_back(place); break;
             case Testimony::silent:
-                // Who is only invited may not understand the keys of now, and hear nobody for that.
+                // A member that has not joined may lack the current keys, and then hears no node.
                 if (!roster.joined(i) && i != roster.self()) {
                     finding.mute.push_back(place);
                     break;
@@ -39,12 +39,12 @@ void hear_witnesses(Finding& finding, const Matrix& matrix, const Roster& roster
     }
 }
 
-/// How wrong an instant can be that another member told as an age: clocks run at rates that differ.
+/// Error bound of an instant that another member reported as an age: clock rates differ.
 Duration telling_error(Instant told, Instant now) { return (now - told) / 16; }
 
-/// Does the goodbye that this node heard itself stand? Beats on slow paths come after it and say
-/// nothing. It falls to a member that has heard of no goodbye and tells of a beat younger by more
-/// than the limit: that peer was back.
+/// True if this node received the peer's goodbye and it is still valid. Beats that arrive later on
+/// slow paths do not cancel it. It is cancelled when a member that saw no goodbye reports a beat
+/// that is newer by more than the path limit: the peer has come back.
 bool took_leave_here(const Matrix& matrix, const Roster& roster, const Question& question,
                      Instant now) {
     if (!question.left || !question.last_known) return question.left;
@@ -58,9 +58,9 @@ bool took_leave_here(const Matrix& matrix, const Roster& roster, const Question&
     return true;
 }
 
-/// Did a goodbye reach somebody after everything that anybody else heard of the peer? Whoever
-/// missed it goes on hearing the peer until the limit, and a peer that is back is heard later than
-/// that.
+/// True if a member received a goodbye that is newer than every beat that the others heard. A
+/// member that missed the goodbye keeps reporting the peer until the path limit, but a peer that
+/// has come back has newer beats.
 bool somebody_took_leave_of(const Finding& finding, const Matrix& matrix, const Roster& roster,
                             const Question& question, Instant now) {
     for (std::size_t i = 0; i < roster.size(); ++i) {
@@ -69,8 +69,8 @@ bool somebody_took_leave_of(const Finding& finding, const Matrix& matrix, const 
         const Claim& claim = view.of[question.peer];
         if (!claim.left || claim.incarnation < question.newest) continue;
         const Instant said = claim.heard_at.value_or(view.received - age_max);
-        // A farewell follows on life: one long after it was found silent is a recording, unless it
-        // was said while this node could not know.
+        // A goodbye long after the last beat is a replay, unless it was sent while this node was
+        // cut off.
         if (claim.heard_at && question.last_known &&
             said - std::max(*question.last_known, question.alone_until) > question.patience)
             continue;
@@ -80,9 +80,9 @@ bool somebody_took_leave_of(const Finding& finding, const Matrix& matrix, const 
     return false;
 }
 
-/// Does every observer that can testify hear the peer on every path? One that woke late, or has not
-/// begun to hear, or has not spoken lately, is no fault of the peer; this node itself must hear it
-/// to call it alive. A peer that itself hears nobody is heard well and yet not well.
+/// True if every observer that can testify hears the peer on every path. An observer that stalled,
+/// has just started or has an outdated view does not count against the peer. This node must hear
+/// the peer itself, and the peer must hear at least one member.
 bool fresh_everywhere(const Finding& finding, const Matrix& matrix, const Roster& roster,
                       std::size_t peer) {
     const bool heard_here = matrix.view(roster.self()).of[peer].testimony == Testimony::hears;
@@ -104,7 +104,7 @@ Verdict weigh(const Finding& finding, const Matrix& matrix, const Roster& roster
         return fresh_everywhere(finding, matrix, roster, question.peer) ? Verdict::alive
                                                                         : Verdict::degraded;
     }
-    // Whoever is only invited may be switched off, moved or never come: that is no loss.
+    // An invited member may be powered off or never join, so it cannot be lost.
     if (!roster.joined(question.peer)) return Verdict::unknown;
     const bool nothing_known = !finding.last_heard && !question.ever_heard;
     if (nothing_known && !question.boot_grace_over) return Verdict::unknown;

@@ -1,6 +1,9 @@
-// The verdict on one peer over the matrix of all views: the table of docs/internals/verdicts.md.
+// Computes the verdict on one peer from the views of all reachable members. The rules are the table
+// in docs/internals/verdicts.md.
 //
-// A pure function of the matrix. It never infers death: `lost` says that a quorum hears nothing.
+// The caller updates the matrix first. judge() is a pure function and applies no hysteresis. `lost`
+// means that a quorum does not hear the peer. It does not prove that the peer is down: only fencing
+// does.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -22,42 +25,42 @@ enum class Verdict : std::uint8_t {
     suspect,
     partitioned,
     lost,
-    isolated,  ///< of this node itself only
+    isolated,  ///< applies only to this node
     left,
-    // What else is known of a lost node; judge() finds none of them.
-    hung,    ///< its memory is read, and its software stands still
-    held,    ///< condemned, and nothing is asked to switch it off: too many are missed at once
-    fenced,  ///< a receipt says that it runs nothing any more
+    // Refinements of `lost`. Node sets them; judge() never returns them.
+    hung,    ///< its RDMA card answers, but its software has stopped
+    held,    ///< condemned, but fencing is on hold because too many nodes failed
+    fenced,  ///< a receipt confirms that it runs no guarded VM
 };
 
 std::string_view word(Verdict verdict);
 
-/// A verdict with everything that it rests on. Members are places in the roster.
+/// A verdict with its evidence. The lists hold indexes into the roster.
 struct Finding {
     Verdict verdict = Verdict::unknown;
-    FixedVector<std::uint8_t, members_max> hearing;   ///< say that they hear the peer
-    FixedVector<std::uint8_t, members_max> doubting;  ///< are not sure yet
+    FixedVector<std::uint8_t, members_max> hearing;   ///< hear the peer
+    FixedVector<std::uint8_t, members_max> doubting;  ///< have a late path to it
     FixedVector<std::uint8_t, members_max> deaf;      ///< testify that they do not hear it
     FixedVector<std::uint8_t, members_max> mute;      ///< reachable, but blind or stalled
     int deaf_votes = 0;
-    int votes_together = 0;  ///< votes of this node's component
+    int votes_together = 0;  ///< votes in this node's partition
     int voters = 0;
     bool quorate = false;
     bool relayed = false;               ///< its beats reach this node through another member
-    bool restarting = false;            ///< its newest beat here is its supervisor's
-    std::optional<Instant> last_heard;  ///< newest beat heard by anyone in the component
+    bool restarting = false;            ///< its newest beat here came from its keeper
+    std::optional<Instant> last_heard;  ///< newest beat that any member of the partition heard
 };
 
 struct Question {
     std::size_t peer;
     Incarnation newest;                 ///< newest incarnation of the peer that this node knows
     Incarnation own;                    ///< this node's own incarnation
-    std::optional<Instant> last_known;  ///< newest beat of it here, straight or by relay
-    Instant alone_until;                ///< until then this node heard nobody, or had no quorum
-    Duration patience;                  ///< path_limit
+    std::optional<Instant> last_known;  ///< its newest beat here, direct or relayed
+    Instant alone_until;                ///< until then this node was isolated or had no quorum
+    Duration patience;                  ///< the longest that any member still uses
     bool relayed;                       ///< this node has a recent beat of the peer by relay
     bool left;                          ///< the peer said goodbye to this node
-    bool restarting;                    ///< its newest beat is its supervisor's
+    bool restarting;                    ///< its newest beat came from its keeper
     bool ever_heard;                    ///< by this node, in this session
     bool boot_grace_over;               ///< this node has run for longer than boot_grace
 };

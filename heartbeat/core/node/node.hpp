@@ -1,15 +1,14 @@
-// The core: one node's whole judgement as one state machine (docs/internals/overview.md).
+// One node's failure detection and lease as a pure state machine (docs/internals/overview.md).
 //
-// Feed it events with the instant at which they are handled; it answers with ordered actions, and
-// says when it wants to be woken. The protocol with whoever runs it, daemon or simulator:
+// The caller, the daemon or the simulator, repeats these steps:
 //
-//     wait until next_deadline()
-//     drain every socket: step(now, BeatHeard{...}) for each beat
-//     step(now, Wake{}), carry out the actions
+// 1. Wait until next_deadline().
+// 2. Drain every socket, and call step(now, BeatHeard{...}) for each beat.
+// 3. Call step(now, Wake{}), and carry out the actions in order.
 //
-// Only Wake judges, so no deadline is judged while a beat lies unread in a socket. A node acts on
-// nobody: it moves to condemn or to acquit (proposal.hpp), and the ledger tells it what was
-// decided.
+// Only Wake evaluates deadlines, so none expires while a beat lies unread in a socket. A Node
+// fences no peer itself. It proposes condemnations and acquittals (proposal.hpp), and receives the
+// ledger's decisions as events.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -40,14 +39,14 @@
 
 namespace inquest {
 
-/// Who this node is in this run.
+/// The identity of this node in this run of the daemon.
 struct Identity {
     MemberId self;
     Incarnation incarnation;     ///< >= 1
     Session session;             ///< >= 1
     std::uint32_t boot_tag = 0;  ///< digest of the kernel's boot id
     std::uint64_t seed = 0;      ///< of the jitter
-    std::uint64_t machine = 0;   ///< that the state folder belongs to; 0: not known
+    std::uint64_t machine = 0;   ///< owner of the state folder; 0: unknown
 };
 
 class Node {
@@ -55,25 +54,24 @@ class Node {
     /// Pre: problems(cluster) has no error, and identity.self is one of its members.
     Node(const ClusterConfig& cluster, const Identity& identity, Instant now);
 
-    /// Total: any event, in any order, repeated or stale, is answered. Appends to `out`.
+    /// Accepts any event in any order, also repeated or stale. Appends to `out`.
     void step(Instant now, const Event& event, Actions& out);
-    /// When to wake the node at the latest. Waking later is noticed as a stall.
+    /// The latest time for the next Wake. A later one counts as a stall.
     Instant next_deadline() const { return promised_; }
 
     NodeReport report(Instant now) const;
-    /// The verdict on the member at this place of the roster by the evidence alone; at this node's
-    /// own, on itself.
+    /// The verdict on the member at this index of the roster, from the evidence alone.
     Verdict verdict(std::size_t place) const {
         return place == roster_.self() ? self_verdict_ : peers_[place].verdict;
     }
-    /// The same as it is told: a lost node that was condemned may be `held` or `fenced`.
+    /// The verdict that users see: a lost node that was condemned may be `held` or `fenced`.
     Verdict pronounced(std::size_t place) const {
         return place == roster_.self() ? self_verdict_ : peers_[place].pronounced;
     }
     /// Why a member has its verdict; nothing if there is no such member.
     std::optional<Explanation> explain(std::string_view member, Instant now) const;
 
-    /// Authenticated beats that were no evidence, by reason.
+    /// Counts of authenticated beats that were rejected, by reason.
     const std::array<std::uint64_t, beat_refusals>& refused() const { return refused_; }
     std::uint64_t beats_heard() const { return beats_heard_; }
     const Roster& roster() const { return roster_; }
@@ -84,24 +82,24 @@ class Node {
     RunningVms guests() const { return guests_; }
     /// Both clocks at its last wake.
     Reading latest_reading() const { return {woke_, raw_}; }
-    /// What its supervisor says should it die; nothing once it leaves on purpose.
+    /// The data for the keeper's beats if the daemon dies; nullopt after a clean shutdown began.
     std::optional<BeatHandover> will() const;
 
  private:
     struct Peer {
         PeerEvidence evidence;
-        Instant met{};  ///< since when this node knows it: its boot grace counts from then
+        Instant met{};  ///< when this node learnt of it; its boot grace starts then
         Verdict verdict = Verdict::unknown;     ///< of the evidence alone
-        Verdict pronounced = Verdict::unknown;  ///< with what the ledger makes of it
+        Verdict pronounced = Verdict::unknown;  ///< refined by the ledger's decisions
         Instant since{};
         Finding finding;
         Instant lost_at{};      ///< last found lost
-        Instant silent_from{};  ///< newest beat that anyone heard, plus own stalls since
-        std::optional<Instant> heard_since;  ///< heard by somebody, without a break
+        Instant silent_from{};  ///< newest beat that any member heard, plus local stalls
+        std::optional<Instant> heard_since;  ///< heard by some member, without a break
         std::optional<Instant> well_since;   ///< every path fresh everywhere, without a break
-        std::string refused_as;              ///< its beats come and are refused: as which boot
-        Incarnation refused_life;            ///< the newest boot that this was told of
-        /// Another machine beats in its name while it is heard: as which boot, and since when.
+        std::string refused_as;              ///< the boot whose beats are being rejected
+        Incarnation refused_life;            ///< the newest boot for which that was logged
+        /// A second machine sends beats under this peer's identity.
         struct Twin {
             Incarnation incarnation;
             Session session;
@@ -113,9 +111,9 @@ class Node {
         std::optional<Twin> twin;
         bool recorded = false;             ///< "would have failed over" for this loss
         std::optional<Instant> cut_since;  ///< found partitioned, without a break
-        std::optional<Instant> proven_at;  ///< when the ledger said that it is off
+        std::optional<Instant> proven_at;  ///< when its receipt was committed
         Reach reach{};
-        bool discards_grants = false;  ///< it goes by other voters, or by another key
+        bool discards_grants = false;  ///< it uses other voters or another key
     };
 
     // Events.
@@ -213,7 +211,7 @@ class Node {
     PeerRow row(std::size_t place, std::size_t path, Instant now) const;
     bool on_path(std::size_t path) const;
 
-    // Telling.
+    // Reports and explanations.
     Instant find_deadline(Instant now) const;
     Transition transition(Transition::Kind kind, std::size_t peer, Instant now) const;
     static std::optional<Instant> newest_beat(const Peer& peer);
@@ -227,7 +225,7 @@ class Node {
     Explanation explain_peer(std::size_t place, Instant now) const;
     Explanation explain_witness(std::size_t observer, std::size_t place, Instant now) const;
 
-    /// What the timings grant while members still go by those of before: the longest of both.
+    /// The longer of the old and new timings, while some member still uses the old ones.
     struct Patience {
         Duration limit;    ///< for path_limit
         Duration condemn;  ///< for condemn_after
@@ -243,7 +241,7 @@ class Node {
 
     Timing timing_;
     Patience patience_;
-    Instant impatient_since_;  ///< last instant at which somebody had not followed
+    Instant impatient_since_;  ///< last instant at which a member used the old timings
     Identity identity_;
     std::uint32_t config_hash_;
     Roster roster_;
@@ -254,26 +252,26 @@ class Node {
     Relays relays_;
     SentBeats sent_;
     Lease lease_;
-    LedgerTold ledger_;                     ///< as told last
-    std::string_view lease_word_ = "none";  ///< as told last
-    std::uint64_t lease_ended_by_ = 0;      ///< a condemnation told over a disk; 0: it ran out
+    LedgerTold ledger_;                     ///< the last update
+    std::string_view lease_word_ = "none";  ///< the last reported state
+    std::uint64_t lease_ended_by_ = 0;      ///< a condemnation read from a disk; 0: it expired
     Warning warning_;
     Stopwatches stopwatches_;
     std::optional<OpenWatchdog> watchdog_;
     RunningVms guests_ = RunningVms::unknown;
     bool vms_outlive_lease_ = false;
-    Duration raw_{};  ///< the bare oscillator at the last wake
+    Duration raw_{};  ///< the raw hardware clock at the last wake
     Instant woke_;    ///< when that was
     std::vector<LocalHalf> halves_;
     std::vector<Peer> peers_;  ///< by place; this node's own entry is unused
     Verdict self_verdict_ = Verdict::unknown;
     Instant self_since_;
-    Instant apart_until_;         ///< last instant without a quorate component
-    Instant listens_anew_until_;  ///< after it has heard nobody for path_limit
+    Instant apart_until_;         ///< last instant without quorum
+    Instant listens_anew_until_;  ///< path_limit after the end of an isolation
     Instant reach_judged_{};
     bool ever_heard_anyone_ = false;
     bool leaving_ = false;
-    bool unfit_told_ = false;  ///< "cannot testify" has been told
+    bool unfit_told_ = false;  ///< "cannot testify" has been reported
     Stalls stalls_;
     std::array<std::uint64_t, beat_refusals> refused_{};
     std::uint64_t beats_heard_ = 0;

@@ -1,4 +1,4 @@
-// What a node would have decided of its peers, and what it knows to be decided.
+// Proposes condemnations and acquittals, and applies the ledger's decisions to the verdicts.
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 
@@ -31,13 +31,13 @@ const KnownCondemnation* Node::condemnation(std::size_t place) const {
     return found == ledger_.condemned.end() ? nullptr : found;
 }
 
-/// Committed or not: this node may have said already that it has appended it.
+/// Includes an uncommitted entry, because this node may have acknowledged it already.
 bool Node::is_condemned(std::size_t place, Incarnation incarnation) const {
     const KnownCondemnation* known = condemnation(place);
     return known != nullptr && incarnation <= known->incarnation;
 }
 
-/// What the ledger makes of a verdict. Who is heard is heard, whatever was proven.
+/// Refines a verdict with the ledger's decisions. A peer that is heard is never shown as fenced.
 Verdict Node::by_ledger(std::size_t place, Verdict verdict) const {
     using Stage = KnownCondemnation::Stage;
     if (verdict == Verdict::alive && has_twin(place)) return Verdict::degraded;
@@ -45,7 +45,7 @@ Verdict Node::by_ledger(std::size_t place, Verdict verdict) const {
     const Stage stage = condemnation(place)->stage;
     const bool missed =
         verdict == Verdict::lost || verdict == Verdict::suspect || verdict == Verdict::unknown;
-    // A node that comes back may reach the ledger a moment before its beats arrive.
+    // A returning node may reach the ledger a moment before its beats arrive.
     const bool returns = condemnation(place)->receipt == Receipt::no_vms &&
                          woke_ < peers_[place].proven_at.value_or(woke_) + 2 * patience_.limit;
     if (stage == Stage::proven && missed && !returns) return Verdict::fenced;
@@ -63,10 +63,9 @@ void Node::note_proofs(Instant now) {
     }
 }
 
-/// Is it heard, though fence devices have said that it is off? Whoever is as good as off for
-/// another reason is acquitted; of a device that said what is not so people must know. Who beat
-/// until its power went is heard for a moment longer: a path's limit here, and one more in what
-/// others say.
+/// True if the peer is heard although a fence device has reported it off. With other receipts the
+/// peer is acquitted, but a wrong device needs the administrator's attention. Beats sent just
+/// before the power-off count for one path limit here, and for one more in other members' views.
 bool Node::contradicts_fence_device(std::size_t place) const {
     const KnownCondemnation* known = condemnation(place);
     if (known == nullptr || known->stage != KnownCondemnation::Stage::proven) return false;
@@ -77,7 +76,7 @@ bool Node::contradicts_fence_device(std::size_t place) const {
     return by_device && heard_as(place) == known->incarnation;
 }
 
-/// The newest incarnation of which somebody in this component hears beats now; 0: nobody hears any.
+/// The peer's newest incarnation that a member of this partition hears now; 0: none.
 Incarnation Node::heard_as(std::size_t place) const {
     const Peer& peer = peers_[place];
     Incarnation newest;
@@ -87,7 +86,7 @@ Incarnation Node::heard_as(std::size_t place) const {
     return newest;
 }
 
-/// Does another member say that it hears this node, as it is?
+/// True if another member hears this node's current incarnation.
 bool Node::is_heard_itself(Instant now) const {
     const std::size_t self = roster_.self();
     for (std::size_t observer = 0; observer < roster_.size(); ++observer) {
@@ -100,7 +99,8 @@ bool Node::is_heard_itself(Instant now) const {
     return false;
 }
 
-/// Has the cause of this condemnation ended? A node that hears nothing is heard all the time.
+/// True if the cause of the condemnation has ended. Being heard is not enough after a lost lease,
+/// since a node that receives nothing can still send.
 bool Node::is_back(std::size_t place, const KnownCondemnation& known, Instant now) const {
     const bool is_heard = place == roster_.self()
                               ? known.incarnation == identity_.incarnation && is_heard_itself(now)
@@ -119,8 +119,8 @@ void Node::propose_condemnation(std::size_t place, Instant now, Proposals& propo
     (now < silent + patience_.condemn ? proposals.if_off : proposals.condemn).push_back(proposal);
 }
 
-/// A condemned node may be the coordinator by the time that it is heard again, so it proposes its
-/// own acquittal too.
+/// A condemned node may be the coordinator when it is heard again, so it also proposes its own
+/// acquittal.
 void Node::move_proposals(Instant now, Actions& out) const {
     Proposals proposals;
     for (std::size_t place = 0; place < peers_.size(); ++place) {
@@ -155,14 +155,14 @@ void Node::move_proposals(Instant now, Actions& out) const {
     if (!proposals.empty()) out.emplace_back(proposals);
 }
 
-/// Until its own reset is a proof by this node's stopwatch; nothing where it never will be.
+/// The remaining self-fencing wait by this node's clocks; nullopt if waiting proves nothing.
 std::optional<Duration> Node::self_fence_left(const KnownCondemnation& known, Instant now) const {
     if (!waits_for_proof(known.stage) || !known.self_fence_wait) return std::nullopt;
     const std::optional<Duration> waited = stopwatches_.elapsed(known.index, reading(now));
     return std::max(Duration::zero(), *known.self_fence_wait - waited.value_or(Duration::zero()));
 }
 
-/// What was decided of a member that is missed, and what would undo it.
+/// Explains the condemnation of a member, and what would end it.
 Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
     using Stage = KnownCondemnation::Stage;
     const KnownCondemnation& known = *condemnation(place);
@@ -212,7 +212,7 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
         leaf.would_have_changed_it.push_back(
             fmt::format("a beat of {} that shows it to hear enough voters again", name));
     }
-    // Nothing else ends it: a beat of this boot was to be impossible.
+    // Only a reboot ends this state: the receipt rules out beats of this incarnation.
     if (contradicts_fence_device(place))
         leaf.would_have_changed_it.push_back(
             fmt::format("a reboot of {}: its next boot is a member as before{}", name,
@@ -220,7 +220,7 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
     else if (known.stage == Stage::proven && heard_as(place) == known.incarnation)
         leaf.would_have_changed_it.push_back(
             fmt::format("a reboot of {}, if a fence device was asked and has not answered", name));
-    // A beat, and a new boot, would have changed the verdict itself.
+    // The verdict's own explanation already names a beat and a new boot.
     if (known.stage == Stage::held)
         leaf.would_have_changed_it.push_back(fmt::format(
             "`inquest release {}`, when a person knows that no switch is at fault", name));

@@ -1,8 +1,7 @@
-// What a node would have the quorum decide of its peers, from what it knows at one wake.
+// The decisions about peers that a node proposes to the quorum.
 //
-// Every node says it, and says it again at each wake for as long as it holds; only the
-// coordinator's word has consequences. So nothing is lost with a coordinator, and nothing old is
-// acted on.
+// Every node repeats its proposals at each wake while they apply, and only the coordinator appends
+// them to the ledger. So a change of coordinator loses no proposal, and no stale one takes effect.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -16,16 +15,16 @@
 
 namespace inquest {
 
-/// Lost, for as long as `condemn_after` asks.
+/// Proposes to condemn a member.
 struct CondemnProposal {
     MemberId member;
-    Duration silence{};    ///< since the last beat that anybody here heard
-    Electorate witnesses;  ///< voters that testify to it, ascending
+    Duration silence{};    ///< since the last beat that any member heard
+    Electorate witnesses;  ///< voters that testify to the silence, ascending
 
     friend bool operator==(const CondemnProposal&, const CondemnProposal&) = default;
 };
 
-/// Somebody here hears the condemned incarnation.
+/// A member of this partition hears the condemned incarnation.
 struct AcquitProposal {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -33,11 +32,11 @@ struct AcquitProposal {
     friend bool operator==(const AcquitProposal&, const AcquitProposal&) = default;
 };
 
-/// By its self-fencing times the condemned incarnation has reset itself by now.
+/// The self-fencing wait is over: the condemned incarnation has stopped its VMs or was reset.
 struct ElapsedProposal {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
-    Duration waited{};               ///< on this node's own stopwatch
+    Duration waited{};               ///< by this node's slower clock
 
     friend bool operator==(const ElapsedProposal&, const ElapsedProposal&) = default;
 };
@@ -46,16 +45,16 @@ struct Proposals {
     FixedVector<CondemnProposal, members_max> condemn;
     FixedVector<AcquitProposal, members_max> acquit;
     FixedVector<ElapsedProposal, members_max> elapsed;
-    /// Lost by now, those of `condemn` and others whose time has not come yet, ascending: who
-    /// vanishes together may have a common cause.
+    /// All lost members, ascending, including those whose condemn_after has not passed. Members
+    /// that fail together may have a common cause.
     FixedVector<MemberId, members_max> lost;
-    /// Who could be asked to switch somebody off: this node first, then those that it hears.
+    /// Members that can run a fence agent: this node first, then those that it hears.
     FixedVector<MemberId, members_max> fit;
-    /// Somebody is condemned, and nothing has proven yet that they are off.
+    /// A condemned member has no receipt yet.
     bool awaits_proof = false;
-    /// Lost, and condemn_after has not passed: condemned only if fence devices see them off.
+    /// Lost, but condemn_after has not passed: condemned only if fence devices report them off.
     FixedVector<CondemnProposal, members_max> if_off{};
-    /// Out of the witnesses' reach for lease + watchdog: condemned only if they own VMs.
+    /// Unreached by enough voters for lease + watchdog: condemned only if they own VMs.
     FixedVector<CondemnProposal, members_max> if_owner{};
     /// Members that have said goodbye. Their absence suggests no common cause.
     FixedVector<MemberId, members_max> left{};
@@ -68,8 +67,8 @@ struct Proposals {
     friend bool operator==(const Proposals&, const Proposals&) = default;
 };
 
-/// The members as this node hears them. The agreement chooses its leader by it, and asks fence
-/// devices about the missed ones.
+/// The members that this node hears and misses. Leader election uses them, and the power state of
+/// missed members is queried.
 struct Contacts {
     FixedVector<MemberId, members_max> heard;   ///< this node included
     FixedVector<MemberId, members_max> missed;  ///< suspect or lost; empty without a quorum
