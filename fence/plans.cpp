@@ -20,24 +20,24 @@ bool is_cut_short(const ProcessEnd& end, Duration left) {
 
 }  // namespace
 
-Duration question_limit(Duration left) {
+Duration status_timeout(Duration left) {
     constexpr int questions = 3;
-    return std::min(left, std::max(left / questions, question_min));
+    return std::min(left, std::max(left / questions, status_timeout_min));
 }
 
 // ---- Off ----------------------------------------------------------------------------------------
 
 Step OffPlan::begin(Duration left) {
-    return become(look_first_ == wire::LookFirst::yes ? State::looking : State::switching, left);
+    return become(look_first_ == wire::LookFirst::yes ? State::precheck : State::switching, left);
 }
 
 Step OffPlan::become(State state, Duration left) {
     state_ = state;
     switch (state_) {
-        case State::looking:
-        case State::asking: return RunAgent{AgentAction::status, question_limit(left)};
-        case State::looking_again:
-        case State::asking_again: return RunAgent{AgentAction::monitor, question_limit(left)};
+        case State::precheck:
+        case State::verifying: return RunAgent{AgentAction::status, status_timeout(left)};
+        case State::precheck_monitor:
+        case State::verifying_monitor: return RunAgent{AgentAction::monitor, status_timeout(left)};
         case State::switching: return RunAgent{AgentAction::off, left};
     }
     return Conclude{};
@@ -45,13 +45,13 @@ Step OffPlan::become(State state, Duration left) {
 
 Step OffPlan::heard(const ProcessEnd& end, Duration left) {
     switch (state_) {
-        case State::looking:
-        case State::asking: return status_said(end, left);
-        case State::looking_again:
+        case State::precheck:
+        case State::verifying: return on_status(end, left);
+        case State::precheck_monitor:
             if (end.was_good())
                 return Conclude{AgentOutcome::off, std::string(wire::was_off_before)};
             return become(State::switching, left);
-        case State::asking_again:
+        case State::verifying_monitor:
             if (end.was_good()) return Conclude{AgentOutcome::off, "status said off"};
             if (!is_cut_short(end, left))
                 last_ = described(fmt::format("{}, and monitor", doubt), end);
@@ -60,28 +60,28 @@ Step OffPlan::heard(const ProcessEnd& end, Duration left) {
             // The node may be off anyway. The next order can check the status first.
             if (!end.was_good()) return Conclude{AgentOutcome::failed, described("off", end)};
             last_ = "off succeeded, but no time was left to check the status";
-            return left > Duration::zero() ? become(State::asking, left) : not_off(left);
+            return left > Duration::zero() ? become(State::verifying, left) : not_off(left);
     }
     return Conclude{};
 }
 
-Step OffPlan::status_said(const ProcessEnd& end, Duration left) {
-    const bool looking = state_ == State::looking;
-    const bool was_asked = std::exchange(was_asked_, !looking);
+Step OffPlan::on_status(const ProcessEnd& end, Duration left) {
+    const bool precheck = state_ == State::precheck;
+    const bool was_polled = std::exchange(was_polled_, !precheck);
     switch (status_word(end)) {
         case StatusWord::off:
             return Conclude{AgentOutcome::off,
-                            looking ? std::string(wire::was_off_before) : "status said off"};
+                            precheck ? std::string(wire::was_off_before) : "status said off"};
         case StatusWord::off_by_code_alone:
             last_ = doubt;
-            return become(looking ? State::looking_again : State::asking_again, left);
+            return become(precheck ? State::precheck_monitor : State::verifying_monitor, left);
         case StatusWord::on: last_ = "off succeeded, but status says on"; break;
         case StatusWord::unclear:
-            if (!was_asked || !is_cut_short(end, left))
+            if (!was_polled || !is_cut_short(end, left))
                 last_ = described("off succeeded, but status", end);
             break;
     }
-    return looking ? become(State::switching, left) : not_off(left);
+    return precheck ? become(State::switching, left) : not_off(left);
 }
 
 Step OffPlan::not_off(Duration left) {
@@ -91,16 +91,16 @@ Step OffPlan::not_off(Duration left) {
     return pause;
 }
 
-Step OffPlan::paused(Duration left) { return become(State::asking, left); }
+Step OffPlan::paused(Duration left) { return become(State::verifying, left); }
 
 // ---- On -----------------------------------------------------------------------------------------
 
 Step OnPlan::begin(Duration left) { return RunAgent{AgentAction::on, left}; }
 
 Step OnPlan::heard(const ProcessEnd& end, Duration left) {
-    if (!has_ended_well_) {
+    if (!has_succeeded_) {
         if (!end.was_good()) return Conclude{AgentOutcome::failed, described("on", end)};
-        has_ended_well_ = true;
+        has_succeeded_ = true;
         if (left <= Duration::zero()) return Conclude{AgentOutcome::done, "on succeeded"};
         return paused(left);
     }
@@ -119,7 +119,7 @@ Step OnPlan::heard(const ProcessEnd& end, Duration left) {
     return pause;
 }
 
-Step OnPlan::paused(Duration left) { return RunAgent{AgentAction::status, question_limit(left)}; }
+Step OnPlan::paused(Duration left) { return RunAgent{AgentAction::status, status_timeout(left)}; }
 
 // ---- Probe --------------------------------------------------------------------------------------
 

@@ -38,7 +38,7 @@ using Step = std::variant<RunAgent, Pause, Conclude>;
 inline constexpr Duration pause_min = std::chrono::milliseconds(200);
 inline constexpr Duration pause_max = std::chrono::seconds(2);
 /// The least timeout of one status call. A call that hangs must leave time for others.
-inline constexpr Duration question_min = std::chrono::seconds(3);
+inline constexpr Duration status_timeout_min = std::chrono::seconds(3);
 
 class OffPlan {
  public:
@@ -50,17 +50,23 @@ class OffPlan {
     Step paused(Duration left);
 
  private:
-    enum class State : std::uint8_t { looking, looking_again, switching, asking, asking_again };
+    enum class State : std::uint8_t {
+        precheck,
+        precheck_monitor,
+        switching,
+        verifying,
+        verifying_monitor
+    };
 
     Step become(State state, Duration left);
-    Step status_said(const ProcessEnd& end, Duration left);
+    Step on_status(const ProcessEnd& end, Duration left);
     Step not_off(Duration left);
 
     wire::LookFirst look_first_;
-    State state_ = State::looking;
+    State state_ = State::precheck;
     Duration pause_ = pause_min;
-    bool was_asked_ = false;  ///< a status call has followed `off`
-    std::string last_;        ///< the last status, for the error message
+    bool was_polled_ = false;  ///< a status call has followed `off`
+    std::string last_;         ///< the last status, for the error message
 };
 
 /// Unfencing: restores a node's access to its storage.
@@ -71,7 +77,7 @@ class OnPlan {
     static Step paused(Duration left);
 
  private:
-    bool has_ended_well_ = false;  ///< the agent's `on`
+    bool has_succeeded_ = false;  ///< the agent's `on`
     Duration pause_ = pause_min;
 };
 
@@ -86,6 +92,6 @@ class ProbePlan {
 };
 
 /// The timeout of one status call.
-Duration question_limit(Duration left);
+Duration status_timeout(Duration left);
 
 }  // namespace inquest::fence

@@ -30,7 +30,7 @@ void Rehearsal::note(std::string step, Outcome outcome, Duration took, std::stri
 }
 
 Step Rehearsal::begin(Duration left) {
-    return RunAgent{AgentAction::metadata, question_limit(left)};
+    return RunAgent{AgentAction::metadata, status_timeout(left)};
 }
 
 Step Rehearsal::heard(const ProcessEnd& end, Duration left) {
@@ -71,7 +71,7 @@ Step Rehearsal::read_metadata(const ProcessEnd& end, Duration left) {
          told(complaints));
     if (!metadata->offers("monitor")) return ask_status(left);
     state_ = State::monitor;
-    return RunAgent{AgentAction::monitor, question_limit(left)};
+    return RunAgent{AgentAction::monitor, status_timeout(left)};
 }
 
 Step Rehearsal::ask_status(Duration left) {

@@ -105,7 +105,7 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
     // A frozen member sends heartbeats, but never learns of its order. It comes last, whatever its
     // probes have said.
     const auto gets_orders = [this](MemberId member) { return answers(member); };
-    FenceHands hands;
+    FenceExecutors hands;
     for (const bool is_first : {true, false}) {
         for (const MemberId member : proposals.fit) {
             if (gets_orders(member) == is_first) hands.push_back(member);
@@ -113,7 +113,7 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
     }
     std::vector<DeviceProbe> probes = probes_;
     for (DeviceProbe& probe : probes) probe.ready = probe.ready && gets_orders(probe.by);
-    const FenceMeans means{hands, probes, level_off(target, now)};
+    const FenceContext means{hands, probes, level_off(target, now)};
     auto begun =
         is_in_boot_grace(condemnation) ? std::nullopt : next_fence(state_, target, means, waits);
     if (begun) {
@@ -136,7 +136,7 @@ std::optional<ClusterEntry> Agreement::next_of_fence(const AgreedMember& target,
 bool Agreement::has_a_wish_to_fulfil(MemberId member, const Proposals& proposals, Instant now) {
     const AgreedMember* target = state_.member(member);
     const bool is_wished = target != nullptr && target->condemnation &&
-                           !target->condemnation->wished_by.empty() &&
+                           !target->condemnation->requested_by.empty() &&
                            target->condemnation->receipt == Receipt::none;
     if (!is_wished) return false;
     return next_of_fence(*target, proposals, waits_for(*target->condemnation, now), now)
@@ -163,8 +163,8 @@ void Agreement::fence(const Proposals& proposals, Instant now, Actions& out) {
         }
         const auto entry = next_of_fence(*target, proposals, waits, now);
         if (!entry) continue;
-        if (condemnation.wished_by.empty() && may_be_booting(*target, now)) continue;
-        if (condemnation.wished_by.empty() &&
+        if (condemnation.requested_by.empty() && may_be_booting(*target, now)) continue;
+        if (condemnation.requested_by.empty() &&
             waits_for_acquittal(target->id, proposals, waits, now))
             continue;
         if (propose(*entry, now, out) == Holdup::none)
@@ -257,7 +257,7 @@ void Agreement::order_devices(Actions& out) {
     const auto waits_for_boot_report = [this](const FenceRequest& order) {
         const bool is_old =
             !own_boot_index_ || order.id.attempt <= std::max(*own_boot_index_, restored_last_);
-        return is_old && state_.member(order.target)->condemnation->wished_by.empty() &&
+        return is_old && state_.member(order.target)->condemnation->requested_by.empty() &&
                now_ < after(coordinator_since_, own_report_time);
     };
     for (auto& [id, order] : wanted) {

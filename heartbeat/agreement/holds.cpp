@@ -55,7 +55,7 @@ bool needs_other_levels(const ClusterState& state, const Condemnation& stands) {
 }  // namespace
 
 bool is_accounted_for(const Condemnation& condemnation) {
-    return condemnation.receipt != Receipt::none || !condemnation.wished_by.empty();
+    return condemnation.receipt != Receipt::none || !condemnation.requested_by.empty();
 }
 
 void Holds::follow(const ClusterState& state, Instant now) {
@@ -97,7 +97,7 @@ Hold Holds::hold_for(const Context& context, const AgreedMember& member) const {
     if (std::any_of(missing.begin(), missing.end(), shares_fate)) return Hold::same_fate;
     const std::uint64_t own = member.condemnation ? member.condemnation->index : 0;
     const auto age = last_fence_age(state, own, context.now);
-    return storm_rages(state, own, context.wall_seconds, age) ? Hold::storm : Hold::none;
+    return is_storm_active(state, own, context.wall_seconds, age) ? Hold::storm : Hold::none;
 }
 
 std::optional<HoldSet> Holds::review(const Context& context, const AgreedMember& member) {

@@ -23,7 +23,7 @@ std::optional<ClusterEntry::Body> owed_of_boot(const ClusterState& state, const 
                                                const Oneself& oneself) {
     if (self.condemnation) {
         const bool is_asked_for = self.condemnation->receipt == Receipt::none &&
-                                  self.condemnation->wished_by.empty() &&
+                                  self.condemnation->requested_by.empty() &&
                                   oneself.guests == RunningVms::none;
         if (!is_asked_for) return std::nullopt;
         return NoVmsDeclared{oneself.self, self.condemnation->index};

@@ -226,7 +226,7 @@ void Deciding::wake() {
     traffic_.reopen(clocks.now, node_, actions_);
     traffic_.drain(clocks, node_, actions_);
     if (const auto warning = traffic_.take_warning(); warning && membership_->is_news(*warning))
-        node_.step(clocks.now, CondemnedTold{warning->index}, actions_);
+        node_.step(clocks.now, PoisonPillSeen{warning->index}, actions_);
     for (const Traffic::DeviceNews& news : traffic_.watch_devices(clocks.now, node_, actions_))
         tell_local_half(news.path, news.good, news.reason);
     // A guest that has just been begun counts before the watchdog is fed.

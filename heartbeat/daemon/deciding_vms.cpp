@@ -73,7 +73,7 @@ void Deciding::vms_told() {
     const bool may_own_one = may_own_more_ && watchdog_.guests() == RunningVms::none;
     const RunningVms guests = may_own_one ? RunningVms::unknown : watchdog_.guests();
     const bool needs_no_lease = !is_enforced || (vms_outlive_lease_ && guests == RunningVms::some);
-    node_.step(read_clocks().now, VmsTold{guests, needs_no_lease}, actions_);
+    node_.step(read_clocks().now, RunningVmsUpdate{guests, needs_no_lease}, actions_);
     if (watchdog_.watchdog()) hand_lease_on();
     membership_->show_enforcement(is_enforced, config_.watchdog.has_value());
     membership_->show(watchdog_.watchdog(), guests);

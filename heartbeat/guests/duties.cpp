@@ -207,7 +207,7 @@ wire::DesiredState duty_of(const ClusterState& state, const ThisBoot& here,
     }
     for (const AgreedMember& member : state.members) {
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;
-        if (receipt == Receipt::power_off || receipt == Receipt::operators_word ||
+        if (receipt == Receipt::power_off || receipt == Receipt::operator_confirmed ||
             receipt == Receipt::self_fence_elapsed)
             duty.off.push_back(member.name);
     }

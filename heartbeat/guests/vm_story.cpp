@@ -42,7 +42,7 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
     if (member != nullptr && member->condemnation && member->condemnation->hold != Hold::none)
         return {"unknown",
                 placement::describe(picture.state, {vm.uuid, placement::VmHoldup::not_proven}), ""};
-    if (member != nullptr && member->condemnation && member->condemnation->wished_by.empty())
+    if (member != nullptr && member->condemnation && member->condemnation->requested_by.empty())
         return {"unknown",
                 fmt::format(
                     "{0} {2}: {1} starts elsewhere as soon as it is proven that {0} runs "

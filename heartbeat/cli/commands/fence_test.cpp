@@ -72,7 +72,7 @@ Json tested(const FencePart& part, const ClusterConfig& cluster, MemberId self,
     if (part.kind == Kind::itself)
         return not_rehearsed(part,
                              "uses no device: see `self-fence` in `inquest doctor` on that node");
-    if (part.kind == Kind::operators_word)
+    if (part.kind == Kind::operator_confirmed)
         return not_rehearsed(part, "waits for a person: `inquest confirm-off`");
     const FenceDevice* device = device_of(cluster, part.device);
     if (device == nullptr) return not_rehearsed(part, "there is no fence device of that name");

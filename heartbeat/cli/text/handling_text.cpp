@@ -117,7 +117,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::storm:
             return {"", "the cluster has reached fence.limit",
                     "run `inquest release NODE` after ruling out a common cause"};
-        case EntryRefusal::no_word:
+        case EntryRefusal::no_confirmation:
             return {"", "there is no manual confirmation that the node is off",
                     "see `inquest explain NODE` for how fencing was confirmed"};
         case EntryRefusal::not_trusted:

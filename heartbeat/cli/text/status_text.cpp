@@ -60,7 +60,7 @@ std::string paths_summary(const Screen& screen, const Json& peer) {
 /// What has proven that a condemned node runs nothing any more, or when its own reset will.
 std::string proof_text(const Json& peer, const Json& stands) {
     const std::string receipt = text_of(stands, "receipt");
-    if (receipt == word(Receipt::operators_word))
+    if (receipt == word(Receipt::operator_confirmed))
         return ", off by the word of " + text_of(stands, "person");
     if (receipt == word(Receipt::self_fence_elapsed))
         return ", off: its lease and its watchdog have run out";

@@ -161,7 +161,7 @@ struct Acquitted {
     friend bool operator==(const Acquitted&, const Acquitted&) = default;
 };
 
-/// A person says that the condemned machine is off: the receipt `operators_word`.
+/// A person says that the condemned machine is off: the receipt `operator_confirmed`.
 struct ConfirmedOff {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -172,12 +172,12 @@ struct ConfirmedOff {
 
 /// A person takes that word back, while nobody has relied on it: the condemnation waits for a proof
 /// again.
-struct WordWithdrawn {
+struct ConfirmationRevoked {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
     std::string person;
 
-    friend bool operator==(const WordWithdrawn&, const WordWithdrawn&) = default;
+    friend bool operator==(const ConfirmationRevoked&, const ConfirmationRevoked&) = default;
 };
 
 /// A held condemnation waits for nobody any more.
@@ -361,7 +361,7 @@ using Sentence =
                  KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
                  Condemned, Acquitted, ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed,
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
-                 FenceBegun, FenceResultRecorded, WordWithdrawn, DefinitionPart, VmGuarded,
+                 FenceBegun, FenceResultRecorded, ConfirmationRevoked, DefinitionPart, VmGuarded,
                  VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
                  VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmHandedBack, HoldSet,
                  EnforcementSet, PowerSeen, VmMoveFailed, OvercommitSet>;

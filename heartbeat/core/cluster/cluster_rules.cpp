@@ -220,7 +220,7 @@ Refusal make(ClusterState& state, const Removed& removed) {
     if (!others_vote(state, removed.member)) return Refusal::last_member;
     if (owns_any(state, removed.member)) return Refusal::owned;
     if (state.level >= 3 && receives_any(state, *member)) return Refusal::moving;
-    keep_proof(state, removed.member);
+    clear_fenced_ownerships(state, removed.member);
     state.tombstones.push_back({member->id, member->name, state.index});
     keep_newest(state.tombstones, tombstones_max);
     state.members.erase(state.members.begin() + (member - state.members.data()));
@@ -288,7 +288,7 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     const bool proven = begun.boot_tag != member->boot_tag || !member->condemnation ||
                         member->condemnation->receipt != Receipt::none;
     if (!proven) return Refusal::same_kernel;
-    keep_proof(state, begun.member);
+    clear_fenced_ownerships(state, begun.member);
     if (state.level >= 3) keep_open_orders(state, *member);
     member->condemnation.reset();
     member->self_fencing.reset();
@@ -297,7 +297,7 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     member->incarnation = begun.incarnation;
     member->boot_tag = begun.boot_tag;
     member->machine = begun.machine;
-    keep_proof(state, begun.member);
+    clear_fenced_ownerships(state, begun.member);
     return Refusal::none;
 }
 
@@ -305,7 +305,9 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
 Refusal make(ClusterState& state, const Condemned& said) { return condemn(state, said); }
 Refusal make(ClusterState& state, const Acquitted& said) { return acquit(state, said); }
 Refusal make(ClusterState& state, const ConfirmedOff& said) { return confirm_off(state, said); }
-Refusal make(ClusterState& state, const WordWithdrawn& said) { return withdraw_word(state, said); }
+Refusal make(ClusterState& state, const ConfirmationRevoked& said) {
+    return revoke_confirmation(state, said);
+}
 Refusal make(ClusterState& state, const HoldLifted& said) { return lift_hold(state, said); }
 Refusal make(ClusterState& state, const HoldSet& said) { return set_hold(state, said); }
 Refusal make(ClusterState& state, const SelfFenceElapsed& said) {

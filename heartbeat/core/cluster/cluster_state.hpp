@@ -111,7 +111,7 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     Receipt receipt = Receipt::none;
     std::string person;          ///< who gave their word, by the system's name for them
     bool withdrawn = false;      ///< such a word was given, and taken back
-    std::string wished_by;       ///< the person who wants it switched off; empty: it was silent
+    std::string requested_by;    ///< the person who wants it switched off; empty: it was silent
     bool hold_lifted = false;    ///< by a person: the guard against storms keeps nobody from it
     std::uint16_t attempts = 0;  ///< to switch it off, that have begun
     std::optional<FenceAttempt> attempt;  ///< the last of them; none: it may be acquitted

@@ -36,15 +36,15 @@ EntryRefusal check_silence(const ClusterState& state, const Condemned& condemned
     return are_a_majority(state, condemned.witnesses) ? Refusal::none : Refusal::unsound;
 }
 
-bool is_by_person_alone(const Condemned& condemned) {
+bool is_purely_manual(const Condemned& condemned) {
     return condemned.silence == Duration::zero() && condemned.witnesses.empty() &&
            condemned.hold == Hold::none && condemned.cause == Cause::silence &&
            condemned.person.size() <= name_bytes_max;
 }
 
 /// An administrator needs neither, but the member must have a fence device.
-EntryRefusal check_wish(const AgreedMember& member, const Condemned& condemned) {
-    if (!is_by_person_alone(condemned)) return Refusal::malformed;
+EntryRefusal check_manual_request(const AgreedMember& member, const Condemned& condemned) {
+    if (!is_purely_manual(condemned)) return Refusal::malformed;
     const auto& levels = member.fence.levels;
     return std::any_of(levels.begin(), levels.end(), has_device) ? Refusal::none
                                                                  : Refusal::no_switch;
@@ -53,7 +53,7 @@ EntryRefusal check_wish(const AgreedMember& member, const Condemned& condemned) 
 /// A node in maintenance mode is not condemned automatically, so `confirm-off` both condemns it and
 /// gives the receipt.
 EntryRefusal check_confirmation(const AgreedMember& member, const Condemned& condemned) {
-    if (condemned.person.empty() || !is_by_person_alone(condemned)) return Refusal::malformed;
+    if (condemned.person.empty() || !is_purely_manual(condemned)) return Refusal::malformed;
     if (member.condemnation) return Refusal::condemned;
     return member.maintenance == Maintenance::on ? Refusal::none : Refusal::no_condemnation;
 }
@@ -62,20 +62,20 @@ EntryRefusal check_reason(const ClusterState& state, const AgreedMember& member,
                           const Condemned& condemned) {
     if (condemned.is_confirmed_off) return check_confirmation(member, condemned);
     return condemned.person.empty() ? check_silence(state, condemned)
-                                    : check_wish(member, condemned);
+                                    : check_manual_request(member, condemned);
 }
 
 /// `inquest fence off` also reaches a condemned node for which the cluster has asked no device.
-bool replaces(const ClusterState& state, const Condemned& condemned, const Condemnation& stands) {
-    return state.level >= 1 && !condemned.person.empty() && stands.wished_by.empty() &&
-           !stands.attempt;
+bool replaces(const ClusterState& state, const Condemned& condemned, const Condemnation& current) {
+    return state.level >= 1 && !condemned.person.empty() && current.requested_by.empty() &&
+           !current.attempt;
 }
 
 /// The member's current condemnation if it has that index, else nullptr.
-Condemnation* standing(AgreedMember* member, std::uint64_t index) {
-    const bool stands =
+Condemnation* current_condemnation(AgreedMember* member, std::uint64_t index) {
+    const bool current =
         member != nullptr && member->condemnation && member->condemnation->index == index;
-    return stands ? &*member->condemnation : nullptr;
+    return current ? &*member->condemnation : nullptr;
 }
 
 /// True if the node has stopped its VMs itself, as its watchdog or its own report confirms. Then no
@@ -91,20 +91,20 @@ bool has_fenced_itself(const Condemnation& condemnation) {
 
 /// After a receipt, answers of devices are no longer recorded. An open order is abandoned, so that
 /// it delays an acquittal only until its timeout.
-void abandon_after_receipt(const ClusterState& state, Condemnation& stands) {
-    if (state.level >= 3 && stands.attempt && stands.receipt != Receipt::none)
-        abandon_orders(state, stands);
+void abandon_after_receipt(const ClusterState& state, Condemnation& current) {
+    if (state.level >= 3 && current.attempt && current.receipt != Receipt::none)
+        abandon_orders(state, current);
 }
 
-bool is_abandoned(const Condemnation& stands) {
-    return stands.receipt != Receipt::none && stands.abandoned &&
-           stands.abandoned->index > stands.attempt->index;
+bool is_abandoned(const Condemnation& current) {
+    return current.receipt != Receipt::none && current.abandoned &&
+           current.abandoned->index > current.attempt->index;
 }
 
 /// True if a device may still be running, or if only its answer keeps the node's VMs from running
 /// twice.
 bool is_being_fenced(const ClusterState& state, const Condemnation& condemnation) {
-    if (!condemnation.attempt || has_come_to_nothing(*condemnation.attempt)) return false;
+    if (!condemnation.attempt || has_ended_in_failure(*condemnation.attempt)) return false;
     if (is_abandoned(condemnation))
         return !has_fenced_itself(condemnation) &&
                std::ranges::count(condemnation.attempt->tasks, FenceStatus::done,
@@ -126,18 +126,18 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
         return condemned.person.empty() ? Refusal::already : Refusal::condemned;
     const Refusal refusal = check_reason(state, *member, condemned);
     if (refusal != Refusal::none) return refusal;
-    if (member->condemnation) keep_proof(state, member->id);
+    if (member->condemnation) clear_fenced_ownerships(state, member->id);
     member->condemnation = Condemnation{.index = state.index,
                                         .incarnation = condemned.incarnation,
                                         .hold = condemned.hold,
                                         .silence = condemned.silence,
                                         .witnesses = condemned.witnesses,
                                         .wall_seconds = condemned.wall_seconds,
-                                        .wished_by = condemned.person,
+                                        .requested_by = condemned.person,
                                         .cause = condemned.cause};
     if (condemned.is_confirmed_off) {
-        member->condemnation->receipt = Receipt::operators_word;
-        member->condemnation->person = std::exchange(member->condemnation->wished_by, "");
+        member->condemnation->receipt = Receipt::operator_confirmed;
+        member->condemnation->person = std::exchange(member->condemnation->requested_by, "");
     }
     end_moves_to(state, *member);
     return Refusal::none;
@@ -145,86 +145,90 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
 
 EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted) {
     AgreedMember* member = state.member(acquitted.member);
-    const Condemnation* stands = standing(member, acquitted.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    if (is_being_fenced(state, *stands)) return Refusal::being_fenced;
-    if (stands->abandoned && acquitted.waited < order_lifetime(*stands->abandoned))
+    const Condemnation* current = current_condemnation(member, acquitted.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    if (is_being_fenced(state, *current)) return Refusal::being_fenced;
+    if (current->abandoned && acquitted.waited < order_lifetime(*current->abandoned))
         return Refusal::too_soon;
     // The node is still cut off from its storage, so its VMs are recovered elsewhere.
-    if (!stands->cut.empty()) keep_proof(state, acquitted.member);
-    if (!stands->cut.empty() && state.level >= 3) member->loss_index = state.index;
+    if (!current->cut.empty()) clear_fenced_ownerships(state, acquitted.member);
+    if (!current->cut.empty() && state.level >= 3) member->loss_index = state.index;
     member->condemnation.reset();
     return Refusal::none;
 }
 
 EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed) {
-    Condemnation* stands = standing(state.member(confirmed.member), confirmed.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    if (stands->receipt != Receipt::none) return Refusal::already;
-    stands->receipt = Receipt::operators_word;
-    stands->person = confirmed.person;
-    abandon_after_receipt(state, *stands);
+    Condemnation* current =
+        current_condemnation(state.member(confirmed.member), confirmed.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    if (current->receipt != Receipt::none) return Refusal::already;
+    current->receipt = Receipt::operator_confirmed;
+    current->person = confirmed.person;
+    abandon_after_receipt(state, *current);
     const std::size_t length = confirmed.person.size();
     return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
 }
 
-EntryRefusal withdraw_word(ClusterState& state, const WordWithdrawn& withdrawn) {
-    Condemnation* stands = standing(state.member(withdrawn.member), withdrawn.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    if (stands->receipt != Receipt::operators_word) return Refusal::no_word;
-    stands->receipt = Receipt::none;
-    stands->person.clear();
-    stands->withdrawn = true;
+EntryRefusal revoke_confirmation(ClusterState& state, const ConfirmationRevoked& withdrawn) {
+    Condemnation* current =
+        current_condemnation(state.member(withdrawn.member), withdrawn.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    if (current->receipt != Receipt::operator_confirmed) return Refusal::no_confirmation;
+    current->receipt = Receipt::none;
+    current->person.clear();
+    current->withdrawn = true;
     const std::size_t length = withdrawn.person.size();
     return length > 0 && length <= name_bytes_max ? Refusal::none : Refusal::malformed;
 }
 
 EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted) {
-    Condemnation* stands = standing(state.member(lifted.member), lifted.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    const bool by_person = lifted.because == HoldLifted::Because::person;
-    const bool rages =
-        storm_rages(state, stands->index, lifted.wall_seconds, lifted.last_fence_age);
+    Condemnation* current = current_condemnation(state.member(lifted.member), lifted.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    const bool is_manual = lifted.because == HoldLifted::Because::person;
+    const bool is_storm =
+        is_storm_active(state, current->index, lifted.wall_seconds, lifted.last_fence_age);
     // An administrator can also release a node that only a later fencing storm holds back.
-    const bool waits = stands->hold != Hold::none || (by_person && rages && !stands->hold_lifted);
+    const bool waits =
+        current->hold != Hold::none || (is_manual && is_storm && !current->hold_lifted);
     if (!waits) return Refusal::already;
-    const bool is_over = stands->hold == Hold::storm && !rages;
-    if (!by_person && !is_over) return Refusal::storm;
-    stands->hold = Hold::none;
-    stands->hold_lifted = by_person;
+    const bool is_over = current->hold == Hold::storm && !is_storm;
+    if (!is_manual && !is_over) return Refusal::storm;
+    current->hold = Hold::none;
+    current->hold_lifted = is_manual;
     return Refusal::none;
 }
 
 EntryRefusal set_hold(ClusterState& state, const HoldSet& set) {
-    Condemnation* stands = standing(state.member(set.member), set.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    if (stands->hold == set.hold || stands->receipt != Receipt::none) return Refusal::already;
-    if (stands->hold_lifted || !stands->wished_by.empty()) return Refusal::being_fenced;
-    stands->hold = set.hold;
+    Condemnation* current = current_condemnation(state.member(set.member), set.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    if (current->hold == set.hold || current->receipt != Receipt::none) return Refusal::already;
+    if (current->hold_lifted || !current->requested_by.empty()) return Refusal::being_fenced;
+    current->hold = set.hold;
     return Refusal::none;
 }
 
 EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& elapsed) {
     AgreedMember* member = state.member(elapsed.member);
-    Condemnation* stands = standing(member, elapsed.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    if (stands->receipt != Receipt::none) return Refusal::already;
+    Condemnation* current = current_condemnation(member, elapsed.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    if (current->receipt != Receipt::none) return Refusal::already;
     if (!proves_itself(*member)) return Refusal::no_self_fencing;
     if (elapsed.waited < self_fence_wait(*member->self_fencing, state.timing.margin))
         return Refusal::too_soon;
-    if (!note_elapsed(state, *member, *stands)) return Refusal::already;
-    abandon_after_receipt(state, *stands);
+    if (!note_elapsed(state, *member, *current)) return Refusal::already;
+    abandon_after_receipt(state, *current);
     return Refusal::none;
 }
 
 EntryRefusal declare_no_vms(ClusterState& state, const NoVmsDeclared& declared) {
-    Condemnation* stands = standing(state.member(declared.member), declared.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    if (stands->receipt != Receipt::none) return Refusal::already;
+    Condemnation* current =
+        current_condemnation(state.member(declared.member), declared.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    if (current->receipt != Receipt::none) return Refusal::already;
     // `inquest fence off` asks for a power-off, also of a node without VMs.
-    if (!stands->wished_by.empty()) return Refusal::being_fenced;
-    stands->receipt = Receipt::no_vms;
-    abandon_after_receipt(state, *stands);
+    if (!current->requested_by.empty()) return Refusal::being_fenced;
+    current->receipt = Receipt::no_vms;
+    abandon_after_receipt(state, *current);
     return Refusal::none;
 }
 

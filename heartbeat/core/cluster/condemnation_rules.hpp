@@ -18,7 +18,7 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned);
 EntryRefusal acquit(ClusterState& state, const Acquitted& acquitted);
 EntryRefusal confirm_off(ClusterState& state, const ConfirmedOff& confirmed);
 /// Revokes `inquest confirm-off`. The condemnation then waits for another receipt.
-EntryRefusal withdraw_word(ClusterState& state, const WordWithdrawn& withdrawn);
+EntryRefusal revoke_confirmation(ClusterState& state, const ConfirmationRevoked& withdrawn);
 EntryRefusal lift_hold(ClusterState& state, const HoldLifted& lifted);
 /// Refused after `inquest release` or `inquest fence off` for this node.
 EntryRefusal set_hold(ClusterState& state, const HoldSet& set);

@@ -47,7 +47,7 @@ enum class EntryRefusal : std::uint8_t {
     no_attempt,        ///< the one that is named does not stand, or another one has begun
     not_fit,           ///< that member may not ask that device, or is the one to be switched off
     storm,             ///< enough were switched off lately
-    no_word,           ///< no person's word stands
+    no_confirmation,   ///< no person's word stands
     not_trusted,       ///< that node's reset is no proof, so nothing may rest on it
     no_vm,             ///< no VM of that uuid is guarded
     vm_name_taken,     ///< another VM has that name
@@ -111,7 +111,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::no_attempt: return "no-attempt";
         case EntryRefusal::not_fit: return "not-fit";
         case EntryRefusal::storm: return "storm";
-        case EntryRefusal::no_word: return "no-word";
+        case EntryRefusal::no_confirmation: return "no-word";
         case EntryRefusal::not_trusted: return "not-trusted";
         case EntryRefusal::no_vm: return "no-vm";
         case EntryRefusal::vm_name_taken: return "vm-name-taken";

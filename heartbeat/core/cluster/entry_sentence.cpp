@@ -119,7 +119,7 @@ class Teller {
         return fmt::format("{} is off: {} has given their word", name(confirmed.member),
                            confirmed.person);
     }
-    std::string operator()(const WordWithdrawn& withdrawn) const {
+    std::string operator()(const ConfirmationRevoked& withdrawn) const {
         return fmt::format("{} takes back that {} is off", withdrawn.person,
                            name(withdrawn.member));
     }

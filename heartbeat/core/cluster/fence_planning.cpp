@@ -10,8 +10,9 @@ namespace {
 using Kind = FencePart::Kind;
 
 /// 0: the member's last probe of the device succeeded. 1: there is none. 2: it failed.
-int probe_rank(const FenceMeans& means, MemberId by, MemberId target, const FenceDevice& device) {
-    for (const DeviceProbe& probe : means.probes) {
+int probe_rank(const FenceContext& context, MemberId by, MemberId target,
+               const FenceDevice& device) {
+    for (const DeviceProbe& probe : context.probes) {
         if (probe.by == by && probe.target == target && probe.device == device.name)
             return probe.ready ? 0 : 2;
     }
@@ -26,13 +27,14 @@ std::size_t tries_of(const ClusterState& state, const AgreedMember& target, std:
 
 /// Each try of a level goes to the next member, since a device that fails from one place may work
 /// from another. Members with a good probe come first.
-MemberId hand_for(const FenceDevice& device, MemberId target, const FenceMeans& means,
-                  std::size_t turn) {
+MemberId choose_executor(const FenceDevice& device, MemberId target, const FenceContext& context,
+                         std::size_t turn) {
     std::vector<MemberId> fit;
     for (const int rank : {0, 1, 2}) {
-        for (const MemberId hand : means.hands) {
-            const bool may = hand != target && may_ask(device, hand);
-            if (may && probe_rank(means, hand, target, device) == rank) fit.push_back(hand);
+        for (const MemberId executor : context.executors) {
+            const bool may = executor != target && may_ask(device, executor);
+            if (may && probe_rank(context, executor, target, device) == rank)
+                fit.push_back(executor);
         }
     }
     return fit.empty() ? nobody : fit[turn % fit.size()];
@@ -42,7 +44,7 @@ MemberId hand_for(const FenceDevice& device, MemberId target, const FenceMeans& 
 /// harm them without freeing them, or never finish.
 bool is_futile(const ClusterState& state, const AgreedMember& target, const FenceLevel& level) {
     if (target.enforcement == Enforcement::on) return false;
-    if (target.condemnation->wished_by.empty())
+    if (target.condemnation->requested_by.empty())
         return !is_confirmed_by_power(state, {.levels = {level}});
     // An administrator gets any level that finishes, or that at least powers the node off.
     return has_itself(level) &&
@@ -54,18 +56,19 @@ bool is_futile(const ClusterState& state, const AgreedMember& target, const Fenc
 
 /// Returns nullopt if the level has no device, or if no member can run one of its devices now.
 std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& target,
-                                const FenceMeans& means, std::size_t level) {
+                                const FenceContext& context, std::size_t level) {
     if (is_futile(state, target, target.fence.levels[level])) return std::nullopt;
     FenceBegun begun{.member = target.id,
                      .condemnation = target.condemnation->index,
                      .number = static_cast<std::uint16_t>(target.condemnation->attempts + 1),
                      .level = static_cast<std::uint8_t>(level),
-                     .seen_off = means.level_off == level};
+                     .seen_off = context.level_off == level};
     for (const FencePart& part : target.fence.levels[level]) {
         if (part.kind != Kind::device) continue;
         const FenceDevice* device = state.device(part.device);
         if (device == nullptr) return std::nullopt;
-        begun.by.push_back(hand_for(*device, target.id, means, tries_of(state, target, level)));
+        begun.by.push_back(
+            choose_executor(*device, target.id, context, tries_of(state, target, level)));
         if (begun.by.back() == nobody) return std::nullopt;
     }
     if (begun.by.empty()) return std::nullopt;
@@ -74,27 +77,28 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
 
 /// The first level from `first` on that can begin now. A hold allows only one that reports off.
 std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember& target,
-                                   const FenceMeans& means, std::size_t first) {
+                                   const FenceContext& context, std::size_t first) {
     const bool is_held = target.condemnation->hold != Hold::none;
     for (std::size_t level = first; level < target.fence.levels.size(); ++level) {
-        if (is_held && means.level_off != level) continue;
-        if (auto begun = begin(state, target, means, level)) return begun;
+        if (is_held && context.level_off != level) continue;
+        if (auto begun = begin(state, target, context, level)) return begun;
     }
     return std::nullopt;
 }
 
 /// How long a task may take. A device that is no longer configured gets the default timeout.
-Duration patience(const ClusterState& state, const FenceTask& task) {
+Duration task_timeout(const ClusterState& state, const FenceTask& task) {
     const FenceDevice* device = state.device(task.part.device);
     return (device == nullptr ? fence_timeout_default : device->timeout) + fence_answer_time;
 }
 
-bool is_stuck(const ClusterState& state, const FenceAttempt& attempt, const FenceHands& hands,
-              Duration begun) {
+bool is_stuck(const ClusterState& state, const FenceAttempt& attempt,
+              const FenceExecutors& executors, Duration begun) {
     return std::any_of(attempt.tasks.begin(), attempt.tasks.end(), [&](const FenceTask& task) {
         if (task.part.kind != Kind::device || task.result != FenceStatus::awaited) return false;
-        const bool there = std::find(hands.begin(), hands.end(), task.by) != hands.end();
-        return !there || begun >= patience(state, task);
+        const bool there =
+            std::find(executors.begin(), executors.end(), task.by) != executors.end();
+        return !there || begun >= task_timeout(state, task);
     });
 }
 
@@ -123,10 +127,10 @@ bool awaits_device(const FenceAttempt& attempt) {
 }
 
 bool is_proof_awaited(const ClusterState& state, const AgreedMember& member) {
-    const Condemnation& stands = *member.condemnation;
+    const Condemnation& current = *member.condemnation;
     // At cluster level 0, `inquest fence off` cannot fence a condemned node later.
-    if (state.level < 1 || !stands.wished_by.empty() || !stands.cut.empty()) return true;
-    return owns_any(state, member.id) || (stands.attempt && awaits_device(*stands.attempt));
+    if (state.level < 1 || !current.requested_by.empty() || !current.cut.empty()) return true;
+    return owns_any(state, member.id) || (current.attempt && awaits_device(*current.attempt));
 }
 
 bool may_ask(const FenceDevice& device, MemberId member) {
@@ -141,7 +145,7 @@ Duration fence_pause(int rounds) {
 }
 
 std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMember& target,
-                                     const FenceMeans& means, const FenceWaits& waits) {
+                                     const FenceContext& context, const FenceWaits& waits) {
     if (!target.condemnation) return std::nullopt;
     const Condemnation& condemnation = *target.condemnation;
     if (condemnation.receipt != Receipt::none || !is_proof_awaited(state, target))
@@ -151,21 +155,22 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
             return std::nullopt;
         // The delay prevents a fence race, so it does not apply to an administrator's request.
         const bool waits_longer = waits.condemned < target.fence.delay;
-        if (waits_longer && condemnation.wished_by.empty()) return std::nullopt;
-        return begin_at(state, target, means, means.level_off.value_or(0));
+        if (waits_longer && condemnation.requested_by.empty()) return std::nullopt;
+        return begin_at(state, target, context, context.level_off.value_or(0));
     }
     const FenceAttempt& attempt = *condemnation.attempt;
     // Only `self` is left of the level, and it cannot count: the watchdog is missing or untrusted.
     const bool is_void = !awaits_device(attempt) && !proves_itself(target);
     if (is_void || has_failed(attempt) || is_complete(attempt)) {
-        if (auto next = begin_at(state, target, means, attempt.level + std::size_t{1})) return next;
+        if (auto next = begin_at(state, target, context, attempt.level + std::size_t{1}))
+            return next;
         if (waits.ended < fence_pause(rounds_of(target))) return std::nullopt;
-        return begin_at(state, target, means, 0);
+        return begin_at(state, target, context, 0);
     }
-    if (!is_stuck(state, attempt, means.hands, waits.begun)) return std::nullopt;
+    if (!is_stuck(state, attempt, context.executors, waits.begun)) return std::nullopt;
     // Retry the same level. If no member can run it any more, start from the first.
-    if (auto again = begin_at(state, target, means, attempt.level)) return again;
-    return begin_at(state, target, means, 0);
+    if (auto again = begin_at(state, target, context, attempt.level)) return again;
+    return begin_at(state, target, context, 0);
 }
 
 }  // namespace inquest

@@ -24,7 +24,7 @@
 namespace inquest {
 
 /// The members that can run a fence agent, in order of preference: the coordinator first.
-using FenceHands = FixedVector<MemberId, members_max>;
+using FenceExecutors = FixedVector<MemberId, members_max>;
 
 /// The result of a member's last probe of a device, for one target.
 struct DeviceProbe {
@@ -35,8 +35,8 @@ struct DeviceProbe {
 };
 
 /// What the coordinator knows beyond the replicated state.
-struct FenceMeans {
-    const FenceHands& hands;
+struct FenceContext {
+    const FenceExecutors& executors;
     std::span<const DeviceProbe> probes{};
     /// A level whose power devices all report the node off.
     std::optional<std::size_t> level_off{};
@@ -72,7 +72,7 @@ bool is_complete(const FenceAttempt& attempt);
 /// True if a device has not answered yet.
 bool awaits_device(const FenceAttempt& attempt);
 /// True if a task has failed and no device is still running.
-inline bool has_come_to_nothing(const FenceAttempt& attempt) {
+inline bool has_ended_in_failure(const FenceAttempt& attempt) {
     return has_failed(attempt) && !awaits_device(attempt);
 }
 
@@ -88,6 +88,6 @@ Duration fence_pause(int rounds);
 /// The attempt to begin now; nullopt if it is too early or no device can be run. fence_rules.hpp
 /// decides whether the ledger accepts it.
 std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMember& target,
-                                     const FenceMeans& means, const FenceWaits& waits);
+                                     const FenceContext& context, const FenceWaits& waits);
 
 }  // namespace inquest

@@ -24,7 +24,7 @@ std::optional<bool> would_do(const FencePart& part, const AgreedMember& member,
         case Kind::itself:
             if (!member.self_fencing) return std::nullopt;
             return member.self_fencing->watchdog.trusted == Trusted::yes;
-        case Kind::operators_word: return false;
+        case Kind::operator_confirmed: return false;
     }
     return false;
 }
@@ -42,7 +42,7 @@ std::optional<bool> would_do(const FenceLevel& level, const AgreedMember& member
 
 bool waits_for_person(const FenceLevel& level) {
     return std::any_of(level.begin(), level.end(),
-                       [](const FencePart& part) { return part.kind == Kind::operators_word; });
+                       [](const FencePart& part) { return part.kind == Kind::operator_confirmed; });
 }
 
 }  // namespace

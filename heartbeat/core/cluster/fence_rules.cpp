@@ -219,8 +219,8 @@ bool is_counted(const ClusterState& state, const Condemnation& condemnation) {
            std::any_of(state.fences.begin(), state.fences.end(), is_it);
 }
 
-bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds,
-                 std::optional<Duration> age) {
+bool is_storm_active(const ClusterState& state, std::uint64_t condemnation,
+                     std::int64_t wall_seconds, std::optional<Duration> age) {
     if (age) return limiting_fence(state, condemnation) != nullptr && *age <= state.storm.window;
     const std::int64_t window = std::chrono::ceil<std::chrono::seconds>(state.storm.window).count();
     const auto lately =
@@ -235,7 +235,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     Condemnation* stands = standing(state, begun.member, begun.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
     // A person's wish waits for no leave to act, and says nothing of a common cause.
-    const bool is_wished = !stands->wished_by.empty();
+    const bool is_wished = !stands->requested_by.empty();
     if (state.armed == Armed::no && !is_wished) return Refusal::not_armed;
     if (is_spared(state, *state.member(begun.member)) && !(is_wished && state.level >= 3))
         return Refusal::in_maintenance;
@@ -244,7 +244,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     if (begun.number != stands->attempts + 1) return Refusal::no_attempt;
     if (stands->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
     if (!stands->hold_lifted && !is_wished && !begun.seen_off &&
-        storm_rages(state, stands->index, begun.wall_seconds, begun.last_fence_age))
+        is_storm_active(state, stands->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
     const FencePlan& plan = state.member(begun.member)->fence;
     if (begun.level >= plan.levels.size()) return Refusal::malformed;

@@ -37,8 +37,8 @@ bool is_counted(const ClusterState& state, const Condemnation& condemnation);
 
 /// Were as many others switched off lately as the guard allows? `age` is that of limiting_fence().
 /// Entries of level 0 carry none, and are judged by the clock of day.
-bool storm_rages(const ClusterState& state, std::uint64_t condemnation, std::int64_t wall_seconds,
-                 std::optional<Duration> age);
+bool is_storm_active(const ClusterState& state, std::uint64_t condemnation,
+                     std::int64_t wall_seconds, std::optional<Duration> age);
 
 /// In an armed cluster, of a condemnation that nothing holds and nothing has proven, as the next
 /// attempt, by members that may. A person's wish needs no armed cluster, and is no part of a storm.

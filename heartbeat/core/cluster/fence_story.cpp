@@ -27,7 +27,7 @@ std::string told(const ClusterState& state, const FenceTask& task) {
             return task.result == FenceStatus::done
                        ? "its lease and its watchdog have run out"
                        : "its lease and its watchdog must have run out too";
-        case Kind::operators_word: return "a person must give their word";
+        case Kind::operator_confirmed: return "a person must give their word";
     }
     switch (task.result) {
         case FenceStatus::awaited:
@@ -68,7 +68,7 @@ std::string why_held(const ClusterState& state, Hold hold) {
 std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
     if (member.fence.levels.empty()) return "no fence device of it is known";
     if (!asks_devices(member.fence)) return "none of its levels asks a device";
-    const bool is_wished = !member.condemnation->wished_by.empty();
+    const bool is_wished = !member.condemnation->requested_by.empty();
     if (state.armed == Armed::no && !is_wished)
         return "no device is asked: the cluster is not armed";
     if (is_spared(state, member) && !is_wished) return "no device is asked: it is in maintenance";
@@ -136,7 +136,7 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
                                     std::max<std::size_t>(member.fence.levels.size(), 1));
         for (const FenceTask& task : stands.attempt->tasks)
             told_of.because.push_back(Explanation{.claim = told(state, task)});
-        if (has_come_to_nothing(*stands.attempt))
+        if (has_ended_in_failure(*stands.attempt))
             told_of.would_have_changed_it.push_back("one beat of it: no device is at work now");
         if (has_failed(*stands.attempt))
             told_of.rule =
@@ -147,9 +147,9 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
                 "from the entry that begins an attempt on nothing acquits it: the "
                 "device may be at work";
     }
-    if (!stands.wished_by.empty())
+    if (!stands.requested_by.empty())
         told_of.because.push_back(
-            Explanation{.claim = fmt::format("{} wants it switched off", stands.wished_by)});
+            Explanation{.claim = fmt::format("{} wants it switched off", stands.requested_by)});
     if (!member.fence.levels.empty())
         told_of.because.push_back(
             Explanation{.claim = fmt::format("it is switched off by {}", describe(member.fence))});

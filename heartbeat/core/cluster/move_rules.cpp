@@ -22,24 +22,24 @@ bool is_move_under_way(const ClusterState& state, const GuardedVm& vm) {
     return state.level >= 3 && owner != nullptr && !owner->condemnation;
 }
 
-EntryRefusal change_move(GuardedVm& vm, const VmWanted& said) {
+EntryRefusal change_move(GuardedVm& vm, const VmWanted& entry) {
     const VmMove before = vm.move;
-    if (said.at == nobody || said.at == vm.owner->member)
+    if (entry.at == nobody || entry.at == vm.owner->member)
         vm.move.is_cancelled = true;
-    else if (said.at == vm.at && !vm.move.is_cancelled)
-        vm.move.is_live_only = said.is_live_only;
+    else if (entry.at == vm.at && !vm.move.is_cancelled)
+        vm.move.is_live_only = entry.is_live_only;
     else
         return EntryRefusal::moving;
     return vm.move == before ? EntryRefusal::already : EntryRefusal::none;
 }
 
-EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& said) {
-    GuardedVm* vm = state.vms.vm(said.uuid);
+EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return EntryRefusal::no_vm;
-    if (!is_owners(*vm, said)) return EntryRefusal::not_owner;
-    if (said.why.size() > vm_failure_why_bytes_max) return EntryRefusal::malformed;
-    if (vm->at == nobody || vm->move.index != said.move) return EntryRefusal::already;
-    end_move(*vm, said.cause, said.why);
+    if (!is_from_owner(*vm, entry)) return EntryRefusal::not_owner;
+    if (entry.why.size() > vm_failure_why_bytes_max) return EntryRefusal::malformed;
+    if (vm->at == nobody || vm->move.index != entry.move) return EntryRefusal::already;
+    end_move(*vm, entry.cause, entry.why);
     return EntryRefusal::none;
 }
 

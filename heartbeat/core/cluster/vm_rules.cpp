@@ -189,7 +189,7 @@ bool lies_on(const std::vector<std::uint64_t>& cut, const GuardedVm& vm) {
     });
 }
 
-bool proven_over(const ClusterState& state, const GuardedVm& vm) {
+bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm) {
     const VmOwner& owner = *vm.owner;
     const AgreedMember* member = state.member(owner.member);
     if (member == nullptr || member->boot_tag == 0) return false;
@@ -201,7 +201,7 @@ bool proven_over(const ClusterState& state, const GuardedVm& vm) {
 }
 
 bool is_owned(const ClusterState& state, const GuardedVm& vm) {
-    return vm.owner && !proven_over(state, vm);
+    return vm.owner && !is_owner_fenced(state, vm);
 }
 
 bool owns_any(const ClusterState& state, MemberId member) {
@@ -219,10 +219,10 @@ bool may_be_placed(const ClusterState& state, const GuardedVm& vm) {
     return state.armed == Armed::yes || vm.is_released;
 }
 
-void keep_proof(ClusterState& state, MemberId member) {
+void clear_fenced_ownerships(ClusterState& state, MemberId member) {
     for (GuardedVm& vm : state.vms.list) {
         const bool is_its = vm.owner && vm.owner->member == member;
-        if (is_its && proven_over(state, vm)) vm.owner.reset();
+        if (is_its && is_owner_fenced(state, vm)) vm.owner.reset();
     }
 }
 
@@ -278,54 +278,55 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
 }
 
 /// A first part starts or restarts the transfer. The oldest unfinished one is evicted if needed.
-EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said) {
+EntryRefusal take_definition(ClusterState& state, const DefinitionPart& entry) {
     std::vector<ArrivingDefinition>& all = state.vms.arriving;
-    const std::size_t through = said.offset + said.text.size();
-    if (said.text.empty() || said.text.size() > definition_part_bytes_max ||
-        through > said.whole.bytes())
+    const std::size_t through = entry.offset + entry.text.size();
+    if (entry.text.empty() || entry.text.size() > definition_part_bytes_max ||
+        through > entry.whole.bytes())
         return Refusal::malformed;
-    auto begun = arriving(all, said.whole);
-    if (said.offset == 0) {
+    auto begun = arriving(all, entry.whole);
+    if (entry.offset == 0) {
         if (begun != all.end()) all.erase(begun);
         if (all.size() >= limits_at(state.level).texts_arriving) all.erase(all.begin());
-        all.push_back({VmDefinition::named(said.whole.digest(), said.whole.bytes()), said.text});
+        all.push_back({VmDefinition::named(entry.whole.digest(), entry.whole.bytes()), entry.text});
         return Refusal::none;
     }
-    if (begun == all.end() || begun->text.size() < said.offset) return Refusal::no_definition;
-    if (begun->text.size() > said.offset) return Refusal::already;
-    begun->text += said.text;
+    if (begun == all.end() || begun->text.size() < entry.offset) return Refusal::no_definition;
+    if (begun->text.size() > entry.offset) return Refusal::already;
+    begun->text += entry.text;
     return Refusal::none;
 }
 
-EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
+EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
     GuardedVms& vms = state.vms;
-    VmSettings settings = said.settings;
-    if (const Refusal refusal = said.annex ? unpack(vms, *said.annex, settings) : Refusal::none;
+    VmSettings settings = entry.settings;
+    if (const Refusal refusal = entry.annex ? unpack(vms, *entry.annex, settings) : Refusal::none;
         refusal != Refusal::none)
         return refusal;
-    if (said.keeps_definition) return set_options(state, said.uuid, std::move(settings));
-    const bool has_name = !said.name.empty() && said.name.size() <= vm_name_bytes_max;
-    if (said.uuid == VmUuid{} || !has_name || !well_formed(settings)) return Refusal::malformed;
-    const GuardedVm* namesake = vms.vm(said.name);
-    if (namesake != nullptr && namesake->uuid != said.uuid) return Refusal::vm_name_taken;
-    settings.definition = known_text(vms, said.settings.definition);
+    if (entry.keeps_definition) return set_options(state, entry.uuid, std::move(settings));
+    const bool has_name = !entry.name.empty() && entry.name.size() <= vm_name_bytes_max;
+    if (entry.uuid == VmUuid{} || !has_name || !well_formed(settings)) return Refusal::malformed;
+    const GuardedVm* namesake = vms.vm(entry.name);
+    if (namesake != nullptr && namesake->uuid != entry.uuid) return Refusal::vm_name_taken;
+    settings.definition = known_text(vms, entry.settings.definition);
     if (!settings.definition.has_text()) return Refusal::no_definition;
-    if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
-    GuardedVm* vm = vms.vm(said.uuid);
+    if (is_written_by_another(state, entry.uuid, settings.disks)) return Refusal::disk_taken;
+    GuardedVm* vm = vms.vm(entry.uuid);
     if (vm == nullptr) {
         if (vms.list.size() >= limits_at(state.level).vms) return Refusal::no_room;
         const auto place =
             std::find_if(vms.list.begin(), vms.list.end(),
-                         [&](const GuardedVm& other) { return other.uuid > said.uuid; });
+                         [&](const GuardedVm& other) { return other.uuid > entry.uuid; });
         GuardedVm added;
-        added.uuid = said.uuid;
-        added.name = said.name;
+        added.uuid = entry.uuid;
+        added.name = entry.name;
         vm = &*vms.list.insert(place, std::move(added));
-        std::erase_if(vms.unguarded, [&](const UnguardedVm& old) { return old.uuid == said.uuid; });
+        std::erase_if(vms.unguarded,
+                      [&](const UnguardedVm& old) { return old.uuid == entry.uuid; });
     }
-    const bool is_renamed = std::exchange(vm->name, said.name) != said.name;
+    const bool is_renamed = std::exchange(vm->name, entry.name) != entry.name;
     if (is_renamed && state.level < 3) return Refusal::uuid_taken;
-    const bool adopts = said.running && !is_owned(state, *vm);
+    const bool adopts = entry.running && !is_owned(state, *vm);
     if (vm->settings == settings && !adopts && !is_renamed) return Refusal::already;
     if (vm->settings.on_isolation != settings.on_isolation && is_owned(state, *vm))
         return Refusal::owned;
@@ -334,86 +335,88 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& said) {
     vm->settings = std::move(settings);
     if (are_definitions_too_long(state)) return Refusal::no_room;
     if (are_too_many_disks(state, *vm)) return Refusal::too_many_disks;
-    consume(vms, said.settings.definition);
-    return adopts ? adopt(state, *vm, *said.running) : Refusal::none;
+    consume(vms, entry.settings.definition);
+    return adopts ? adopt(state, *vm, *entry.running) : Refusal::none;
 }
 
-EntryRefusal want(ClusterState& state, const VmWanted& said) {
-    GuardedVm* vm = state.vms.vm(said.uuid);
+EntryRefusal want(ClusterState& state, const VmWanted& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
-    if (said.from != nobody) {
+    if (entry.from != nobody) {
         if (vm->wanted != Wanted::running) return Refusal::not_wanted;
-        if (!is_owned(state, *vm) || vm->owner->member != said.from) return Refusal::not_owner;
+        if (!is_owned(state, *vm) || vm->owner->member != entry.from) return Refusal::not_owner;
     }
-    if (said.wanted == Wanted::running && is_move_under_way(state, *vm))
-        return change_move(*vm, said);
+    if (entry.wanted == Wanted::running && is_move_under_way(state, *vm))
+        return change_move(*vm, entry);
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
     // Without the drift mark, a storage cut could free a VM that still runs on other disks.
-    if (said.from_agreed && had_drifted && waits_for_proof(state, *vm)) return Refusal::owned;
-    if (said.from_agreed) vm->drift = {};
-    const bool is_there = is_owned(state, *vm) && vm->owner->member == said.at;
-    if (said.at != nobody && !is_there) {
-        if (said.wanted != Wanted::running) return Refusal::malformed;
-        const Refusal refusal = check_owner(state, *vm, said.at);
+    if (entry.from_agreed && had_drifted && waits_for_proof(state, *vm)) return Refusal::owned;
+    if (entry.from_agreed) vm->drift = {};
+    const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.at;
+    if (entry.at != nobody && !is_there) {
+        if (entry.wanted != Wanted::running) return Refusal::malformed;
+        const Refusal refusal = check_owner(state, *vm, entry.at);
         if (refusal != Refusal::none) return refusal;
     }
-    const MemberId at = is_there ? nobody : said.at;
-    const bool is_asked_anew = said.wanted == Wanted::running &&
-                               (!vm->failures.empty() || (said.from_agreed && had_drifted));
+    const MemberId at = is_there ? nobody : entry.at;
+    const bool is_retry = entry.wanted == Wanted::running &&
+                          (!vm->failures.empty() || (entry.from_agreed && had_drifted));
     const bool is_by_hand =
-        state.level >= 3 && said.wanted == Wanted::running && !is_owned(state, *vm);
-    const bool is_same = vm->wanted == said.wanted && vm->at == at;
-    if (is_same && !is_asked_anew && vm->is_started_by_hand == is_by_hand) return Refusal::already;
+        state.level >= 3 && entry.wanted == Wanted::running && !is_owned(state, *vm);
+    const bool is_same = vm->wanted == entry.wanted && vm->at == at;
+    if (is_same && !is_retry && vm->is_started_by_hand == is_by_hand) return Refusal::already;
     vm->is_started_by_hand = is_by_hand;
     vm->failed_move.reset();
-    vm->move = state.level >= 3 && at != nobody ? VmMove{state.index, said.is_live_only} : VmMove{};
-    vm->wanted = said.wanted;
+    vm->move =
+        state.level >= 3 && at != nobody ? VmMove{state.index, entry.is_live_only} : VmMove{};
+    vm->wanted = entry.wanted;
     vm->at = at;
     vm->last_stop.clear();
     if (at != nobody) vm->home = home_of(state, *vm);
     // A start request clears the failures, like a resource cleanup.
-    if (said.wanted == Wanted::running) vm->failures.clear();
+    if (entry.wanted == Wanted::running) vm->failures.clear();
     return Refusal::none;
 }
 
-EntryRefusal give(ClusterState& state, const VmGiven& said) {
-    GuardedVm* vm = state.vms.vm(said.uuid);
+EntryRefusal give(ClusterState& state, const VmGiven& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
     if (is_owned(state, *vm)) return Refusal::owned;
-    if (said.epoch != vm->epoch + 1) return Refusal::old_epoch;
+    if (entry.epoch != vm->epoch + 1) return Refusal::old_epoch;
     if (vm->wanted != Wanted::running) return Refusal::not_wanted;
-    if (vm->arrival && (vm->arrival->member != said.member || vm->arrival->epoch != vm->epoch))
+    if (vm->arrival && (vm->arrival->member != entry.member || vm->arrival->epoch != vm->epoch))
         vm->arrival.reset();
-    return own(state, *vm, said.member, said.incarnation,
-               said.has_copy ? HasCopy::yes : HasCopy::no);
+    return own(state, *vm, entry.member, entry.incarnation,
+               entry.has_copy ? HasCopy::yes : HasCopy::no);
 }
 
-EntryRefusal release(ClusterState& state, const VmReleased& said) {
-    GuardedVm* vm = state.vms.vm(said.uuid);
+EntryRefusal release(ClusterState& state, const VmReleased& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
-    if (!is_owners(*vm, said)) return Refusal::not_owner;
-    if (said.how.size() > last_stop_bytes_max) return Refusal::malformed;
+    if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
+    if (entry.how.size() > last_stop_bytes_max) return Refusal::malformed;
     vm->owner.reset();
-    vm->last_stop = said.how;
+    vm->last_stop = entry.how;
     vm->is_released = state.level >= 3;
     vm->arrival.reset();
-    if (said.migrated_to != nobody) vm->arrival = {said.migrated_to, said.epoch, said.is_paused};
+    if (entry.migrated_to != nobody)
+        vm->arrival = {entry.migrated_to, entry.epoch, entry.is_paused};
     if (vm->move.is_cancelled) vm->at = nobody;
     return Refusal::none;
 }
 
-EntryRefusal note_failure(ClusterState& state, const VmFailed& said) {
-    GuardedVm* vm = state.vms.vm(said.uuid);
+EntryRefusal note_failure(ClusterState& state, const VmFailed& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
-    if (!is_owners(*vm, said)) return Refusal::not_owner;
-    if (said.wall_seconds < 0 || said.wall_seconds > wall_seconds_max) return Refusal::malformed;
-    if (said.why.size() > vm_failure_why_bytes_max) return Refusal::malformed;
+    if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
+    if (entry.wall_seconds < 0 || entry.wall_seconds > wall_seconds_max) return Refusal::malformed;
+    if (entry.why.size() > vm_failure_why_bytes_max) return Refusal::malformed;
     using What = VmFailure::What;
     const bool uses_restart =
-        state.level < 3 || said.what == What::start_failed || said.what == What::crashed;
+        state.level < 3 || entry.what == What::start_failed || entry.what == What::crashed;
     record(vm->failures,
-           {said.what, said.member, said.epoch, said.wall_seconds, said.why, uses_restart});
-    const bool is_switched_off = said.what == What::shut_down || said.what == What::destroyed;
+           {entry.what, entry.member, entry.epoch, entry.wall_seconds, entry.why, uses_restart});
+    const bool is_switched_off = entry.what == What::shut_down || entry.what == What::destroyed;
     if (is_switched_off && on_shutdown(vm->settings) == OnShutdown::stay_off) {
         vm->wanted = Wanted::stopped;
         vm->at = nobody;
@@ -422,47 +425,47 @@ EntryRefusal note_failure(ClusterState& state, const VmFailed& said) {
 }
 
 /// Accepted only for the current epoch. A condemned owner's report comes too late.
-EntryRefusal follow(ClusterState& state, const VmFollowed& said) {
-    GuardedVm* vm = state.vms.vm(said.uuid);
+EntryRefusal follow(ClusterState& state, const VmFollowed& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
-    if (!is_owners(*vm, said)) return Refusal::not_owner;
-    if (state.member(said.member) == nullptr || state.member(said.member)->condemnation)
+    if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
+    if (state.member(entry.member) == nullptr || state.member(entry.member)->condemnation)
         return Refusal::condemned;
     VmSettings settings = vm->settings;
-    settings.memory_mib = said.memory_mib;
-    settings.vcpus = said.vcpus;
-    settings.disks = said.disks;
-    settings.definition = said.definition;
-    if (said.annex) {
-        const Refusal refusal = unpack(state.vms, *said.annex, settings);
+    settings.memory_mib = entry.memory_mib;
+    settings.vcpus = entry.vcpus;
+    settings.disks = entry.disks;
+    settings.definition = entry.definition;
+    if (entry.annex) {
+        const Refusal refusal = unpack(state.vms, *entry.annex, settings);
         if (refusal != Refusal::none) return refusal;
         settings.options = vm->settings.options;
     }
     if (!well_formed(settings)) return Refusal::malformed;
-    settings.definition = known_text(state.vms, said.definition);
+    settings.definition = known_text(state.vms, entry.definition);
     if (!settings.definition.has_text()) return Refusal::no_definition;
-    if (is_written_by_another(state, said.uuid, settings.disks)) return Refusal::disk_taken;
-    if (vm->settings == settings && vm->drift == VmDrift{} && said.name.empty())
+    if (is_written_by_another(state, entry.uuid, settings.disks)) return Refusal::disk_taken;
+    if (vm->settings == settings && vm->drift == VmDrift{} && entry.name.empty())
         return Refusal::already;
     if (const Refusal refusal =
-            said.name.empty() ? Refusal::none : rename(state.vms, *vm, said.name);
+            entry.name.empty() ? Refusal::none : rename(state.vms, *vm, entry.name);
         refusal != Refusal::none)
         return refusal;
     vm->settings = std::move(settings);
     vm->drift = {};
     if (are_definitions_too_long(state)) return Refusal::no_room;
     if (are_too_many_disks(state, *vm)) return Refusal::too_many_disks;
-    consume(state.vms, said.definition);
+    consume(state.vms, entry.definition);
     return Refusal::none;
 }
 
-EntryRefusal note_drift(ClusterState& state, const VmDrifted& said) {
-    GuardedVm* vm = state.vms.vm(said.uuid);
+EntryRefusal note_drift(ClusterState& state, const VmDrifted& entry) {
+    GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
-    if (!is_owners(*vm, said)) return Refusal::not_owner;
-    if (said.about.size() > drift_bytes_max) return Refusal::malformed;
-    const bool has_drifted = said.what != VmDrift::What::none;
-    VmDrift drift = has_drifted ? VmDrift{said.what, said.member, said.about} : VmDrift{};
+    if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
+    if (entry.about.size() > drift_bytes_max) return Refusal::malformed;
+    const bool has_drifted = entry.what != VmDrift::What::none;
+    VmDrift drift = has_drifted ? VmDrift{entry.what, entry.member, entry.about} : VmDrift{};
     if (vm->drift == drift) return Refusal::already;
     vm->drift = std::move(drift);
     return Refusal::none;

@@ -12,7 +12,7 @@ namespace inquest {
 /// True if the owner provably cannot run the VM: its condemnation has a receipt, the machine has
 /// booted another kernel, or it is cut off from every disk that the VM writes. A newer incarnation
 /// under the same kernel proves nothing, nor does the member's removal. Pre: the VM has an owner.
-bool proven_over(const ClusterState& state, const GuardedVm& vm);
+bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm);
 
 /// True if these storages hold every disk that the VM writes; false if its disks are unknown. Pre:
 /// `cut` is ascending.
@@ -33,7 +33,7 @@ bool may_be_placed(const ClusterState& state, const GuardedVm& vm);
 
 /// Clears the ownerships of a fenced member. Call it before removing the member or its condemnation
 /// from the state, which would discard the receipt.
-void keep_proof(ClusterState& state, MemberId member);
+void clear_fenced_ownerships(ClusterState& state, MemberId member);
 
 /// True if every level of the plan is confirmed by devices alone, without self-fencing. Only then
 /// may a VM be set to keep running without a lease.
@@ -55,24 +55,24 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
                          HasCopy has_copy = HasCopy::no);
 
 /// True if the entry comes from the VM's owner, with the same boot and epoch.
-template <typename Said>
-bool is_owners(const GuardedVm& vm, const Said& said) {
-    return vm.owner && vm.owner->member == said.member &&
-           vm.owner->incarnation == said.incarnation && vm.epoch == said.epoch;
+template <typename Entry>
+bool is_from_owner(const GuardedVm& vm, const Entry& entry) {
+    return vm.owner && vm.owner->member == entry.member &&
+           vm.owner->incarnation == entry.incarnation && vm.epoch == entry.epoch;
 }
 
 // Each applies one entry. A refusal may leave the state half changed (cluster_rules.hpp).
 
-EntryRefusal take_definition(ClusterState& state, const DefinitionPart& said);
+EntryRefusal take_definition(ClusterState& state, const DefinitionPart& entry);
 /// `on_isolation` cannot change while the VM has an owner, because the owner acts on it.
-EntryRefusal guard(ClusterState& state, const VmGuarded& said);
-EntryRefusal want(ClusterState& state, const VmWanted& said);
-EntryRefusal give(ClusterState& state, const VmGiven& said);
+EntryRefusal guard(ClusterState& state, const VmGuarded& entry);
+EntryRefusal want(ClusterState& state, const VmWanted& entry);
+EntryRefusal give(ClusterState& state, const VmGiven& entry);
 /// Also accepted from a condemned or an earlier boot: its report about itself is still true.
-EntryRefusal release(ClusterState& state, const VmReleased& said);
-EntryRefusal note_failure(ClusterState& state, const VmFailed& said);
+EntryRefusal release(ClusterState& state, const VmReleased& entry);
+EntryRefusal note_failure(ClusterState& state, const VmFailed& entry);
 /// Replaces the stored definition with the owner's. Refused if the owner is condemned.
-EntryRefusal follow(ClusterState& state, const VmFollowed& said);
-EntryRefusal note_drift(ClusterState& state, const VmDrifted& said);
+EntryRefusal follow(ClusterState& state, const VmFollowed& entry);
+EntryRefusal note_drift(ClusterState& state, const VmDrifted& entry);
 
 }  // namespace inquest

@@ -80,7 +80,7 @@ class Detector {
     PathState judge(Instant now) const;
 
     /// True if a local stall has moved the start of the silence past the last arrival.
-    bool put_off() const { return counted_from_ > last_arrival_; }
+    bool is_postponed() const { return counted_from_ > last_arrival_; }
 
     const Limits& limits() const { return limits_; }
     Instant last_arrival() const { return last_arrival_; }

@@ -80,7 +80,7 @@ Cell PeerEvidence::judge_path(const PathNotes& notes, Instant now, const LocalHa
 /// is no evidence of the peer: neither that it is well, nor a doubt that holds up what others saw.
 bool PeerEvidence::rests_on_put_off_deadline(const Detector& detector, PathState state,
                                              Instant now) const {
-    if (!detector.put_off()) return false;
+    if (!detector.is_postponed()) return false;
     const Duration silence = now - detector.last_arrival();
     if (state == PathState::fresh) return silence > 2 * detector.limits().interval;
     return state == PathState::late && silence >= detector.limits().limit;

@@ -12,48 +12,48 @@ namespace {
 constexpr Duration age_max = std::chrono::milliseconds(age_unknown_ms);
 
 /// Sorts the members of this partition by their testimony about the peer.
-void hear_witnesses(Finding& finding, const Matrix& matrix, const Roster& roster,
-                    const Question& question, Instant now) {
+void collect_testimony(Finding& finding, const Matrix& matrix, const Roster& roster,
+                       const VerdictInput& input, Instant now) {
     for (std::size_t i = 0; i < roster.size(); ++i) {
-        if (i == question.peer || !matrix.current(i, now)) continue;
-        const Claim& claim = matrix.view(i).of[question.peer];
+        if (i == input.peer || !matrix.current(i, now)) continue;
+        const Claim& claim = matrix.view(i).of[input.peer];
         if (claim.heard_at) {
             finding.last_heard =
                 std::max(finding.last_heard.value_or(*claim.heard_at), *claim.heard_at);
         }
         const auto place = static_cast<std::uint8_t>(i);
-        switch (matrix.says(i, question.peer, question.newest, now)) {
+        switch (matrix.says(i, input.peer, input.newest, now)) {
             case Testimony::hears: finding.hearing.push_back(place); break;
             case Testimony::doubts: finding.doubting.push_back(place); break;
-            case Testimony::none: finding.mute.push_back(place); break;
+            case Testimony::none: finding.abstaining.push_back(place); break;
             case Testimony::silent:
                 // A member that has not joined may lack the current keys, and then hears no node.
                 if (!roster.joined(i) && i != roster.self()) {
-                    finding.mute.push_back(place);
+                    finding.abstaining.push_back(place);
                     break;
                 }
-                finding.deaf.push_back(place);
-                finding.deaf_votes += roster.votes(i) ? 1 : 0;
+                finding.not_hearing.push_back(place);
+                finding.not_hearing_votes += roster.votes(i) ? 1 : 0;
                 break;
         }
     }
 }
 
 /// Error bound of an instant that another member reported as an age: clock rates differ.
-Duration telling_error(Instant told, Instant now) { return (now - told) / 16; }
+Duration clock_error(Instant reported, Instant now) { return (now - reported) / 16; }
 
 /// True if this node received the peer's goodbye and it is still valid. Beats that arrive later on
 /// slow paths do not cancel it. It is cancelled when a member that saw no goodbye reports a beat
 /// that is newer by more than the path limit: the peer has come back.
-bool took_leave_here(const Matrix& matrix, const Roster& roster, const Question& question,
-                     Instant now) {
-    if (!question.left || !question.last_known) return question.left;
+bool has_local_goodbye(const Matrix& matrix, const Roster& roster, const VerdictInput& input,
+                       Instant now) {
+    if (!input.left || !input.last_known) return input.left;
     for (std::size_t i = 0; i < roster.size(); ++i) {
-        if (i == question.peer || i == roster.self() || !matrix.current(i, now)) continue;
-        const Claim& claim = matrix.view(i).of[question.peer];
-        if (claim.left || !claim.heard_at || claim.incarnation < question.newest) continue;
-        const Duration error = telling_error(*claim.heard_at, now);
-        if (*claim.heard_at - *question.last_known > question.patience + error) return false;
+        if (i == input.peer || i == roster.self() || !matrix.current(i, now)) continue;
+        const Claim& claim = matrix.view(i).of[input.peer];
+        if (claim.left || !claim.heard_at || claim.incarnation < input.newest) continue;
+        const Duration error = clock_error(*claim.heard_at, now);
+        if (*claim.heard_at - *input.last_known > input.path_limit + error) return false;
     }
     return true;
 }
@@ -61,20 +61,20 @@ bool took_leave_here(const Matrix& matrix, const Roster& roster, const Question&
 /// True if a member received a goodbye that is newer than every beat that the others heard. A
 /// member that missed the goodbye keeps reporting the peer until the path limit, but a peer that
 /// has come back has newer beats.
-bool somebody_took_leave_of(const Finding& finding, const Matrix& matrix, const Roster& roster,
-                            const Question& question, Instant now) {
+bool has_reported_goodbye(const Finding& finding, const Matrix& matrix, const Roster& roster,
+                          const VerdictInput& input, Instant now) {
     for (std::size_t i = 0; i < roster.size(); ++i) {
-        if (i == question.peer || !matrix.current(i, now)) continue;
+        if (i == input.peer || !matrix.current(i, now)) continue;
         const View& view = matrix.view(i);
-        const Claim& claim = view.of[question.peer];
-        if (!claim.left || claim.incarnation < question.newest) continue;
-        const Instant said = claim.heard_at.value_or(view.received - age_max);
+        const Claim& claim = view.of[input.peer];
+        if (!claim.left || claim.incarnation < input.newest) continue;
+        const Instant goodbye_at = claim.heard_at.value_or(view.received - age_max);
         // A goodbye long after the last beat is a replay, unless it was sent while this node was
         // cut off.
-        if (claim.heard_at && question.last_known &&
-            said - std::max(*question.last_known, question.alone_until) > question.patience)
+        if (claim.heard_at && input.last_known &&
+            goodbye_at - std::max(*input.last_known, input.alone_until) > input.path_limit)
             continue;
-        if (!finding.last_heard || *finding.last_heard <= said + telling_error(said, now))
+        if (!finding.last_heard || *finding.last_heard <= goodbye_at + clock_error(goodbye_at, now))
             return true;
     }
     return false;
@@ -86,30 +86,30 @@ bool somebody_took_leave_of(const Finding& finding, const Matrix& matrix, const 
 bool fresh_everywhere(const Finding& finding, const Matrix& matrix, const Roster& roster,
                       std::size_t peer) {
     const bool heard_here = matrix.view(roster.self()).of[peer].testimony == Testimony::hears;
-    const auto only_worn_off = [&](std::uint8_t place) {
+    const auto is_view_outdated = [&](std::uint8_t place) {
         return matrix.view(place).of[peer].testimony == Testimony::hears;
     };
     return heard_here && !matrix.isolated(peer) &&
-           std::all_of(finding.doubting.begin(), finding.doubting.end(), only_worn_off) &&
+           std::all_of(finding.doubting.begin(), finding.doubting.end(), is_view_outdated) &&
            std::all_of(finding.hearing.begin(), finding.hearing.end(),
                        [&](std::uint8_t place) { return matrix.view(place).of[peer].all_fresh; });
 }
 
-Verdict weigh(const Finding& finding, const Matrix& matrix, const Roster& roster,
-              const Question& question) {
+Verdict classify(const Finding& finding, const Matrix& matrix, const Roster& roster,
+                 const VerdictInput& input) {
     const bool heard = !finding.hearing.empty() || finding.relayed;
     if (heard) {
-        if (!finding.deaf.empty()) return Verdict::partitioned;
-        if (question.restarting) return Verdict::degraded;
-        return fresh_everywhere(finding, matrix, roster, question.peer) ? Verdict::alive
-                                                                        : Verdict::degraded;
+        if (!finding.not_hearing.empty()) return Verdict::partitioned;
+        if (input.restarting) return Verdict::degraded;
+        return fresh_everywhere(finding, matrix, roster, input.peer) ? Verdict::alive
+                                                                     : Verdict::degraded;
     }
     // An invited member may be powered off or never join, so it cannot be lost.
-    if (!roster.joined(question.peer)) return Verdict::unknown;
-    const bool nothing_known = !finding.last_heard && !question.ever_heard;
-    if (nothing_known && !question.boot_grace_over) return Verdict::unknown;
-    const bool majority_deaf = has_quorum(finding.deaf_votes, finding.voters);
-    if (finding.quorate && majority_deaf && finding.doubting.empty()) return Verdict::lost;
+    if (!roster.joined(input.peer)) return Verdict::unknown;
+    const bool nothing_known = !finding.last_heard && !input.ever_heard;
+    if (nothing_known && !input.boot_grace_over) return Verdict::unknown;
+    const bool majority_misses_it = has_quorum(finding.not_hearing_votes, finding.voters);
+    if (finding.quorate && majority_misses_it && finding.doubting.empty()) return Verdict::lost;
     return Verdict::suspect;
 }
 
@@ -132,19 +132,19 @@ std::string_view word(Verdict verdict) {
     return "?";
 }
 
-Finding judge(const Matrix& matrix, const Roster& roster, const Question& question, Instant now) {
-    INQUEST_ASSERT(question.peer != roster.self());
+Finding judge(const Matrix& matrix, const Roster& roster, const VerdictInput& input, Instant now) {
+    INQUEST_ASSERT(input.peer != roster.self());
     Finding finding;
     finding.voters = roster.voters();
-    finding.votes_together = matrix.votes_together(roster, question.own, now);
+    finding.votes_together = matrix.votes_together(roster, input.own, now);
     finding.quorate = has_quorum(finding.votes_together, finding.voters);
-    finding.relayed = question.relayed;
-    finding.restarting = question.restarting;
-    hear_witnesses(finding, matrix, roster, question, now);
+    finding.relayed = input.relayed;
+    finding.restarting = input.restarting;
+    collect_testimony(finding, matrix, roster, input, now);
     const bool left =
-        took_leave_here(matrix, roster, question, now) ||
-        (!finding.relayed && somebody_took_leave_of(finding, matrix, roster, question, now));
-    finding.verdict = left ? Verdict::left : weigh(finding, matrix, roster, question);
+        has_local_goodbye(matrix, roster, input, now) ||
+        (!finding.relayed && has_reported_goodbye(finding, matrix, roster, input, now));
+    finding.verdict = left ? Verdict::left : classify(finding, matrix, roster, input);
     return finding;
 }
 

@@ -38,11 +38,11 @@ std::string_view word(Verdict verdict);
 /// A verdict with its evidence. The lists hold indexes into the roster.
 struct Finding {
     Verdict verdict = Verdict::unknown;
-    FixedVector<std::uint8_t, members_max> hearing;   ///< hear the peer
-    FixedVector<std::uint8_t, members_max> doubting;  ///< have a late path to it
-    FixedVector<std::uint8_t, members_max> deaf;      ///< testify that they do not hear it
-    FixedVector<std::uint8_t, members_max> mute;      ///< reachable, but blind or stalled
-    int deaf_votes = 0;
+    FixedVector<std::uint8_t, members_max> hearing;      ///< hear the peer
+    FixedVector<std::uint8_t, members_max> doubting;     ///< have a late path to it
+    FixedVector<std::uint8_t, members_max> not_hearing;  ///< testify that they do not hear it
+    FixedVector<std::uint8_t, members_max> abstaining;   ///< reachable, but blind or stalled
+    int not_hearing_votes = 0;
     int votes_together = 0;  ///< votes in this node's partition
     int voters = 0;
     bool quorate = false;
@@ -51,13 +51,13 @@ struct Finding {
     std::optional<Instant> last_heard;  ///< newest beat that any member of the partition heard
 };
 
-struct Question {
+struct VerdictInput {
     std::size_t peer;
     Incarnation newest;                 ///< newest incarnation of the peer that this node knows
     Incarnation own;                    ///< this node's own incarnation
     std::optional<Instant> last_known;  ///< its newest beat here, direct or relayed
     Instant alone_until;                ///< until then this node was isolated or had no quorum
-    Duration patience;                  ///< the longest that any member still uses
+    Duration path_limit;                ///< the longest that any member still uses
     bool relayed;                       ///< this node has a recent beat of the peer by relay
     bool left;                          ///< the peer said goodbye to this node
     bool restarting;                    ///< its newest beat came from its keeper
@@ -66,6 +66,6 @@ struct Question {
 };
 
 /// Pre: question.peer is not this node.
-Finding judge(const Matrix& matrix, const Roster& roster, const Question& question, Instant now);
+Finding judge(const Matrix& matrix, const Roster& roster, const VerdictInput& input, Instant now);
 
 }  // namespace inquest

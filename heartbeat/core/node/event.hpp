@@ -81,7 +81,7 @@ struct ConnectionClosed {
 };
 
 /// Whether guarded VMs run here, from whoever knows; until then it is unknown.
-struct VmsTold {
+struct RunningVmsUpdate {
     RunningVms guests = RunningVms::unknown;
     /// Every one of them may go on without a lease: only a device's word proves this node off. Also
     /// while the node does not enforce its lease.
@@ -90,7 +90,7 @@ struct VmsTold {
 
 /// Another member says over a disk that this very boot is condemned, by an entry that the ledger
 /// here has not come to. Told again and again for as long as it stands there.
-struct CondemnedTold {
+struct PoisonPillSeen {
     std::uint64_t condemnation = 0;  ///< its index
 };
 
@@ -100,7 +100,7 @@ struct LeaseInherited {
 };
 
 using Event = std::variant<BeatHeard, LocalHalfBroken, LocalHalfGood, Overrun, Wake, Leave,
-                           Reconfigured, LedgerTold, WatchdogOpened, VmsTold, CondemnedTold,
-                           PulseSeen, ConnectionClosed, LeaseInherited>;
+                           Reconfigured, LedgerTold, WatchdogOpened, RunningVmsUpdate,
+                           PoisonPillSeen, PulseSeen, ConnectionClosed, LeaseInherited>;
 
 }  // namespace inquest

@@ -8,8 +8,8 @@ namespace inquest {
 
 Node::Node(const ClusterConfig& cluster, const Identity& identity, Instant now)
     : timing_(cluster.timing),
-      patience_{timing_.path_limit, timing_.condemn_after},
-      impatient_since_(now),
+      limits_{timing_.path_limit, timing_.condemn_after},
+      old_timings_seen_at_(now),
       identity_(identity),
       config_hash_(cluster.hash),
       roster_(cluster, identity.self),
@@ -23,7 +23,7 @@ Node::Node(const ClusterConfig& cluster, const Identity& identity, Instant now)
       halves_(roster_.path_count()),
       self_since_(now),
       apart_until_(now),
-      listens_anew_until_(now),
+      relisten_until_(now),
       promised_(schedule_.due()) {
     INQUEST_ASSERT(identity.incarnation.value >= 1 && identity.session.value >= 1);
     for (std::size_t place = 0; place < roster_.size(); ++place) {
@@ -50,15 +50,15 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
     if (const Duration stall = gate_.woke(now, promised_); stall > Duration::zero()) {
         stalled(stall, now, out);
     }
-    update_patience(now);
-    tell_fitness(now, out);
+    update_limits(now);
+    report_fitness(now, out);
     judge_paths(now, out);
     write_own_view(now);
     // Who is about to leave has no vote any more, and must not act on the way out.
     if (!gate_.closed(now) && !leaving_) {
         judge_verdicts(now, out);
         judge_reach(now);
-        move_proposals(now, out);
+        emit_proposals(now, out);
     }
     judge_lease(now, out);
     judge_watchdog(now, out);
@@ -75,13 +75,13 @@ Instant Node::find_deadline(Instant now) const {
         const std::optional<Duration> left = self_fence_left(known, now);
         if (left && *left > Duration::zero()) next = std::min(next, after(now, *left));
     }
-    if (listens_anew_until_ > now) next = std::min(next, listens_anew_until_);
+    if (relisten_until_ > now) next = std::min(next, relisten_until_);
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         if (place == roster_.self()) continue;
         const Peer& peer = peers_[place];
         next = std::min(next, peer.evidence.next_deadline(now, halves_));
         if (peer.verdict == Verdict::lost && !peer.recorded) {
-            const Instant due = silent_since(peer) + patience_.condemn;
+            const Instant due = silent_since(peer) + limits_.condemn;
             if (due > now) next = std::min(next, due);
         }
     }

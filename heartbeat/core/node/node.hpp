@@ -98,7 +98,7 @@ class Node {
         std::optional<Instant> heard_since;  ///< heard by some member, without a break
         std::optional<Instant> well_since;   ///< every path fresh everywhere, without a break
         std::string refused_as;              ///< the boot whose beats are being rejected
-        Incarnation refused_life;            ///< the newest boot for which that was logged
+        Incarnation refused_incarnation;     ///< the newest boot for which that was logged
         /// A second machine sends beats under this peer's identity.
         struct Twin {
             Incarnation incarnation;
@@ -126,8 +126,8 @@ class Node {
     void on(const Reconfigured& reconfigured, Instant now, Actions& out);
     void on(const LedgerTold& told, Instant now, Actions& out);
     void on(const WatchdogOpened& opened, Instant now, Actions& out);
-    void on(const VmsTold& told, Instant now, Actions& out);
-    void on(const CondemnedTold& told, Instant now, Actions& out);
+    void on(const RunningVmsUpdate& told, Instant now, Actions& out);
+    void on(const PoisonPillSeen& told, Instant now, Actions& out);
     void on(const LeaseInherited& inherited, Instant now, Actions& out);
     void on(const PulseSeen& seen, Instant now, Actions& out);
     void on(const ConnectionClosed& closed, Instant now, Actions& out);
@@ -135,7 +135,7 @@ class Node {
     // Configuration.
     Peer meet(const ClusterConfig& cluster, std::size_t place, Instant now) const;
     void follow_members(const ClusterConfig& cluster, const Places& before, Instant now);
-    void update_patience(Instant now);
+    void update_limits(Instant now);
     bool awaited(const PeerEvidence& evidence, Instant now) const;
     Duration pace(Instant now) const;
 
@@ -146,11 +146,11 @@ class Node {
     bool has_twin(std::size_t place) const;
     void note_end_of_isolation(Instant arrived);
     void note_echo(std::size_t place, const BeatHeard& heard);
-    void tell_member_change(std::size_t place, Incarnation before, Session session_before,
-                            Instant now, Actions& out) const;
-    void tell_ancient(std::size_t place, const Beat& beat, Instant now, Actions& out);
+    void report_member_change(std::size_t place, Incarnation before, Session session_before,
+                              Instant now, Actions& out) const;
+    void report_old_incarnation(std::size_t place, const Beat& beat, Instant now, Actions& out);
     void stalled(Duration stall, Instant now, Actions& out);
-    void tell_fitness(Instant now, Actions& out);
+    void report_fitness(Instant now, Actions& out);
     void judge_paths(Instant now, Actions& out);
     void write_own_view(Instant now);
 
@@ -177,7 +177,7 @@ class Node {
     bool is_heard_itself(Instant now) const;
     bool is_back(std::size_t place, const KnownCondemnation& known, Instant now) const;
     void propose_condemnation(std::size_t place, Instant now, Proposals& proposals) const;
-    void move_proposals(Instant now, Actions& out) const;
+    void emit_proposals(Instant now, Actions& out) const;
     Explanation explain_condemnation(std::size_t place, Instant now) const;
     std::optional<Duration> self_fence_left(const KnownCondemnation& known, Instant now) const;
 
@@ -226,7 +226,7 @@ class Node {
     Explanation explain_witness(std::size_t observer, std::size_t place, Instant now) const;
 
     /// The longer of the old and new timings, while some member still uses the old ones.
-    struct Patience {
+    struct EffectiveLimits {
         Duration limit;    ///< for path_limit
         Duration condemn;  ///< for condemn_after
     };
@@ -240,8 +240,8 @@ class Node {
     };
 
     Timing timing_;
-    Patience patience_;
-    Instant impatient_since_;  ///< last instant at which a member used the old timings
+    EffectiveLimits limits_;
+    Instant old_timings_seen_at_;  ///< last instant at which a member used the old timings
     Identity identity_;
     std::uint32_t config_hash_;
     Roster roster_;
@@ -266,12 +266,12 @@ class Node {
     std::vector<Peer> peers_;  ///< by place; this node's own entry is unused
     Verdict self_verdict_ = Verdict::unknown;
     Instant self_since_;
-    Instant apart_until_;         ///< last instant without quorum
-    Instant listens_anew_until_;  ///< path_limit after the end of an isolation
+    Instant apart_until_;     ///< last instant without quorum
+    Instant relisten_until_;  ///< path_limit after the end of an isolation
     Instant reach_judged_{};
     bool ever_heard_anyone_ = false;
     bool leaving_ = false;
-    bool unfit_told_ = false;  ///< "cannot testify" has been reported
+    bool unfit_reported_ = false;  ///< "cannot testify" has been reported
     Stalls stalls_;
     std::array<std::uint64_t, beat_refusals> refused_{};
     std::uint64_t beats_heard_ = 0;

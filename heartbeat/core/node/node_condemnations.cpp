@@ -12,7 +12,7 @@ namespace {
 std::string_view proof(Receipt receipt) {
     switch (receipt) {
         case Receipt::none: return "nothing has proven yet that it is off";
-        case Receipt::operators_word: return "a person has given their word that it is off";
+        case Receipt::operator_confirmed: return "a person has given their word that it is off";
         case Receipt::self_fence_elapsed:
             return "its lease and its watchdog have run out: it runs nothing any more";
         case Receipt::no_vms: return "it has said itself that it has no guests";
@@ -47,7 +47,7 @@ Verdict Node::by_ledger(std::size_t place, Verdict verdict) const {
         verdict == Verdict::lost || verdict == Verdict::suspect || verdict == Verdict::unknown;
     // A returning node may reach the ledger a moment before its beats arrive.
     const bool returns = condemnation(place)->receipt == Receipt::no_vms &&
-                         woke_ < peers_[place].proven_at.value_or(woke_) + 2 * patience_.limit;
+                         woke_ < peers_[place].proven_at.value_or(woke_) + 2 * limits_.limit;
     if (stage == Stage::proven && missed && !returns) return Verdict::fenced;
     if (stage == Stage::held && verdict == Verdict::lost) return Verdict::held;
     return verdict == Verdict::alive && contradicts_fence_device(place) ? Verdict::degraded
@@ -72,7 +72,7 @@ bool Node::contradicts_fence_device(std::size_t place) const {
     const bool by_device =
         known->receipt == Receipt::power_off || known->receipt == Receipt::storage_cut;
     const auto proven_at = peers_[place].proven_at;
-    if (!proven_at || woke_ < *proven_at + 2 * patience_.limit) return false;
+    if (!proven_at || woke_ < *proven_at + 2 * limits_.limit) return false;
     return by_device && heard_as(place) == known->incarnation;
 }
 
@@ -113,15 +113,15 @@ void Node::propose_condemnation(std::size_t place, Instant now, Proposals& propo
     const Peer& peer = peers_[place];
     const Instant silent = silent_since(peer);
     CondemnProposal proposal{roster_.id(place), now - silent, {}};
-    for (const std::uint8_t witness : peer.finding.deaf) {
+    for (const std::uint8_t witness : peer.finding.not_hearing) {
         if (roster_.votes(witness)) proposal.witnesses.push_back(roster_.id(witness));
     }
-    (now < silent + patience_.condemn ? proposals.if_off : proposals.condemn).push_back(proposal);
+    (now < silent + limits_.condemn ? proposals.if_off : proposals.condemn).push_back(proposal);
 }
 
 /// A condemned node may be the coordinator when it is heard again, so it also proposes its own
 /// acquittal.
-void Node::move_proposals(Instant now, Actions& out) const {
+void Node::emit_proposals(Instant now, Actions& out) const {
     Proposals proposals;
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         const KnownCondemnation* known = condemnation(place);

@@ -24,7 +24,7 @@ void Node::on(const Reconfigured& reconfigured, Instant now, Actions&) {
     follow_members(cluster, before, now);
     fit_lease();
     schedule_.follow(pace(now), roster_.path_count(), now);
-    update_patience(now);
+    update_limits(now);
     write_own_view(now);
     // Findings name members by their places, and those have moved.
     for (std::size_t place = 0; place < peers_.size(); ++place) {
@@ -49,23 +49,23 @@ void Node::follow_members(const ClusterConfig& cluster, const Places& before, In
 
 /// Patience and pace as long as somebody who was heard lately has not followed. Both end only when
 /// all beats on their way have come: views and relayed beats are as old as patience allows.
-void Node::update_patience(Instant now) {
-    Patience wanted{timing_.path_limit, timing_.condemn_after};
+void Node::update_limits(Instant now) {
+    EffectiveLimits wanted{timing_.path_limit, timing_.condemn_after};
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         const PeerEvidence& evidence = peers_[place].evidence;
         if (place == roster_.self() || !awaited(evidence, now)) continue;
         wanted.limit = std::max(wanted.limit, evidence.lenient().path_limit);
         wanted.condemn = std::max(wanted.condemn, evidence.lenient().condemn_after);
     }
-    const bool shorter = wanted.limit < patience_.limit || wanted.condemn < patience_.condemn;
-    if (!shorter) impatient_since_ = now;
-    if (shorter && now - impatient_since_ < patience_.limit) {
-        wanted.limit = std::max(wanted.limit, patience_.limit);
-        wanted.condemn = std::max(wanted.condemn, patience_.condemn);
+    const bool shorter = wanted.limit < limits_.limit || wanted.condemn < limits_.condemn;
+    if (!shorter) old_timings_seen_at_ = now;
+    if (shorter && now - old_timings_seen_at_ < limits_.limit) {
+        wanted.limit = std::max(wanted.limit, limits_.limit);
+        wanted.condemn = std::max(wanted.condemn, limits_.condemn);
     }
-    patience_ = wanted;
-    matrix_.end_views_after(patience_.limit);
-    for (Peer& peer : peers_) peer.evidence.be_patient(patience_.limit);
+    limits_ = wanted;
+    matrix_.end_views_after(limits_.limit);
+    for (Peer& peer : peers_) peer.evidence.be_patient(limits_.limit);
     const Duration interval = pace(now);
     relays_.pace(interval);
     if (interval / static_cast<Duration::rep>(roster_.path_count()) != schedule_.slot())

@@ -38,12 +38,12 @@ void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
                                     : evidence.relayed(heard.beat, arrived, now);
     if (refusal != BeatRefusal::none) {
         if (refusal == BeatRefusal::ancient || refusal == BeatRefusal::other_boot) {
-            tell_ancient(*place, heard.beat, now, out);
+            report_old_incarnation(*place, heard.beat, now, out);
             note_twin(*place, heard.beat, now, out);
         }
         return refuse(refusal);
     }
-    tell_member_change(*place, incarnation, session, now, out);
+    report_member_change(*place, incarnation, session, now, out);
     accept(*place, heard, now);
 }
 
@@ -62,7 +62,7 @@ void Node::accept(std::size_t place, const BeatHeard& heard, Instant now) {
     ++beats_heard_;
     ever_heard_anyone_ = true;
     peers_[place].refused_as.clear();
-    peers_[place].refused_life = {};
+    peers_[place].refused_incarnation = {};
     const Instant arrived = std::min(heard.arrived, now);
     matrix_.heard(place, heard.beat, arrived);
     if (matrix_.view(place).of[roster_.self()].made)
@@ -93,8 +93,8 @@ void Node::note_end_of_isolation(Instant arrived) {
     for (const LocalHalf& half : halves_) {
         if (half.heard_anyone) newest = std::max(newest, std::optional(half.last_heard_anyone));
     }
-    if (newest && arrived - *newest >= patience_.limit)
-        listens_anew_until_ = std::max(listens_anew_until_, arrived + patience_.limit);
+    if (newest && arrived - *newest >= limits_.limit)
+        relisten_until_ = std::max(relisten_until_, arrived + limits_.limit);
 }
 
 void Node::note_echo(std::size_t place, const BeatHeard& heard) {
@@ -107,8 +107,8 @@ void Node::note_echo(std::size_t place, const BeatHeard& heard) {
     }
 }
 
-void Node::tell_member_change(std::size_t place, Incarnation before, Session session_before,
-                              Instant now, Actions& out) const {
+void Node::report_member_change(std::size_t place, Incarnation before, Session session_before,
+                                Instant now, Actions& out) const {
     const PeerEvidence& evidence = peers_[place].evidence;
     if (evidence.incarnation() == before && evidence.session() == session_before) return;
     const bool rebooted = evidence.incarnation() != before;
@@ -121,14 +121,14 @@ void Node::tell_member_change(std::size_t place, Incarnation before, Session ses
     out.push_back(std::move(told));
 }
 
-void Node::tell_ancient(std::size_t place, const Beat& beat, Instant now, Actions& out) {
+void Node::report_old_incarnation(std::size_t place, const Beat& beat, Instant now, Actions& out) {
     Peer& peer = peers_[place];
     // A life that has been told is no news, and two of them that take turns would never end.
-    if (beat.incarnation <= peer.refused_life) return;
+    if (beat.incarnation <= peer.refused_incarnation) return;
     // Nor is a beat that was only delayed; a node that lives in the past is.
     const auto heard = std::max(peer.evidence.last_heard(), peer.evidence.last_relayed());
     if (heard && now - *heard < timing_.path_limit) return;
-    peer.refused_life = beat.incarnation;
+    peer.refused_incarnation = beat.incarnation;
     peer.refused_as = fmt::format("{}.{}", beat.incarnation.value, beat.session.value);
     Transition told = transition(Transition::Kind::member, place, now);
     told.from = name_of(peer.evidence.incarnation(), peer.evidence.session());
@@ -184,7 +184,7 @@ void Node::on(const LocalHalfGood& good, Instant now, Actions&) {
     LocalHalf& half = halves_[good.path.value];
     half.known_good = true;
     // What was not heard while the link was down is no silence: the count begins anew.
-    if (half.broken) half.blind_until = now + patience_.limit;
+    if (half.broken) half.blind_until = now + limits_.limit;
     half.broken = false;
     half.reason.clear();
     promised_ = std::min(promised_, now);
@@ -229,18 +229,18 @@ void Node::stalled(Duration stall, Instant now, Actions& out) {
     out.push_back(std::move(told));
 }
 
-void Node::tell_fitness(Instant now, Actions& out) {
-    if (gate_.cannot_testify() == unfit_told_) return;
-    unfit_told_ = gate_.cannot_testify();
+void Node::report_fitness(Instant now, Actions& out) {
+    if (gate_.cannot_testify() == unfit_reported_) return;
+    unfit_reported_ = gate_.cannot_testify();
     Transition told = transition(Transition::Kind::stall, roster_.self(), now);
-    told.from = unfit_told_ ? "running" : "cannot-testify";
-    told.to = unfit_told_ ? "cannot-testify" : "running";
-    if (unfit_told_) told.reason = "woke late three times in a row";
+    told.from = unfit_reported_ ? "running" : "cannot-testify";
+    told.to = unfit_reported_ ? "cannot-testify" : "running";
+    if (unfit_reported_) told.reason = "woke late three times in a row";
     out.push_back(std::move(told));
 }
 
 void Node::judge_paths(Instant now, Actions& out) {
-    const PeerEvidence::Gate gate{gate_.closed(now), listens_anew_until_};
+    const PeerEvidence::Gate gate{gate_.closed(now), relisten_until_};
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         if (place == roster_.self()) continue;
         PeerEvidence& evidence = peers_[place].evidence;

@@ -129,7 +129,7 @@ std::string Node::verdict_reason(std::size_t place, Instant now) const {
             return peer.well_since ? "well again, not yet for long" : unsettled(place, now);
         }
         case Verdict::partitioned: {
-            const std::vector<std::string> deaf = names(finding.deaf, roster_);
+            const std::vector<std::string> deaf = names(finding.not_hearing, roster_);
             std::vector<std::string> hearing = names(finding.hearing, roster_);
             if (hearing.empty()) hearing.push_back("a relaying member");
             return fmt::format("{} {} not hear it, {} {}", listing(deaf),
@@ -144,7 +144,7 @@ std::string Node::verdict_reason(std::size_t place, Instant now) const {
                                    ? "it is powered and its card answers, its software stands "
                                      "still; "
                                    : "",
-                               finding.deaf_votes, finding.voters, last,
+                               finding.not_hearing_votes, finding.voters, last,
                                peer.refused_as.empty() ? "" : "; its beats come and are refused");
         case Verdict::hung:
         case Verdict::held:
@@ -183,8 +183,9 @@ std::string Node::verdict_facts(std::size_t place, Instant now) const {
         fresh += cell.state == PathState::fresh ? 1 : 0;
     }
     const auto last = newest_beat(peer);
-    return fmt::format("paths={}/{} votes={}/{} last_beat={}", fresh, all, peer.finding.deaf_votes,
-                       peer.finding.voters, last ? phrase(now - *last) : "never");
+    return fmt::format("paths={}/{} votes={}/{} last_beat={}", fresh, all,
+                       peer.finding.not_hearing_votes, peer.finding.voters,
+                       last ? phrase(now - *last) : "never");
 }
 
 std::optional<Explanation> Node::explain(std::string_view member, Instant now) const {
@@ -250,7 +251,7 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
         root.because.push_back(explain_condemnation(place, now));
     } else if (peer.verdict == Verdict::lost) {
         // A node that was never heard is lost only when boot_grace is over.
-        const Instant due = std::max(peer.since, silent_since(peer) + patience_.condemn);
+        const Instant due = std::max(peer.since, silent_since(peer) + limits_.condemn);
         if (!peer.evidence.ever_heard())
             root.because.push_back(
                 {.claim = fmt::format(

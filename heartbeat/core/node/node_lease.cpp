@@ -41,7 +41,7 @@ void Node::on(const LedgerTold& told, Instant now, Actions&) {
 }
 
 /// Who is condemned is granted no lease any more; this only ends the one that it still has.
-void Node::on(const CondemnedTold& told, Instant now, Actions&) {
+void Node::on(const PoisonPillSeen& told, Instant now, Actions&) {
     if (!warning_.told(told.condemnation, now, poison_pill_patience(timing_))) return;
     lease_.end();
     lease_ended_by_ = told.condemnation;

@@ -40,7 +40,7 @@ Reach::Directions Node::directions(std::size_t place, MemberId voter, bool in_do
 
 /// Only time that this node has watched, with a quorum, counts against a peer.
 void Node::judge_reach(Instant now) {
-    const bool has_watched = now - reach_judged_ <= patience_.limit && apart_until_ < now;
+    const bool has_watched = now - reach_judged_ <= limits_.limit && apart_until_ < now;
     reach_judged_ = now;
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         if (place == roster_.self()) continue;
@@ -67,7 +67,7 @@ bool Node::is_reached(std::size_t place, Instant now) const {
 /// The instant at which the peer is condemned if it owns a VM, and stays out of reach.
 Instant Node::unreached_due(const Peer& peer) const {
     if (peer.reach.voters().empty()) return never;
-    const Duration wait = std::max(timing_.lease + timing_.watchdog, patience_.condemn);
+    const Duration wait = std::max(timing_.lease + timing_.watchdog, limits_.condemn);
     const Instant booted = peer.evidence.ever_heard() ? peer.evidence.first_heard() : peer.met;
     return std::max(after(peer.reach.last(), wait), after(booted, timing_.boot_grace));
 }
@@ -76,7 +76,7 @@ std::optional<Explanation> Node::explain_reach(std::size_t place, Instant now) c
     const Peer& peer = peers_[place];
     if (!ledger_.armed || peer.reach.voters().empty()) return std::nullopt;
     const Duration without = now - peer.reach.last();
-    if (without < 2 * patience_.limit) return std::nullopt;
+    if (without < 2 * limits_.limit) return std::nullopt;
     Explanation leaf;
     leaf.claim = fmt::format("too few voters have reached it for {}: its lease is not renewed",
                              phrase(without));
@@ -89,7 +89,7 @@ std::optional<Explanation> Node::explain_reach(std::size_t place, Instant now) c
 Contacts Node::contacts() const {
     Contacts all;
     const bool is_cut_off =
-        self_verdict_ == Verdict::isolated && woke_ - self_since_ >= 2 * patience_.limit;
+        self_verdict_ == Verdict::isolated && woke_ - self_since_ >= 2 * limits_.limit;
     all.may_lead = !is_cut_off && lease_word_ != "ended";
     all.heard.push_back(identity_.self);
     if (gate_.cannot_testify()) return all;

@@ -21,8 +21,8 @@ Finding Node::find(std::size_t place, Instant now) const {
                   .newest = evidence.incarnation(),
                   .own = identity_.incarnation,
                   .last_known = std::max(evidence.last_heard(), evidence.last_relayed()),
-                  .alone_until = std::max(apart_until_, listens_anew_until_ - patience_.limit),
-                  .patience = patience_.limit,
+                  .alone_until = std::max(apart_until_, relisten_until_ - limits_.limit),
+                  .path_limit = limits_.limit,
                   .relayed = evidence.hears_by_relay(now),
                   .left = evidence.left(),
                   .restarting = evidence.restarting(),
@@ -94,7 +94,7 @@ Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
             since.reset();
         else if (!since)
             since = now;
-        return since && now - *since >= patience_.limit;
+        return since && now - *since >= limits_.limit;
     };
     const bool heard =
         found == Verdict::alive || found == Verdict::degraded || found == Verdict::partitioned;
@@ -105,7 +105,7 @@ Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
     if (found == Verdict::lost) peer.lost_at = now;
     // A witness that cannot speak for a moment takes nothing back.
     if (before == Verdict::lost && found == Verdict::suspect && peer.finding.quorate &&
-        peer.finding.doubting.empty() && now - peer.lost_at < patience_.limit) {
+        peer.finding.doubting.empty() && now - peer.lost_at < limits_.limit) {
         return before;
     }
     const bool missed =
@@ -170,7 +170,7 @@ void Node::record_failover(std::size_t place, Instant now, Actions& out) {
     if (peer.finding.verdict != Verdict::lost || peer.recorded) return;
     // Of whom it is proven that they run nothing, nothing more is wanted.
     if (by_ledger(place, Verdict::lost) == Verdict::fenced) return;
-    if (now < silent_since(peer) + patience_.condemn) return;
+    if (now < silent_since(peer) + limits_.condemn) return;
     peer.recorded = true;
     const auto kind = ledger_.armed ? Transition::Kind::calls_for_condemnation
                                     : Transition::Kind::would_have_failed_over;
@@ -179,7 +179,7 @@ void Node::record_failover(std::size_t place, Instant now, Actions& out) {
     told.to = word(kind);
     told.facts =
         fmt::format("silence={} condemn_after={} votes={}/{}", phrase(now - silent_since(peer)),
-                    phrase(patience_.condemn), peer.finding.deaf_votes, peer.finding.voters);
+                    phrase(limits_.condemn), peer.finding.not_hearing_votes, peer.finding.voters);
     if (!ledger_.armed) told.reason = "an armed cluster would have condemned it now";
     out.push_back(std::move(told));
 }

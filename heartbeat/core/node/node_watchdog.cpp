@@ -14,7 +14,7 @@ void Node::on(const WatchdogOpened& opened, Instant now, Actions&) {
     promised_ = std::min(promised_, now);
 }
 
-void Node::on(const VmsTold& told, Instant now, Actions&) {
+void Node::on(const RunningVmsUpdate& told, Instant now, Actions&) {
     guests_ = told.guests;
     vms_outlive_lease_ = told.outlive_lease;
     promised_ = std::min(promised_, now);

@@ -57,7 +57,7 @@ std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timin
             return fmt::format(
                 "nobody in a quorate component hears it on any path, and a majority of all voters "
                 "testifies so ({} of {}, needed {})",
-                finding.deaf_votes, finding.voters, needed);
+                finding.not_hearing_votes, finding.voters, needed);
         case Verdict::suspect:
             if (!finding.doubting.empty()) {
                 return fmt::format(
@@ -72,7 +72,7 @@ std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timin
             }
             return fmt::format(
                 "nobody here hears it, but only {} of {} votes testify so, needed {}",
-                finding.deaf_votes, finding.voters, needed);
+                finding.not_hearing_votes, finding.voters, needed);
         case Verdict::left: return "it said goodbye, and has not been heard since";
         case Verdict::unknown:
             return fmt::format("too little evidence yet; the wait ends after boot_grace, {}",
@@ -116,13 +116,13 @@ std::vector<std::string> changers(const Finding& finding, Verdict verdict, const
         case Verdict::partitioned:
             return {
                 fmt::format("if {} heard a beat of {} on any path, it would be degraded",
-                            listing(names(finding.deaf, roster)), name),
+                            listing(names(finding.not_hearing, roster)), name),
                 fmt::format("if {} stopped hearing it too, it would be lost, with {} of {} votes",
                             finding.hearing.empty() ? "the member that passes its beats on"
                                                     : listing(names(finding.hearing, roster)),
                             needed, finding.voters)};
         case Verdict::lost: {
-            const int spare = finding.deaf_votes - needed + 1;
+            const int spare = finding.not_hearing_votes - needed + 1;
             return {
                 fmt::format("one beat of {}, heard by anybody on any path, would clear it", name),
                 spare == 1
@@ -180,12 +180,13 @@ std::string headline(const Finding& finding, Verdict verdict, const std::string&
             return fmt::format(
                 "{} is partitioned: {} {} it, {} {} not. The network is cut; the node runs.", name,
                 hearing, finding.hearing.size() <= 1 ? "hears" : "hear",
-                listing(names(finding.deaf, roster)), finding.deaf.size() == 1 ? "does" : "do");
+                listing(names(finding.not_hearing, roster)),
+                finding.not_hearing.size() == 1 ? "does" : "do");
         case Verdict::lost:
             return fmt::format(
                 "{} is lost: {} of {} voters testify that they hear nothing of it, and nobody "
                 "hears it.",
-                name, finding.deaf_votes, finding.voters);
+                name, finding.not_hearing_votes, finding.voters);
         case Verdict::left: return fmt::format("{} has left: it said goodbye.", name);
         case Verdict::unknown:
             return fmt::format("{} is unknown: too little has been heard of it yet.", name);

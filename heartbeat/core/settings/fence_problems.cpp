@@ -226,7 +226,7 @@ class Checker {
                     static_cast<std::ptrdiff_t>(i))
                 error(where, fmt::format("\"{}\" names {} twice", written, word(level[i])),
                       "name it once");
-            if (level[i].kind == Kind::operators_word && level.size() > 1)
+            if (level[i].kind == Kind::operator_confirmed && level.size() > 1)
                 error(where, fmt::format("\"{}\" asks for more than a person's word", written),
                       "put `operator` into a level of its own: it is a proof by itself");
             if (level[i].kind == Kind::device) check_part(place, level[i].device);

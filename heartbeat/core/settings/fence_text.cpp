@@ -10,7 +10,7 @@ constexpr std::string_view person = "operator";
 
 FencePart part_named(std::string_view name) {
     if (name == itself) return {FencePart::Kind::itself, ""};
-    if (name == person) return {FencePart::Kind::operators_word, ""};
+    if (name == person) return {FencePart::Kind::operator_confirmed, ""};
     return {FencePart::Kind::device, std::string(name)};
 }
 
@@ -20,7 +20,7 @@ std::string word(const FencePart& part) {
     switch (part.kind) {
         case FencePart::Kind::device: return part.device;
         case FencePart::Kind::itself: return std::string(itself);
-        case FencePart::Kind::operators_word: return std::string(person);
+        case FencePart::Kind::operator_confirmed: return std::string(person);
     }
     return "?";
 }

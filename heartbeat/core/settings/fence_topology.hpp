@@ -91,9 +91,9 @@ struct FenceDevice {
 /// One thing that must succeed in a level.
 struct FencePart {
     enum class Kind : std::uint8_t {
-        device,          ///< the one of that name
-        itself,          ///< the node has lost its lease, and its watchdog has run out
-        operators_word,  ///< a person has seen that it is off
+        device,              ///< the one of that name
+        itself,              ///< the node has lost its lease, and its watchdog has run out
+        operator_confirmed,  ///< a person has seen that it is off
     };
     Kind kind = Kind::device;
     std::string device;  ///< empty where it is none

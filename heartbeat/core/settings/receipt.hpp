@@ -13,7 +13,7 @@ namespace inquest {
 /// contrary.
 enum class Receipt : std::uint8_t {
     none,
-    operators_word,      ///< a person has seen that the machine is off
+    operator_confirmed,  ///< a person has seen that the machine is off
     self_fence_elapsed,  ///< its lease and its watchdog have run out, for certain
     no_vms,              ///< it says itself that it has no guests
     power_off,           ///< a fence device has switched it off, and sees it off
@@ -23,7 +23,7 @@ enum class Receipt : std::uint8_t {
 constexpr std::string_view word(Receipt receipt) {
     switch (receipt) {
         case Receipt::none: return "none";
-        case Receipt::operators_word: return "operator";
+        case Receipt::operator_confirmed: return "operator";
         case Receipt::self_fence_elapsed: return "self_fence_elapsed";
         case Receipt::no_vms: return "released";
         case Receipt::power_off: return "power_off";

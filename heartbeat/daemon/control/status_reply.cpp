@@ -53,7 +53,7 @@ ordered_json condemned(MemberId id, const ReplyContext& k) {
     return {{"entry", stands.index},
             {"incarnation", stands.incarnation.value},
             {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
-            {"cause", stands.wished_by.empty() ? word(stands.cause) : "person"},
+            {"cause", stands.requested_by.empty() ? word(stands.cause) : "person"},
             {"silence_ms", ms(stands.silence)},
             {"witnesses", names_of(stands.witnesses, k)},
             {"attempts", stands.attempts},
@@ -61,7 +61,7 @@ ordered_json condemned(MemberId id, const ReplyContext& k) {
             {"fencing", fence_headline(k.membership.runner()->agreement().state(), *member)},
             {"receipt", stands.receipt == Receipt::none ? "" : word(stands.receipt)},
             {"person", stands.person},
-            {"wished_by", stands.wished_by},
+            {"wished_by", stands.requested_by},
             {"switched_by", switched_by(k.membership.runner()->agreement().state(), *member)}};
 }
 

@@ -90,7 +90,7 @@ class Translator {
         const auto member = condemned(change.node);
         if (!member) return tl::unexpected(member.error());
         return AskedChange{
-            WordWithdrawn{(*member)->id, (*member)->condemnation->index, change.person}, {}};
+            ConfirmationRevoked{(*member)->id, (*member)->condemnation->index, change.person}, {}};
     }
 
     /// The boot that is agreed on now; one that begins meanwhile is another machine to decide

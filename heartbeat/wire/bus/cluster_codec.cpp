@@ -127,7 +127,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.word(condemnation.receipt, receipts);
     pack.text(condemnation.person, name_bytes_max);
     pack.word(condemnation.withdrawn, two);
-    pack.text(condemnation.wished_by, name_bytes_max);
+    pack.text(condemnation.requested_by, name_bytes_max);
     pack.word(condemnation.hold_lifted, two);
     pack.number(condemnation.attempts);
     pack.optional(condemnation.attempt, [&](auto& attempt) { fields(pack, attempt); });
@@ -489,7 +489,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceResultRecorded>& answere
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<WordWithdrawn>& withdrawn) {
+void fields(Pack& pack, typename Pack::template Of<ConfirmationRevoked>& withdrawn) {
     pack.number(withdrawn.member);
     pack.number(withdrawn.condemnation);
     pack.text(withdrawn.person, name_bytes_max);

@@ -50,7 +50,7 @@ FenceDevice device() {
 FencePlan plan() {
     FencePlan result{.levels = {}, .delay = 2s, .priority = 3, .fate = "rack-1"};
     result.levels = {{{FencePart::Kind::device, "pdu"}, {FencePart::Kind::itself, ""}},
-                     {{FencePart::Kind::operators_word, ""}}};
+                     {{FencePart::Kind::operator_confirmed, ""}}};
     return result;
 }
 
@@ -116,7 +116,7 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
                                    .person = "root"}},
         {"acquitted", Acquitted{second, 8}},
         {"confirmed_off", ConfirmedOff{second, 8, "root"}},
-        {"word_withdrawn", WordWithdrawn{second, 8, "root"}},
+        {"word_withdrawn", ConfirmationRevoked{second, 8, "root"}},
         {"hold_lifted", HoldLifted{second, 8}},
         {"terms_set", SelfFencingSet{second, Incarnation(2), 1, watchdog()}},
         {"self_fence_elapsed", SelfFenceElapsed{second, 8, 2min}},

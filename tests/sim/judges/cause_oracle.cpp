@@ -50,7 +50,8 @@ void CauseOracle::judge(const World& world, const ClusterState& state, const Con
 
 void CauseOracle::judge(const World& world, const ClusterState& state, const FenceBegun& said) {
     const AgreedMember& member = *state.member(said.member);
-    if (said.number == 1 && member.condemnation->wished_by.empty() && !owns_any(state, member.id))
+    if (said.number == 1 && member.condemnation->requested_by.empty() &&
+        !owns_any(state, member.id))
         violations_.push_back({world.now(), "idle-is-not-fenced",
                                member.name + " owns no VM, and is being switched off"});
 }

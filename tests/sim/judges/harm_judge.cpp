@@ -79,8 +79,8 @@ HarmReason HarmJudge::reason_for(const World& world, std::size_t host, const Har
     const ClusterState& state = truth_.state();
     const AgreedMember* member = state.member(machine.self());
     if (member != nullptr && member->condemnation)
-        return member->condemnation->wished_by.empty() ? HarmReason::condemned
-                                                       : HarmReason::person_asked;
+        return member->condemnation->requested_by.empty() ? HarmReason::condemned
+                                                          : HarmReason::person_asked;
     if (was_true(hosts_[host].lease_enforced)) return HarmReason::lease_ended;
     // A guest that has migrated in is in the right place, whichever node the planner prefers.
     const GuardedVm& vm = *state.vms.vm(harm.vm);
@@ -127,7 +127,7 @@ HarmJudge::Order HarmJudge::judge_order(const World& world, std::size_t by,
     const AgreedMember* member = state.member(order.target);
     if (member == nullptr || !member->condemnation)
         return {.fault = order.node + " is fenced, and is not condemned"};
-    if (!member->condemnation->wished_by.empty()) return {HarmReason::person_asked, ""};
+    if (!member->condemnation->requested_by.empty()) return {HarmReason::person_asked, ""};
     const std::size_t target = world.place(order.target).value();
     const Host& machine = world.host(target);
     const bool has_booted =

@@ -246,7 +246,7 @@ namespace {
 bool rests_on_a_cut(const Condemnation& condemnation) {
     if (!condemnation.attempt || has_failed(*condemnation.attempt)) return false;
     if (condemnation.receipt != Receipt::none && condemnation.receipt != Receipt::storage_cut &&
-        condemnation.receipt != Receipt::operators_word)
+        condemnation.receipt != Receipt::operator_confirmed)
         return false;
     const auto& tasks = condemnation.attempt->tasks;
     return std::all_of(tasks.begin(), tasks.end(), [](const FenceTask& task) {
@@ -374,7 +374,7 @@ void LedgerOracle::judge_duties(const World& world, std::size_t leads) {
         const auto could_ask = [&](std::size_t other) {
             return other != *place && world.host(other).scribe().agreement().told().speaks;
         };
-        if (!member.condemnation->wished_by.empty() &&
+        if (!member.condemnation->requested_by.empty() &&
             std::none_of(there.begin(), there.end(), could_ask))
             continue;
         if (host.is_member() && host.self() == member.id && heard &&

@@ -85,7 +85,7 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
     const AgreedMember* member = state_.member(machine.self());
     const Hypervisor& hypervisor = machine.guard()->hypervisor();
     if (member == nullptr || truth_.is_in_maintenance(*member)) return false;
-    if (member->condemnation && !member->condemnation->wished_by.empty() &&
+    if (member->condemnation && !member->condemnation->requested_by.empty() &&
         member->condemnation->attempt)
         return false;
     // A fenced node stays condemned until it boots.
@@ -125,8 +125,8 @@ bool OutageCauses::stays_cut_off(std::size_t host) const {
 bool OutageCauses::is_missing(const AgreedMember& member) const {
     const auto host = world_.place(member.id);
     const bool is_accounted_for =
-        member.condemnation &&
-        (member.condemnation->receipt != Receipt::none || !member.condemnation->wished_by.empty());
+        member.condemnation && (member.condemnation->receipt != Receipt::none ||
+                                !member.condemnation->requested_by.empty());
     return host && member.standing == AgreedMember::Standing::joined &&
            !truth_.is_in_quorum(*host) && !is_accounted_for &&
            !truth_.is_goodbye_remembered(*host) && !truth_.is_in_maintenance(member) &&
@@ -163,7 +163,7 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
         cut = world_.host(owner).guard()->hypervisor().cut();
     bool switches_power = false;
     for (const FencePart& part : level) {
-        seen.needs_person = seen.needs_person || part.kind == FencePart::Kind::operators_word;
+        seen.needs_person = seen.needs_person || part.kind == FencePart::Kind::operator_confirmed;
         if (part.kind == FencePart::Kind::itself) {
             seen.can_prove = seen.can_prove && proves_itself(member);
             seen.own_reset = state_.timing.lease + state_.timing.watchdog + state_.timing.margin;

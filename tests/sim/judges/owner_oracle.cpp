@@ -24,7 +24,7 @@ std::uint64_t proven_by(const ClusterEntry& entry, std::uint64_t index) {
 
 std::uint64_t voided_by(const ClusterEntry& entry) {
     if (const auto* said = std::get_if<Acquitted>(&entry.body)) return said->condemnation;
-    const auto* said = std::get_if<WordWithdrawn>(&entry.body);
+    const auto* said = std::get_if<ConfirmationRevoked>(&entry.body);
     return said != nullptr ? said->condemnation : 0;
 }
 
@@ -128,7 +128,7 @@ void OwnerOracle::take_proofs(const World& world, const ClusterState& before,
     if (member == nullptr || member->condemnation->receipt == Receipt::storage_cut) return;
     proofs_.push_back({member->id, member->condemnation->incarnation, condemnation});
     const auto place = world.place(member->id);
-    const bool by_word = member->condemnation->receipt == Receipt::operators_word;
+    const bool by_word = member->condemnation->receipt == Receipt::operator_confirmed;
     const bool by_device = std::holds_alternative<FenceResultRecorded>(entry.body);
     const bool has_power = (place && world.host(*place).power() != Host::Power::off) ||
                            has_former_machine(world, member->id);

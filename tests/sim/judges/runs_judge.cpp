@@ -17,7 +17,7 @@ bool concerns(const ClusterEntry& entry, const VmUuid& vm) {
     if (const auto* condemned = std::get_if<Condemned>(&entry.body))
         return !condemned->person.empty();
     return std::holds_alternative<MaintenanceSet>(entry.body) ||
-           std::holds_alternative<WordWithdrawn>(entry.body) ||
+           std::holds_alternative<ConfirmationRevoked>(entry.body) ||
            std::holds_alternative<Removed>(entry.body);
 }
 
@@ -47,7 +47,7 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     const auto* begun = std::get_if<FenceBegun>(&applied->entry.body);
     const AgreedMember* target = begun == nullptr ? nullptr : truth_.state().member(begun->member);
     if (target == nullptr || truth_.is_seen_off(world, *target)) return;
-    if (target->condemnation && target->condemnation->wished_by.empty())
+    if (target->condemnation && target->condemnation->requested_by.empty())
         fences_.emplace(begun->condemnation, world.now());
 }
 

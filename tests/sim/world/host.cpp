@@ -95,7 +95,8 @@ void Host::start_daemon(Moment now) {
     if (stored_.session.value > 1) {
         Actions none;
         node_->step(started, LeaseInherited{handed_on_}, none);
-        if (!enforces_lease_) node_->step(started, VmsTold{RunningVms::unknown, true}, none);
+        if (!enforces_lease_)
+            node_->step(started, RunningVmsUpdate{RunningVms::unknown, true}, none);
     } else {
         enforces_lease_ = true;
     }
@@ -305,7 +306,7 @@ void Host::be_warned(Moment now, Incarnation incarnation, std::uint64_t condemna
                      Actions& out) {
     const bool is_news =
         incarnation == life_.incarnation && condemnation > scribe_.agreement().state().index;
-    if (is_news) node_->step(clock_.since_boot(now), CondemnedTold{condemnation}, out);
+    if (is_news) node_->step(clock_.since_boot(now), PoisonPillSeen{condemnation}, out);
 }
 
 void Host::keep(Moment now, Actions& out) { supervisor_.step(clock_.since_boot(now), out); }

@@ -42,7 +42,8 @@ void Host::crash_guard(Moment now, Actions& out) {
     if (guard_) guard_->crash(now);
     if (guard_line_) guard_line_->guard_left();
     const RunningVms guests = guard_ && guard_->is_idle() ? RunningVms::none : RunningVms::unknown;
-    if (is_member()) node_->step(clock_.since_boot(now), VmsTold{guests, !enforces_lease_}, out);
+    if (is_member())
+        node_->step(clock_.since_boot(now), RunningVmsUpdate{guests, !enforces_lease_}, out);
 }
 
 void Host::end_vms() {
@@ -96,7 +97,7 @@ void Host::tend_vms(Moment now, Actions& out) {
     RunningVms guests = presence ? presence->guests : RunningVms::unknown;
     if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;
     if (guests != node_->guests() || enforces_lease_ != enforced_before)
-        node_->step(lease.read.now, VmsTold{guests, !enforces_lease_}, out);
+        node_->step(lease.read.now, RunningVmsUpdate{guests, !enforces_lease_}, out);
 }
 
 /// The daemon opens it only when it may feed it.

@@ -144,7 +144,7 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     }
     const std::uint64_t index = member->condemnation->index;
     if (verb == Verb::release) return HoldLifted{member->id, index};
-    if (verb == Verb::revoke) return WordWithdrawn{member->id, index, "root"};
+    if (verb == Verb::revoke) return ConfirmationRevoked{member->id, index, "root"};
     return ConfirmedOff{member->id, index, "root"};
 }
 

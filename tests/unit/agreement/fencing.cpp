@@ -299,8 +299,8 @@ TEST_CASE("agreement: an order is taken back when nobody waits for it any more")
     world.reply(leader, {world.orders().front().id, FenceStatus::failed, "too late"});
     CHECK_FALSE(world.member(leader.value).owed_answer().has_value());
     // The word is taken back: the same attempt goes on, and the device may have acted meanwhile.
-    REQUIRE(world.fate(world.ask(leader, WordWithdrawn{lost, world.condemnation(lost).index,
-                                                       "alice"})) == "accepted");
+    REQUIRE(world.fate(world.ask(leader, ConfirmationRevoked{lost, world.condemnation(lost).index,
+                                                             "alice"})) == "accepted");
     world.run(1s);
     const auto& orders = world.heard(leader.value).orders;
     REQUIRE(orders.size() == 2);

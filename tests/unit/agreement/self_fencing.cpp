@@ -160,7 +160,7 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
          Owed::release},
         {"a person has given their word",
          [](auto& state, auto& self) {
-             condemn(state, Receipt::operators_word);
+             condemn(state, Receipt::operator_confirmed);
              self.guests = RunningVms::none;
          },
          Owed::nothing},

@@ -126,7 +126,7 @@ TEST_CASE("the pauses grow, and a status has a third of what is left") {
     CHECK(std::get<RunAgent>(plan.begin(60s)).limit == 60s);
     CHECK(std::get<RunAgent>(plan.heard(code(0), 30s)).limit == 10s);
     CHECK(std::get<Pause>(plan.heard(on(), 29s)).length == pause_min);
-    CHECK(std::get<RunAgent>(plan.paused(6s)).limit == question_min);
+    CHECK(std::get<RunAgent>(plan.paused(6s)).limit == status_timeout_min);
     CHECK(std::get<Pause>(plan.heard(on(), 6s)).length == 2 * pause_min);
     CHECK(std::get<RunAgent>(plan.paused(2s)).limit == 2s);
     for (int i = 0; i < 5; ++i) {

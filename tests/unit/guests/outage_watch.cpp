@@ -61,7 +61,7 @@ TEST_CASE("outage: the bound follows the timings and the slowest node's fencing 
     plan.levels = {{device("pdu-a"), device("pdu-b")}};
     CHECK(seconds() == 45 + 65 + 60);
     plan.levels.push_back({{FencePart::Kind::itself, ""}});
-    plan.levels.push_back({{FencePart::Kind::operators_word, ""}});
+    plan.levels.push_back({{FencePart::Kind::operator_confirmed, ""}});
     plan.delay = 7s;
     CHECK(seconds() == 45 + 7 + 65 + 40 + 60);
     state.timing.boot_grace = 5min;

@@ -169,7 +169,7 @@ std::vector<ClusterEntry> one_of_each() {
                    std::vector<MemberId>(fence_parts_max, id(18)), -8});
     add(FenceResultRecorded{id(18), std::uint64_t{1} << 47, std::uint64_t{1} << 48, 255, id(19),
                             FenceStatus::failed, std::string(fence_why_bytes_max, 'w')});
-    add(WordWithdrawn{id(20), std::uint64_t{1} << 49, std::string(name_bytes_max, 'q')});
+    add(ConfirmationRevoked{id(20), std::uint64_t{1} << 49, std::string(name_bytes_max, 'q')});
     add(DefinitionPart{VmDefinition::named(~std::uint64_t{0}, 2000), 1000,
                        std::string(definition_part_bytes_max, '<')});
     const VmUuid vm{std::byte{21}};

@@ -122,7 +122,7 @@ TEST_CASE("condemnation rules: a person's word is a receipt, until the condemned
     const std::uint64_t index = standing(told, 3)->index;
     CHECK(word(told.tell(ConfirmedOff{id(3), index, ""})) == "malformed");
     told.accept(ConfirmedOff{id(3), index, "alice"});
-    CHECK(standing(told, 3)->receipt == Receipt::operators_word);
+    CHECK(standing(told, 3)->receipt == Receipt::operator_confirmed);
     CHECK(standing(told, 3)->person == "alice");
     CHECK(word(told.tell(ConfirmedOff{id(3), index, "bob"})) == "already");
     told.accept(Acquitted{id(3), index});
@@ -133,21 +133,21 @@ TEST_CASE("condemnation rules: a person's word is taken back, and nothing else i
     Told told = armed_cluster(3);
     told.accept(condemned(3, {1, 2}));
     const std::uint64_t index = standing(told, 3)->index;
-    CHECK(word(told.tell(WordWithdrawn{id(3), index, "alice"})) == "no-word");
+    CHECK(word(told.tell(ConfirmationRevoked{id(3), index, "alice"})) == "no-word");
     told.accept(ConfirmedOff{id(3), index, "alice"});
-    CHECK(word(told.tell(WordWithdrawn{id(3), index - 1, "bob"})) == "no-condemnation");
-    CHECK(word(told.tell(WordWithdrawn{id(2), index, "bob"})) == "no-condemnation");
-    CHECK(word(told.tell(WordWithdrawn{id(3), index, ""})) == "malformed");
-    CHECK(standing(told, 3)->receipt == Receipt::operators_word);
-    told.accept(WordWithdrawn{id(3), index, "bob"});
+    CHECK(word(told.tell(ConfirmationRevoked{id(3), index - 1, "bob"})) == "no-condemnation");
+    CHECK(word(told.tell(ConfirmationRevoked{id(2), index, "bob"})) == "no-condemnation");
+    CHECK(word(told.tell(ConfirmationRevoked{id(3), index, ""})) == "malformed");
+    CHECK(standing(told, 3)->receipt == Receipt::operator_confirmed);
+    told.accept(ConfirmationRevoked{id(3), index, "bob"});
     CHECK(standing(told, 3)->receipt == Receipt::none);
     CHECK(standing(told, 3)->person.empty());
     CHECK(standing(told, 3)->withdrawn);
-    CHECK(word(told.tell(WordWithdrawn{id(3), index, "bob"})) == "no-word");
+    CHECK(word(told.tell(ConfirmationRevoked{id(3), index, "bob"})) == "no-word");
     told.accept(NoVmsDeclared{id(3), index});
-    CHECK_MESSAGE(word(told.tell(WordWithdrawn{id(3), index, "bob"})) == "no-word",
+    CHECK_MESSAGE(word(told.tell(ConfirmationRevoked{id(3), index, "bob"})) == "no-word",
                   "what the node has said itself is not a person's to take back");
-    CHECK(sentence(entry(WordWithdrawn{id(3), index, "bob"}), told.state) ==
+    CHECK(sentence(entry(ConfirmationRevoked{id(3), index, "bob"}), told.state) ==
           "bob takes back that n3 is off");
 }
 

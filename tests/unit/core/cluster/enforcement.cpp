@@ -60,7 +60,7 @@ TEST_CASE("enforcement: without it neither the watchdog nor a cut frees a VM") {
     CHECK(cluster.tell(cluster.report(Enforcement::on)) == "condemned");
     const std::uint64_t index = condemnation(cluster.told).index;
     CHECK(cluster.tell(SelfFenceElapsed{id(3), index, 1h}) == "no-terms");
-    FenceHands hands;
+    FenceExecutors hands;
     hands.push_back(id(1));
     const auto next =
         next_fence(cluster.told.state, *cluster.told.state.member(id(3)), {hands}, {});

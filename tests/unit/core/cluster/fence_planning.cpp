@@ -12,14 +12,14 @@
 namespace inquest::test::fence_planning_test {
 namespace {
 
-FenceHands hands(std::initializer_list<int> numbers) {
-    FenceHands all;
+FenceExecutors hands(std::initializer_list<int> numbers) {
+    FenceExecutors all;
     for (const int number : numbers) all.push_back(id(number));
     return all;
 }
 
 /// "level 1 by n2"; "nothing".
-std::string next(const Told& told, const FenceHands& fit, const FenceWaits& waits = {}) {
+std::string next(const Told& told, const FenceExecutors& fit, const FenceWaits& waits = {}) {
     const auto begun = next_fence(told.state, *told.state.member(id(3)), {fit}, waits);
     if (!begun) return "nothing";
     std::string text = "level " + std::to_string(begun->level) + " by";
@@ -41,7 +41,7 @@ TEST_CASE("fence planning: how it begins") {
     struct Row {
         const char* why;
         std::vector<const char*> levels;
-        FenceHands fit;
+        FenceExecutors fit;
         std::string expect;
     };
     const Row rows[] = {
@@ -88,7 +88,7 @@ TEST_CASE("fence planning: what follows an attempt") {
     struct Row {
         const char* why;
         bool failed;
-        FenceHands fit;
+        FenceExecutors fit;
         FenceWaits waits;
         std::string expect;
     };

@@ -130,7 +130,7 @@ TEST_CASE("fence rules: a wish is no part of a storm, and needs more than a node
     told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
     told.accept(ArmedSet{Armed::no});
     told.accept(wish());
-    CHECK(condemnation(told).wished_by == "alice");
+    CHECK(condemnation(told).requested_by == "alice");
     CHECK(word(told.tell(NoVmsDeclared{id(3), condemnation(told).index})) == "being-fenced");
     told.accept(begin(told, 0, {id(1)}));
     CHECK(told.state.fences.empty());

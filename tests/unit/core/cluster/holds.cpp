@@ -18,7 +18,7 @@ struct Owner : VmsTold {
         hands.push_back(id(1));
         hands.push_back(id(2));
     }
-    std::optional<FenceBegun> next(const FenceMeans& means) const {
+    std::optional<FenceBegun> next(const FenceContext& means) const {
         return next_fence(told.state, *told.state.member(id(3)), means, {.ended = 1h});
     }
     std::string_view tell_silence() {
@@ -28,7 +28,7 @@ struct Owner : VmsTold {
         return tell(Condemned{
             .member = id(3), .incarnation = Incarnation(4), .silence = 3s, .witnesses = witnesses});
     }
-    FenceHands hands;
+    FenceExecutors hands;
 };
 
 }  // namespace
@@ -42,7 +42,7 @@ TEST_CASE("holds: only the level that reports the node off passes, and it is not
     FenceBegun cut = begin(cluster.told, 0, {id(1)});
     cut.seen_off = true;
     CHECK(cluster.tell(cut) == "malformed");
-    const auto off = cluster.next({.hands = cluster.hands, .level_off = 1});
+    const auto off = cluster.next({.executors = cluster.hands, .level_off = 1});
     REQUIRE((off && off->level == 1 && off->seen_off));
     cluster.accept(*off);
     CHECK(cluster.told.state.fences.empty());
@@ -64,7 +64,7 @@ TEST_CASE("holds: a level does not wait for a reset that cannot count") {
         condemn(told);
         told.accept(begin(told, 0, {id(1)}));
         told.accept(answer(told, 0, id(1)));
-        FenceHands hands;
+        FenceExecutors hands;
         hands.push_back(id(1));
         const AgreedMember& n3 = *told.state.member(id(3));
         CHECK(why_self_is_void(n3).empty() == (trusted == Trusted::yes));

@@ -101,7 +101,7 @@ TEST_SUITE("core.detector") {
             CHECK(detector.silent_at() == at(row.silent_at));
             CHECK(detector.late_after() == at(row.late_after));
             CHECK(detector.last_arrival() == at(1000ms));
-            CHECK(detector.put_off() == (row.silent_at > 1400ms));
+            CHECK(detector.is_postponed() == (row.silent_at > 1400ms));
         }
     }
 
@@ -109,9 +109,9 @@ TEST_SUITE("core.detector") {
         Detector detector(limits, at(1000ms));
         detector.extend(500ms, at(1500ms));
         detector.heard(at(1490ms), at(1590ms), 0ms);
-        CHECK(detector.put_off());  // it came before the stall's end
+        CHECK(detector.is_postponed());  // it came before the stall's end
         detector.heard(at(1590ms), at(1690ms), 0ms);
-        CHECK_FALSE(detector.put_off());
+        CHECK_FALSE(detector.is_postponed());
         CHECK(detector.silent_at() == at(1990ms));
     }
 

@@ -14,7 +14,7 @@ namespace {
 
 /// What n1.. say of the last node, one word each: its paths' letters, `-` for no view; before them
 /// `!`: it woke late; after them `<`: it was just told goodbye, `<<`: some time ago.
-Finding find(int nodes, const char* witnesses, Question question) {
+Finding find(int nodes, const char* witnesses, VerdictInput question) {
     Views views(nodes, 2);
     std::istringstream words(witnesses);
     std::string word;
@@ -42,34 +42,35 @@ Finding find(int nodes, const char* witnesses, Question question) {
     return judge(views.matrix(), views.roster(), question, Views::now);
 }
 
-constexpr Question known{.peer = 0,
-                         .newest = Incarnation(1),
-                         .own = Incarnation(1),
-                         .patience = std::chrono::milliseconds(400),
-                         .relayed = false,
-                         .left = false,
-                         .ever_heard = true,
-                         .boot_grace_over = true};
+constexpr VerdictInput known{.peer = 0,
+                             .newest = Incarnation(1),
+                             .own = Incarnation(1),
+                             .path_limit = std::chrono::milliseconds(400),
+                             .relayed = false,
+                             .left = false,
+                             .ever_heard = true,
+                             .boot_grace_over = true};
 
-constexpr Question with(Question question, auto change) {
+constexpr VerdictInput with(VerdictInput question, auto change) {
     change(question);
     return question;
 }
 
-constexpr Question relayed = with(known, [](Question& q) { q.relayed = true; });
-constexpr Question left = with(known, [](Question& q) {
+constexpr VerdictInput relayed = with(known, [](VerdictInput& q) { q.relayed = true; });
+constexpr VerdictInput left = with(known, [](VerdictInput& q) {
     q.left = true;
     q.last_known = Views::now - std::chrono::milliseconds(300);
 });
-constexpr Question left_long_ago =
-    with(left, [](Question& q) { q.last_known = Views::now - std::chrono::seconds(6); });
-constexpr Question never_met = with(known, [](Question& q) {
+constexpr VerdictInput left_long_ago =
+    with(left, [](VerdictInput& q) { q.last_known = Views::now - std::chrono::seconds(6); });
+constexpr VerdictInput never_met = with(known, [](VerdictInput& q) {
     q.ever_heard = false;
     q.newest = Incarnation(0);
 });
-constexpr Question booting = with(never_met, [](Question& q) { q.boot_grace_over = false; });
-constexpr Question kept = with(known, [](Question& q) { q.restarting = true; });
-constexpr Question rebooted = with(known, [](Question& q) { q.newest = Incarnation(2); });
+constexpr VerdictInput booting =
+    with(never_met, [](VerdictInput& q) { q.boot_grace_over = false; });
+constexpr VerdictInput kept = with(known, [](VerdictInput& q) { q.restarting = true; });
+constexpr VerdictInput rebooted = with(known, [](VerdictInput& q) { q.newest = Incarnation(2); });
 
 TEST_SUITE("core.verdict") {
     TEST_CASE("every row of the table of verdicts, for 2, 3, 4, 5 and 7 nodes") {
@@ -78,7 +79,7 @@ TEST_SUITE("core.verdict") {
             int nodes;
             const char* witnesses;
             Verdict expect;
-            Question question = known;
+            VerdictInput question = known;
         };
         const Row rows[] = {
             // Two nodes: there is no majority without the other.
@@ -186,14 +187,14 @@ TEST_SUITE("core.verdict") {
     TEST_CASE("a finding names its witnesses and counts their votes") {
         const Finding finding = find(7, "ss ff ll bb !ss ss", known);
         CHECK(finding.verdict == Verdict::partitioned);
-        CHECK(finding.deaf.size() == 2);
-        CHECK(finding.deaf[0] == 0);
-        CHECK(finding.deaf[1] == 5);
+        CHECK(finding.not_hearing.size() == 2);
+        CHECK(finding.not_hearing[0] == 0);
+        CHECK(finding.not_hearing[1] == 5);
         CHECK(finding.hearing.size() == 1);
         CHECK(finding.hearing[0] == 1);
         CHECK(finding.doubting.size() == 1);
-        CHECK(finding.mute.size() == 2);
-        CHECK(finding.deaf_votes == 1);
+        CHECK(finding.abstaining.size() == 2);
+        CHECK(finding.not_hearing_votes == 1);
         CHECK(finding.voters == 5);
         CHECK(finding.votes_together == 5);
         CHECK(finding.quorate);
@@ -220,7 +221,7 @@ TEST_SUITE("core.verdict") {
             cluster.members[1].joined = false;
             Views views(cluster);
             views.says(1, 3, row.here).says(2, 3, row.invited).absent(3);
-            Question question = known;
+            VerdictInput question = known;
             question.peer = 2;
             const Finding finding = judge(views.matrix(), views.roster(), question, Views::now);
             CHECK(word(finding.verdict) == word(row.expect));

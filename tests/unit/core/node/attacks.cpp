@@ -94,7 +94,7 @@ TEST_SUITE("core.attacks") {
                                        .boot_grace_over = true},
                                       Views::now);
         CHECK(finding.votes_together == 3);
-        CHECK(finding.deaf_votes == 2);
+        CHECK(finding.not_hearing_votes == 2);
         CHECK(finding.verdict == Verdict::suspect);
     }
 

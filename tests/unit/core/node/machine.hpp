@@ -185,7 +185,7 @@ class Machine {
 inline Machine leased(RunningVms guests = RunningVms::some) {
     Machine machine;
     machine.tell(armed());
-    machine.tell(VmsTold{guests});
+    machine.tell(RunningVmsUpdate{guests});
     machine.run(1s);
     REQUIRE(machine.remaining() > 0s);
     return machine;

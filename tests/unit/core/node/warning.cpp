@@ -54,7 +54,7 @@ TEST_CASE("warning: a word is believed once it has stood for long enough, and on
 /// The word is read from the disk four times a second for so long.
 void read_word(test::machine::Machine& machine, Duration length) {
     for (Duration passed{}; passed < length; passed += 250ms) {
-        machine.tell(CondemnedTold{test::machine::entry});
+        machine.tell(PoisonPillSeen{test::machine::entry});
         machine.run(250ms);
     }
 }

@@ -53,12 +53,12 @@ TEST_SUITE("core: watchdog") {
 
     TEST_CASE("a node that needs no lease feeds without one, until it needs one again") {
         Machine machine;
-        machine.tell(VmsTold{RunningVms::some, true});
+        machine.tell(RunningVmsUpdate{RunningVms::some, true});
         machine.open_watchdog(500ms);
         machine.run(10s);
         const std::size_t fed = machine.feeds.size();
         CHECK(fed >= 20);
-        machine.tell(VmsTold{RunningVms::unknown, false});
+        machine.tell(RunningVmsUpdate{RunningVms::unknown, false});
         machine.run(10s);
         CHECK(machine.feeds.size() == fed);
     }
@@ -82,7 +82,7 @@ TEST_SUITE("core: watchdog") {
             CAPTURE(row.why);
             Machine machine;
             if (row.leased) machine.tell(armed());
-            if (row.guests != RunningVms::unknown) machine.tell(VmsTold{row.guests});
+            if (row.guests != RunningVms::unknown) machine.tell(RunningVmsUpdate{row.guests});
             machine.run(1s);
             machine.open_watchdog(500ms);
             machine.run(10s);
@@ -202,14 +202,14 @@ TEST_SUITE("core: watchdog") {
     TEST_CASE("guests that come and go without a lease") {
         Machine machine;
         machine.open_watchdog(100ms);
-        machine.tell(VmsTold{RunningVms::none});
+        machine.tell(RunningVmsUpdate{RunningVms::none});
         machine.run(2s);
         const std::size_t fed = machine.feeds.size();
         CHECK(fed == 20);
-        machine.tell(VmsTold{RunningVms::some});
+        machine.tell(RunningVmsUpdate{RunningVms::some});
         machine.run(2s);
         CHECK(machine.feeds.size() == fed);
-        machine.tell(VmsTold{RunningVms::none});
+        machine.tell(RunningVmsUpdate{RunningVms::none});
         CHECK(machine.node().next_deadline() <= machine.now().now);
         machine.run(tick);
         CHECK(machine.feeds.size() == fed + 1);
