@@ -1,7 +1,7 @@
-// The sentences of the ledger: everything that members can agree on, one entry each.
+// The entries of the ledger: every change that the members can commit.
 //
-// An entry says what is wanted, never what was true when somebody wanted it: whether it is accepted
-// is decided when its turn comes (cluster_rules.hpp), by every member alike.
+// An entry is a request, and assumes nothing about the state. Every member accepts or refuses it by
+// the same rules when it is applied (cluster_rules.hpp).
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -23,7 +23,7 @@ struct Founded {
     friend bool operator==(const Founded&, const Founded&) = default;
 };
 
-/// Adds a path at the end of the list, or changes what may change of one that is there.
+/// Appends a path to the list, or changes the mutable settings of an existing one.
 struct PathSet {
     PathId path;
     AgreedPath settings;
@@ -37,14 +37,14 @@ struct TimingSet {
     friend bool operator==(const TimingSet&, const TimingSet&) = default;
 };
 
-/// A new member, known from now on. `incarnation` is a floor: its boots count from above it.
+/// Adds a member. `incarnation` is a floor: its boots count from above it.
 struct Invited {
     AgreedMember member;
 
     friend bool operator==(const Invited&, const Invited&) = default;
 };
 
-/// The invited member has shown itself, and the secret that it was given.
+/// The invited member has presented the secret of its token.
 struct Joined {
     MemberId member;
     SecretDigest digest{};  ///< of the secret that it showed
@@ -52,7 +52,7 @@ struct Joined {
     friend bool operator==(const Joined&, const Joined&) = default;
 };
 
-/// Goes with each change of the voters.
+/// Accompanies each change of the voters.
 struct VoteSet {
     MemberId member;
     Vote votes = Vote::no;
@@ -60,8 +60,8 @@ struct VoteSet {
     friend bool operator==(const VoteSet&, const VoteSet&) = default;
 };
 
-/// It takes no part any more, and its id never comes back. Since it knows the keys, a new one
-/// follows at once; it takes the place of one that still waits.
+/// Removes a member; its id is never reused. It knows the keys, so a new key follows at once, and
+/// replaces any that is not active yet.
 struct Removed {
     MemberId member;
     AgreedKey key;
@@ -69,14 +69,14 @@ struct Removed {
     friend bool operator==(const Removed&, const Removed&) = default;
 };
 
-/// All members understand it from now on; nobody signs with it yet.
+/// All members accept this key from now on, but none signs with it yet.
 struct KeyAdded {
     AgreedKey key;
 
     friend bool operator==(const KeyAdded&, const KeyAdded&) = default;
 };
 
-/// It signs from now on. The one before is still understood, until the next key is added.
+/// All members sign with this key. The previous one is accepted until the next key is added.
 struct KeyTakesOver {
     KeyNumber number;
 
@@ -97,18 +97,18 @@ struct MaintenanceSet {
     friend bool operator==(const MaintenanceSet&, const MaintenanceSet&) = default;
 };
 
-/// A boot of a member. The same counter under another boot of a kernel is refused: two machines
-/// would claim to be one.
+/// A boot of a member. The same counter with another kernel boot id is refused: two machines would
+/// share one identity.
 struct IncarnationBegun {
     MemberId member;
     Incarnation incarnation;
     std::uint32_t boot_tag = 0;
-    MachineId machine{};  ///< another one proves nothing of what ran before
+    MachineId machine{};  ///< a boot on another machine does not prove the old one down
 
     friend bool operator==(const IncarnationBegun&, const IncarnationBegun&) = default;
 };
 
-/// A member that has not joined is invited once more: what it was given before opens nothing.
+/// Invites a member that has not joined again. Its earlier token becomes invalid.
 struct InvitedAnew {
     MemberId member;
     Role role = Role::voter;
@@ -119,23 +119,21 @@ struct InvitedAnew {
     friend bool operator==(const InvitedAnew&, const InvitedAnew&) = default;
 };
 
-/// The majority is lost for good: `survivor` goes on alone, all others are removed, and a new
-/// generation begins. It is the one sentence that no majority agrees on, so it never goes through a
-/// log: a node that starts puts it behind all that its ledger has
-/// (daemon/membership/recovering.hpp).
+/// Quorum is lost for good: `survivor` continues alone, all others are removed, and a new
+/// generation begins. No majority commits this entry, so it is never replicated. The node applies
+/// it at its start, after its whole log (`inquest recover-quorum`).
 struct Recovered {
     std::uint32_t generation = 0;  ///< the new one
     MemberId survivor;
-    AgreedKey key;       ///< signs from now on; the one that signed is still understood
+    AgreedKey key;       ///< the new signing key; the old one is still accepted
     std::string person;  ///< who confirmed it, and when by the survivor's clock
     std::int64_t wall_seconds = 0;
 
     friend bool operator==(const Recovered&, const Recovered&) = default;
 };
 
-/// That incarnation shall run nothing any more: a majority has put this into its logs, and each of
-/// them has stopped granting it leases before it said so. Either it was silent for long, or a
-/// person wants it switched off; of the second kind are no silence, witnesses and hold.
+/// That incarnation must stop running VMs. Each voter stops granting it leases before it
+/// acknowledges this entry. An administrator's request has no silence, witnesses or hold.
 struct Condemned {
     MemberId member;
     Incarnation incarnation;
@@ -143,15 +141,15 @@ struct Condemned {
     Duration silence{};    ///< of all paths, at every member that could testify
     Electorate witnesses;  ///< the voters that testified to it, ascending: a majority
     std::int64_t wall_seconds = 0;
-    std::string person{};  ///< who wants it switched off; empty: it was silent
+    std::string person{};  ///< who requested the fencing; empty: automatic
     Cause cause = Cause::silence;
-    /// The person confirms that a node in maintenance is off, and wants no device asked.
+    /// An administrator confirms that a node in maintenance mode is off. No device runs.
     bool is_confirmed_off = false;
 
     friend bool operator==(const Condemned&, const Condemned&) = default;
 };
 
-/// A beat of the condemned incarnation was heard. It voids a person's word too.
+/// A beat of the condemned incarnation was heard. This also cancels `inquest confirm-off`.
 struct Acquitted {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -161,7 +159,7 @@ struct Acquitted {
     friend bool operator==(const Acquitted&, const Acquitted&) = default;
 };
 
-/// A person says that the condemned machine is off: the receipt `operator_confirmed`.
+/// An administrator confirms that the machine is off: the receipt `operator_confirmed`.
 struct ConfirmedOff {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -170,8 +168,7 @@ struct ConfirmedOff {
     friend bool operator==(const ConfirmedOff&, const ConfirmedOff&) = default;
 };
 
-/// A person takes that word back, while nobody has relied on it: the condemnation waits for a proof
-/// again.
+/// An administrator revokes that confirmation. The condemnation waits for a receipt again.
 struct ConfirmationRevoked {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -180,11 +177,11 @@ struct ConfirmationRevoked {
     friend bool operator==(const ConfirmationRevoked&, const ConfirmationRevoked&) = default;
 };
 
-/// A held condemnation waits for nobody any more.
+/// Ends the hold of a condemnation, so that fencing can begin.
 struct HoldLifted {
     enum class Because : std::uint8_t {
-        person,      ///< who knows that no switch is at fault
-        storm_over,  ///< those who were switched off before it were so long enough ago
+        person,      ///< an administrator has run `inquest release`
+        storm_over,  ///< the earlier fencings have left the window
     };
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -195,8 +192,8 @@ struct HoldLifted {
     friend bool operator==(const HoldLifted&, const HoldLifted&) = default;
 };
 
-/// What a boot of a member says of itself: this watchdog is open, and no lease is longer than that
-/// of the timings which entry `timing_index` has set.
+/// A boot reports that this watchdog is open, and that its lease is no longer than the one that
+/// entry `timing_index` has set.
 struct SelfFencingSet {
     MemberId member;
     Incarnation incarnation;
@@ -206,8 +203,7 @@ struct SelfFencingSet {
     friend bool operator==(const SelfFencingSet&, const SelfFencingSet&) = default;
 };
 
-/// By its self-fencing times the condemned incarnation runs nothing any more: the coordinator has
-/// known of its condemnation for so long.
+/// The self-fencing wait is over: the coordinator has known of the condemnation for `waited`.
 struct SelfFenceElapsed {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -216,8 +212,8 @@ struct SelfFenceElapsed {
     friend bool operator==(const SelfFenceElapsed&, const SelfFenceElapsed&) = default;
 };
 
-/// The condemned node itself says that no guest runs on it; it starts none before it is acquitted
-/// or has begun another incarnation.
+/// The condemned node reports that it runs no guarded VM. It starts none until it is acquitted or
+/// reboots.
 struct NoVmsDeclared {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
@@ -251,32 +247,32 @@ struct StormGuardSet {
     friend bool operator==(const StormGuardSet&, const StormGuardSet&) = default;
 };
 
-/// From now on the devices of this level are asked, and nothing acquits the incarnation any more.
+/// Begins a fence attempt with the devices of this level. It blocks an acquittal.
 struct FenceBegun {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
     std::uint16_t number = 0;        ///< of the attempt, from 1
     std::uint8_t level = 0;          ///< its place in the plan
-    std::vector<MemberId> by;        ///< who asks each device of the level, in its order
+    std::vector<MemberId> by;        ///< the member that runs each device, in order
     std::int64_t wall_seconds = 0;
-    /// Of the limiting_fence(), by the coordinator's stopwatch; from level 1 on.
+    /// The age of limiting_fence() by the coordinator's clock; from cluster level 1 on.
     std::optional<Duration> last_fence_age{};
-    /// All power devices of the level report the node off. The guard against fence storms has
-    /// nothing to protect, so it neither holds nor counts this attempt.
+    /// All power devices of the level report the node off. The limit on fencing storms has nothing
+    /// to protect, so it neither holds nor counts this attempt.
     bool seen_off = false;
 
     friend bool operator==(const FenceBegun&, const FenceBegun&) = default;
 };
 
-/// What a device has answered to the member that asked it.
+/// A device's result, as reported by the member that ran it.
 struct FenceResultRecorded {
-    MemberId member;                 ///< that is to be switched off
+    MemberId member;                 ///< the target
     std::uint64_t condemnation = 0;  ///< its index
     std::uint64_t attempt = 0;       ///< its index
     std::uint8_t task = 0;           ///< its place in the attempt
-    MemberId by;                     ///< who says so
+    MemberId by;                     ///< the reporting member
     FenceStatus result = FenceStatus::failed;
-    std::string why;  ///< it failed
+    std::string why;  ///< the reason of a failure
 
     friend bool operator==(const FenceResultRecorded&, const FenceResultRecorded&) = default;
 };
@@ -298,9 +294,9 @@ struct AddressSet {
     friend bool operator==(const AddressSet&, const AddressSet&) = default;
 };
 
-/// Settles a request without changing anything, so that no late copy of it can take effect: the
-/// coordinator's refusal, or the asker's withdrawal. Asked for by itself it is a barrier: whoever
-/// has applied it has applied everything that was committed before it was asked.
+/// Settles a request without a change, so that no late copy of it can take effect: the
+/// coordinator's refusal, or the requester's withdrawal. It also serves as a read barrier: a member
+/// that has applied it has applied everything that was committed before it was requested.
 struct NoChange {
     EntryRefusal outcome = EntryRefusal::already;
 
@@ -367,8 +363,8 @@ using Sentence =
                  EnforcementSet, PowerSeen, VmMoveFailed, OvercommitSet>;
 
 struct ClusterEntry {
-    /// One sentence. How one of so many kinds is copied, compared and destroyed is compiled once,
-    /// in cluster_entry.cpp, and not in each of the hundreds of files that hold an entry.
+    /// The payload. Copying, comparing and destroying so large a variant is compiled once, in
+    /// cluster_entry.cpp, and not in each of the hundreds of files that hold an entry.
     class Body : public Sentence {
      public:
         using Sentence::Sentence;
@@ -385,21 +381,21 @@ struct ClusterEntry {
         bool equals(const Body& other) const;
     };
 
-    RequestId request;              ///< none: nobody waits for it
-    MemberId asked_by;              ///< for people
-    std::int64_t wall_seconds = 0;  ///< since 1970, by the clock of whoever asked; for people
+    RequestId request;              ///< none: no caller waits for the result
+    MemberId asked_by;              ///< for display
+    std::int64_t wall_seconds = 0;  ///< since 1970, by the requester's clock; for display
     Body body;
-    /// From level 3 on: the asker knows that the request has had no turn up to this index.
+    /// From level 3 on: the requester knows that the request was not applied up to this index.
     std::uint64_t asked_after = 0;
 
     friend bool operator==(const ClusterEntry&, const ClusterEntry&) = default;
 };
 
-/// The lowest level whose members read the entry: it uses a sentence or a field of that level.
+/// The lowest cluster level whose members can read the entry's kind and fields.
 Level level_of(const ClusterEntry& entry);
 
-/// True for what a daemon reports of its own node, and repeats for as long as the state lacks it.
-/// The refusal of such a report answers no person, and is not written to the log.
+/// True for a daemon's report about its own node, which it repeats until the state shows it. No
+/// administrator waits for it, so its refusal is not written to the log.
 bool is_node_report(const ClusterEntry& entry);
 
 /// "removed n4": what an entry says, for the log and `inquest events`.

@@ -1,8 +1,8 @@
-// One attempt to switch a condemned incarnation off: the parts of one of its levels, each with who
-// sees to it and what came of it.
+// One attempt to fence a condemned incarnation: the tasks of one fence level, each with the member
+// that runs it and its result.
 //
-// It is committed before any device is asked, and so is every answer: whoever coordinates next goes
-// on from there and asks nothing twice without looking first.
+// The attempt is committed before any device runs, and each result afterwards. A new coordinator
+// continues from there, and checks a device's status before it repeats an order.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -18,8 +18,8 @@ namespace inquest {
 
 enum class FenceStatus : std::uint8_t {
     awaited,
-    done,    ///< proven: switched off and seen to be off, its time has passed
-    failed,  ///< everything else, late and odd answers among it
+    done,    ///< confirmed by the device, or the self-fencing wait is over
+    failed,  ///< anything else, including late and unclear answers
 };
 
 constexpr std::string_view word(FenceStatus result) {
@@ -32,15 +32,15 @@ constexpr std::string_view word(FenceStatus result) {
 }
 inline constexpr std::size_t fence_statuses = word_count<FenceStatus>();
 
-/// Of a device's answer, for people.
+/// The longest error text of a device.
 inline constexpr std::size_t fence_why_bytes_max = 200;
 
 struct FenceTask {
     FencePart part;
     FenceProof proves = FenceProof::power;  ///< of a device
-    MemberId by;                            ///< who asks the device; nobody where it is none
+    MemberId by;                            ///< the member that runs the device, if any
     FenceStatus result = FenceStatus::awaited;
-    std::string why;  ///< it failed
+    std::string why;  ///< the reason of a failure
     /// The node may have been unfencing itself with this device when the attempt began. The order
     /// "on" may land after the order "off", so this cut frees no VM.
     bool races_unfencing = false;
@@ -52,7 +52,7 @@ struct FenceAttempt {
     std::uint64_t index = 0;  ///< of its entry: answers name it
     std::uint8_t level = 0;   ///< its place in the plan
     std::vector<FenceTask> tasks;
-    std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for people
+    std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
     bool seen_off = false;          ///< as in FenceBegun
 
     friend bool operator==(const FenceAttempt&, const FenceAttempt&) = default;
@@ -78,7 +78,7 @@ struct OpenUnfencing {
 };
 inline constexpr std::size_t open_unfencings_max = 2 * fence_levels_max * fence_parts_max;
 
-/// Somebody was switched off, for the guard against fence storms.
+/// A recent fencing, which counts towards the limit on fencing storms.
 struct RecentFence {
     std::uint64_t condemnation = 0;  ///< its index
     MemberId member;

@@ -8,7 +8,7 @@
 
 namespace inquest {
 
-// ---- What there is ------------------------------------------------------------------------------
+// ---- Configuration ------------------------------------------------------------------------------
 
 /// Whether the parts fit together is a relation of the configuration (fence_problems.hpp).
 EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set);
@@ -26,7 +26,7 @@ void forget_in_devices(ClusterState& state, MemberId gone);
 EntryRefusal note_power(ClusterState& state, const PowerSeen& seen);
 bool has_said_on(const AgreedMember& member, const std::string& device);
 
-// ---- What is done -------------------------------------------------------------------------------
+// ---- Attempts -----------------------------------------------------------------------------------
 
 /// The fence whose age decides whether another may begin: the oldest of the last `limit`, without
 /// that of this condemnation. nullptr: there have been fewer.

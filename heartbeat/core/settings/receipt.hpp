@@ -1,4 +1,4 @@
-// What has proven that a condemned incarnation runs nothing any more.
+// The kinds of confirmation that a condemned incarnation runs no guarded VM.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -9,15 +9,14 @@
 
 namespace inquest {
 
-/// A newer boot proves it too, and ends the condemnation; so does a beat, which proves the
-/// contrary.
+/// A newer boot is a confirmation too, and ends the condemnation. A beat ends it by acquittal.
 enum class Receipt : std::uint8_t {
     none,
-    operator_confirmed,  ///< a person has seen that the machine is off
-    self_fence_elapsed,  ///< its lease and its watchdog have run out, for certain
-    no_vms,              ///< it says itself that it has no guests
-    power_off,           ///< a fence device has switched it off, and sees it off
-    storage_cut,         ///< fence devices keep it from its guests' disks and from every network
+    operator_confirmed,  ///< an administrator has seen that the machine is off
+    self_fence_elapsed,  ///< its lease and its watchdog have certainly expired
+    no_vms,              ///< the node reports that it runs no guarded VM
+    power_off,           ///< a fence device has powered it off, and reports off
+    storage_cut,         ///< fence devices have cut it off from its VMs' disks and every network
 };
 
 constexpr std::string_view word(Receipt receipt) {
