@@ -149,7 +149,7 @@ std::string explain_reply(const ReplyContext& k, const std::string& node) {
         json.update(tree(guest->explanation, k));
         return dump(json);
     }
-    if (auto report = last_words_of(name, k)) explanation->because.push_back(std::move(*report));
+    if (auto words = last_words_of(name, k)) explanation->because.push_back(std::move(*words));
     for (Explanation& part : fencing_of(name, k)) explanation->because.push_back(std::move(part));
     Verdict verdict = report.isolated ? Verdict::isolated : Verdict::alive;
     for (const PeerReport& peer : report.peers) {
