@@ -1,6 +1,6 @@
 #include "rdma/black_box.hpp"
 
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <algorithm>
 #include <cstdint>

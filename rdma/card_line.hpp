@@ -9,7 +9,7 @@
 #include "heartbeat/threads/bell.hpp"
 #include "heartbeat/threads/handover.hpp"
 #include "heartbeat/wire/beats/pulse.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 #include "rdma/parts.hpp"
 
 #include <array>

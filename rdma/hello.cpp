@@ -1,6 +1,6 @@
 #include "rdma/hello.hpp"
 
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <cstring>
 #include <string_view>

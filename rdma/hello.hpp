@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 
 #include <array>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #include "rdma/parts.hpp"
 
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <algorithm>
 

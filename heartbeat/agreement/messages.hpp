@@ -5,7 +5,7 @@
 #include "heartbeat/agreement/host_reports.hpp"
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -11,7 +11,7 @@
 #include "heartbeat/bus/carrier.hpp"
 #include "heartbeat/bus/peers.hpp"
 #include "heartbeat/core/settings/config.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <tl/expected.hpp>
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/bus/knet_api.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <array>
 #include <cstddef>

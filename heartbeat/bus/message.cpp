@@ -1,7 +1,7 @@
 #include "heartbeat/bus/message.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <algorithm>
 #include <optional>

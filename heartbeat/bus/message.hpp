@@ -19,7 +19,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/words.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 
 #include <tl/expected.hpp>
 

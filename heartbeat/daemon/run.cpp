@@ -11,7 +11,7 @@
 #include "heartbeat/service/failure.hpp"
 #include "heartbeat/service/instance_lock.hpp"
 #include "heartbeat/service/log_line.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,6 @@
 #include "heartbeat/guests/agreed_claims.hpp"
 
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/back_end.hpp"
 
 namespace inquest::guests {

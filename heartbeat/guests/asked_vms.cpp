@@ -6,7 +6,7 @@
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/back_end.hpp"
 
 #include <fmt/format.h>

@@ -10,7 +10,7 @@
 #include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/paths/endpoint.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <fmt/format.h>
 

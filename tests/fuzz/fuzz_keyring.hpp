@@ -1,7 +1,7 @@
 // The one key of the fuzz targets and of their first inputs.
 #pragma once
 
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <array>
 #include <cstddef>

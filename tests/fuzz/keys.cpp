@@ -1,5 +1,5 @@
 // Any text as cluster.keys: a usable keyring, or a complaint with a line, a reason and a remedy.
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
 

@@ -1,8 +1,8 @@
 // Any text as a join token: refused, or one that encodes to itself. The bytes are also tried as the
 // inside of a token, sealed as one, because no fuzzer guesses a digest.
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <sodium.h>
 

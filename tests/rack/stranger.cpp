@@ -6,7 +6,7 @@
 // It says that it is this MEMBER of the CLUSTER, which nobody can check, and nothing depends on.
 // Sources: rdma_cm(7), "synchronous"; ibv_poll_cq(3).
 #include "heartbeat/paths/endpoint.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 #include "rdma/hello.hpp"
 #include "rdma/verbs.hpp"
 

@@ -1,7 +1,7 @@
 #include "vmguard/libvirt/census.hpp"
 
 #include "heartbeat/service/clocks.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/libvirt/move.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"

@@ -1,6 +1,6 @@
 #include "vmguard/libvirt/line.hpp"
 
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
 #include "vmguard/libvirt/xml/start_failure.hpp"

@@ -2,7 +2,7 @@
 
 #include "heartbeat/files/reading.hpp"
 #include "heartbeat/service/clocks.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/summary.hpp"
 
 namespace inquest::proxmox {

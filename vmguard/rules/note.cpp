@@ -1,6 +1,6 @@
 #include "vmguard/rules/note.hpp"
 
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>
 

@@ -12,7 +12,7 @@
 
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <cstdint>
 #include <map>

@@ -2,7 +2,7 @@
 
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/text/handling_text.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <algorithm>
 #include <optional>

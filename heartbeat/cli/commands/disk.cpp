@@ -11,7 +11,7 @@
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/wire/beats/beat_codec.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>
 #include <sodium.h>

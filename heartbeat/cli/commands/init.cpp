@@ -12,9 +12,9 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 
 #include <sodium.h>
 

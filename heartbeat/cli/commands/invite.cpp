@@ -12,7 +12,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/duration.hpp"
 #include "heartbeat/config/here.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <chrono>
 #include <filesystem>

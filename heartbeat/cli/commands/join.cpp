@@ -15,9 +15,9 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <array>
 #include <cerrno>

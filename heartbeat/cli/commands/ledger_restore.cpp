@@ -21,8 +21,8 @@
 #include "heartbeat/config/agreed.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/cluster/cluster_rules.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <chrono>
 #include <fstream>

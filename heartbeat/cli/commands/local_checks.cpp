@@ -6,7 +6,7 @@
 #include "heartbeat/config/here.hpp"
 #include "heartbeat/config/program_file.hpp"
 #include "heartbeat/core/settings/duration_text.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <cstddef>
 

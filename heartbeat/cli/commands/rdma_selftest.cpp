@@ -5,7 +5,7 @@
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 #include "rdma/selftest.hpp"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <vector>
 

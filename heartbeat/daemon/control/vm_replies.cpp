@@ -6,7 +6,7 @@
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
 #include "heartbeat/guests/vm_story.hpp"
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>
 

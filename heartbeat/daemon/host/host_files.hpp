@@ -3,7 +3,7 @@
 
 #include "heartbeat/config/complaint.hpp"
 #include "heartbeat/config/host_config.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <tl/expected.hpp>
 

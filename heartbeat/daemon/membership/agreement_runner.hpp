@@ -28,7 +28,7 @@
 #include "heartbeat/guests/vm_reports.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 #include "heartbeat/store/ledger_writer.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>

@@ -2,9 +2,9 @@
 
 #include "heartbeat/daemon/membership/recovering.hpp"
 #include "heartbeat/files/own_file.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>
 

@@ -8,8 +8,8 @@
 #include "heartbeat/daemon/membership/recovering.hpp"
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/guests/agreed_claims.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "vmguard/domain/guarded_lists.hpp"
 
 #include <boost/asio/post.hpp>

@@ -9,6 +9,7 @@
 #include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
 #include <fmt/format.h>

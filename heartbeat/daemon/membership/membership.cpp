@@ -11,9 +11,9 @@
 #include "heartbeat/reboot_reason/wall.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/failure.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/agreed_keys.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 #include "vmguard/domain/back_end.hpp"
 
 #include <boost/asio/post.hpp>

@@ -7,7 +7,7 @@
 #include "heartbeat/paths/endpoint.hpp"
 #include "heartbeat/wire/beats/poison_pill.hpp"
 #include "heartbeat/wire/beats/pulse.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 #include "netmon/rtnetlink.hpp"
 
 #include <cstdint>

@@ -11,7 +11,7 @@
 #include "heartbeat/wire/beats/poison_pill.hpp"
 #include "heartbeat/wire/beats/pulse.hpp"
 #include "heartbeat/wire/beats/removal_notice.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <array>
 #include <cstdint>

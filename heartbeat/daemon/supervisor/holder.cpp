@@ -6,8 +6,8 @@
 #include "heartbeat/files/try_lock.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/service/local_socket.hpp"
-#include "heartbeat/wire/digest.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <array>

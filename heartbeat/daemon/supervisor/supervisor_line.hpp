@@ -6,7 +6,7 @@
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/wire/beats/beat_handover.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <optional>

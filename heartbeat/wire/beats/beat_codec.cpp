@@ -1,7 +1,7 @@
 #include "heartbeat/wire/beats/beat_codec.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <algorithm>
 #include <array>

@@ -49,7 +49,7 @@
 
 #include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/wire/beats/refusal.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <tl/expected.hpp>
 

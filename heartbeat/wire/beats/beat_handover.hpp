@@ -6,8 +6,8 @@
 #pragma once
 
 #include "heartbeat/core/node/supervisor_beats.hpp"
-#include "heartbeat/wire/keys.hpp"
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <array>
 #include <cstddef>

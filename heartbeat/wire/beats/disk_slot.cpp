@@ -1,8 +1,8 @@
 #include "heartbeat/wire/beats/disk_slot.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/little_endian.hpp"
-#include "heartbeat/wire/seal.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
+#include "heartbeat/wire/bytes/seal.hpp"
 
 #include <algorithm>
 #include <cstring>

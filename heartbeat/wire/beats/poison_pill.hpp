@@ -23,7 +23,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/wire/beats/disk_slot.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -23,7 +23,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/detector/pulse_watch.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -16,7 +16,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <array>
 #include <cstddef>

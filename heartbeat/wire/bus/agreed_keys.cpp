@@ -1,8 +1,8 @@
 #include "heartbeat/wire/bus/agreed_keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/binary_text.hpp"
-#include "heartbeat/wire/seal.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
+#include "heartbeat/wire/bytes/seal.hpp"
 
 #include <sodium.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <tl/expected.hpp>
 

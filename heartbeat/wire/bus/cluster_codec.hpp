@@ -8,7 +8,7 @@
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstdint>
 #include <optional>

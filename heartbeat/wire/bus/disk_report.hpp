@@ -6,7 +6,7 @@
 
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/digest.hpp"
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -9,8 +9,8 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "heartbeat/wire/packing.hpp"
 
 #include <cstddef>
 #include <cstdint>

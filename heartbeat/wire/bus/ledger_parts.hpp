@@ -25,7 +25,7 @@
 #pragma once
 
 #include "heartbeat/ledger/membership.hpp"
-#include "heartbeat/wire/byte_stream.hpp"
+#include "heartbeat/wire/bytes/byte_stream.hpp"
 
 #include <cstddef>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/host_memory.hpp"
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 namespace inquest::wire {
 

@@ -3,7 +3,7 @@
 //   a body of the bus, of the kind `sight`: 2, then the version as a text. Release 0.1 ignores it.
 #pragma once
 
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <optional>
 #include <span>

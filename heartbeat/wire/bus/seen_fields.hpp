@@ -1,8 +1,8 @@
 // The form of one VM's state, on the guard's line and on the bus.
 #pragma once
 
+#include "heartbeat/wire/bytes/packing.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "heartbeat/wire/packing.hpp"
 
 namespace inquest::wire {
 

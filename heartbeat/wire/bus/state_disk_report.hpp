@@ -4,7 +4,7 @@
 //   a body of the bus, of the kind `sight`: 3, the state, the error. Releases up to 0.3 ignore it.
 #pragma once
 
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstdint>
 #include <optional>

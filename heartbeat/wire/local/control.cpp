@@ -1,6 +1,6 @@
 #include "heartbeat/wire/local/control.hpp"
 
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/change_json.hpp"
 
 #include <nlohmann/json.hpp>

@@ -5,8 +5,8 @@
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/bus/memory_fields.hpp"
 #include "heartbeat/wire/bus/seen_fields.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
-#include "heartbeat/wire/packing.hpp"
 
 #include <algorithm>
 #include <array>

@@ -28,7 +28,7 @@
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <chrono>
 #include <cstddef>

@@ -6,7 +6,7 @@
 //   0xcf, the length of the message (4 bytes), the offset of this part (4), the part
 #pragma once
 
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/core/settings/self_fencing.hpp"
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <cstddef>
 #include <optional>

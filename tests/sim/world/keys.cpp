@@ -1,7 +1,7 @@
 #include "tests/sim/world/keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <cstdint>
 #include <string_view>

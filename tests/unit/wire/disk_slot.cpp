@@ -2,8 +2,8 @@
 #include "heartbeat/wire/beats/disk_slot.hpp"
 
 #include "heartbeat/wire/beats/poison_pill.hpp"
-#include "heartbeat/wire/little_endian.hpp"
-#include "heartbeat/wire/seal.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
+#include "heartbeat/wire/bytes/seal.hpp"
 #include "tests/unit/wire/beats.hpp"
 
 #include <doctest/doctest.h>

@@ -1,8 +1,8 @@
 // The token of an invitation: whole or refused, and never half believed.
 #include "heartbeat/wire/bus/join_token.hpp"
 
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/cluster_codec.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 #include "tests/unit/agreement/agreed_cluster.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // cluster.keys as text, the keyring, and the digests.
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,8 +1,8 @@
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/binary_text.hpp"
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <sodium.h>
 

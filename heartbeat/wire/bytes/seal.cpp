@@ -1,4 +1,4 @@
-#include "heartbeat/wire/seal.hpp"
+#include "heartbeat/wire/bytes/seal.hpp"
 
 #include "heartbeat/base/assert.hpp"
 

@@ -10,8 +10,8 @@
 #include "heartbeat/base/fixed_vector.hpp"
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
-#include "heartbeat/wire/byte_stream.hpp"
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/byte_stream.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <array>
 #include <cstddef>

@@ -1,7 +1,7 @@
-#include "heartbeat/wire/keys.hpp"
+#include "heartbeat/wire/bytes/keys.hpp"
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/seal.hpp"
+#include "heartbeat/wire/bytes/seal.hpp"
 
 #include <sodium.h>
 

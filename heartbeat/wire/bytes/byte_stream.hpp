@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/assert.hpp"
-#include "heartbeat/wire/little_endian.hpp"
+#include "heartbeat/wire/bytes/little_endian.hpp"
 
 #include <algorithm>
 #include <cstddef>

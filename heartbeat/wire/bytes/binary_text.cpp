@@ -1,4 +1,4 @@
-#include "heartbeat/wire/binary_text.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include "heartbeat/base/assert.hpp"
 

@@ -3,7 +3,7 @@
 // Each has one form: decoding takes nothing that encoding would not have written.
 #pragma once
 
-#include "heartbeat/wire/packing.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
 
 #include <array>
 #include <cstddef>

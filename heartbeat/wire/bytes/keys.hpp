@@ -10,7 +10,7 @@
 
 #include "heartbeat/base/fixed_vector.hpp"
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/wire/digest.hpp"
+#include "heartbeat/wire/bytes/digest.hpp"
 
 #include <tl/expected.hpp>
 
