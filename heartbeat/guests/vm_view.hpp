@@ -6,6 +6,7 @@
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <map>
 #include <optional>

@@ -53,7 +53,11 @@ MAY_INCLUDE = {
     "threads": ["base"],
     "watchdog": ["config", "service", "threads", "wire"],
     "web": ["config", "incidents", "service", "wire"],
-    "wire": ["core_cluster", "core_node", "ledger"],
+    "wire": ["wire_beats", "wire_local"],  # a group without files of its own
+    "wire_beats": ["core_node", "wire_bytes"],
+    "wire_bus": ["core_cluster", "ledger", "wire_bytes"],
+    "wire_bytes": ["base"],
+    "wire_local": ["core_node", "wire_bus"],
     "netmon": ["core_node"],
     "rdma": ["paths"],
     "sim": ["sim_cells", "sim_picture", "sim_whatif"],
@@ -109,7 +113,7 @@ def judge(compiler: str, user: Module, present: list[Module]) -> list[str]:
     probe = "".join(f'#if __has_include(<{one.header}>)\n{one.name}\n#endif\n' for one in present)
     command = [compiler, "-E", "-P", "-x", "c++", *(f"-I{view}" for view in user.includes), "-"]
     seen = set(subprocess.check_output(command, input=probe, text=True).split())
-    allowed = reach(user.name)
+    allowed = reach(user.name) - {"wire"}
     return [
         f"{user.name} {'cannot' if name in allowed else 'must not'} include {name}: see its USES"
         for name in sorted(seen ^ allowed)

@@ -1,8 +1,7 @@
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 
-#include "heartbeat/wire/bus/seen_fields.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
-#include "heartbeat/wire/local/fence_line.hpp"
+#include "heartbeat/wire/bytes/presentable.hpp"
 
 namespace inquest::wire {
 namespace {

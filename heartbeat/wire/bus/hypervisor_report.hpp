@@ -9,8 +9,9 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
+#include "heartbeat/wire/bus/disk_report.hpp"
+#include "heartbeat/wire/bus/vm_status.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
-#include "heartbeat/wire/local/guard_line.hpp"
 
 #include <cstddef>
 #include <cstdint>

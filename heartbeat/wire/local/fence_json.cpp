@@ -16,26 +16,6 @@ Json parsed_message(std::string_view text) {
     return Json::parse(text.begin(), text.end(), nullptr, exceptions);
 }
 
-std::string presentable(std::string_view text, std::size_t bytes_max) {
-    // What a cut letter becomes here is cut again below.
-    constexpr std::size_t longest_letter = 4;
-    std::string line(text.substr(0, bytes_max + longest_letter));
-    for (char& letter : line) {
-        const auto byte = static_cast<unsigned char>(letter);
-        if (byte < 0x20 || byte == 0x7f) letter = ' ';
-    }
-    const bool plain =
-        std::all_of(line.begin(), line.end(), [](char letter) { return (letter & 0x80) == 0; });
-    // Written and read again it has no byte that is not UTF-8.
-    if (!plain) line = parsed_message(on_one_line(line)).get<std::string>();
-    if (line.size() <= bytes_max) return line;
-    std::size_t end = bytes_max;
-    const auto within = [&](std::size_t at) { return (line[at] & 0xc0) == 0x80; };
-    while (end > 0 && within(end)) --end;
-    line.resize(end);
-    return line;
-}
-
 Json to_json(const std::vector<FenceOption>& pairs) {
     Json json = Json::object();
     for (const FenceOption& pair : pairs) json[pair.name] = pair.value;

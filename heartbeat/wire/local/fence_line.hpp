@@ -22,6 +22,7 @@
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/settings/fence_topology.hpp"
+#include "heartbeat/wire/bytes/presentable.hpp"
 
 #include <tl/expected.hpp>
 
@@ -182,9 +183,6 @@ AgentJobId id_of(const AgentJob& order);
 
 /// What this device is asked for this member; its plug is found among the device's.
 AgentCall call_of(const FenceDevice& device, MemberId member, const std::string& node);
-
-/// Fit for a message and a log: one line, UTF-8, cut to so many bytes.
-std::string presentable(std::string_view text, std::size_t bytes_max);
 
 /// One line of JSON. Whatever stands in an answer's texts, a reader takes it: line breaks become
 /// blanks, bytes that are no UTF-8 are replaced, what is too long is cut. An order with such a text

@@ -4,9 +4,8 @@
 #include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/settings/digest.hpp"
 #include "heartbeat/wire/bus/memory_fields.hpp"
-#include "heartbeat/wire/bus/seen_fields.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
-#include "heartbeat/wire/local/fence_line.hpp"
+#include "heartbeat/wire/bytes/presentable.hpp"
 
 #include <algorithm>
 #include <array>

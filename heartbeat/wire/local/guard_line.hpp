@@ -28,6 +28,7 @@
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
+#include "heartbeat/wire/bus/vm_status.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 
 #include <chrono>
@@ -45,8 +46,6 @@ namespace inquest::wire {
 inline constexpr std::uint8_t guard_line_level = 2;
 /// A message longer than this is refused unread.
 inline constexpr std::size_t guard_message_bytes_max = std::size_t{8} * 1024 * 1024;
-inline constexpr std::size_t guard_why_bytes_max = 120;
-inline constexpr std::size_t guard_storage_bytes_max = 60;
 inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024;
 inline constexpr std::size_t domain_problems_max = 16;
 inline constexpr std::size_t domain_problem_bytes_max = 250;
@@ -220,52 +219,6 @@ struct CandidateRequest {
 };
 
 using GuardOrder = std::variant<DesiredState, DefinitionPiece, CandidateRequest, LeaseUpdate>;
-
-enum class VmState : std::uint8_t {
-    absent,    ///< it does not run here, and nothing hinders it yet
-    starting,  ///< it may run by now
-    running,
-    paused,
-    stopping,
-    gone,  ///< ended for good under this epoch, its last write done, and that noted durably: to be
-           ///< committed as VmReleased. Told until no DesiredState names that ownership any more
-    failed,   ///< it could not be started, or has crashed; tried again here until the DesiredState
-              ///< says stop
-    vetoed,   ///< it gives signs of life elsewhere
-    unknown,  ///< the hypervisor does not answer; the VM may run
-};
-
-constexpr std::string_view word(VmState state) {
-    switch (state) {
-        case VmState::absent: return "absent";
-        case VmState::starting: return "starting";
-        case VmState::running: return "running";
-        case VmState::paused: return "paused";
-        case VmState::stopping: return "stopping";
-        case VmState::gone: return "gone";
-        case VmState::failed: return "failed";
-        case VmState::vetoed: return "vetoed";
-        case VmState::unknown: return "unknown";
-    }
-    return "?";
-}
-inline constexpr std::size_t vm_states = word_count<VmState>();
-
-/// Does it count as running to a watchdog?
-constexpr bool may_run(VmState state) {
-    return state == VmState::starting || state == VmState::running || state == VmState::paused ||
-           state == VmState::stopping || state == VmState::unknown;
-}
-
-struct VmStatus {
-    VmUuid uuid{};
-    std::uint64_t epoch = 0;  ///< that it runs or ended under; 0: it runs and this node owns it not
-    VmState state = VmState::absent;
-    std::string why;      ///< for a person; cut to guard_why_bytes_max
-    std::string storage;  ///< which disk no longer answers; empty: nothing is known to be wrong
-
-    friend bool operator==(const VmStatus&, const VmStatus&) = default;
-};
 
 /// To be committed as VmFailed, once; told until a DesiredState has heard its number.
 struct VmFailureReport {

@@ -1,0 +1,3 @@
+inquest_module(inquest_wire_local
+               USES inquest_core_node inquest_wire_bus
+               LIBS nlohmann_json::nlohmann_json fmt::fmt)
