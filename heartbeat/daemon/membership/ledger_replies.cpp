@@ -6,7 +6,6 @@
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/daemon/membership/lost_majority.hpp"
 #include "heartbeat/reboot_reason/wall.hpp"
-#include "heartbeat/wire/binary_text.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/bus/ledger_backup.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
