@@ -1,6 +1,7 @@
-// When the sentences about fence devices, plans and attempts are accepted, and what they make of
-// the state. Each takes a state that it may spoil where it refuses (cluster_rules.hpp works on a
-// copy).
+// The rules for the ledger's entries about fence devices, plans and attempts.
+//
+// Each function applies one entry to the state, or returns why it is refused. A refusal may leave
+// the state half changed, so the caller passes a copy (cluster_rules.hpp).
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -10,15 +11,15 @@ namespace inquest {
 
 // ---- Configuration ------------------------------------------------------------------------------
 
-/// Whether the parts fit together is a relation of the configuration (fence_problems.hpp).
+/// fence_problems.hpp checks that devices and plans fit together.
 EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set);
-/// Not while a plan names it.
+/// Refused while a plan names the device.
 EntryRefusal drop_device(ClusterState& state, const FenceDeviceDropped& dropped);
-/// Also of a condemned member: a plan that leads nowhere is mended on the bad day. An attempt that
-/// has begun goes on as it was.
+/// Also accepted for a condemned member, so that a broken plan can be repaired during an outage. A
+/// running attempt is not affected.
 EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set);
 EntryRefusal set_storm_guard(ClusterState& state, const StormGuardSet& set);
-/// A member that has gone runs no device, and has no plug.
+/// Removes a former member from the runners and the plugs of all devices.
 void forget_in_devices(ClusterState& state, MemberId gone);
 
 /// Accepted for the member's present boot, and for a power device of its plan that is unchanged.
@@ -32,28 +33,27 @@ bool has_said_on(const AgreedMember& member, const std::string& device);
 /// that of this condemnation. nullptr: there have been fewer.
 const RecentFence* limiting_fence(const ClusterState& state, std::uint64_t condemnation);
 
-/// Has the guard against storms let an attempt of this condemnation pass, and counted it?
+/// True if an attempt of this condemnation has been counted towards the limit on fencing storms.
 bool is_counted(const ClusterState& state, const Condemnation& condemnation);
 
-/// Were as many others switched off lately as the guard allows? `age` is that of limiting_fence().
-/// Entries of level 0 carry none, and are judged by the clock of day.
+/// True if the limit on recent fencings is reached. `age` is that of limiting_fence(). Entries of
+/// level 0 carry none, and are judged by the wall clock.
 bool is_storm_active(const ClusterState& state, std::uint64_t condemnation,
                      std::int64_t wall_seconds, std::optional<Duration> age);
 
-/// In an armed cluster, of a condemnation that nothing holds and nothing has proven, as the next
-/// attempt, by members that may. A person's wish needs no armed cluster, and is no part of a storm.
+/// Needs an armed cluster, a condemnation without hold or receipt, the next attempt number, and
+/// members that may run the devices. A manual request needs no arming, and ignores the storm limit.
 EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun);
 
 /// Notes the orders of the attempt that have no answer: their devices may still be at work.
 void abandon_orders(const ClusterState& state, Condemnation& condemnation);
 /// A new boot ends the member's condemnation, but not the orders that devices still hold.
 void keep_open_orders(const ClusterState& state, AgreedMember& member);
-/// The last thing that its level asks for makes it a receipt. Where that is a storage cut it is one
-/// only if every VM that the node owns lies on what was cut; else these VMs alone are free, and the
-/// other levels go on.
+/// The last successful task of a level gives a receipt. A storage cut gives one only if it covers
+/// every VM of the node. Otherwise it frees the VMs that it covers, and the other levels continue.
 EntryRefusal answer_fence(ClusterState& state, const FenceResultRecorded& answered);
-/// Its lease and its watchdog have run out: a proof by itself where the plan says so, and the part
-/// of a level where that asks for more. False: neither is so.
+/// Records that the self-fencing wait is over: a receipt if the plan says so, or one task of a
+/// level that needs more. Returns false if it is neither.
 bool note_elapsed(const ClusterState& state, const AgreedMember& member,
                   Condemnation& condemnation);
 
