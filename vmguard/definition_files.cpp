@@ -1,7 +1,7 @@
 #include "vmguard/definition_files.hpp"
 
 #include "heartbeat/files/own_file.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 namespace inquest::vmguard {
 

@@ -2,10 +2,10 @@
 // done goes to whom it concerns. One thread, on which nothing waits.
 #pragma once
 
-#include "vmguard/duty_line.hpp"
+#include "vmguard/daemon_connection.hpp"
 #include "vmguard/hook_socket.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
-#include "vmguard/notebook.hpp"
+#include "vmguard/record_store.hpp"
 #include "vmguard/peer_tests.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/reconciler.hpp"

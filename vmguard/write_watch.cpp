@@ -1,6 +1,6 @@
 #include "vmguard/write_watch.hpp"
 
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 #include "vmguard/writes/drain.hpp"
 
 #include <fmt/format.h>

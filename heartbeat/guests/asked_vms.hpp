@@ -3,7 +3,7 @@
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
-#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/wire/local/change.hpp"
 #include "heartbeat/wire/local/control.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"

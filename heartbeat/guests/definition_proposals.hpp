@@ -6,7 +6,7 @@
 
 #include "heartbeat/agreement/request.hpp"
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 
 #include <functional>
 #include <map>

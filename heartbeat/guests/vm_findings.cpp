@@ -1,7 +1,7 @@
 #include "heartbeat/guests/vm_findings.hpp"
 
 #include "heartbeat/base/shell_word.hpp"
-#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/guests/vm_view.hpp"
 #include "vmguard/domain/back_end.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>

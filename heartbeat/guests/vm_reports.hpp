@@ -6,7 +6,7 @@
 #include "heartbeat/core/cluster/cluster_entry.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/guests/definition_proposals.hpp"
-#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/placement/plans.hpp"
 #include "heartbeat/wire/bus/hypervisor_report.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"

@@ -6,7 +6,7 @@
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/migration.hpp"
 #include "vmguard/libvirt/xml/needs.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 #include "vmguard/storage/disk_read.hpp"
 #include "vmguard/storage/host_memory.hpp"
 #include "vmguard/storage/identify.hpp"

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "vmguard/libvirt/census.hpp"
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/lister.hpp"
+#include "vmguard/libvirt/connection.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>

@@ -4,7 +4,7 @@
 // refusal as an error; a proof therefore stands until libvirtd restarts or the hook's file changes.
 #pragma once
 
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <functional>

@@ -10,7 +10,7 @@
 #include "vmguard/libvirt/start.hpp"
 #include "vmguard/libvirt/undefining.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <boost/asio/post.hpp>
 #include <fmt/format.h>

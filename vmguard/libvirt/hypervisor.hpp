@@ -7,10 +7,10 @@
 // for the guard: its answer comes from a thread that never calls libvirt.
 #pragma once
 
-#include "vmguard/libvirt/census.hpp"
+#include "vmguard/libvirt/lister.hpp"
 #include "vmguard/libvirt/hook_proof.hpp"
 #include "vmguard/libvirt/launches.hpp"
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 

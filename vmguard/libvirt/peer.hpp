@@ -1,7 +1,7 @@
 // Connects to the libvirt of another node.
 #pragma once
 
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 
 #include <tl/expected.hpp>
 

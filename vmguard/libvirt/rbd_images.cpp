@@ -2,7 +2,7 @@
 
 #include "vmguard/domain/identity.hpp"
 #include "vmguard/domain/xml_document.hpp"
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 
 #include <sodium.h>
 

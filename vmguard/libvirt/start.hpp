@@ -2,7 +2,7 @@
 #pragma once
 
 #include "vmguard/libvirt/launches.hpp"
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>

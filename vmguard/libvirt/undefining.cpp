@@ -2,7 +2,7 @@
 
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/service/failure.hpp"
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 #include "vmguard/rules/hook_question.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // when the hook is removed. `virsh start` would run a second copy of each.
 #pragma once
 
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 
 #include <filesystem>
 #include <string>

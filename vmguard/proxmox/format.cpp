@@ -3,7 +3,7 @@
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/config/qm_output.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <algorithm>
 #include <string>

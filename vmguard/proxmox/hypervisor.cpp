@@ -3,7 +3,7 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
-#include "vmguard/proxmox/census.hpp"
+#include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/examination.hpp"
 #include "vmguard/proxmox/move.hpp"

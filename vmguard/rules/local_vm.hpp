@@ -6,7 +6,7 @@
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/last_writes.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 #include "vmguard/rules/vm_phase.hpp"
 
 #include <array>

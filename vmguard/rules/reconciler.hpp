@@ -9,7 +9,7 @@
 #include "vmguard/rules/decision.hpp"
 #include "vmguard/rules/examinations.hpp"
 #include "vmguard/rules/follower.hpp"
-#include "vmguard/rules/offer.hpp"
+#include "vmguard/rules/enrollment.hpp"
 #include "vmguard/rules/permit.hpp"
 #include "vmguard/rules/tasks.hpp"
 

@@ -5,7 +5,7 @@
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/rules/definition.hpp"
 #include "vmguard/rules/hypervisor.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <map>
 #include <optional>

@@ -11,7 +11,7 @@
 #include "heartbeat/daemon/host/boot_timer.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/guests/candidate_inquiry.hpp"
-#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <boost/asio/io_context.hpp>

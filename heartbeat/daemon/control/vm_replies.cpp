@@ -5,7 +5,7 @@
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/host/json_text.hpp"
 #include "heartbeat/guests/vm_findings.hpp"
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
 
 #include <fmt/format.h>

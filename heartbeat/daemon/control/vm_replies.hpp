@@ -2,7 +2,7 @@
 #pragma once
 
 #include "heartbeat/daemon/control/reply_context.hpp"
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <optional>

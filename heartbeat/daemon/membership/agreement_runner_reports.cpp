@@ -1,7 +1,7 @@
 // The reports that members exchange beside the ledger: the state of fence devices and of VMs.
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/daemon/membership/agreement_runner.hpp"
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bus/release_note.hpp"
 

@@ -1,6 +1,6 @@
 #include "tests/sim/judges/truth_judge.hpp"
 
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 #include "tests/sim/world/guard_line.hpp"
 
 #include <fmt/format.h>

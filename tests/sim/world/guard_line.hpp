@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 #include "heartbeat/guests/outage_watch.hpp"
 #include "heartbeat/guests/vm_reports.hpp"
 #include "heartbeat/guests/vm_view.hpp"

@@ -3,7 +3,7 @@
 #include "heartbeat/core/settings/digest.hpp"
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/libvirt/xml/marking.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // What a guard is told to see to, and what of its reports the others must agree on.
-#include "heartbeat/guests/duties.hpp"
+#include "heartbeat/guests/desired_state.hpp"
 
 #include "tests/unit/core/cluster/vm_states.hpp"
 

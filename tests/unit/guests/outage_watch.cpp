@@ -1,7 +1,7 @@
 // VMs that stay down: the bound, and what is reported when.
 #include "heartbeat/guests/outage_watch.hpp"
 
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // How a guarded VM stands, from what is agreed and what the members say of their guests.
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>

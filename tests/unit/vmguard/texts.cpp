@@ -5,7 +5,7 @@
 #include "vmguard/libvirt/xml/marking.hpp"
 #include "vmguard/life_packets.hpp"
 #include "vmguard/rules/hook_question.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/domain/xml_document.hpp"
 #include "vmguard/libvirt/xml/consoles.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <fmt/format.h>
 

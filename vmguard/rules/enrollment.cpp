@@ -1,7 +1,7 @@
-#include "vmguard/rules/offer.hpp"
+#include "vmguard/rules/enrollment.hpp"
 
 #include "vmguard/rules/format.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <fmt/format.h>
 

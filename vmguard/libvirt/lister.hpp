@@ -3,7 +3,7 @@
 #pragma once
 
 #include "vmguard/libvirt/lifecycles.hpp"
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 

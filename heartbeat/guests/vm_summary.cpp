@@ -1,4 +1,4 @@
-#include "heartbeat/guests/vm_story.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/phrase.hpp"

@@ -1,4 +1,4 @@
-#include "vmguard/duty_line.hpp"
+#include "vmguard/daemon_connection.hpp"
 
 #include "heartbeat/service/local_socket.hpp"
 

@@ -1,4 +1,4 @@
-#include "vmguard/proxmox/census.hpp"
+#include "vmguard/proxmox/lister.hpp"
 
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"

@@ -6,7 +6,7 @@
 
 #include "heartbeat/service/instance_lock.hpp"
 #include "vmguard/domain/claims.hpp"
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <filesystem>
 #include <optional>

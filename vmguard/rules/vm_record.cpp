@@ -1,4 +1,4 @@
-#include "vmguard/rules/note.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include "heartbeat/wire/bytes/binary_text.hpp"
 

@@ -1,4 +1,4 @@
-#include "vmguard/libvirt/line.hpp"
+#include "vmguard/libvirt/connection.hpp"
 
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"

@@ -1,4 +1,4 @@
-#include "vmguard/notebook.hpp"
+#include "vmguard/record_store.hpp"
 
 #include "heartbeat/files/own_file.hpp"
 #include "heartbeat/files/try_lock.hpp"

@@ -1,4 +1,4 @@
-#include "vmguard/libvirt/census.hpp"
+#include "vmguard/libvirt/lister.hpp"
 
 #include "heartbeat/service/clocks.hpp"
 #include "heartbeat/wire/bytes/binary_text.hpp"
