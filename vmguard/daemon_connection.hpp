@@ -18,31 +18,31 @@
 
 namespace inquest::vmguard {
 
-class DutyLine {
+class DaemonConnection {
  public:
-    struct Hearers {
-        std::function<void(const wire::GuardOrder&)> order;
+    struct Callbacks {
+        std::function<void(const wire::GuardOrder&)> message;
         std::function<void()> connected;
         std::function<void()> lost;
         std::function<void(const std::string&)> log;
     };
 
-    DutyLine(boost::asio::io_context& io, std::filesystem::path path, Hearers hearers);
+    DaemonConnection(boost::asio::io_context& io, std::filesystem::path path, Callbacks callbacks);
 
     /// Lost where inquestd is not there.
-    void tell(const wire::GuardReport& report);
+    void send(const wire::GuardReport& report);
 
  private:
     void connect();
     void listen();
-    void hear();
+    void receive();
     wire::GuardOutbox::Send sender() const;
     void flush_later();
-    void part(const std::string& why);
+    void disconnect(const std::string& why);
 
     boost::asio::io_context& io_;
     std::filesystem::path path_;
-    Hearers hearers_;
+    Callbacks callbacks_;
     boost::asio::steady_timer again_;
     std::uint8_t level_ = 0;                                         ///< at which inquestd writes
     std::shared_ptr<boost::asio::posix::stream_descriptor> socket_;  ///< null: not connected

@@ -29,11 +29,11 @@ Definitions read_definitions(const std::filesystem::path& state,
 std::string write_definition(const std::filesystem::path& state, const VmUuid& uuid,
                              const std::optional<Definition>& definition) {
     const std::filesystem::path file = state / "definitions" / uuid_text(uuid);
-    std::string trouble = definition ? files::write_private(file, to_text(*definition)) : "";
+    std::string error = definition ? files::write_private(file, to_text(*definition)) : "";
     // An outdated record would name outdated disks.
     std::error_code ignored;
-    if (!definition || !trouble.empty()) std::filesystem::remove(file, ignored);
-    return trouble;
+    if (!definition || !error.empty()) std::filesystem::remove(file, ignored);
+    return error;
 }
 
 }  // namespace inquest::vmguard

@@ -17,7 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration looked_at_least_each = 1s;
-constexpr Duration told_at_least_each = 1s;
+constexpr Duration report_interval = 1s;
 
 }  // namespace
 
@@ -27,39 +27,39 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
       format_(format),
       log_(std::move(log)),
       state_(settings.state),
-      notebook_(settings.run),
+      store_(settings.run),
       lanes_(io),
       writes_(settings.run, lanes_, log_),
-      reconciler_(format, notebook_.found(), std::chrono::seconds(settings.shutdown_seconds),
+      reconciler_(format, store_.found(), std::chrono::seconds(settings.shutdown_seconds),
                   read_definitions(state_, log_), writes_.recorded_vms()),
       hypervisor_(make_hypervisor({
-          .listed = [this](const Listing& listing) { see(listing); },
+          .listed = [this](const Listing& listing) { receive_listing(listing); },
           .done =
-              [this](const Outcome& outcome) {
-                  if (!outcome.trouble.empty())
-                      log_(fmt::format("vm={} action={} failed=\"{}\"", uuid_text(outcome.uuid),
-                                       word(outcome.action), outcome.trouble));
-                  if (outcome.action == VmAction::move && !outcome.trouble.empty()) peers_.repeat();
-                  reconciler_.done(outcome, read_clocks());
+              [this](const ActionResult& result) {
+                  if (!result.error.empty())
+                      log_(fmt::format("vm={} action={} failed=\"{}\"", uuid_text(result.uuid),
+                                       word(result.action), result.error));
+                  if (result.action == VmAction::move && !result.error.empty()) peers_.repeat();
+                  reconciler_.done(result, read_clocks());
                   hypervisor_->look();
                   act_soon();
               },
           .found = [this](const Candidate& candidate) { take(candidate); },
       })),
-      line_(io, settings.run / "guard.sock",
-            {.order = [this](const wire::GuardOrder& order) { hear(order); },
-             .connected =
-                 [this] {
-                     told_.reset();
-                     reconciler_.repeat_fitness();
-                     act_soon();
-                 },
-             .lost =
-                 [this] {
-                     reconciler_.lose_daemon();
-                     act_soon();
-                 },
-             .log = log_}),
+      daemon_(io, settings.run / "guard.sock",
+              {.message = [this](const wire::GuardOrder& message) { receive(message); },
+               .connected =
+                   [this] {
+                       reported_.reset();
+                       reconciler_.repeat_fitness();
+                       act_soon();
+                   },
+               .lost =
+                   [this] {
+                       reconciler_.lose_daemon();
+                       act_soon();
+                   },
+               .log = log_}),
       hook_(
           io, settings.run / "guard-hook.sock",
           [this](const HookQuestion& question) {
@@ -90,36 +90,35 @@ void Guard::leave() {
 
 void Guard::mark_idle() {
     if (reconciler_.is_idle())
-        notebook_.mark_idle(true);
+        store_.mark_idle(true);
     else if (reconciler_.is_busy())
-        notebook_.mark_idle(false);
+        store_.mark_idle(false);
 }
 
-void Guard::hear(const wire::GuardOrder& order) {
-    if (const auto* duty = std::get_if<wire::DesiredState>(&order)) {
-        if (admits_vms(*duty) && !notebook_.mark_idle(false))
+void Guard::receive(const wire::GuardOrder& message) {
+    if (const auto* desired = std::get_if<wire::DesiredState>(&message)) {
+        if (admits_vms(*desired) && !store_.mark_idle(false))
             return log_("duty=ignored why=\"guard.idle cannot be removed\"");
-        hypervisor_->follow(*duty);
-        peers_.follow(*duty);
-        reconciler_.hear(*duty, read_clocks());
-    } else if (const auto* lease = std::get_if<wire::LeaseUpdate>(&order)) {
-        reconciler_.hear(*lease, read_clocks());
-    } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&order)) {
-        reconciler_.hear(*piece, read_clocks());
-    } else if (const auto* wanted = std::get_if<wire::CandidateRequest>(&order)) {
+        hypervisor_->follow(*desired);
+        peers_.follow(*desired);
+        reconciler_.receive(*desired, read_clocks());
+    } else if (const auto* lease = std::get_if<wire::LeaseUpdate>(&message)) {
+        reconciler_.receive(*lease, read_clocks());
+    } else if (const auto* piece = std::get_if<wire::DefinitionPiece>(&message)) {
+        reconciler_.receive(*piece, read_clocks());
+    } else if (const auto* wanted = std::get_if<wire::CandidateRequest>(&message)) {
         ask_for(*wanted);
     }
     act_soon();
 }
 
-void Guard::see(const Listing& listing) {
-    if (listing.trouble != silence_)
-        log_(listing.trouble.empty()
-                 ? "hypervisor=answers"
-                 : fmt::format("hypervisor=silent why=\"{}\"", listing.trouble));
-    if (std::exchange(silence_, listing.trouble) != listing.trouble) reconciler_.repeat_fitness();
-    reconciler_.see(listing, read_clocks());
-    for (const ListedVm& vm : listing.domains) {
+void Guard::receive_listing(const Listing& listing) {
+    if (listing.error != silence_)
+        log_(listing.error.empty() ? "hypervisor=answers"
+                                   : fmt::format("hypervisor=silent why=\"{}\"", listing.error));
+    if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_fitness();
+    reconciler_.receive_listing(listing, read_clocks());
+    for (const ListedVm& vm : listing.vms) {
         if (reconciler_.is_guarded(vm.uuid)) writes_.follow(vm, listing.asked);
     }
     act_soon();
@@ -142,9 +141,9 @@ void Guard::act() {
     mark_idle();
     answer_inquiries();
     examine_images();
-    tell();
+    report();
     const Instant next = std::min({reconciler_.next_step(), after(looked_at_, looked_at_least_each),
-                                   after(told_at_, told_at_least_each)});
+                                   after(reported_at_, report_interval)});
     timer_.expires_after(std::max(next - read_clocks().now, Duration::zero()));
     timer_.async_wait([this](boost::system::error_code error) {
         if (!error) act();
@@ -153,24 +152,23 @@ void Guard::act() {
 
 void Guard::carry_out(const Tasks& tasks) {
     for (const std::string& line : tasks.lines) log_(line);
-    if (const std::string trouble = tasks.claims ? notebook_.write(*tasks.claims) : "";
-        !trouble.empty())
-        log_(fmt::format("claims=unwritten why=\"{}\"", trouble));
-    for (const Order& order : tasks.orders) {
-        log_(fmt::format("vm={} action={}", uuid_text(order.uuid), word(order.action)));
-        hypervisor_->carry_out(order);
+    if (const std::string error = tasks.claims ? store_.write(*tasks.claims) : ""; !error.empty())
+        log_(fmt::format("claims=unwritten why=\"{}\"", error));
+    for (const ActionRequest& request : tasks.requests) {
+        log_(fmt::format("vm={} action={}", uuid_text(request.uuid), word(request.action)));
+        hypervisor_->carry_out(request);
     }
-    for (const wire::PieceRequest& wanted : tasks.wants) line_.tell(wanted);
+    for (const wire::PieceRequest& wanted : tasks.wants) daemon_.send(wanted);
     for (const Tasks::Probe& wanted : tasks.probes) probe(wanted);
     for (const auto& [uuid, definition] : tasks.image_checks) check_images(uuid, definition);
-    for (const wire::DefinitionProposal& proposal : tasks.proposals) line_.tell(proposal);
+    for (const wire::DefinitionProposal& proposal : tasks.proposals) daemon_.send(proposal);
     if (tasks.examination) examine(*tasks.examination);
-    if (tasks.fitness) tell(*tasks.fitness);
+    if (tasks.fitness) report(*tasks.fitness);
     ask_storage(tasks);
-    if (!tasks.notes) return;
-    const std::string trouble = notebook_.write(*tasks.notes);
-    if (!trouble.empty()) log_(fmt::format("notes=unwritten why=\"{}\"", trouble));
-    reconciler_.noted(trouble, read_clocks());
+    if (!tasks.records) return;
+    const std::string error = store_.write(*tasks.records);
+    if (!error.empty()) log_(fmt::format("notes=unwritten why=\"{}\"", error));
+    reconciler_.records_written(error, read_clocks());
     act_soon();
 }
 
@@ -183,22 +181,22 @@ void Guard::examine(const Tasks::Examination& examination) {
 }
 
 /// Not while the hypervisor is silent: inquestd would take the old findings for fresh ones.
-void Guard::tell(wire::Fitness fitness) {
+void Guard::report(wire::Fitness fitness) {
     if (!silence_.empty()) return;
     fitness.faults.insert(fitness.faults.end(), image_faults_.begin(), image_faults_.end());
     bound_faults(fitness.faults);
     fitness.connections = connections_;
-    line_.tell(fitness);
+    daemon_.send(fitness);
 }
 
 /// What has changed at once, and all of it each second.
-void Guard::tell() {
+void Guard::report() {
     const Clocks now = read_clocks();
-    wire::GuardStatus presence = reconciler_.presence(now);
-    if (told_ == presence && now.now < after(told_at_, told_at_least_each)) return;
-    line_.tell(presence);
-    told_ = std::move(presence);
-    told_at_ = now.now;
+    wire::GuardStatus status = reconciler_.status(now);
+    if (reported_ == status && now.now < after(reported_at_, report_interval)) return;
+    daemon_.send(status);
+    reported_ = std::move(status);
+    reported_at_ = now.now;
 }
 
 }  // namespace inquest::vmguard

@@ -5,8 +5,8 @@
 #include "vmguard/daemon_connection.hpp"
 #include "vmguard/hook_socket.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
-#include "vmguard/record_store.hpp"
 #include "vmguard/peer_tests.hpp"
+#include "vmguard/record_store.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/reconciler.hpp"
 #include "vmguard/run.hpp"
@@ -26,7 +26,7 @@ namespace inquest::vmguard {
 class Guard {
  public:
     using MakeHypervisor =
-        std::function<std::unique_ptr<Hypervisor>(const Hypervisor::Hearers& hearers)>;
+        std::function<std::unique_ptr<Hypervisor>(const Hypervisor::Callbacks& callbacks)>;
     using Log = std::function<void(const std::string&)>;
 
     /// Throws Failure where a part of it cannot begin.
@@ -47,8 +47,8 @@ class Guard {
         std::optional<Candidate> candidate;  ///< as the hypervisor has shown it
     };
 
-    void hear(const wire::GuardOrder& order);
-    void see(const Listing& listing);
+    void receive(const wire::GuardOrder& message);
+    void receive_listing(const Listing& listing);
     void ask_for(const wire::CandidateRequest& wanted);
     void take(const Candidate& candidate);
     void answer_inquiries();
@@ -63,25 +63,25 @@ class Guard {
     void test_peers();
     void mark_idle();
     void examine(const Tasks::Examination& examination);
-    void tell(wire::Fitness fitness);
-    void tell();
+    void report(wire::Fitness fitness);
+    void report();
 
     boost::asio::io_context& io_;
     const Format& format_;
     Log log_;
     std::filesystem::path state_;
-    Notebook notebook_;
+    RecordStore store_;
     StorageLanes lanes_;
     WriteWatch writes_;
     Reconciler reconciler_;
     std::unique_ptr<Hypervisor> hypervisor_;
-    DutyLine line_;
+    DaemonConnection daemon_;
     HookSocket hook_;
     boost::asio::steady_timer timer_;
     std::string silence_;  ///< why the hypervisor does not answer, as logged last
     std::map<std::string, Inquiry> inquiries_;  ///< by the domain's name
-    std::optional<wire::GuardStatus> told_;
-    Instant told_at_;
+    std::optional<wire::GuardStatus> reported_;
+    Instant reported_at_;
     Instant looked_at_;
     Instant images_due_;
     std::vector<wire::VmFault> image_faults_;

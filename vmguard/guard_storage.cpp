@@ -13,9 +13,9 @@ namespace {
 constexpr std::size_t inquiries_max = 16;
 
 /// A stopped VM may have its next start on any node, so its firmware state is saved now.
-wire::CandidateFound answer_to(const Format& format, const Offer& offer, std::uint32_t offset,
-                               const Hypervisor::Adoption& adopt_firmware) {
-    wire::CandidateFound answer = appraised(format, offer, offset, storage::identify);
+wire::CandidateFound answer_to(const Format& format, const Enrollment& enrollment,
+                               std::uint32_t offset, const Hypervisor::Adoption& adopt_firmware) {
+    wire::CandidateFound answer = assess_enrollment(format, enrollment, offset, storage::identify);
     if (!answer.problems.empty()) return answer;
     for (const std::string& note : adopt_firmware()) {
         if (!note.empty()) answer.notes.push_back(note);
@@ -47,16 +47,16 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const auto& save : tasks.saves) {
         lanes_.take(uuid_text(save.first),
                     [this, uuid = save.first, job = hypervisor_->firmware_saver(save.second)] {
-                        return [this, uuid, trouble = job()] {
-                            reconciler_.saved(uuid, trouble, read_clocks());
+                        return [this, uuid, error = job()] {
+                            reconciler_.saved(uuid, error, read_clocks());
                             act_soon();
                         };
                     });
     }
     for (const auto& record : tasks.definitions) {
         lanes_.take("definitions", [this, record, state = state_] {
-            return [this, trouble = write_definition(state, record.first, record.second)] {
-                if (!trouble.empty()) log_(fmt::format("definition=unwritten why=\"{}\"", trouble));
+            return [this, error = write_definition(state, record.first, record.second)] {
+                if (!error.empty()) log_(fmt::format("definition=unwritten why=\"{}\"", error));
             };
         });
     }
@@ -81,18 +81,20 @@ void Guard::take(const Candidate& candidate) {
 void Guard::answer_inquiries() {
     for (auto& [name, inquiry] : inquiries_) {
         if (!inquiry.candidate) continue;
-        const std::optional<Offer> offer = reconciler_.offer(*inquiry.candidate, inquiry.asked);
-        if (!offer) continue;
+        const std::optional<Enrollment> enrollment =
+            reconciler_.enrollment(*inquiry.candidate, inquiry.asked);
+        if (!enrollment) continue;
         inquiry.candidate.reset();
-        reconciler_.note_offer(offer->candidate, read_clocks());
+        reconciler_.begin_enrollment(enrollment->candidate, read_clocks());
         mark_idle();
-        const auto job = hypervisor_->firmware_adopter(
-            offer->candidate.definition, offer->agreed ? Guarded::already : Guarded::not_yet);
+        const auto job =
+            hypervisor_->firmware_adopter(enrollment->candidate.definition,
+                                          enrollment->agreed ? Guarded::already : Guarded::not_yet);
         lanes_.take("domain " + name,
-                    [this, offer, offset = inquiry.offset, job, format = &format_] {
-                        return [this, answer = answer_to(*format, *offer, offset, job)] {
+                    [this, enrollment, offset = inquiry.offset, job, format = &format_] {
+                        return [this, answer = answer_to(*format, *enrollment, offset, job)] {
                             inquiries_.erase(answer.name);
-                            line_.tell(answer);
+                            daemon_.send(answer);
                         };
                     });
     }

@@ -25,15 +25,15 @@ std::optional<std::uint64_t> number_in(const std::string& digits) {
 
 std::optional<HookQuestion> parse_question(std::string_view text) {
     std::istringstream words{std::string(text)};
-    std::string verb, id, said, epoch_digits, ticket_digits, surplus;
-    words >> verb >> id >> said >> epoch_digits >> ticket_digits >> surplus;
+    std::string verb, id, sign, epoch_digits, ticket_digits, surplus;
+    words >> verb >> id >> sign >> epoch_digits >> ticket_digits >> surplus;
     const auto uuid = parse_uuid(id);
     const auto operation = from_word<HookQuestion::Operation>(verb);
-    const bool is_known = said == "marked" || said == "listed" || said == "plain";
+    const bool is_known = sign == "marked" || sign == "listed" || sign == "plain";
     const auto epoch = number_in(epoch_digits), ticket = number_in(ticket_digits);
     if (!operation || !uuid || !is_known || !epoch || !ticket || !surplus.empty())
         return std::nullopt;
-    return HookQuestion{*operation, *uuid, said == "marked", said == "listed", *epoch, *ticket};
+    return HookQuestion{*operation, *uuid, sign == "marked", sign == "listed", *epoch, *ticket};
 }
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)
@@ -44,11 +44,11 @@ HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer 
 
 void HookSocket::welcome(Descriptor fd) {
     if (service::is_trusted(fd.get()))
-        hear(std::make_shared<asio::posix::stream_descriptor>(io_, fd.release()));
+        receive(std::make_shared<asio::posix::stream_descriptor>(io_, fd.release()));
 }
 
 /// What is no question gets no answer: the hook then goes by the mark alone.
-void HookSocket::hear(const Asker& asker) {
+void HookSocket::receive(const Asker& asker) {
     asker->async_wait(asio::posix::descriptor_base::wait_read,
                       [this, asker](boost::system::error_code error) {
                           std::string text;

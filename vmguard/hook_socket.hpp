@@ -33,7 +33,7 @@ class HookSocket {
  private:
     using Asker = std::shared_ptr<boost::asio::posix::stream_descriptor>;
     void welcome(Descriptor fd);
-    void hear(const Asker& asker);
+    void receive(const Asker& asker);
 
     boost::asio::io_context& io_;
     Answer answer_;

@@ -211,11 +211,11 @@ class Round : public std::enable_shared_from_this<Round> {
         sockets_[place]->async_wait(
             asio::posix::descriptor_base::wait_read,
             [self = shared_from_this(), place](boost::system::error_code error) {
-                if (!error && self->done_) self->hear(place);
+                if (!error && self->done_) self->receive(place);
             });
     }
 
-    void hear(std::size_t place) {
+    void receive(std::size_t place) {
         std::array<std::byte, packet_bytes_max> packet{};
         sockaddr_storage from{};
         socklen_t length = sizeof from;

@@ -11,12 +11,13 @@ constexpr Duration bad_peer_tested_each = std::chrono::minutes(1);
 
 }  // namespace
 
-void PeerTests::follow(const wire::DesiredState& duty) {
-    const bool owns = std::any_of(duty.vms.begin(), duty.vms.end(), [](const wire::DesiredVm& vm) {
-        return vm.part == wire::VmPart::run || vm.part == wire::VmPart::leave;
-    });
+void PeerTests::follow(const wire::DesiredState& desired) {
+    const bool owns =
+        std::any_of(desired.vms.begin(), desired.vms.end(), [](const wire::DesiredVm& vm) {
+            return vm.part == wire::VmPart::run || vm.part == wire::VmPart::leave;
+        });
     std::map<wire::MigrationPeer, Test> kept;
-    for (const wire::MigrationPeer& peer : duty.peers) {
+    for (const wire::MigrationPeer& peer : desired.peers) {
         if (owns) kept.emplace(peer, tests_[peer]);
     }
     tests_ = std::move(kept);

@@ -9,30 +9,30 @@
 #include <iterator>
 
 namespace inquest::vmguard {
-Notebook::Notebook(const std::filesystem::path& folder)
+RecordStore::RecordStore(const std::filesystem::path& folder)
     : folder_(folder), lock_(folder / "guardd.lock", "inquest-guardd") {
     const std::filesystem::path file = folder_ / "guard.notes";
     if (!std::filesystem::exists(file)) return;
     std::ifstream stream(file);
     const std::string text{std::istreambuf_iterator<char>(stream), {}};
-    const auto notes = parse_notes(text);
+    const auto records = parse_records(text);
     // No guard writes the file before it has a note.
-    if (!stream || !notes || notes->empty())
+    if (!stream || !records || records->empty())
         throw service::Failure(file.string() +
                                ": this record of stopped VMs is damaged: reboot this node, or "
                                "remove the file once none of its guarded VMs runs");
-    found_ = *notes;
+    found_ = *records;
 }
 
-std::string Notebook::write(const Notes& notes) const {
-    return files::write_private(folder_ / "guard.notes", to_text(notes));
+std::string RecordStore::write(const VmRecords& records) const {
+    return files::write_private(folder_ / "guard.notes", to_text(records));
 }
 
-std::string Notebook::write(const domain::Claims& claims) const {
+std::string RecordStore::write(const domain::Claims& claims) const {
     return files::write_private(folder_ / "guard.disks", to_text(claims));
 }
 
-bool Notebook::mark_idle(bool is_idle) const {
+bool RecordStore::mark_idle(bool is_idle) const {
     const std::filesystem::path file = folder_ / wire::guard_idle_file;
     std::error_code error;
     // inquestd removes the file too, when the guard reports a VM.

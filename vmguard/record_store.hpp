@@ -14,14 +14,14 @@
 
 namespace inquest::vmguard {
 
-class Notebook {
+class RecordStore {
  public:
     /// Throws Failure where another guard runs, or the file is there and cannot be understood.
-    explicit Notebook(const std::filesystem::path& folder);
+    explicit RecordStore(const std::filesystem::path& folder);
 
-    const Notes& found() const { return found_; }
+    const VmRecords& found() const { return found_; }
     /// All of them, or none. Result: why they are not written; empty: they are.
-    std::string write(const Notes& notes) const;
+    std::string write(const VmRecords& records) const;
     /// The same for the claims that libvirt's hook reads.
     std::string write(const domain::Claims& claims) const;
     /// Makes or removes wire::guard_idle_file. False: the file is not as it should be.
@@ -30,7 +30,7 @@ class Notebook {
  private:
     std::filesystem::path folder_;
     service::InstanceLock lock_;
-    Notes found_;
+    VmRecords found_;
 };
 
 }  // namespace inquest::vmguard

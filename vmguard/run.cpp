@@ -24,7 +24,7 @@
 namespace inquest::vmguard {
 namespace {
 
-void say(const std::string& text) { service::log_line("inquest-guardd", text); }
+void log_event(const std::string& text) { service::log_line("inquest-guardd", text); }
 
 /// A guess would either cut the guests' power or shut healthy ones down. So the guard goes on with
 /// its work, and asks until systemd answers.
@@ -36,14 +36,15 @@ bool is_machine_stopping(boost::asio::io_context& io) {
         while (answer.wait_for(5ms) != std::future_status::ready) io.run_for(20ms);
         const SystemState state = answer.get();
         if (state != SystemState::unknown) return state == SystemState::stopping;
-        if (is_first) say("machine=unknown: systemd has not said whether it stops; asking again");
+        if (is_first)
+            log_event("machine=unknown: systemd has not said whether it stops; asking again");
         io.run_for(200ms);
     }
 }
 
 /// The rules limit the time. systemd's own limit only ends a guard that hangs.
 void hand_over(boost::asio::io_context& io, Guard& guard) {
-    say("machine=stopping: moving or shutting down the guarded VMs");
+    log_event("machine=stopping: moving or shutting down the guarded VMs");
     guard.shut_down();
     io.restart();
     do {
@@ -78,20 +79,20 @@ int run(const Settings& settings) {
     if (!is_proxmox) run_libvirt_events();
     Guard guard(
         io, settings, is_proxmox ? proxmox::summary_format() : libvirt_xml(),
-        [&](const Hypervisor::Hearers& hearers) -> std::unique_ptr<Hypervisor> {
-            if (is_proxmox) return proxmox::make_hypervisor(io, hearers, say);
+        [&](const Hypervisor::Callbacks& callbacks) -> std::unique_ptr<Hypervisor> {
+            if (is_proxmox) return proxmox::make_hypervisor(io, callbacks, log_event);
             const LibvirtHypervisor::Settings libvirt{settings.libvirt, settings.move,
                                                       settings.state};
-            return std::make_unique<LibvirtHypervisor>(io, libvirt, hearers);
+            return std::make_unique<LibvirtHypervisor>(io, libvirt, callbacks);
         },
-        say);
-    say("guardd=ready");
+        log_event);
+    log_event("guardd=ready");
     ::sd_notify(0, "READY=1");
     io.run();
     ::sd_notify(0, "STOPPING=1");
     if (is_machine_stopping(io)) hand_over(io, guard);
     guard.leave();
-    say("guardd=stopped");
+    log_event("guardd=stopped");
     return 0;
 }
 

@@ -135,7 +135,7 @@ void Deciding::tell_storage(const Clocks& clocks) {
         const auto place = node_.roster().place(change.node);
         const Verdict heard = place ? node_.pronounced(*place) : Verdict::unknown;
         if (heard != Verdict::alive && heard != Verdict::degraded) continue;
-        const bool over = change.trouble.empty();
+        const bool over = change.error.empty();
         report({.kind = Transition::Kind::verdict,
                 .when = clocks.now,
                 .observer = node_.roster().name(node_.roster().self()),
@@ -144,7 +144,7 @@ void Deciding::tell_storage(const Clocks& clocks) {
                 .from = std::string(word(over ? Verdict::degraded : heard)),
                 .to = std::string(word(over ? heard : Verdict::degraded)),
                 .facts = over ? "storage=answers" : "storage=silent",
-                .reason = over ? "VM storage is responding again" : change.trouble},
+                .reason = over ? "VM storage is responding again" : change.error},
                clocks);
     }
 }
@@ -173,8 +173,8 @@ std::unique_ptr<GuardClient> Deciding::begin_guarding(const std::filesystem::pat
             .proposed = [this](const auto& proposal) { membership_->propose(proposal); },
             .heard =
                 [this] {
-                    return membership_->runner()->vm_view().news_for(identity_.self,
-                                                                     read_clocks().now);
+                    return membership_->runner()->vm_view().disk_report_for(identity_.self,
+                                                                            read_clocks().now);
                 },
             .vote_needed =
                 [this] {

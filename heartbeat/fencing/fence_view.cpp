@@ -50,36 +50,36 @@ class Failures {
 
 }  // namespace
 
-void FenceView::take(MemberId by, const wire::FenceDeviceReport& sight, const ClusterState& state,
+void FenceView::take(MemberId by, const wire::FenceDeviceReport& report, const ClusterState& state,
                      Instant now) {
-    if (!is_planned(state, by, sight.target, sight.device)) return;
+    if (!is_planned(state, by, report.target, report.device)) return;
     // Nothing is older than this clock, or than anybody cares for.
     const auto ago = [&](Duration length) {
         return now - std::min(length, std::min(now.time_since_epoch(), Duration(24h * 366)));
     };
-    Told fresh{.by = by,
-               .target = sight.target,
-               .device = sight.device,
-               .ready = sight.ready,
-               .why = wire::presentable(sight.why, fence_why_bytes_max),
-               .seen = ago(sight.age),
-               .since = ago(sight.held)};
-    for (Told& known : told_) {
-        if (known.by != by || known.target != sight.target || known.device != sight.device)
+    RemoteProbe fresh{.by = by,
+                      .target = report.target,
+                      .device = report.device,
+                      .ready = report.ready,
+                      .why = wire::presentable(report.why, fence_why_bytes_max),
+                      .seen = ago(report.age),
+                      .since = ago(report.held)};
+    for (RemoteProbe& known : remote_probes_) {
+        if (known.by != by || known.target != report.target || known.device != report.device)
             continue;
         known = std::move(fresh);
         return;
     }
-    told_.push_back(std::move(fresh));
+    remote_probes_.push_back(std::move(fresh));
 }
 
 void FenceView::follow(const ClusterState& state) {
-    std::erase_if(told_, [&](const Told& told) {
-        return !is_planned(state, told.by, told.target, told.device);
+    std::erase_if(remote_probes_, [&](const RemoteProbe& probe) {
+        return !is_planned(state, probe.by, probe.target, probe.device);
     });
     const auto is_gone = [&](const auto& known) { return state.member(known.first) == nullptr; };
     std::erase_if(readiness_, is_gone);
-    std::erase_if(news_, is_gone);
+    std::erase_if(reported_, is_gone);
 }
 
 FenceReadiness FenceView::readiness(MemberId member) const {
@@ -95,26 +95,26 @@ std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
         if (only != nobody && member.id != only) continue;
         std::vector<DeviceSight> sights;
         Failures failures;
-        const auto note = [&](const std::string& device, bool ready, Instant seen,
-                              const std::string& from, const std::string& why) {
+        const auto add = [&](const std::string& device, bool ready, Instant seen,
+                             const std::string& from, const std::string& why) {
             if (now - seen > counts_for) return;
             sights.push_back({device, ready});
             if (!ready) failures.add(device, from, why);
         };
         for (const Fenceability& one : own) {
             if (one.target == member.id && one.ready)
-                note(one.device.name, *one.ready, one.seen, "here", one.why);
+                add(one.device.name, *one.ready, one.seen, "here", one.why);
         }
-        for (const Told& one : told_) {
+        for (const RemoteProbe& one : remote_probes_) {
             if (one.target == member.id)
-                note(one.device, one.ready, one.seen, name_of(state, one.by), one.why);
+                add(one.device, one.ready, one.seen, name_of(state, one.by), one.why);
         }
         const FenceReadiness found = readiness_of(member, sights);
         readiness_[member.id] = found;
         if (found == FenceReadiness::unknown) continue;
-        auto [before, is_first] = news_.try_emplace(member.id, FenceReadiness::unknown);
-        const bool is_news = before->second != found && found != FenceReadiness::unplanned;
-        if (is_news) changes.push_back({member.name, before->second, found, failures.text()});
+        auto [before, is_first] = reported_.try_emplace(member.id, FenceReadiness::unknown);
+        const bool has_changed = before->second != found && found != FenceReadiness::unplanned;
+        if (has_changed) changes.push_back({member.name, before->second, found, failures.text()});
         before->second = found;
     }
     return changes;

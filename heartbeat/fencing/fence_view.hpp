@@ -16,7 +16,7 @@ namespace inquest::fencing {
 class FenceView {
  public:
     /// One device for one node, as another member has told of it.
-    struct Told {
+    struct RemoteProbe {
         MemberId by;
         MemberId target;
         std::string device;
@@ -35,12 +35,12 @@ class FenceView {
     };
 
     /// Of a device that the plans do not have that member ask nothing is kept.
-    void take(MemberId by, const wire::FenceDeviceReport& sight, const ClusterState& state,
+    void take(MemberId by, const wire::FenceDeviceReport& report, const ClusterState& state,
               Instant now);
     /// By these plans from now on.
     void follow(const ClusterState& state);
 
-    const std::vector<Told>& told() const { return told_; }
+    const std::vector<RemoteProbe>& remote_probes() const { return remote_probes_; }
     FenceReadiness readiness(MemberId member) const;
 
     /// What has changed since the last time. That something is not known yet is no news.
@@ -49,9 +49,9 @@ class FenceView {
                               Instant now, MemberId only = nobody);
 
  private:
-    std::vector<Told> told_;
+    std::vector<RemoteProbe> remote_probes_;
     std::map<MemberId, FenceReadiness> readiness_;  ///< of members that have a plan
-    std::map<MemberId, FenceReadiness> news_;       ///< as told last
+    std::map<MemberId, FenceReadiness> reported_;   ///< as told last
 };
 
 }  // namespace inquest::fencing

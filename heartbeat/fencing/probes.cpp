@@ -72,7 +72,7 @@ Instant Probes::next_deadline() const {
 }
 
 std::optional<Fenceability> Probes::take(const std::string& device, MemberId target, bool answers,
-                                         const std::string& said, Instant now) {
+                                         const std::string& reply, Instant now) {
     const auto one = std::find_if(all_.begin(), all_.end(), [&](const Fenceability& each) {
         return each.target == target && each.device.name == device;
     });
@@ -80,16 +80,16 @@ std::optional<Fenceability> Probes::take(const std::string& device, MemberId tar
     const bool ready = answers && one->gap.empty();
     if (one->ready != ready) one->since = now;
     one->ready = ready;
-    one->why = answers && !ready ? one->gap : said;
+    one->why = answers && !ready ? one->gap : reply;
     one->seen = now;
     one->asked = false;
     one->due = now + probe_interval * 3 / 4 + random_.below(probe_interval / 2);
     return *one;
 }
 
-agreement::Power power_of(bool answers, const std::string& said) {
-    if (answers && said == wire::status_on) return agreement::Power::on;
-    return answers && said == wire::status_off ? agreement::Power::off : agreement::Power::unknown;
+agreement::Power power_of(bool answers, const std::string& reply) {
+    if (answers && reply == wire::status_on) return agreement::Power::on;
+    return answers && reply == wire::status_off ? agreement::Power::off : agreement::Power::unknown;
 }
 
 }  // namespace inquest::fencing

@@ -39,7 +39,7 @@ class Probes {
     /// Returns the new result, whose `since` is `now` if the readiness has changed. Returns nothing
     /// if the device has left the plans.
     std::optional<Fenceability> take(const std::string& device, MemberId target, bool answers,
-                                     const std::string& said, Instant now);
+                                     const std::string& reply, Instant now);
     const std::vector<Fenceability>& all() const { return all_; }
 
  private:
@@ -49,6 +49,6 @@ class Probes {
 };
 
 /// The power state in the answer to a probe.
-agreement::Power power_of(bool answers, const std::string& said);
+agreement::Power power_of(bool answers, const std::string& reply);
 
 }  // namespace inquest::fencing

@@ -49,27 +49,27 @@ void StandingCuts::follow(const Context& context, StepWriter& out) {
         if (Cut* same = find_in(standing, [&](const Cut& cut) { return cut.is_same(known); }))
             *same = std::move(known);
         else
-            out.cancel(known.order);
+            out.cancel(known.command);
     }
     cuts_ = std::move(standing);
 }
 
 void StandingCuts::step(const Context& context, StepWriter& out) {
     for (Cut& cut : cuts_) {
-        if (cut.order || context.now < cut.due) continue;
+        if (cut.command || context.now < cut.due) continue;
         const AgreedMember& target = *context.state.member(cut.target);
         if (!cut.is_doubted)
-            cut.order = out.run(DeviceOrder::Action::status, cut.device, target);
+            cut.command = out.run(DeviceCommand::Action::status, cut.device, target);
         else if (out.confirm(context))
-            cut.order = out.run(DeviceOrder::Action::off, cut.device, target);
+            cut.command = out.run(DeviceCommand::Action::off, cut.device, target);
     }
 }
 
-void StandingCuts::take(const OrderResult& result, Instant now, StepWriter& out) {
-    using Outcome = OrderResult::Outcome;
-    Cut* cut = find_in(cuts_, [&](const Cut& each) { return each.order == result.id; });
+void StandingCuts::take(const CommandResult& result, Instant now, StepWriter& out) {
+    using Outcome = CommandResult::Outcome;
+    Cut* cut = find_in(cuts_, [&](const Cut& each) { return each.command == result.id; });
     if (cut == nullptr) return;
-    cut->order.reset();
+    cut->command.reset();
     const bool stands = result.outcome == Outcome::is_off;
     if (cut->is_doubted && !stands)
         report(*cut, result.outcome == Outcome::switched, result.why, out);
@@ -77,9 +77,9 @@ void StandingCuts::take(const OrderResult& result, Instant now, StepWriter& out)
     cut->due = cut->is_doubted ? now : now + check_interval;
 }
 
-void StandingCuts::attempt_begun(const agreement::FenceRequest& order) {
+void StandingCuts::attempt_begun(const agreement::FenceRequest& command) {
     for (Cut& cut : cuts_) {
-        if (cut.target == order.target && cut.device == order.device) cut.attempt = order.id;
+        if (cut.target == command.target && cut.device == command.device) cut.attempt = command.id;
     }
 }
 
@@ -106,7 +106,7 @@ void StandingCuts::report(const Cut& cut, bool is_cut_again, const std::string& 
 Instant StandingCuts::next_deadline() const {
     Instant next = never;
     for (const Cut& cut : cuts_) {
-        if (!cut.order) next = std::min(next, cut.due);
+        if (!cut.command) next = std::min(next, cut.due);
     }
     return next;
 }

@@ -20,10 +20,10 @@ class StandingCuts {
     /// The state has changed.
     void follow(const Context& context, StepWriter& out);
     void step(const Context& context, StepWriter& out);
-    void take(const OrderResult& result, Instant now, StepWriter& out);
+    void take(const CommandResult& result, Instant now, StepWriter& out);
 
     /// A later attempt that repeats a standing cut may be the first to find it lifted.
-    void attempt_begun(const agreement::FenceRequest& order);
+    void attempt_begun(const agreement::FenceRequest& command);
     void attempt_ended(const agreement::FenceResult& result, StepWriter& out);
 
     Instant next_deadline() const;
@@ -36,7 +36,7 @@ class StandingCuts {
         std::uint64_t condemnation = 0;
         Instant due{};            ///< of the next check
         bool is_doubted = false;  ///< its last check did not report off
-        std::optional<OrderId> order{};
+        std::optional<CommandId> command{};
         std::optional<agreement::FenceRequestId> attempt{};
 
         bool is_same(const Cut& other) const {

@@ -6,15 +6,15 @@
 
 namespace inquest::fencing {
 
-OrderId StepWriter::run(DeviceOrder::Action action, const FenceDevice& device,
-                        const AgreedMember& target) {
-    steps_.run.push_back({++last_order_, action, device, target.id, target.name});
-    return last_order_;
+CommandId StepWriter::run(DeviceCommand::Action action, const FenceDevice& device,
+                          const AgreedMember& target) {
+    steps_.run.push_back({++last_command_, action, device, target.id, target.name});
+    return last_command_;
 }
 
-void StepWriter::cancel(std::optional<OrderId>& order) {
-    if (order) steps_.cancel.push_back(*order);
-    order.reset();
+void StepWriter::cancel(std::optional<CommandId>& command) {
+    if (command) steps_.cancel.push_back(*command);
+    command.reset();
 }
 
 RequestId StepWriter::ask(ClusterEntry::Body body, Duration within) {

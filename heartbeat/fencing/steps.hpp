@@ -31,30 +31,30 @@ struct Context {
     bool has_only_own_vms = false;
 };
 
-using OrderId = std::uint64_t;
+using CommandId = std::uint64_t;
 
-/// Exactly one OrderResult follows, unless the order is cancelled.
-struct DeviceOrder {
+/// Exactly one CommandResult follows, unless the order is cancelled.
+struct DeviceCommand {
     enum class Action : std::uint8_t {
         status,
         off,  ///< checks the status first
         on,
     };
-    OrderId id = 0;
+    CommandId id = 0;
     Action action = Action::status;
     FenceDevice device;
     MemberId target;
     std::string node;  ///< the target's name
 };
 
-struct OrderResult {
+struct CommandResult {
     enum class Outcome : std::uint8_t {
         failed,
         is_on,     ///< by its status
         is_off,    ///< by its status; an order "off" had nothing to do
         switched,  ///< an order "on" or "off" has succeeded
     };
-    OrderId id = 0;
+    CommandId id = 0;
     Outcome outcome = Outcome::failed;
     std::string why;
 };
@@ -75,8 +75,8 @@ struct CutAlert {
 
 /// To be carried out in the order of its fields.
 struct Steps {
-    std::vector<OrderId> cancel;
-    std::vector<DeviceOrder> run;
+    std::vector<CommandId> cancel;
+    std::vector<DeviceCommand> run;
     std::vector<CutAlert> alerts;
     std::vector<LedgerRequest> requests;
 };
@@ -87,9 +87,10 @@ class StepWriter {
     /// `seed` must differ in each run of the daemon.
     explicit StepWriter(std::uint64_t seed) : random_(seed) {}
 
-    OrderId run(DeviceOrder::Action action, const FenceDevice& device, const AgreedMember& target);
+    CommandId run(DeviceCommand::Action action, const FenceDevice& device,
+                  const AgreedMember& target);
     /// Does nothing where there is no order.
-    void cancel(std::optional<OrderId>& order);
+    void cancel(std::optional<CommandId>& command);
     RequestId ask(ClusterEntry::Body body, Duration within);
     void alert(CutAlert alert) { steps_.alerts.push_back(std::move(alert)); }
     /// True if the state is confirmed as current. Otherwise asks for a barrier, now and then.
@@ -99,7 +100,7 @@ class StepWriter {
 
  private:
     Random random_;
-    OrderId last_order_ = 0;
+    CommandId last_command_ = 0;
     Instant barrier_due_{};
     Steps steps_;
 };

@@ -29,7 +29,7 @@ Steps StorageFencing::step(const Context& context) {
     return out_.take();
 }
 
-void StorageFencing::take(const OrderResult& result, Instant now) {
+void StorageFencing::take(const CommandResult& result, Instant now) {
     cuts_.take(result, now, out_);
     unfencing_.take(result, now, out_);
 }

@@ -25,11 +25,11 @@ class StorageFencing {
                    std::uint64_t seed);
 
     Steps step(const Context& context);
-    void take(const OrderResult& result, Instant now);
+    void take(const CommandResult& result, Instant now);
     /// Every entry that this node applies.
     void take(const agreement::Applied& applied);
     /// Every order of an attempt that this node runs, and its result.
-    void take(const agreement::FenceRequest& order) { cuts_.attempt_begun(order); }
+    void take(const agreement::FenceRequest& command) { cuts_.attempt_begun(command); }
     void take(const agreement::FenceResult& result) { cuts_.attempt_ended(result, out_); }
 
     Instant next_deadline(Instant now) const;

@@ -116,7 +116,7 @@ void Unfencing::follow(const Context& context, StepWriter& out) {
     }
     for (Device& gone : devices_) {
         out.cancel(gone.query);
-        out.cancel(gone.order);
+        out.cancel(gone.command);
     }
     devices_ = std::move(planned);
     // A snapshot skips the entries of an attempt, and may skip the acquittal too.
@@ -138,11 +138,11 @@ void Unfencing::step(const Context& context, StepWriter& out) {
     for (Device& device : devices_) {
         if (!is_accepted) {
             out.cancel(device.query);
-            device.owes_alert = false;
+            device.needs_alert = false;
         }
         const bool is_committed = device.begun != 0;
         if (!is_accepted || (!is_committed && !(is_in_touch && holds_starts_)))
-            out.cancel(device.order);
+            out.cancel(device.command);
         if (!is_accepted || !is_in_touch) continue;
         check(device, context, out);
         lift(device, context, out);
@@ -163,21 +163,21 @@ void Unfencing::hold_starts(const Context& context) {
 
 void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
     // A node whose state is old may be cut for a good reason.
-    if (device.owes_alert && out.confirm(context)) {
-        device.owes_alert = false;
+    if (device.needs_alert && out.confirm(context)) {
+        device.needs_alert = false;
         device.has_alerted = true;
         out.alert({name_, "connected", "cut-off",
                    fmt::format("{} has cut {} off from its storage, and no condemnation stands",
                                device.settings.name, name_)});
     }
-    if (device.query || device.order || context.now < device.due) return;
+    if (device.query || device.command || context.now < device.due) return;
     const Access known = access(device);
     const bool is_lifted_anyway = holds_starts_ || context.guests == RunningVms::unknown;
     const bool is_due = known == Access::restored ||
                         (!is_lifted_anyway && (known == Access::unknown || !device.is_checked));
     if (is_due)
         device.query =
-            out.run(DeviceOrder::Action::status, device.settings, *context.state.member(self_));
+            out.run(DeviceCommand::Action::status, device.settings, *context.state.member(self_));
 }
 
 /// A device that is new beside VMs is not ordered on: the first SCSI reservation would lock out the
@@ -187,7 +187,7 @@ void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
     const AgreedMember& self = *state.member(self_);
     const bool may_lift_beside_vms = state.level >= 3 && access(device) == Access::doubtful &&
                                      device.is_checked && context.has_only_own_vms;
-    if (device.order || access(device) == Access::restored) return;
+    if (device.command || access(device) == Access::restored) return;
     if (!holds_starts_ && !may_lift_beside_vms) return;
     if (state.level < 3) {
         if (context.now < device.due || !out.confirm(context)) return;
@@ -206,18 +206,18 @@ void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
         device.announcement.reset();
     }
     out.cancel(device.query);
-    device.order = out.run(DeviceOrder::Action::on, device.settings, self);
+    device.command = out.run(DeviceCommand::Action::on, device.settings, self);
 }
 
-void Unfencing::take(const OrderResult& result, Instant now, StepWriter& out) {
+void Unfencing::take(const CommandResult& result, Instant now, StepWriter& out) {
     for (Device& device : devices_) {
         if (device.query == result.id) take_status(device, result, now);
-        if (device.order == result.id) take_lift(device, result, now, out);
+        if (device.command == result.id) take_lift(device, result, now, out);
     }
 }
 
-void Unfencing::take_status(Device& device, const OrderResult& result, Instant now) {
-    using Outcome = OrderResult::Outcome;
+void Unfencing::take_status(Device& device, const CommandResult& result, Instant now) {
+    using Outcome = CommandResult::Outcome;
     device.query.reset();
     if (access(device) == Access::unknown) {
         if (result.outcome == Outcome::is_on) access_[device.key] = Access::restored;
@@ -226,16 +226,17 @@ void Unfencing::take_status(Device& device, const OrderResult& result, Instant n
     }
     if (result.outcome == Outcome::is_off) {
         doubt(device);
-        device.owes_alert = !device.has_alerted;
+        device.needs_alert = !device.has_alerted;
     }
     device.is_checked = true;
     if (access(device) == Access::restored) device.due = now + check_interval;
 }
 
 /// After a failure the order stays open in the ledger until it must be over.
-void Unfencing::take_lift(Device& device, const OrderResult& result, Instant now, StepWriter& out) {
-    device.order.reset();
-    if (result.outcome != OrderResult::Outcome::switched) {
+void Unfencing::take_lift(Device& device, const CommandResult& result, Instant now,
+                          StepWriter& out) {
+    device.command.reset();
+    if (result.outcome != CommandResult::Outcome::switched) {
         device.error = result.why;
         device.due = now + (++device.failures < quick_tries ? retry_pause : check_interval);
         return;
@@ -251,7 +252,7 @@ void Unfencing::take_lift(Device& device, const OrderResult& result, Instant now
              fmt::format("{} has restored the storage access of {}", device.settings.name, name_)});
 }
 
-std::string Unfencing::trouble() const {
+std::string Unfencing::error() const {
     for (const Device& device : devices_) {
         if (access(device) == Access::restored) continue;
         const std::string& name = device.settings.name;
@@ -274,7 +275,7 @@ std::string Unfencing::trouble() const {
 Instant Unfencing::next_deadline() const {
     Instant next = never;
     for (const Device& device : devices_) {
-        if (!device.query && !device.order) next = std::min(next, device.due);
+        if (!device.query && !device.command) next = std::min(next, device.due);
     }
     return next;
 }

@@ -28,7 +28,7 @@ class Unfencing {
     /// The state has changed.
     void follow(const Context& context, StepWriter& out);
     void step(const Context& context, StepWriter& out);
-    void take(const OrderResult& result, Instant now, StepWriter& out);
+    void take(const CommandResult& result, Instant now, StepWriter& out);
     /// The entry of that index has begun an attempt on this boot. The boot may be acquitted before
     /// the next step sees the state.
     void attempted(std::uint64_t index);
@@ -36,7 +36,7 @@ class Unfencing {
     /// No guarded VM may start: none runs, and the disks may be out of reach.
     bool holds_starts() const { return holds_starts_; }
     /// Why this node is no place for a VM; empty: no device keeps it from its storage.
-    std::string trouble() const;
+    std::string error() const;
     bool has_access() const;
     /// For the daemon's next run in this boot.
     std::string saved() const;
@@ -56,12 +56,12 @@ class Unfencing {
         FenceDevice settings;
         std::string key;  ///< its order as text: nothing is known of a device with other options
         Instant due{};
-        std::optional<OrderId> query{};
-        std::optional<OrderId> order{};
+        std::optional<CommandId> query{};
+        std::optional<CommandId> command{};
         std::optional<Announcement> announcement{};
-        std::uint64_t begun = 0;     ///< index of the UnfencingBegun of `order`; 0: below level 3
+        std::uint64_t begun = 0;     ///< index of the UnfencingBegun of `command`; 0: below level 3
         bool is_checked = false;     ///< its status was asked since it became doubtful
-        bool owes_alert = false;     ///< it has reported off
+        bool needs_alert = false;    ///< it has reported off
         bool has_alerted = false;    ///< and the end of the alert is owed
         std::uint32_t failures = 0;  ///< in a row
         std::string error{};
@@ -72,8 +72,8 @@ class Unfencing {
     void hold_starts(const Context& context);
     void check(Device& device, const Context& context, StepWriter& out);
     void lift(Device& device, const Context& context, StepWriter& out);
-    void take_status(Device& device, const OrderResult& result, Instant now);
-    void take_lift(Device& device, const OrderResult& result, Instant now, StepWriter& out);
+    void take_status(Device& device, const CommandResult& result, Instant now);
+    void take_lift(Device& device, const CommandResult& result, Instant now, StepWriter& out);
 
     MemberId self_;
     Incarnation incarnation_;

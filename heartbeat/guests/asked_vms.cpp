@@ -87,7 +87,7 @@ tl::expected<VmSettings, wire::Complaint> options_of(const wire::VmGuardChange& 
     return settings;
 }
 
-AskedSentence next_sentence(std::variant<DefinitionPart, VmGuarded> next) {
+ProposedEntry next_entry(std::variant<DefinitionPart, VmGuarded> next) {
     if (auto* part = std::get_if<DefinitionPart>(&next)) return {std::move(*part), true};
     return {std::get<VmGuarded>(std::move(next)), false};
 }
@@ -101,10 +101,10 @@ VmAnswer change_options(const wire::VmGuardChange& change, const ClusterState& s
     settings->memory_mib = vm->settings.memory_mib;
     settings->vcpus = vm->settings.vcpus;
     settings->definition = vm->settings.definition;
-    return next_sentence(next_to_guard(state.vms, {.uuid = vm->uuid,
-                                                   .name = vm->name,
-                                                   .settings = std::move(*settings),
-                                                   .keeps_definition = true}));
+    return next_entry(next_to_guard(state.vms, {.uuid = vm->uuid,
+                                                .name = vm->name,
+                                                .settings = std::move(*settings),
+                                                .keeps_definition = true}));
 }
 
 /// The node where the VM runs or has its newest disks; else this one, unless it is a witness.
@@ -162,8 +162,8 @@ std::optional<wire::Complaint> name_refusal(const std::string& name, Level level
         .value();
 }
 
-VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,
-                     const ThisBoot& here, const wire::CandidateFound* found) {
+VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
+                   const ThisBoot& here, const wire::CandidateFound* found) {
     if (change.keeps_definition) return change_options(change, state);
     if (auto refusal = name_refusal(change.vm, state.level)) return tl::unexpected(*refusal);
     if (found == nullptr || !found->problems.empty() || found->uuid == VmUuid{})
@@ -199,12 +199,12 @@ VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& stat
     const bool compares = part == nullptr || part->offset == 0;
     if (auto problem = compares ? shared_disk(state, found->uuid, found->definition) : std::nullopt)
         return tl::unexpected(std::move(*problem));
-    return next_sentence(std::move(next));
+    return next_entry(std::move(next));
 }
 
 /// Its owner may let it go while it runs; everybody else only when nobody owns it.
-VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& state,
-                     const ThisBoot& here) {
+VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& state,
+                   const ThisBoot& here) {
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
     const auto keeper = keeper_of(change, state, *vm, here.self);
@@ -213,9 +213,9 @@ VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& st
         return refused(fmt::format("{} is moving to {}", change.vm, other_node(state, vm->at)),
                        "wait until `inquest vm list` shows it there, and give the command on that "
                        "node");
-    if (!is_owned(state, *vm)) return AskedSentence{VmUnguarded{vm->uuid, nobody, *keeper}, false};
+    if (!is_owned(state, *vm)) return ProposedEntry{VmUnguarded{vm->uuid, nobody, *keeper}, false};
     if (vm->owner->member == here.self)
-        return AskedSentence{VmUnguarded{vm->uuid, here.self, *keeper}, false};
+        return ProposedEntry{VmUnguarded{vm->uuid, here.self, *keeper}, false};
     const std::string owner = other_node(state, vm->owner->member);
     return refused(fmt::format("{} belongs to {} now", change.vm, owner),
                    fmt::format("give the command on {0}, where it then runs on; or stop it first: "
@@ -223,7 +223,7 @@ VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& st
                                owner, change.vm));
 }
 
-VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state) {
+VmAnswer entry_for(const wire::VmWantChange& change, const ClusterState& state) {
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
     VmWanted wanted{.uuid = vm->uuid, .wanted = change.wanted};
@@ -241,7 +241,7 @@ VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state
         wanted.at = vm->at;
         wanted.is_live_only = vm->move.is_live_only;
     }
-    return AskedSentence{wanted, false};
+    return ProposedEntry{wanted, false};
 }
 
 }  // namespace inquest::guests

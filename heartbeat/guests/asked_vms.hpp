@@ -15,20 +15,20 @@
 
 namespace inquest::guests {
 
-struct AskedSentence {
+struct ProposedEntry {
     ClusterEntry::Body body;
     bool more = false;  ///< the same change must be asked for again: it takes several sentences
 };
-using VmAnswer = tl::expected<AskedSentence, wire::Complaint>;
+using VmAnswer = tl::expected<ProposedEntry, wire::Complaint>;
 
 /// Why members of that level cannot guard a VM of this name; nothing: they can.
 std::optional<wire::Complaint> name_refusal(const std::string& name, Level level);
 
 /// `found`: the VM as this node's hypervisor has it; nullptr where that is not known.
-VmAnswer sentence_of(const wire::VmGuardChange& change, const ClusterState& state,
-                     const ThisBoot& here, const wire::CandidateFound* found);
-VmAnswer sentence_of(const wire::VmUnguardChange& change, const ClusterState& state,
-                     const ThisBoot& here);
-VmAnswer sentence_of(const wire::VmWantChange& change, const ClusterState& state);
+VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
+                   const ThisBoot& here, const wire::CandidateFound* found);
+VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& state,
+                   const ThisBoot& here);
+VmAnswer entry_for(const wire::VmWantChange& change, const ClusterState& state);
 
 }  // namespace inquest::guests

@@ -36,26 +36,27 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
         if (!handling || handling->outcome != EntryRefusal::none) return false;
         open.request.reset();
     }
-    const wire::DefinitionProposal& said = open.proposal;
-    if (!stands(state, said)) return false;
-    const GuardedVm& vm = *state.vms.vm(said.uuid);
+    const wire::DefinitionProposal& proposal = open.proposal;
+    if (!stands(state, proposal)) return false;
+    const GuardedVm& vm = *state.vms.vm(proposal.uuid);
     const Incarnation boot = vm.owner->incarnation;
     // The guard repeats an agreed `unreachable`, a moment late. Going back to `changing` for the
     // same disks would make the two marks chase each other.
     const bool is_marked =
-        vm.drift.what == said.drift ||
-        (vm.drift.what == VmDrift::What::unreachable && said.drift == VmDrift::What::changing);
-    if (!is_marked || vm.drift.about != said.about) {
-        open.request =
-            requests.ask(VmDrifted{vm.uuid, here_.self, boot, vm.epoch, said.drift, said.about});
+        vm.drift.what == proposal.drift ||
+        (vm.drift.what == VmDrift::What::unreachable && proposal.drift == VmDrift::What::changing);
+    if (!is_marked || vm.drift.about != proposal.about) {
+        open.request = requests.ask(
+            VmDrifted{vm.uuid, here_.self, boot, vm.epoch, proposal.drift, proposal.about});
         return true;
     }
-    const std::string name = said.name == vm.name ? "" : said.name;
-    const bool is_agreed = vm.settings.definition.text() == said.definition &&
-                           vm.settings.disks == said.disks && name.empty();
-    const bool needs_level = (!name.empty() && state.level < 3) ||
-                             said.definition.size() > limits_at(state.level).definition_bytes_of_vm;
-    if (said.definition.empty() || is_agreed || needs_level) return false;
+    const std::string name = proposal.name == vm.name ? "" : proposal.name;
+    const bool is_agreed = vm.settings.definition.text() == proposal.definition &&
+                           vm.settings.disks == proposal.disks && name.empty();
+    const bool needs_level =
+        (!name.empty() && state.level < 3) ||
+        proposal.definition.size() > limits_at(state.level).definition_bytes_of_vm;
+    if (proposal.definition.empty() || is_agreed || needs_level) return false;
     // The state has room for few texts that arrive: a node sends one at a time, and gives way where
     // others have pushed its text out.
     const auto sends = [](const auto& one) { return one.second.sends_definition; };
@@ -64,10 +65,10 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
                                            here_.self,
                                            boot,
                                            vm.epoch,
-                                           said.memory_mib,
-                                           said.vcpus,
+                                           proposal.memory_mib,
+                                           proposal.vcpus,
                                            open.definition,
-                                           said.disks,
+                                           proposal.disks,
                                            {},
                                            name});
     const auto* part = std::get_if<DefinitionPart>(&next);

@@ -179,10 +179,10 @@ wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm)
     return wire::WhenIsolated::stop;
 }
 
-wire::DesiredState duty_of(const ClusterState& state, const ThisBoot& here,
-                           DefinitionDigests& digests, const placement::Hosts& hosts) {
+wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& here,
+                                    DefinitionDigests& digests, const placement::Hosts& hosts) {
     const AgreedMember* self = state.member(here.self);
-    wire::DesiredState duty{
+    wire::DesiredState desired{
         .member = here.self,
         .node = self == nullptr ? "" : self->name,
         .incarnation = here.incarnation,
@@ -196,7 +196,7 @@ wire::DesiredState duty_of(const ClusterState& state, const ThisBoot& here,
         .peers = migration_peers(state, here.self, hosts)};
     std::optional<placement::Fit> fit;  // only a move needs it
     for (const GuardedVm& vm : state.vms.list) {
-        wire::DesiredVm& one = duty.vms.emplace_back(vm_duty(state, vm, here));
+        wire::DesiredVm& one = desired.vms.emplace_back(vm_duty(state, vm, here));
         one.domain = digests.of(vm);
         if (one.part != wire::VmPart::leave) continue;
         if (!fit) fit.emplace(state, hosts);
@@ -209,9 +209,9 @@ wire::DesiredState duty_of(const ClusterState& state, const ThisBoot& here,
         const Receipt receipt = member.condemnation ? member.condemnation->receipt : Receipt::none;
         if (receipt == Receipt::power_off || receipt == Receipt::operator_confirmed ||
             receipt == Receipt::self_fence_elapsed)
-            duty.off.push_back(member.name);
+            desired.off.push_back(member.name);
     }
-    return duty;
+    return desired;
 }
 
 placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
@@ -293,14 +293,14 @@ std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureR
                                    const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, failure.uuid, failure.epoch, here);
     if (vm == nullptr) return std::nullopt;
-    const auto is_it = [&](const VmFailure& noted) {
+    const auto is_it = [&](const VmFailure& recorded) {
         // Older levels record these two under other kinds.
-        const bool is_same_kind = noted.what == failure.what ||
-                                  (noted.what == VmFailure::What::crashed &&
+        const bool is_same_kind = recorded.what == failure.what ||
+                                  (recorded.what == VmFailure::What::crashed &&
                                    failure.what == VmFailure::What::shut_down) ||
-                                  (is_failed_start(noted.what) && is_failed_start(failure.what));
-        return is_same_kind && noted.epoch == vm->epoch &&
-               noted.wall_seconds == failure.wall_seconds;
+                                  (is_failed_start(recorded.what) && is_failed_start(failure.what));
+        return is_same_kind && recorded.epoch == vm->epoch &&
+               recorded.wall_seconds == failure.wall_seconds;
     };
     if (std::any_of(vm->failures.begin(), vm->failures.end(), is_it)) return std::nullopt;
     return VmFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,

@@ -55,8 +55,8 @@ wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisB
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
 
 /// Lease, heard failures and heard news are the caller's.
-wire::DesiredState duty_of(const ClusterState& state, const ThisBoot& here,
-                           DefinitionDigests& digests, const placement::Hosts& hosts = {});
+wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& here,
+                                    DefinitionDigests& digests, const placement::Hosts& hosts = {});
 
 /// What placement is to know of this node. `fitness`: the newest of any age, or null.
 placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,

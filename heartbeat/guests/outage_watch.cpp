@@ -48,9 +48,9 @@ std::string owner_name(const ClusterState& state, const GuardedVm& vm) {
     return is_owned(state, vm) ? name_of(state, vm.owner->member) : "";
 }
 
-std::string outage_text(const VmPicture& picture, const GuardedVm& vm, Duration length) {
-    const VmStanding standing = standing_of(picture, vm);
-    if (standing.state == "failed" && !is_owned(picture.state, vm) && has_given_up(vm))
+std::string outage_text(const VmOverview& overview, const GuardedVm& vm, Duration length) {
+    const VmSummary standing = summary_of(overview, vm);
+    if (standing.state == "failed" && !is_owned(overview.state, vm) && has_given_up(vm))
         return fmt::format("{} stays down: it {}", vm.name, standing.why);
     const std::string fact =
         standing.state == "unknown"
@@ -79,7 +79,7 @@ Duration outage_bound(const ClusterState& state) {
 bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const GuardedVm& vm,
                         Instant now) {
     const wire::VmStatus* seen =
-        is_owned(state, vm) ? view.guest(vm.owner->member, vm.uuid, now) : nullptr;
+        is_owned(state, vm) ? view.vm(vm.owner->member, vm.uuid, now) : nullptr;
     if (seen != nullptr && seen->state == wire::VmState::stopping) {
         const Duration own = vm.settings.shutdown_timeout;
         const Instant began = stopping_since_.try_emplace(vm.uuid, now).first->second;
@@ -89,7 +89,7 @@ bool OutageWatch::is_up(const ClusterState& state, const VmView& view, const Gua
     stopping_since_.erase(vm.uuid);
     // Any node's report counts, because this node's ledger may name a former owner.
     return is_running(seen) || std::ranges::any_of(state.members, [&](const AgreedMember& member) {
-               return is_running(view.guest(member.id, vm.uuid, now));
+               return is_running(view.vm(member.id, vm.uuid, now));
            });
 }
 
@@ -99,7 +99,7 @@ std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, 
     const Duration bound = outage_bound(state);
     std::vector<Change> changes;
     std::map<VmUuid, Outage> lasting;
-    std::optional<VmPicture> picture;  // only for a new report, because it plans all VMs
+    std::optional<VmOverview> overview;  // only for a new report, because it plans all VMs
     for (const GuardedVm& vm : state.vms.list) {
         if (is_up(state, view, vm, now) || vm.wanted != Wanted::running) continue;
         auto known = outages_.extract(vm.uuid);
@@ -110,10 +110,10 @@ std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, 
         if (is_in_quorum) outage.is_given_up = is_given_up;
         if (!gives_up && (outage.is_reported || now - outage.since <= bound)) continue;
         outage.is_reported = true;
-        if (!picture) picture.emplace(picture_of(state, view, hosts, now, wall_seconds));
-        picture->is_in_quorum = is_in_quorum;
+        if (!overview) overview.emplace(overview_of(state, view, hosts, now, wall_seconds));
+        overview->is_in_quorum = is_in_quorum;
         changes.push_back({Change::Kind::down, vm.uuid, vm.name, owner_name(state, vm),
-                           outage.since, outage_text(*picture, vm, now - outage.since)});
+                           outage.since, outage_text(*overview, vm, now - outage.since)});
     }
     for (const auto& [uuid, ended] : outages_) {
         if (!ended.is_reported) continue;

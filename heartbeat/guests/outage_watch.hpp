@@ -40,7 +40,7 @@ class OutageWatch {
     };
 
     /// Call it about once a second. `hosts` and `wall_seconds` are those of plan_vms(), and
-    /// `is_in_quorum` is that of VmPicture.
+    /// `is_in_quorum` is that of VmOverview.
     std::vector<Change> follow(const ClusterState& state, const VmView& view,
                                const placement::Hosts& hosts, Instant now,
                                std::int64_t wall_seconds, bool is_in_quorum = true);

@@ -11,7 +11,7 @@ std::string complaint(const ClusterState& state, const VmView& view, MemberId me
     std::string first;
     std::size_t others = 0;
     for (const GuardedVm& vm : state.vms.list) {
-        const wire::VmStatus* seen = view.guest(member, vm.uuid, now);
+        const wire::VmStatus* seen = view.vm(member, vm.uuid, now);
         if (seen == nullptr || seen->storage.empty()) continue;
         if (first.empty())
             first = fmt::format("disk {} of {}", seen->storage, vm.name);
@@ -34,8 +34,7 @@ const AgreedMember* fellow_sufferer(const ClusterState& state, const VmView& vie
 
 }  // namespace
 
-std::string storage_trouble(const ClusterState& state, const VmView& view, MemberId id,
-                            Instant now) {
+std::string storage_error(const ClusterState& state, const VmView& view, MemberId id, Instant now) {
     const AgreedMember* member = state.member(id);
     const std::string silent = complaint(state, view, id, now);
     if (member == nullptr || silent.empty()) return "";
@@ -48,15 +47,15 @@ std::string storage_trouble(const ClusterState& state, const VmView& view, Membe
 std::vector<StorageWatch::Change> StorageWatch::follow(const ClusterState& state,
                                                        const VmView& view, Instant now) {
     std::vector<Change> changes;
-    std::erase_if(troubled_, [&](MemberId id) { return state.member(id) == nullptr; });
+    std::erase_if(degraded_, [&](MemberId id) { return state.member(id) == nullptr; });
     for (const AgreedMember& member : state.members) {
-        std::string trouble = storage_trouble(state, view, member.id, now);
-        if (trouble.empty() == !troubled_.contains(member.id)) continue;
-        if (trouble.empty())
-            troubled_.erase(member.id);
+        std::string error = storage_error(state, view, member.id, now);
+        if (error.empty() == !degraded_.contains(member.id)) continue;
+        if (error.empty())
+            degraded_.erase(member.id);
         else
-            troubled_.insert(member.id);
-        changes.push_back({member.name, std::move(trouble)});
+            degraded_.insert(member.id);
+        changes.push_back({member.name, std::move(error)});
     }
     return changes;
 }

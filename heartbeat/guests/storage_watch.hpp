@@ -15,20 +15,20 @@
 namespace inquest::guests {
 
 /// "storage: ...", with what to do; empty: all disks there answer, as far as anybody knows.
-std::string storage_trouble(const ClusterState& state, const VmView& view, MemberId member,
-                            Instant now);
+std::string storage_error(const ClusterState& state, const VmView& view, MemberId member,
+                          Instant now);
 
 /// Has each change told once.
 class StorageWatch {
  public:
     struct Change {
         std::string node;
-        std::string trouble;  ///< empty: it is over
+        std::string error;  ///< empty: it is over
     };
     std::vector<Change> follow(const ClusterState& state, const VmView& view, Instant now);
 
  private:
-    std::set<MemberId> troubled_;  ///< as told last
+    std::set<MemberId> degraded_;  ///< as told last
 };
 
 }  // namespace inquest::guests

@@ -88,12 +88,12 @@ void VmReports::press_failed_moves(const ClusterState& state) {
 void VmReports::press_hand_backs(const ClusterState& state) {
     std::erase_if(handing_back_, [&](const auto& one) { return !is_waiting(one.second); });
     const std::vector<std::uint64_t>& done = presence_->handed_back;
-    std::vector<VmHandedBack> owed;
+    std::vector<VmHandedBack> pending;
     for (const UnguardedVm& vm : state.vms.unguarded) {
         if (is_pending(vm, here_.self) && std::count(done.begin(), done.end(), vm.index) > 0)
-            owed.push_back({vm.uuid, vm.index, here_.self});
+            pending.push_back({vm.uuid, vm.index, here_.self});
     }
-    for (const VmHandedBack& report : owed) {
+    for (const VmHandedBack& report : pending) {
         if (handing_back_.size() >= releases_max) return;
         if (!handing_back_.contains(report.unguarded))
             handing_back_[report.unguarded] = requests_.ask(report);
@@ -123,15 +123,15 @@ void VmReports::press_failure(const ClusterState& state) {
     for (wire::VmFailureReport failure : presence_->failures) {
         if (failure.number <= failures_heard_) continue;
         const bool has_kind = state.level >= 3 || wire::fit_to_level_2(failure);
-        auto owed = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
-        if (owed) {
+        auto pending = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
+        if (pending) {
             // The kind says all of a crash and of a shutdown.
             const bool has_reason = failure.what != VmFailure::What::crashed &&
                                     failure.what != VmFailure::What::shut_down;
-            if (state.level >= 1 && has_reason) owed->why = failure.why;
+            if (state.level >= 1 && has_reason) pending->why = failure.why;
             if (state.level < 1 && failure.what == VmFailure::What::shut_down)
-                owed->what = VmFailure::What::crashed;
-            failing_ = Failure{failure.number, requests_.ask(*owed)};
+                pending->what = VmFailure::What::crashed;
+            failing_ = Failure{failure.number, requests_.ask(*pending)};
             return;
         }
         // Of an ownership that has ended nobody needs to hear.
@@ -139,23 +139,23 @@ void VmReports::press_failure(const ClusterState& state) {
     }
 }
 
-wire::HypervisorReport VmReports::sight(Level level) const {
-    wire::HypervisorReport sight{.incarnation = here_.incarnation};
+wire::HypervisorReport VmReports::status(Level level) const {
+    wire::HypervisorReport status{.incarnation = here_.incarnation};
     if (!presence_) {
-        sight.error = guard_absent;
-        return sight;
+        status.error = guard_absent;
+        return status;
     }
-    sight.error = presence_->shuts_down ? wire::shutting_down : presence_->error;
-    sight.ready = sight.error.empty();
-    sight.memory_mib = presence_->memory.total_mib;
-    sight.memory_free_mib = presence_->memory.available_mib;
-    sight.vcpus = presence_->vcpus;
-    sight.vms = presence_->vms;
+    status.error = presence_->shuts_down ? wire::shutting_down : presence_->error;
+    status.ready = status.error.empty();
+    status.memory_mib = presence_->memory.total_mib;
+    status.memory_free_mib = presence_->memory.available_mib;
+    status.vcpus = presence_->vcpus;
+    status.vms = presence_->vms;
     // Release 0.3 cannot read `unknown`, and shows just that of a VM that is left out.
-    std::erase_if(sight.vms, [&](const wire::VmStatus& vm) {
+    std::erase_if(status.vms, [&](const wire::VmStatus& vm) {
         return level < 3 && vm.state == wire::VmState::unknown;
     });
-    return sight;
+    return status;
 }
 
 }  // namespace inquest::guests

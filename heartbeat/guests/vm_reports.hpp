@@ -36,7 +36,7 @@ class VmReports {
     void hand_over(const ClusterState& state, const placement::Hosts& hosts, Instant now);
 
     /// What the other members are told.
-    wire::HypervisorReport sight(Level level) const;
+    wire::HypervisorReport status(Level level) const;
     /// True if the guard knows its VMs, and has none that this boot does not own. A guard that
     /// goes by an older DesiredState still lists a lost VM, whether it runs or not.
     bool has_only_own_vms(const ClusterState& state) const;

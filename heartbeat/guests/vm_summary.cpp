@@ -15,7 +15,7 @@ namespace {
 
 using placement::Purpose;
 
-VmStanding as_told(const wire::VmStatus& seen) {
+VmSummary as_reported(const wire::VmStatus& seen) {
     using State = wire::VmState;
     const std::string& why = seen.why;
     switch (seen.state) {
@@ -33,15 +33,16 @@ VmStanding as_told(const wire::VmStatus& seen) {
     return {wire::word(seen.state), why, seen.storage};
 }
 
-VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
+VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     const MemberId id = vm.owner->member;
-    const std::string owner = name_of(picture.state, id);
+    const std::string owner = name_of(overview.state, id);
     // Whoever is lost has said "running" a moment ago, and that may be true or not. A node that a
     // person has switched off is heard until it is off.
-    const AgreedMember* member = picture.state.member(id);
+    const AgreedMember* member = overview.state.member(id);
     if (member != nullptr && member->condemnation && member->condemnation->hold != Hold::none)
         return {"unknown",
-                placement::describe(picture.state, {vm.uuid, placement::VmHoldup::not_proven}), ""};
+                placement::describe(overview.state, {vm.uuid, placement::VmBlocker::not_proven}),
+                ""};
     if (member != nullptr && member->condemnation && member->condemnation->requested_by.empty())
         return {"unknown",
                 fmt::format(
@@ -50,12 +51,12 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
                     owner, vm.name,
                     member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
                 ""};
-    const wire::VmStatus* seen = picture.view.guest(id, vm.uuid, picture.now);
+    const wire::VmStatus* seen = overview.view.vm(id, vm.uuid, overview.now);
     // An owner whose ledger lags may have the guest without knowing that it owns it.
     const bool is_unclaimed = seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state);
-    if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_told(*seen);
-    const VmView::Room* room = picture.view.room(id, picture.now);
-    if (room == nullptr && member != nullptr && is_spared(picture.state, *member))
+    if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_reported(*seen);
+    const VmView::Room* room = overview.view.room(id, overview.now);
+    if (room == nullptr && member != nullptr && is_spared(overview.state, *member))
         return {"unknown",
                 fmt::format("{0} owns it and is silent, but maintenance mode spares {0}; `inquest "
                             "fence off {0}` or `inquest confirm-off {0}` starts it elsewhere",
@@ -63,23 +64,22 @@ VmStanding owned_standing(const VmPicture& picture, const GuardedVm& vm) {
                 ""};
     if (room == nullptr) return {"unknown", owner + " owns it, and says nothing of its guests", ""};
     // The owner has its lease, so only its own release or a receipt frees the VM.
-    if (room->trouble == guard_absent || room->trouble == guard_silent)
+    if (room->error == guard_absent || room->error == guard_silent)
         return {"unknown",
                 fmt::format("{0} owns it, and {1}; run `systemctl restart inquest-guardd` there, "
                             "or `inquest fence off {0}` to start it elsewhere",
-                            owner, room->trouble),
+                            owner, room->error),
                 ""};
-    if (!room->ready)
-        return {"unknown", fmt::format("{} owns it, and {}", owner, room->trouble), ""};
+    if (!room->ready) return {"unknown", fmt::format("{} owns it, and {}", owner, room->error), ""};
     if (room->incarnation != vm.owner->incarnation)
         return {"unknown", owner + " owns it under an earlier boot, which may still run it", ""};
     return {"starting", owner + " has just been given it", ""};
 }
 
 /// "web waits: no node has 4096 MiB free" without what the reader knows already.
-std::string reason_of(const VmPicture& picture, const GuardedVm& vm,
+std::string reason_of(const VmOverview& overview, const GuardedVm& vm,
                       const placement::WaitingVm& waiting) {
-    const std::string text = describe(picture.state, waiting).substr(vm.name.size() + 1);
+    const std::string text = describe(overview.state, waiting).substr(vm.name.size() + 1);
     constexpr std::string_view known = "waits: ";
     return text.starts_with(known) ? text.substr(known.size()) : text;
 }
@@ -94,15 +94,15 @@ std::string last_reason(const ClusterState& state, const GuardedVm& vm) {
 }
 
 /// The hardest obstacle of each host. The hosts that come nearest are named first.
-std::string obstacles_of_hosts(const VmPicture& picture, const GuardedVm& vm) {
+std::string obstacles_of_hosts(const VmOverview& overview, const GuardedVm& vm) {
     constexpr std::size_t named_max = 4;
     std::multimap<placement::Obstacle::Kind, std::string, std::greater<>> all;
-    for (const AgreedMember& member : picture.state.members) {
-        const placement::Obstacles obstacles = picture.fit.obstacles(vm, member.id);
+    for (const AgreedMember& member : overview.state.members) {
+        const placement::Obstacles obstacles = overview.fit.obstacles(vm, member.id);
         const placement::Obstacle* block = placement::first_block(obstacles, Purpose::automatic);
         if (block != nullptr && member.role != Role::witness)
             all.emplace(block->kind,
-                        member.name + " " + obstacle_text(picture, vm, member, *block));
+                        member.name + " " + obstacle_text(overview, vm, member, *block));
     }
     std::vector<std::string> texts;
     for (const auto& [kind, text] : all) {
@@ -112,67 +112,67 @@ std::string obstacles_of_hosts(const VmPicture& picture, const GuardedVm& vm) {
     return texts.empty() ? "" : ": " + join(texts, "; ");
 }
 
-VmStanding waiting_standing(const VmPicture& picture, const GuardedVm& vm) {
+VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
     const auto found =
-        std::find_if(picture.waiting.begin(), picture.waiting.end(),
+        std::find_if(overview.waiting.begin(), overview.waiting.end(),
                      [&](const placement::WaitingVm& one) { return one.vm == vm.uuid; });
-    if (found == picture.waiting.end()) return {"waiting", "", ""};
-    const std::string why = reason_of(picture, vm, *found);
-    switch (found->holdup) {
-        case placement::VmHoldup::given_up:
-        case placement::VmHoldup::pausing:
-            return {"failed", why + last_reason(picture.state, vm), ""};
-        case placement::VmHoldup::next: return {"starting", why, ""};
-        case placement::VmHoldup::no_node:
-        case placement::VmHoldup::group:
-        case placement::VmHoldup::no_memory:
-            return {"waiting", why + obstacles_of_hosts(picture, vm), ""};
-        case placement::VmHoldup::observing:
-        case placement::VmHoldup::not_proven:
-        case placement::VmHoldup::drifted:
-        case placement::VmHoldup::awaits_target:
-        case placement::VmHoldup::starts_first: break;
+    if (found == overview.waiting.end()) return {"waiting", "", ""};
+    const std::string why = reason_of(overview, vm, *found);
+    switch (found->blocker) {
+        case placement::VmBlocker::given_up:
+        case placement::VmBlocker::pausing:
+            return {"failed", why + last_reason(overview.state, vm), ""};
+        case placement::VmBlocker::next: return {"starting", why, ""};
+        case placement::VmBlocker::no_node:
+        case placement::VmBlocker::group:
+        case placement::VmBlocker::no_memory:
+            return {"waiting", why + obstacles_of_hosts(overview, vm), ""};
+        case placement::VmBlocker::observing:
+        case placement::VmBlocker::not_proven:
+        case placement::VmBlocker::drifted:
+        case placement::VmBlocker::awaits_target:
+        case placement::VmBlocker::starts_first: break;
     }
     return {"waiting", why, ""};
 }
 
-VmStanding standing_by_ledger(const VmPicture& picture, const GuardedVm& vm) {
-    if (is_owned(picture.state, vm)) return owned_standing(picture, vm);
-    if (const MemberId where = picture.view.stray(vm.uuid, picture.now); where != nobody)
+VmSummary standing_by_ledger(const VmOverview& overview, const GuardedVm& vm) {
+    if (is_owned(overview.state, vm)) return owned_standing(overview, vm);
+    if (const MemberId where = overview.view.unowned_runner(vm.uuid, overview.now); where != nobody)
         return {
-            as_told(*picture.view.guest(where, vm.uuid, picture.now)).state,
-            fmt::format("on {}, to which nobody has given it yet", name_of(picture.state, where)),
+            as_reported(*overview.view.vm(where, vm.uuid, overview.now)).state,
+            fmt::format("on {}, to which nobody has given it yet", name_of(overview.state, where)),
             ""};
     if (vm.wanted == Wanted::stopped) return {"stopped", "", ""};
-    return waiting_standing(picture, vm);
+    return waiting_standing(overview, vm);
 }
 
 /// Does a member report the VM under an epoch that this state has not reached?
-bool has_later_owner(const VmPicture& picture, const GuardedVm& vm) {
-    return std::ranges::any_of(picture.state.members, [&](const AgreedMember& member) {
-        const wire::VmStatus* seen = picture.view.guest(member.id, vm.uuid, picture.now);
+bool has_later_owner(const VmOverview& overview, const GuardedVm& vm) {
+    return std::ranges::any_of(overview.state.members, [&](const AgreedMember& member) {
+        const wire::VmStatus* seen = overview.view.vm(member.id, vm.uuid, overview.now);
         return seen != nullptr && seen->epoch > vm.epoch;
     });
 }
 
 /// The other members may have started the VM since this node last heard a coordinator.
-VmStanding checked_standing(const VmPicture& picture, const GuardedVm& vm) {
-    VmStanding standing = standing_by_ledger(picture, vm);
+VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
+    VmSummary summary = standing_by_ledger(overview, vm);
     constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
-    if (std::ranges::count(holds_anyway, standing.state) > 0) return standing;
-    if (picture.is_in_quorum && !has_later_owner(picture, vm)) return standing;
-    standing.why =
-        fmt::format("{}; its last known state is {}{}",
-                    picture.is_in_quorum ? "this node's ledger lags"
-                                         : "this node has no coordinator or no lease",
-                    standing.state, standing.why.empty() ? "" : " (" + standing.why + ")");
-    standing.state = "unknown";
-    return standing;
+    if (std::ranges::count(holds_anyway, summary.state) > 0) return summary;
+    if (overview.is_in_quorum && !has_later_owner(overview, vm)) return summary;
+    summary.why = fmt::format("{}; its last known state is {}{}",
+                              overview.is_in_quorum ? "this node's ledger lags"
+                                                    : "this node has no coordinator or no lease",
+                              summary.state, summary.why.empty() ? "" : " (" + summary.why + ")");
+    summary.state = "unknown";
+    return summary;
 }
 
 /// All that stands against that member. A witness needs no second reason.
-std::string verdict_on(const VmPicture& picture, const GuardedVm& vm, const AgreedMember& member) {
-    placement::Obstacles all = picture.fit.obstacles(vm, member.id);
+std::string verdict_on(const VmOverview& overview, const GuardedVm& vm,
+                       const AgreedMember& member) {
+    placement::Obstacles all = overview.fit.obstacles(vm, member.id);
     if (member.role == Role::witness) all.resize(1);
     std::vector<std::string> texts;
     if (placement::first_block(all, Purpose::automatic) == nullptr)
@@ -180,7 +180,7 @@ std::string verdict_on(const VmPicture& picture, const GuardedVm& vm, const Agre
     else if (placement::first_block(all, Purpose::requested) == nullptr)
         texts.emplace_back("could run it only on request");
     for (const placement::Obstacle& obstacle : all)
-        texts.push_back(obstacle_text(picture, vm, member, obstacle));
+        texts.push_back(obstacle_text(overview, vm, member, obstacle));
     return member.name + " " + join(texts, "; it ");
 }
 
@@ -199,77 +199,77 @@ Explanation claim(std::string text) {
 
 }  // namespace
 
-VmPicture picture_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
-                     Instant now, std::int64_t wall_seconds) {
+VmOverview overview_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
+                       Instant now, std::int64_t wall_seconds) {
     placement::VmPlan plan = placement::plan_vms(state, hosts, wall_seconds);
     placement::Fit fit(state, hosts);
     return {state, view, std::move(hosts), std::move(fit), std::move(plan.waiting), now};
 }
 
-VmStanding standing_of(const VmPicture& picture, const GuardedVm& vm) {
-    VmStanding standing = checked_standing(picture, vm);
-    if (standing.state == "unknown")
-        standing.since_seen = picture.view.since_seen(vm.uuid, picture.now);
-    return standing;
+VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm) {
+    VmSummary summary = checked_standing(overview, vm);
+    if (summary.state == "unknown")
+        summary.since_seen = overview.view.since_seen(vm.uuid, overview.now);
+    return summary;
 }
 
-std::string obstacle_text(const VmPicture& picture, const GuardedVm& vm, const AgreedMember& member,
-                          const placement::Obstacle& obstacle) {
+std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
+                          const AgreedMember& member, const placement::Obstacle& obstacle) {
     using Kind = placement::Obstacle::Kind;
-    const VmView::Room* room = picture.view.room(member.id, picture.now);
+    const VmView::Room* room = overview.view.room(member.id, overview.now);
     const bool is_unready = obstacle.kind == Kind::silent || obstacle.kind == Kind::not_ready;
-    if (is_unready && room != nullptr && !room->ready) return "cannot: " + room->trouble;
+    if (is_unready && room != nullptr && !room->ready) return "cannot: " + room->error;
     if (obstacle.kind == Kind::not_ready && room != nullptr) return "holds no lease";
     return placement::describe(obstacle, vm, member);
 }
 
-std::vector<MemberId> fitting_members(const VmPicture& picture, const GuardedVm& vm) {
+std::vector<MemberId> fitting_members(const VmOverview& overview, const GuardedVm& vm) {
     std::vector<MemberId> fitting;
-    for (const AgreedMember& member : picture.state.members) {
-        if (picture.fit.fits(vm, member.id, Purpose::automatic)) fitting.push_back(member.id);
+    for (const AgreedMember& member : overview.state.members) {
+        if (overview.fit.fits(vm, member.id, Purpose::automatic)) fitting.push_back(member.id);
     }
     return fitting;
 }
 
-Explanation explain_vm(const VmPicture& picture, const GuardedVm& vm) {
-    const ClusterState& state = picture.state;
-    const VmStanding standing = standing_of(picture, vm);
+Explanation explain_vm(const VmOverview& overview, const GuardedVm& vm) {
+    const ClusterState& state = overview.state;
+    const VmSummary summary = summary_of(overview, vm);
     const bool owned = is_owned(state, vm);
-    Explanation told =
-        claim(owned ? fmt::format("{} is {} on {}", vm.name, standing.state,
+    Explanation explanation =
+        claim(owned ? fmt::format("{} is {} on {}", vm.name, summary.state,
                                   name_of(state, vm.owner->member))
-                    : fmt::format("{} is {}: no node owns it", vm.name, standing.state));
-    if (!standing.why.empty()) told.because.push_back(claim(standing.why));
-    if (standing.since_seen)
-        told.because.push_back(
-            claim(fmt::format("a node last reported it {} ago", phrase(*standing.since_seen))));
+                    : fmt::format("{} is {}: no node owns it", vm.name, summary.state));
+    if (!summary.why.empty()) explanation.because.push_back(claim(summary.why));
+    if (summary.since_seen)
+        explanation.because.push_back(
+            claim(fmt::format("a node last reported it {} ago", phrase(*summary.since_seen))));
     if (vm.failed_move)
-        told.because.push_back(
+        explanation.because.push_back(
             claim(fmt::format("its move to {} has not taken place: {}",
                               name_of(state, vm.failed_move->to), vm.failed_move->why)));
-    if (!standing.storage.empty())
-        told.because.push_back(claim("its storage does not answer: " + standing.storage));
-    for (const VmFinding& finding : findings_of(state, picture.view, vm, picture.now))
-        told.because.push_back(claim(finding.what + ": " + finding.remedy));
+    if (!summary.storage.empty())
+        explanation.because.push_back(claim("its storage does not answer: " + summary.storage));
+    for (const VmFinding& finding : findings_of(state, overview.view, vm, overview.now))
+        explanation.because.push_back(claim(finding.what + ": " + finding.remedy));
     Explanation owner = claim(ownership(state, vm));
     owner.rule =
         "an ownership ends when its owner says that the guest is gone, or when it is proven that "
         "this boot runs nothing any more; only then another node gets the VM";
-    told.because.push_back(std::move(owner));
-    told.because.push_back(claim(vm.wanted == Wanted::running
-                                     ? "it is wanted running"
+    explanation.because.push_back(std::move(owner));
+    explanation.because.push_back(claim(
+        vm.wanted == Wanted::running ? "it is wanted running"
                                      : "it is to stay stopped: `inquest vm start` ends that"));
     for (const AgreedMember& member : state.members) {
         if (owned && member.id == vm.owner->member) continue;
-        told.because.push_back(claim(verdict_on(picture, vm, member)));
+        explanation.because.push_back(claim(verdict_on(overview, vm, member)));
     }
     for (const VmFailure& failure : vm.failures) {
-        told.because.push_back(
+        explanation.because.push_back(
             claim(fmt::format("it {} on {} under ownership {}{}", predicate(failure.what),
                               name_of(state, failure.member), failure.epoch,
                               failure.why.empty() ? "" : ": " + failure.why)));
     }
-    return told;
+    return explanation;
 }
 
 }  // namespace inquest::guests

@@ -20,7 +20,7 @@ inline constexpr const char* guard_absent = "inquest-guardd does not run";
 inline constexpr const char* guard_silent = "inquest-guardd does not answer";
 
 /// All that is known of guests at one instant.
-struct VmPicture {
+struct VmOverview {
     const ClusterState& state;
     const VmView& view;
     placement::Hosts hosts;  ///< that may have room
@@ -30,10 +30,10 @@ struct VmPicture {
     /// This node has a coordinator, and its lease shows that it is heard. Else `state` may be old.
     bool is_in_quorum = true;
 };
-VmPicture picture_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
-                     Instant now, std::int64_t wall_seconds);
+VmOverview overview_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
+                       Instant now, std::int64_t wall_seconds);
 
-struct VmStanding {
+struct VmSummary {
     /// `starting running paused stopping failed vetoed unknown` as its owner says it; `stopped` and
     /// `waiting` where it has none, `failed` where it waits for a person; `unknown` where its owner
     /// is silent, and where this node's ledger may be old, unless a node reports the guest as
@@ -45,15 +45,15 @@ struct VmStanding {
     std::optional<Duration> since_seen{};
 };
 
-VmStanding standing_of(const VmPicture& picture, const GuardedVm& vm);
+VmSummary summary_of(const VmOverview& overview, const GuardedVm& vm);
 
 /// As placement::describe(), with the node's own words where it is not ready.
-std::string obstacle_text(const VmPicture& picture, const GuardedVm& vm, const AgreedMember& member,
-                          const placement::Obstacle& obstacle);
+std::string obstacle_text(const VmOverview& overview, const GuardedVm& vm,
+                          const AgreedMember& member, const placement::Obstacle& obstacle);
 
 /// The members that automatic placement could choose for it now.
-std::vector<MemberId> fitting_members(const VmPicture& picture, const GuardedVm& vm);
+std::vector<MemberId> fitting_members(const VmOverview& overview, const GuardedVm& vm);
 
-Explanation explain_vm(const VmPicture& picture, const GuardedVm& vm);
+Explanation explain_vm(const VmOverview& overview, const GuardedVm& vm);
 
 }  // namespace inquest::guests

@@ -22,49 +22,49 @@ class VmView {
     struct Room {
         Incarnation incarnation;
         bool ready = false;
-        std::string trouble;
+        std::string error;
         std::uint32_t memory_mib = 0;
         std::uint32_t memory_free_mib = 0;
         std::uint16_t vcpus = 0;
         Instant seen{};
     };
 
-    void take(MemberId by, const wire::HypervisorReport& sight, Instant now);
+    void take(MemberId by, const wire::HypervisorReport& status, Instant now);
     /// True: it has a question or an answer that this node's guard has not heard yet.
-    bool take_news(MemberId by, const wire::DiskReport& news, Instant now);
+    bool take_disk_report(MemberId by, const wire::DiskReport& disks, Instant now);
     /// Of who is no member any more nothing is kept.
     void follow(const ClusterState& state);
 
     /// Nothing where that member has not said anything lately.
     const Room* room(MemberId member, Instant now) const;
     /// How that member says the VM fares there; nothing where it has said nothing of it lately.
-    const wire::VmStatus* guest(MemberId member, const VmUuid& uuid, Instant now) const;
+    const wire::VmStatus* vm(MemberId member, const VmUuid& uuid, Instant now) const;
     /// How long ago any member last reported the VM as running or paused; nothing: none has since
     /// this daemon started.
     std::optional<Duration> since_seen(const VmUuid& uuid, Instant now) const;
     /// Has that member lately named a disk that does not answer?
     bool names_silent_disk(MemberId member, Instant now) const;
     /// Who says that the VM runs there though nobody gave it to that member; nobody: nobody does.
-    MemberId stray(const VmUuid& uuid, Instant now) const;
+    MemberId unowned_runner(const VmUuid& uuid, Instant now) const;
     /// Does a member other than `self` shut down, and still run a guest?
     bool is_another_stopping(MemberId self, Instant now) const;
     /// The questions and answers of the other members' guards, for the guard of `self`.
-    wire::DiskReport news_for(MemberId self, Instant now) const;
+    wire::DiskReport disk_report_for(MemberId self, Instant now) const;
     std::vector<std::pair<MemberId, wire::VmRemark>> remarks(const VmUuid& uuid, Instant now) const;
 
  private:
-    struct Sighting {
+    struct TimedReport {
         wire::VmStatus seen;
         Instant when{};
     };
-    struct Told {
+    struct MemberReport {
         Room room;
-        std::map<VmUuid, Sighting> guests;
+        std::map<VmUuid, TimedReport> vms;
         std::map<std::uint64_t, std::pair<wire::DiskQuestion, Instant>> questions;  ///< by key
         std::map<std::uint64_t, Instant> reached;
         std::map<std::pair<VmUuid, wire::VmRemark::What>, std::pair<std::string, Instant>> remarks;
     };
-    std::map<MemberId, Told> told_;
+    std::map<MemberId, MemberReport> reports_;
     std::map<VmUuid, Instant> last_seen_;
 };
 

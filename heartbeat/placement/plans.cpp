@@ -31,17 +31,17 @@ std::vector<const GuardedVm*> vms_of(const ClusterState& state, MemberId member)
 }
 
 /// A reason to wait that no node could remove.
-std::optional<VmHoldup> holdup_of_itself(const ClusterState& state, const GuardedVm& vm,
-                                         std::int64_t wall_seconds) {
-    if (is_owned(state, vm)) return VmHoldup::not_proven;
-    if (!may_be_placed(state, vm)) return VmHoldup::observing;
-    if (has_given_up(vm)) return VmHoldup::given_up;
+std::optional<VmBlocker> own_blocker_of(const ClusterState& state, const GuardedVm& vm,
+                                        std::int64_t wall_seconds) {
+    if (is_owned(state, vm)) return VmBlocker::not_proven;
+    if (!may_be_placed(state, vm)) return VmBlocker::observing;
+    if (has_given_up(vm)) return VmBlocker::given_up;
     const VmFailure* last = last_counted_failure(vm);
     if (last == nullptr) return std::nullopt;
     // A clock that was set back does not prolong the pause.
     const std::int64_t since = wall_seconds - last->wall_seconds;
     const std::int64_t pause = restart_pause(failures_lately(vm)) / std::chrono::seconds(1);
-    if (since >= 0 && since < pause) return VmHoldup::pausing;
+    if (since >= 0 && since < pause) return VmBlocker::pausing;
     return std::nullopt;
 }
 
@@ -59,16 +59,16 @@ bool awaits_target(const GuardedVm& vm, const Hosts& hosts) {
     return is_away && target->since_ready < target_awaited;
 }
 
-VmHoldup holdup_of(const Obstacle& obstacle) {
-    if (obstacle.kind == Obstacle::Kind::group) return VmHoldup::group;
+VmBlocker blocker_of(const Obstacle& obstacle) {
+    if (obstacle.kind == Obstacle::Kind::group) return VmBlocker::group;
     const bool is_memory =
         obstacle.kind == Obstacle::Kind::memory || obstacle.kind == Obstacle::Kind::overcommit;
-    return is_memory ? VmHoldup::no_memory : VmHoldup::no_node;
+    return is_memory ? VmBlocker::no_memory : VmBlocker::no_node;
 }
 
 struct Choice {
     MemberId member = nobody;
-    VmHoldup holdup = VmHoldup::no_node;  ///< the nearest that any node has come
+    VmBlocker blocker = VmBlocker::no_node;  ///< the nearest that any node has come
 };
 
 /// A finding may be wrong or old. So where no node fits, the VM is tried on one that only misses
@@ -79,7 +79,7 @@ Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
     std::vector<MemberId> fitting;
     std::vector<MemberId> overcommitted;
     std::vector<MemberId> doubtful;
-    VmHoldup holdup = VmHoldup::no_node;
+    VmBlocker blocker = VmBlocker::no_node;
     for (const AgreedMember& member : state.members) {
         if (holder != nobody && member.id != holder) continue;
         Obstacles obstacles = fit.obstacles(vm, member.id);
@@ -87,22 +87,22 @@ Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
                                     return one.kind == Obstacle::Kind::missing;
                                 }) > 0;
         if (const Obstacle* block = first_block(obstacles, purpose))
-            holdup = std::max(holdup, holdup_of(*block));
+            blocker = std::max(blocker, blocker_of(*block));
         else if (!obstacles.empty() && obstacles.back().kind == Obstacle::Kind::busy)
-            holdup = is_missing ? holdup : VmHoldup::starts_first;
+            blocker = is_missing ? blocker : VmBlocker::starts_first;
         else
             (is_missing          ? doubtful
              : obstacles.empty() ? fitting
                                  : overcommitted)
                 .push_back(member.id);
     }
-    if (fitting.empty() && holdup == VmHoldup::starts_first) return {nobody, holdup};
+    if (fitting.empty() && blocker == VmBlocker::starts_first) return {nobody, blocker};
     for (const std::vector<MemberId>* candidates : {&fitting, &overcommitted, &doubtful}) {
-        if (!candidates->empty()) return {fit.best(vm, *candidates), VmHoldup::next};
+        if (!candidates->empty()) return {fit.best(vm, *candidates), VmBlocker::next};
     }
-    return {nobody, vm.drift.what == VmDrift::What::none || holdup != VmHoldup::no_node
-                        ? holdup
-                        : VmHoldup::drifted};
+    return {nobody, vm.drift.what == VmDrift::What::none || blocker != VmBlocker::no_node
+                        ? blocker
+                        : VmBlocker::drifted};
 }
 
 /// Reserves a place for each of these VMs in turn.
@@ -138,15 +138,15 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
     std::optional<Fit> fit;  // most calls find no VM to place
     const auto waits = [&](const GuardedVm& vm) { return !is_looked_after(state, vm); };
     for (const GuardedVm* vm : by_priority(state, waits)) {
-        auto holdup = holdup_of_itself(state, *vm, wall_seconds);
-        if (!holdup && awaits_target(*vm, hosts)) holdup = VmHoldup::awaits_target;
-        if (holdup) {
-            plan.waiting.push_back({vm->uuid, *holdup});
+        auto blocker = own_blocker_of(state, *vm, wall_seconds);
+        if (!blocker && awaits_target(*vm, hosts)) blocker = VmBlocker::awaits_target;
+        if (blocker) {
+            plan.waiting.push_back({vm->uuid, *blocker});
             continue;
         }
         if (!fit) fit.emplace(state, hosts);
         const Choice choice = choose(state, *fit, *vm);
-        plan.waiting.push_back({vm->uuid, choice.holdup});
+        plan.waiting.push_back({vm->uuid, choice.blocker});
         if (choice.member == nobody) continue;
         if (!plan.next)
             plan.next = VmGiven{vm->uuid, choice.member, state.member(choice.member)->incarnation,

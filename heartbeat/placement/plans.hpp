@@ -18,7 +18,7 @@
 namespace inquest::placement {
 
 /// Why a VM that shall run has no owner that runs it, from the farthest to the nearest.
-enum class VmHoldup : std::uint8_t {
+enum class VmBlocker : std::uint8_t {
     observing,      ///< the cluster is not armed
     not_proven,     ///< its owner may run it still
     given_up,       ///< it has failed too often, and waits for `inquest vm start`
@@ -32,27 +32,27 @@ enum class VmHoldup : std::uint8_t {
     next,           ///< it is being given
 };
 
-constexpr std::string_view word(VmHoldup holdup) {
-    switch (holdup) {
-        case VmHoldup::observing: return "observing";
-        case VmHoldup::not_proven: return "not-proven";
-        case VmHoldup::given_up: return "given-up";
-        case VmHoldup::pausing: return "pausing";
-        case VmHoldup::drifted: return "drifted";
-        case VmHoldup::awaits_target: return "awaits-target";
-        case VmHoldup::no_node: return "no-node";
-        case VmHoldup::group: return "group";
-        case VmHoldup::no_memory: return "no-memory";
-        case VmHoldup::starts_first: return "starts-first";
-        case VmHoldup::next: return "next";
+constexpr std::string_view word(VmBlocker blocker) {
+    switch (blocker) {
+        case VmBlocker::observing: return "observing";
+        case VmBlocker::not_proven: return "not-proven";
+        case VmBlocker::given_up: return "given-up";
+        case VmBlocker::pausing: return "pausing";
+        case VmBlocker::drifted: return "drifted";
+        case VmBlocker::awaits_target: return "awaits-target";
+        case VmBlocker::no_node: return "no-node";
+        case VmBlocker::group: return "group";
+        case VmBlocker::no_memory: return "no-memory";
+        case VmBlocker::starts_first: return "starts-first";
+        case VmBlocker::next: return "next";
     }
     return "?";
 }
-inline constexpr std::size_t vm_holdups = word_count<VmHoldup>();
+inline constexpr std::size_t vm_blockers = word_count<VmBlocker>();
 
 struct WaitingVm {
     VmUuid vm{};
-    VmHoldup holdup = VmHoldup::next;
+    VmBlocker blocker = VmBlocker::next;
 
     friend bool operator==(const WaitingVm&, const WaitingVm&) = default;
 };

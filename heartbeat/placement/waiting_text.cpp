@@ -42,25 +42,25 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
 std::string describe(const ClusterState& state, const WaitingVm& waiting) {
     const GuardedVm& vm = *state.vms.vm(waiting.vm);
     const auto why = [&]() -> std::string {
-        switch (waiting.holdup) {
-            case VmHoldup::observing: return "waits: the cluster only observes (`inquest arm`)";
-            case VmHoldup::not_proven: return why_not_proven(state, vm);
-            case VmHoldup::given_up:
+        switch (waiting.blocker) {
+            case VmBlocker::observing: return "waits: the cluster only observes (`inquest arm`)";
+            case VmBlocker::not_proven: return why_not_proven(state, vm);
+            case VmBlocker::given_up:
                 return fmt::format(
                     "has failed more than {} times, and waits for `inquest vm start {}`",
                     vm.settings.restarts.most, shell_word(vm.name));
-            case VmHoldup::pausing: return "has failed, and is tried again in a while";
-            case VmHoldup::drifted: return why_drifted(state, vm);
-            case VmHoldup::no_node: return "waits: no node can run it";
-            case VmHoldup::awaits_target: return "waits for the node that it has migrated to";
-            case VmHoldup::group:
+            case VmBlocker::pausing: return "has failed, and is tried again in a while";
+            case VmBlocker::drifted: return why_drifted(state, vm);
+            case VmBlocker::no_node: return "waits: no node can run it";
+            case VmBlocker::awaits_target: return "waits for the node that it has migrated to";
+            case VmBlocker::group:
                 return fmt::format("waits: each node that may run it runs another VM of group {}",
                                    vm.settings.group);
-            case VmHoldup::no_memory:
+            case VmBlocker::no_memory:
                 return fmt::format("waits: no node that may run it has {} MiB free",
                                    vm.settings.memory_mib);
-            case VmHoldup::starts_first: return "waits until others have started";
-            case VmHoldup::next: return "is about to start";
+            case VmBlocker::starts_first: return "waits until others have started";
+            case VmBlocker::next: return "is about to start";
         }
         return "waits";
     };

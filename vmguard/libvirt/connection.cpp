@@ -28,7 +28,7 @@ void wake_up(int, void*) {}
 
 /// What, why, and what to do, in the few words that all members are told.
 std::string why_not_connected() {
-    const std::string said = libvirt_trouble();
+    const std::string said = libvirt_error();
     const virErrorPtr error = virGetLastError();
     switch (error == nullptr ? VIR_ERR_OK : error->code) {
         case VIR_ERR_AUTH_FAILED:
@@ -46,7 +46,7 @@ std::string why_not_connected() {
 
 }  // namespace
 
-struct LibvirtLine::State {
+struct LibvirtWorker::State {
     std::string uri;
     Opened opened;
 
@@ -58,18 +58,18 @@ struct LibvirtLine::State {
     std::mutex connection_mutex;
     Connection connection;
 
-    Connection connect(std::string& trouble);
+    Connection connect(std::string& error);
     void work();
 };
 
 /// The one that is there, or a new one where it has ended.
-Connection LibvirtLine::State::connect(std::string& trouble) {
+Connection LibvirtWorker::State::connect(std::string& error) {
     const std::lock_guard lock(connection_mutex);
     if (connection && virConnectIsAlive(connection.get()) == 1) return connection;
     connection.reset();
     virConnectPtr fresh = virConnectOpen(uri.c_str());
     if (fresh == nullptr) {
-        trouble = why_not_connected();
+        error = why_not_connected();
         return nullptr;
     }
     connection = Connection(fresh, virConnectClose);
@@ -78,7 +78,7 @@ Connection LibvirtLine::State::connect(std::string& trouble) {
     return connection;
 }
 
-void LibvirtLine::State::work() {
+void LibvirtWorker::State::work() {
     while (true) {
         std::unique_lock lock(jobs_mutex);
         something_to_do.wait(lock, [this] { return is_over || !jobs.empty(); });
@@ -86,13 +86,13 @@ void LibvirtLine::State::work() {
         const Job job = std::move(jobs.front());
         jobs.pop_front();
         lock.unlock();
-        std::string trouble;
-        const Connection with = connect(trouble);
-        job(with, trouble);
+        std::string error;
+        const Connection with = connect(error);
+        job(with, error);
     }
 }
 
-LibvirtLine::LibvirtLine(const std::string& uri, unsigned threads, Opened opened)
+LibvirtWorker::LibvirtWorker(const std::string& uri, unsigned threads, Opened opened)
     : state_(std::make_shared<State>()) {
     state_->uri = uri;
     state_->opened = std::move(opened);
@@ -100,13 +100,13 @@ LibvirtLine::LibvirtLine(const std::string& uri, unsigned threads, Opened opened
         std::thread([state = state_] { state->work(); }).detach();
 }
 
-LibvirtLine::~LibvirtLine() {
+LibvirtWorker::~LibvirtWorker() {
     const std::lock_guard lock(state_->jobs_mutex);
     state_->is_over = true;
     state_->something_to_do.notify_all();
 }
 
-void LibvirtLine::take(Job job) {
+void LibvirtWorker::take(Job job) {
     const std::lock_guard lock(state_->jobs_mutex);
     state_->jobs.push_back(std::move(job));
     state_->something_to_do.notify_one();
@@ -175,7 +175,7 @@ std::string passwords_of(virDomainPtr domain) {
                              xml_of(domain, VIR_DOMAIN_XML_SECURE));
 }
 
-std::string libvirt_trouble() {
+std::string libvirt_error() {
     const char* const said = virGetLastErrorMessage();
     return cause_in(said == nullptr ? "libvirt gives no reason" : said, vm_failure_why_bytes_max);
 }

@@ -19,17 +19,17 @@ namespace inquest::vmguard {
 
 using Connection = std::shared_ptr<virConnect>;
 
-class LibvirtLine {
+class LibvirtWorker {
  public:
     /// With a connection, or with why there is none.
-    using Job = std::function<void(const Connection&, const std::string& trouble)>;
+    using Job = std::function<void(const Connection&, const std::string& error)>;
     /// Called for each new connection, on the thread that has opened it.
     using Opened = std::function<void(const Connection&)>;
 
-    LibvirtLine(const std::string& uri, unsigned threads, Opened opened = {});
-    ~LibvirtLine();
-    LibvirtLine(const LibvirtLine&) = delete;
-    LibvirtLine& operator=(const LibvirtLine&) = delete;
+    LibvirtWorker(const std::string& uri, unsigned threads, Opened opened = {});
+    ~LibvirtWorker();
+    LibvirtWorker(const LibvirtWorker&) = delete;
+    LibvirtWorker& operator=(const LibvirtWorker&) = delete;
 
     /// Jobs are begun in their order, as many at once as there are threads.
     void take(Job job);
@@ -65,6 +65,6 @@ std::optional<std::string> definition_of(virDomainPtr domain, unsigned flags = 0
 std::string passwords_of(virDomainPtr domain);
 
 /// The cause of this thread's last failed call, on one line.
-std::string libvirt_trouble();
+std::string libvirt_error();
 
 }  // namespace inquest::vmguard

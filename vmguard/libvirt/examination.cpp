@@ -155,7 +155,7 @@ std::optional<wire::VmFault> fault_of(virConnectPtr connection, const Machine& m
     const std::unique_ptr<char, decltype(&std::free)> capabilities(
         virConnectGetDomainCapabilities(connection, emulator, architecture, type, driver, 0),
         std::free);
-    if (!capabilities) return wire::VmFault{What::no_machine, libvirt_trouble()};
+    if (!capabilities) return wire::VmFault{What::no_machine, libvirt_error()};
     if (machine.processor.empty() || is_offered(machine.processor, capabilities.get()))
         return std::nullopt;
     const int compared = virConnectCompareHypervisorCPU(connection, emulator, architecture, type,
@@ -251,7 +251,7 @@ class Examiner {
 }  // namespace
 
 ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
-                                   const std::filesystem::path& state, Census& census) {
+                                   const std::filesystem::path& state, DomainLister& lister) {
     const auto domains = all_domains(connection);
     if (!domains) return std::nullopt;
     Examiner examiner(connection, *domains);
@@ -269,7 +269,7 @@ ExaminedFaults libvirt_examination(const Connection& connection, const std::vect
         examine_disks(vm, faults, storages);
         if (std::string missing = FirmwareState(state, vm.definition).missing(); !missing.empty())
             faults.push_back({What::no_firmware_state, std::move(missing), vm.uuid});
-        const std::string passwords = vm.is_defined ? census.passwords(vm.uuid) : "";
+        const std::string passwords = vm.is_defined ? lister.passwords(vm.uuid) : "";
         if (std::string why = ConsoleStore(state, vm.definition).finding(passwords); !why.empty())
             faults.push_back({What::unfit, std::move(why), vm.uuid});
         for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"
-#include "vmguard/libvirt/lister.hpp"
 #include "vmguard/libvirt/connection.hpp"
+#include "vmguard/libvirt/lister.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>
@@ -14,6 +14,6 @@ namespace inquest::vmguard {
 /// What is wrong. Nothing where libvirt has gone meanwhile:
 /// then nothing is known. Waits for libvirt, and for the storage of the disks.
 ExaminedFaults libvirt_examination(const Connection& connection, const std::vector<Examined>& vms,
-                                   const std::filesystem::path& state, Census& census);
+                                   const std::filesystem::path& state, DomainLister& lister);
 
 }  // namespace inquest::vmguard

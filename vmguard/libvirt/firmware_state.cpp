@@ -62,13 +62,13 @@ std::string FirmwareState::save() const {
         if (own->empty() || own == copy) continue;
         // QEMU writes the NVRAM in place: the next second saves what is being written now.
         if (own != files::read_private(part.own)) continue;
-        std::string trouble;
+        std::string error;
         // This node has not started from that copy, which may have the only keys of the guest.
         if (!copy->empty() && files::read_private(part.synced) != digest_text(*copy))
-            trouble = files::write_private(part.copy.string() + ".replaced", *copy);
-        if (trouble.empty()) trouble = files::write_private(part.copy, *own);
-        if (trouble.empty()) trouble = files::write_private(part.synced, digest_text(*own));
-        if (!trouble.empty()) return trouble;
+            error = files::write_private(part.copy.string() + ".replaced", *copy);
+        if (error.empty()) error = files::write_private(part.copy, *own);
+        if (error.empty()) error = files::write_private(part.synced, digest_text(*own));
+        if (!error.empty()) return error;
     }
     return "";
 }
@@ -85,12 +85,12 @@ std::string FirmwareState::restore() const {
         const std::string synced = files::read_private(part.synced).value_or("");
         // No other node has saved since this one did, so its own file is at least as new.
         if (copy->empty() || (!own->empty() && synced == digest_text(*copy))) continue;
-        std::string trouble;
+        std::string error;
         if (!own->empty() && own != copy && synced != digest_text(*own))
-            trouble = files::write_private(part.synced.string() + ".replaced", *own);
-        if (trouble.empty()) trouble = files::write_private(part.own, *copy);
-        if (trouble.empty()) trouble = files::write_private(part.synced, digest_text(*copy));
-        if (!trouble.empty()) return trouble;
+            error = files::write_private(part.synced.string() + ".replaced", *own);
+        if (error.empty()) error = files::write_private(part.own, *copy);
+        if (error.empty()) error = files::write_private(part.synced, digest_text(*copy));
+        if (!error.empty()) return error;
     }
     return "";
 }

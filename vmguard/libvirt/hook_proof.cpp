@@ -79,7 +79,7 @@ void HookProof::test(const Connection& connection) {
         state_ = {HookState::Is::failed,
                   "libvirt does not ask it: reload libvirtd or virtqemud; their guests run on"};
     } else if (++unclear_ > unclear_tolerated) {
-        state_ = {HookState::Is::failed, "a test start fails: " + libvirt_trouble()};
+        state_ = {HookState::Is::failed, "a test start fails: " + libvirt_error()};
     } else {
         due_ = after(read_clocks().now, std::chrono::seconds(1));
     }

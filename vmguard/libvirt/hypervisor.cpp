@@ -29,16 +29,16 @@ constexpr unsigned started_at_once = 4;
 /// A start that has waited longer is not begun: what it rests on may have changed.
 constexpr Duration start_worth = std::chrono::seconds(30);
 
-std::string trouble_unless(bool done) { return done ? "" : libvirt_trouble(); }
+std::string error_unless(bool done) { return done ? "" : libvirt_error(); }
 
 // ---- Actions ------------------------------------------------------------------------------------
 
 /// Who is off, or not there, is as it shall be.
 std::string destroy(const Domain& domain) {
-    if (!domain) return is_no_such_domain() ? "" : libvirt_trouble();
+    if (!domain) return is_no_such_domain() ? "" : libvirt_error();
     if (virDomainDestroy(domain.get()) == 0) return "";
-    const std::string trouble = libvirt_trouble();
-    return virDomainIsActive(domain.get()) == 0 ? "" : trouble;
+    const std::string error = libvirt_error();
+    return virDomainIsActive(domain.get()) == 0 ? "" : error;
 }
 
 std::string set_mark(const Domain& domain, const char* element) {
@@ -46,9 +46,9 @@ std::string set_mark(const Domain& domain, const char* element) {
     const bool persistent = virDomainIsPersistent(domain.get()) == 1;
     const unsigned where = (active ? VIR_DOMAIN_AFFECT_LIVE : VIR_DOMAIN_AFFECT_CURRENT) |
                            (persistent ? VIR_DOMAIN_AFFECT_CONFIG : VIR_DOMAIN_AFFECT_CURRENT);
-    return trouble_unless(virDomainSetMetadata(domain.get(), VIR_DOMAIN_METADATA_ELEMENT, element,
-                                               element == nullptr ? nullptr : mark_key, mark_uri,
-                                               where) == 0);
+    return error_unless(virDomainSetMetadata(domain.get(), VIR_DOMAIN_METADATA_ELEMENT, element,
+                                             element == nullptr ? nullptr : mark_key, mark_uri,
+                                             where) == 0);
 }
 
 /// The disks of an active domain have gone on since its image was saved, unless libvirt is just
@@ -67,42 +67,42 @@ std::string discard_stale_memory(const Domain& domain) {
 std::string resume(const Domain& domain) {
     discard_stale_memory(domain);
     int state = 0;
-    if (virDomainGetState(domain.get(), &state, nullptr, 0) != 0) return libvirt_trouble();
+    if (virDomainGetState(domain.get(), &state, nullptr, 0) != 0) return libvirt_error();
     if (state == VIR_DOMAIN_PMSUSPENDED)
-        return trouble_unless(virDomainPMWakeup(domain.get(), 0) == 0);
-    return trouble_unless(virDomainResume(domain.get()) == 0);
+        return error_unless(virDomainPMWakeup(domain.get(), 0) == 0);
+    return error_unless(virDomainResume(domain.get()) == 0);
 }
 
 std::string secure(const Domain& domain) {
-    const std::string trouble = set_mark(domain, mark_element);
+    const std::string error = set_mark(domain, mark_element);
     const bool is_transient = virDomainIsPersistent(domain.get()) == 0;
-    if (!trouble.empty() || is_transient) return trouble;
+    if (!error.empty() || is_transient) return error;
     constexpr int no = 0;
-    if (virDomainSetAutostart(domain.get(), no) != 0) return libvirt_trouble();
+    if (virDomainSetAutostart(domain.get(), no) != 0) return libvirt_error();
     return discard_stale_memory(domain);
 }
 
-std::string carried_out(const Connection& connection, const Order& order,
+std::string carried_out(const Connection& connection, const ActionRequest& request,
                         const std::filesystem::path& state) {
-    if (order.action == VmAction::hand_back && !order.definition.empty()) {
-        if (std::string trouble = libvirt_define(connection, order, state); !trouble.empty())
-            return trouble;
+    if (request.action == VmAction::hand_back && !request.definition.empty()) {
+        if (std::string error = libvirt_define(connection, request, state); !error.empty())
+            return error;
     }
-    const Domain domain = domain_of(connection, order.uuid);
-    if (order.action == VmAction::destroy) return destroy(domain);
+    const Domain domain = domain_of(connection, request.uuid);
+    if (request.action == VmAction::destroy) return destroy(domain);
     const bool is_unguarded =
-        order.action == VmAction::hand_back || order.action == VmAction::undefine;
+        request.action == VmAction::hand_back || request.action == VmAction::undefine;
     if (!domain && is_unguarded && is_no_such_domain()) return "";
-    if (!domain) return libvirt_trouble();
-    switch (order.action) {
-        case VmAction::shut_down: return trouble_unless(virDomainShutdown(domain.get()) == 0);
-        case VmAction::pause: return trouble_unless(virDomainSuspend(domain.get()) == 0);
+    if (!domain) return libvirt_error();
+    switch (request.action) {
+        case VmAction::shut_down: return error_unless(virDomainShutdown(domain.get()) == 0);
+        case VmAction::pause: return error_unless(virDomainSuspend(domain.get()) == 0);
         case VmAction::resume: return resume(domain);
         case VmAction::secure: return secure(domain);
         case VmAction::unmark:
         case VmAction::hand_back: return set_mark(domain, nullptr);
         case VmAction::undefine:
-            return undefine(domain, state / "undefined", std::to_string(order.epoch));
+            return undefine(domain, state / "undefined", std::to_string(request.epoch));
         case VmAction::start:
         case VmAction::move:
         case VmAction::abort_move:
@@ -118,20 +118,20 @@ Candidate candidate(const Connection& connection, const std::string& name) {
     const Domain domain(virDomainLookupByName(connection.get(), name.c_str()), virDomainFree);
     virDomainInfo info{};
     if (!domain || virDomainGetInfo(domain.get(), &info) != 0) {
-        candidate.trouble = libvirt_trouble();
+        candidate.error = libvirt_error();
         return candidate;
     }
     const int runs = virDomainIsActive(domain.get());
-    if (runs < 0) return {.name = name, .trouble = libvirt_trouble()};
+    if (runs < 0) return {.name = name, .error = libvirt_error()};
     candidate.running = runs == 1;
     constexpr unsigned long kib_per_mib = 1024;
     candidate.memory_mib = static_cast<std::uint32_t>(info.maxMem / kib_per_mib);
     candidate.vcpus = info.nrVirtCpu;
     candidate.definition = xml_of(domain.get(), VIR_DOMAIN_XML_INACTIVE);
-    if (candidate.definition.empty()) return {.name = name, .trouble = libvirt_trouble()};
+    if (candidate.definition.empty()) return {.name = name, .error = libvirt_error()};
     if (candidate.running) candidate.live = xml_of(domain.get(), 0);
     if (candidate.running && candidate.live.empty())
-        return {.name = name, .trouble = libvirt_trouble()};
+        return {.name = name, .error = libvirt_error()};
     return candidate;
 }
 
@@ -139,17 +139,17 @@ std::string adopt_firmware(const FirmwareState& firmware, Guarded guarded) {
     const std::string note = firmware.note();
     if (note.empty() || !firmware.has_place()) return note;
     const bool has_no_copy = guarded == Guarded::not_yet || !firmware.missing().empty();
-    const std::string trouble = has_no_copy ? firmware.save() : "";
-    return trouble.empty() ? note : "Its firmware state (NVRAM, TPM) cannot be saved: " + trouble;
+    const std::string error = has_no_copy ? firmware.save() : "";
+    return error.empty() ? note : "Its firmware state (NVRAM, TPM) cannot be saved: " + error;
 }
 
 std::string adopt_passwords(const ConsoleStore& store, const std::string& own, Guarded guarded) {
     const bool has_no_copy = guarded == Guarded::not_yet || !store.has_copy();
-    const std::string trouble = has_no_copy && store.has_place() ? store.save(own) : "";
-    return trouble.empty() ? store.note()
-                           : "Its console stays shut after a failover, as its password cannot be "
-                             "saved: " +
-                                 trouble;
+    const std::string error = has_no_copy && store.has_place() ? store.save(own) : "";
+    return error.empty() ? store.note()
+                         : "Its console stays shut after a failover, as its password cannot be "
+                           "saved: " +
+                               error;
 }
 
 VmUuid uuid_defined_in(const std::string& definition) {
@@ -158,12 +158,13 @@ VmUuid uuid_defined_in(const std::string& definition) {
 
 }  // namespace
 
-struct LibvirtHypervisor::Ear {
-    Ear(boost::asio::io_context& with, Hearers told) : io(with), hearers(std::move(told)) {}
+struct LibvirtHypervisor::Dispatcher {
+    Dispatcher(boost::asio::io_context& with, Callbacks given)
+        : io(with), callbacks(std::move(given)) {}
 
-    template <typename Said>
-    void tell(std::function<void(const Said&)> Hearers::*hearer, const Said& said) {
-        post([to = hearers.*hearer, said] { to(said); });
+    template <typename Value>
+    void dispatch(std::function<void(const Value&)> Callbacks::*callback, const Value& value) {
+        post([to = callbacks.*callback, value] { to(value); });
     }
 
     void post(std::function<void()> work) {
@@ -176,19 +177,19 @@ struct LibvirtHypervisor::Ear {
     std::mutex mutex;
     bool is_open = true;
     boost::asio::io_context& io;
-    Hearers hearers;
+    Callbacks callbacks;
     std::atomic<bool> will_look = false;
     std::function<void()> look;
 };
 
 LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings,
-                                     Hearers hearers)
+                                     Callbacks callbacks)
     : settings_(settings),
-      ear_(std::make_shared<Ear>(io, std::move(hearers))),
-      census_(std::make_shared<Census>(settings.uri, migrations_)),
+      dispatcher_(std::make_shared<Dispatcher>(io, std::move(callbacks))),
+      lister_(std::make_shared<DomainLister>(settings.uri, migrations_)),
       seeing_(settings.uri, 1,
-              [ear = ear_, census = census_](const Connection& connection) {
-                  follow_events(connection, ear, census);
+              [dispatcher = dispatcher_, lister = lister_](const Connection& connection) {
+                  follow_events(connection, dispatcher, lister);
               }),
       ending_(settings.uri, ended_at_once),
       tending_(settings.uri, ended_at_once),
@@ -196,41 +197,42 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
       moving_(settings.uri, migrations_max),
       aborting_(settings.uri, 2 * migrations_max),
       examining_(settings.uri, examinations_max) {
-    ear_->look = [this] { look(); };
+    dispatcher_->look = [this] { look(); };
 }
 
 LibvirtHypervisor::~LibvirtHypervisor() {
-    const std::lock_guard lock(ear_->mutex);
-    ear_->is_open = false;
+    const std::lock_guard lock(dispatcher_->mutex);
+    dispatcher_->is_open = false;
 }
 
 /// Whatever happens to a domain, it is looked at. No state is concluded from the event itself,
 /// since events are lost with the connection that carries them.
-void LibvirtHypervisor::follow_events(const Connection& connection, const std::shared_ptr<Ear>& ear,
-                                      const std::shared_ptr<Census>& census) {
-    struct Heard {
-        std::shared_ptr<Ear> ear;
-        std::shared_ptr<Census> census;
+void LibvirtHypervisor::follow_events(const Connection& connection,
+                                      const std::shared_ptr<Dispatcher>& dispatcher,
+                                      const std::shared_ptr<DomainLister>& lister) {
+    struct EventContext {
+        std::shared_ptr<Dispatcher> dispatcher;
+        std::shared_ptr<DomainLister> lister;
     };
     const auto happened = [](virConnectPtr, virDomainPtr domain, int event, int detail,
                              void* opaque) {
-        const auto& heard = *static_cast<Heard*>(opaque);
-        heard.census->lifecycles().hear(uuid_of(domain), event, detail, read_clocks().now);
-        heard.census->look_again_at(uuid_of(domain));
-        heard.ear->look_soon();
+        const auto& context = *static_cast<EventContext*>(opaque);
+        context.lister->lifecycles().receive(uuid_of(domain), event, detail, read_clocks().now);
+        context.lister->look_again_at(uuid_of(domain));
+        context.dispatcher->look_soon();
         return 0;
     };
     const auto rebooted = [](virConnectPtr, virDomainPtr domain, void* opaque) {
-        const auto& heard = *static_cast<Heard*>(opaque);
-        heard.census->lifecycles().hear_reboot(uuid_of(domain), read_clocks().now);
-        heard.ear->look_soon();
+        const auto& context = *static_cast<EventContext*>(opaque);
+        context.lister->lifecycles().receive_reboot(uuid_of(domain), read_clocks().now);
+        context.dispatcher->look_soon();
     };
     const auto follow = [&](int kind, virConnectDomainEventGenericCallback callback) {
-        const auto forget = [](void* opaque) { delete static_cast<Heard*>(opaque); };
-        auto heard = std::make_unique<Heard>(Heard{ear, census});
+        const auto forget = [](void* opaque) { delete static_cast<EventContext*>(opaque); };
+        auto context = std::make_unique<EventContext>(EventContext{dispatcher, lister});
         const int id = virConnectDomainEventRegisterAny(connection.get(), nullptr, kind, callback,
-                                                        heard.get(), +forget);
-        if (id >= 0) heard.release();
+                                                        context.get(), +forget);
+        if (id >= 0) context.release();
     };
     follow(VIR_DOMAIN_EVENT_ID_LIFECYCLE, VIR_DOMAIN_EVENT_CALLBACK(+happened));
     follow(VIR_DOMAIN_EVENT_ID_REBOOT, +rebooted);
@@ -243,50 +245,50 @@ std::string LibvirtHypervisor::answer(const HookQuestion& question, const Rules&
 }
 
 void LibvirtHypervisor::look() {
-    if (ear_->will_look.exchange(true)) return;
-    seeing_.take([ear = ear_, census = census_, proof = proof_](const Connection& connection,
-                                                                const std::string& trouble) {
-        ear->will_look = false;
+    if (dispatcher_->will_look.exchange(true)) return;
+    seeing_.take([dispatcher = dispatcher_, lister = lister_, proof = proof_](
+                     const Connection& connection, const std::string& error) {
+        dispatcher->will_look = false;
         Listing listing =
-            connection ? census->take(connection) : Listing{read_clocks().now, trouble, {}};
-        if (listing.trouble.empty())
-            listing.hook = proof->follow(connection, [ear] { ear->look_soon(); });
-        ear->tell(&Hearers::listed, listing);
+            connection ? lister->take(connection) : Listing{read_clocks().now, error, {}};
+        if (listing.error.empty())
+            listing.hook = proof->follow(connection, [dispatcher] { dispatcher->look_soon(); });
+        dispatcher->dispatch(&Callbacks::listed, listing);
     });
 }
 
-void LibvirtHypervisor::carry_out(const Order& order) {
-    const Instant ordered = read_clocks().now;
-    const auto job = [ear = ear_, census = census_, order, ordered, settings = settings_,
-                      launches = launches_, migrations = migrations_](const Connection& connection,
-                                                                      const std::string& trouble) {
-        Outcome outcome{order.action, order.uuid, trouble};
+void LibvirtHypervisor::carry_out(const ActionRequest& request) {
+    const Instant requested = read_clocks().now;
+    const auto job = [dispatcher = dispatcher_, lister = lister_, request, requested,
+                      settings = settings_, launches = launches_, migrations = migrations_](
+                         const Connection& connection, const std::string& error) {
+        ActionResult result{request.action, request.uuid, error};
         const bool is_late =
-            order.action == VmAction::start && read_clocks().now >= after(ordered, start_worth);
+            request.action == VmAction::start && read_clocks().now >= after(requested, start_worth);
         if (is_late)
-            outcome.trouble = "libvirt timed out";
-        else if (connection && order.action == VmAction::start)
-            outcome = libvirt_start(connection, order, settings.state, *launches);
-        else if (connection && order.action == VmAction::move)
-            outcome = libvirt_move(connection, order, settings.move, *migrations);
-        else if (connection && order.action == VmAction::abort_move)
-            outcome = libvirt_abort_move(connection, order, *migrations);
+            result.error = "libvirt timed out";
+        else if (connection && request.action == VmAction::start)
+            result = libvirt_start(connection, request, settings.state, *launches);
+        else if (connection && request.action == VmAction::move)
+            result = libvirt_move(connection, request, settings.move, *migrations);
+        else if (connection && request.action == VmAction::abort_move)
+            result = libvirt_abort_move(connection, request, *migrations);
         else if (connection)
-            outcome.trouble = carried_out(connection, order, settings.state);
-        if (order.action == VmAction::move) migrations->end(order.uuid);
-        if (order.action == VmAction::move || order.action == VmAction::abort_move)
-            census->forget_migration(order.uuid);
+            result.error = carried_out(connection, request, settings.state);
+        if (request.action == VmAction::move) migrations->end(request.uuid);
+        if (request.action == VmAction::move || request.action == VmAction::abort_move)
+            lister->forget_migration(request.uuid);
         const bool has_answered =
             !is_late && connection && virConnectIsAlive(connection.get()) == 1;
-        if (!outcome.trouble.empty() && !has_answered) outcome.unanswered = true;
-        census->look_again_at(order.uuid);
-        ear->tell(&Hearers::done, outcome);
+        if (!result.error.empty() && !has_answered) result.unanswered = true;
+        lister->look_again_at(request.uuid);
+        dispatcher->dispatch(&Callbacks::done, result);
     };
-    switch (order.action) {
+    switch (request.action) {
         case VmAction::start:
         case VmAction::hand_back: return starting_.take(job);
-        case VmAction::move: migrations_->order(order.uuid); return moving_.take(job);
-        case VmAction::abort_move: migrations_->abort(order.uuid); return aborting_.take(job);
+        case VmAction::move: migrations_->add(request.uuid); return moving_.take(job);
+        case VmAction::abort_move: migrations_->abort(request.uuid); return aborting_.take(job);
         case VmAction::destroy: return ending_.take(job);
         case VmAction::shut_down:
         case VmAction::pause:
@@ -298,19 +300,21 @@ void LibvirtHypervisor::carry_out(const Order& order) {
 }
 
 void LibvirtHypervisor::find(const std::string& name) {
-    ending_.take([ear = ear_, name](const Connection& connection, const std::string& trouble) {
-        ear->tell(&Hearers::found, connection ? candidate(connection, name)
-                                              : Candidate{.name = name, .trouble = trouble});
-    });
+    ending_.take(
+        [dispatcher = dispatcher_, name](const Connection& connection, const std::string& error) {
+            dispatcher->dispatch(&Callbacks::found, connection
+                                                        ? candidate(connection, name)
+                                                        : Candidate{.name = name, .error = error});
+        });
 }
 
 void LibvirtHypervisor::examine(const std::vector<Examined>& vms,
                                 std::function<void(const ExaminedFaults&)> done) {
-    examining_.take([ear = ear_, census = census_, vms, done = std::move(done),
+    examining_.take([dispatcher = dispatcher_, lister = lister_, vms, done = std::move(done),
                      state = settings_.state](const Connection& connection, const std::string&) {
         ExaminedFaults faults =
-            connection ? libvirt_examination(connection, vms, state, *census) : std::nullopt;
-        ear->post([done, faults = std::move(faults)] { done(faults); });
+            connection ? libvirt_examination(connection, vms, state, *lister) : std::nullopt;
+        dispatcher->post([done, faults = std::move(faults)] { done(faults); });
     });
 }
 
@@ -323,7 +327,7 @@ Hypervisor::StorageJob LibvirtHypervisor::connection_test(const std::string& add
 
 Hypervisor::StorageJob LibvirtHypervisor::firmware_saver(const std::string& definition) const {
     return [definition, state = settings_.state,
-            passwords = census_->passwords(uuid_defined_in(definition))] {
+            passwords = lister_->passwords(uuid_defined_in(definition))] {
         const std::string firmware = FirmwareState(state, definition).save();
         const std::string console = ConsoleStore(state, definition).save(passwords);
         return firmware.empty() ? console : firmware;
@@ -333,7 +337,7 @@ Hypervisor::StorageJob LibvirtHypervisor::firmware_saver(const std::string& defi
 Hypervisor::Adoption LibvirtHypervisor::firmware_adopter(const std::string& definition,
                                                          Guarded guarded) const {
     return [definition, guarded, state = settings_.state,
-            passwords = census_->passwords(uuid_defined_in(definition))] {
+            passwords = lister_->passwords(uuid_defined_in(definition))] {
         return std::vector{adopt_firmware(FirmwareState(state, definition), guarded),
                            adopt_passwords(ConsoleStore(state, definition), passwords, guarded)};
     };

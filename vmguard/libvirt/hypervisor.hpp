@@ -7,10 +7,10 @@
 // for the guard: its answer comes from a thread that never calls libvirt.
 #pragma once
 
-#include "vmguard/libvirt/lister.hpp"
+#include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/hook_proof.hpp"
 #include "vmguard/libvirt/launches.hpp"
-#include "vmguard/libvirt/connection.hpp"
+#include "vmguard/libvirt/lister.hpp"
 #include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -31,12 +31,12 @@ class LibvirtHypervisor : public Hypervisor {
     };
 
     /// The hearers are called on the thread of `io`.
-    LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Hearers hearers);
+    LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Callbacks callbacks);
     ~LibvirtHypervisor() override;
 
     std::string answer(const HookQuestion& question, const Rules& rules) override;
     void look() override;
-    void carry_out(const Order& order) override;
+    void carry_out(const ActionRequest& request) override;
     void find(const std::string& name) override;
     void examine(const std::vector<Examined>& vms,
                  std::function<void(const ExaminedFaults&)> done) override;
@@ -46,23 +46,24 @@ class LibvirtHypervisor : public Hypervisor {
     domain::ImageFinder image_finder() const override;
 
  private:
-    struct Ear;  ///< where answers go, until this object ends
-    static void follow_events(const Connection& connection, const std::shared_ptr<Ear>& ear,
-                              const std::shared_ptr<Census>& census);
+    struct Dispatcher;  ///< where answers go, until this object ends
+    static void follow_events(const Connection& connection,
+                              const std::shared_ptr<Dispatcher>& dispatcher,
+                              const std::shared_ptr<DomainLister>& lister);
 
     Settings settings_;
-    std::shared_ptr<Ear> ear_;
+    std::shared_ptr<Dispatcher> dispatcher_;
     std::shared_ptr<Migrations> migrations_ = std::make_shared<Migrations>();
-    std::shared_ptr<Census> census_;
+    std::shared_ptr<DomainLister> lister_;
     std::shared_ptr<HookProof> proof_ = std::make_shared<HookProof>();
     std::shared_ptr<Launches> launches_ = std::make_shared<Launches>();
-    LibvirtLine seeing_;
-    LibvirtLine ending_;
-    LibvirtLine tending_;
-    LibvirtLine starting_;
-    LibvirtLine moving_;
-    LibvirtLine aborting_;
-    LibvirtLine examining_;
+    LibvirtWorker seeing_;
+    LibvirtWorker ending_;
+    LibvirtWorker tending_;
+    LibvirtWorker starting_;
+    LibvirtWorker moving_;
+    LibvirtWorker aborting_;
+    LibvirtWorker examining_;
 };
 
 }  // namespace inquest::vmguard

@@ -24,41 +24,42 @@ ListedVm::End end_by_event(int detail) {
 
 }  // namespace
 
-void Lifecycles::hear(const VmUuid& uuid, int event, int detail, Instant now) {
+void Lifecycles::receive(const VmUuid& uuid, int event, int detail, Instant now) {
     const std::lock_guard lock(mutex_);
     if (event == VIR_DOMAIN_EVENT_STOPPED) {
         endings_[uuid] = {end_by_event(detail), now};
         has_ended_.notify_all();
     } else if (event == VIR_DOMAIN_EVENT_STARTED) {
         endings_.erase(uuid);
-        if (detail == VIR_DOMAIN_EVENT_STARTED_FROM_SNAPSHOT) note(uuid, VmFailure::What::reverted);
+        if (detail == VIR_DOMAIN_EVENT_STARTED_FROM_SNAPSHOT)
+            record(uuid, VmFailure::What::reverted);
     } else if (event == VIR_DOMAIN_EVENT_UNDEFINED &&
                detail == VIR_DOMAIN_EVENT_UNDEFINED_REMOVED) {
-        note(uuid, VmFailure::What::undefined);
+        record(uuid, VmFailure::What::undefined);
     }
 }
 
-void Lifecycles::hear_reboot(const VmUuid& uuid, Instant now) {
+void Lifecycles::receive_reboot(const VmUuid& uuid, Instant now) {
     const std::lock_guard lock(mutex_);
     std::erase_if(reboots_,
                   [&](const auto& one) { return now >= after(one.second, reboot_lasts); });
-    if (reboots_.emplace(uuid, now).second) note(uuid, VmFailure::What::rebooted);
+    if (reboots_.emplace(uuid, now).second) record(uuid, VmFailure::What::rebooted);
 }
 
-void Lifecycles::note(const VmUuid& uuid, VmFailure::What what) {
+void Lifecycles::record(const VmUuid& uuid, VmFailure::What what) {
     const std::pair event{uuid, what};
     if (std::find(events_.begin(), events_.end(), event) == events_.end()) events_.push_back(event);
 }
 
 void Lifecycles::complete(Listing& listing) {
     std::set<VmUuid> listed, active;
-    for (const ListedVm& vm : listing.domains) {
+    for (const ListedVm& vm : listing.vms) {
         listed.insert(vm.uuid);
         if (is_active(vm.is)) active.insert(vm.uuid);
     }
     std::unique_lock lock(mutex_);
     std::erase_if(endings_, [&](const auto& one) {
-        return listing.asked >= after(one.second.heard, ending_kept);
+        return listing.asked >= after(one.second.received, ending_kept);
     });
     has_ended_.wait_for(lock, event_patience, [&] {
         return std::all_of(active_.begin(), active_.end(), [&](const VmUuid& uuid) {

@@ -16,8 +16,8 @@ namespace inquest::vmguard {
 class Lifecycles {
  public:
     /// `event` and `detail` as in libvirt's lifecycle callback.
-    void hear(const VmUuid& uuid, int event, int detail, Instant now);
-    void hear_reboot(const VmUuid& uuid, Instant now);
+    void receive(const VmUuid& uuid, int event, int detail, Instant now);
+    void receive_reboot(const VmUuid& uuid, Instant now);
     /// Adds `events` and `vanished` to a good listing. The event of a domain that has just vanished
     /// may still be on its way, so this waits a moment for it.
     void complete(Listing& listing);
@@ -25,9 +25,9 @@ class Lifecycles {
  private:
     struct Ending {
         ListedVm::End end = ListedVm::End::unknown;
-        Instant heard;
+        Instant received;
     };
-    void note(const VmUuid& uuid, VmFailure::What what);
+    void record(const VmUuid& uuid, VmFailure::What what);
 
     std::mutex mutex_;
     std::condition_variable has_ended_;

@@ -99,7 +99,7 @@ int parameter(const virDomainStatsRecord& record, std::string_view name) {
 /// libvirt's own figures count the memory of guests with shared access as cache, and so as free.
 void weigh(const Connection& connection, Listing& listing) {
     std::vector<storage::GuestMemory> guests;
-    for (const ListedVm& vm : listing.domains) {
+    for (const ListedVm& vm : listing.vms) {
         if (!vm.live.empty() && !huge_page_kib_of(vm.live))
             guests.push_back({vm.pid, size_of(vm.live).memory_mib});
     }
@@ -131,14 +131,14 @@ bool add_images(const Connection& connection, std::vector<ListedVm>& vms) {
 
 }  // namespace
 
-Listing Census::take(const Connection& connection) {
+Listing DomainLister::take(const Connection& connection) {
     Listing listing{.asked = read_clocks().now};
     const std::set<VmUuid> launched = migrations_->launched();
     virDomainStatsRecordPtr* records = nullptr;
     const int count =
         virConnectGetAllDomainStats(connection.get(), VIR_DOMAIN_STATS_STATE, &records, 0);
     if (count < 0) {
-        listing.trouble = libvirt_trouble();
+        listing.error = libvirt_error();
         return listing;
     }
     for (int i = 0; i < count; ++i) {
@@ -156,28 +156,28 @@ Listing Census::take(const Connection& connection) {
                                reason == VIR_DOMAIN_PAUSED_STARTING_UP;
         if (seen.is == Is::paused || starts_up) look_again_at(seen.uuid);
         if (!describe(record.dom, seen, listing.asked))
-            listing.trouble = "libvirt cannot describe " + seen.name + ": " + libvirt_trouble();
+            listing.error = "libvirt cannot describe " + seen.name + ": " + libvirt_error();
         // A copy that migrates in keeps that reason until all memory is here, which may be never.
         if (starts_up && seen.handover) seen.is = Is::paused;
         follow_migration(seen, launched.contains(seen.uuid), listing.asked);
         // QEMU stops the guest to send the last pages, and libvirt resumes it if that fails.
         if (seen.migration && seen.is == Is::paused && reason == VIR_DOMAIN_PAUSED_MIGRATION)
             seen.is = Is::running;
-        listing.domains.push_back(std::move(seen));
+        listing.vms.push_back(std::move(seen));
     }
     virDomainStatsRecordListFree(records);
-    std::sort(listing.domains.begin(), listing.domains.end(),
+    std::sort(listing.vms.begin(), listing.vms.end(),
               [](const ListedVm& a, const ListedVm& b) { return a.uuid < b.uuid; });
-    if (!add_images(connection, listing.domains)) listing.trouble = libvirt_trouble();
+    if (!add_images(connection, listing.vms)) listing.error = libvirt_error();
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
-        listing.trouble = "libvirt disconnected during the query";
-    if (listing.trouble.empty()) lifecycles_.complete(listing);
+        listing.error = "libvirt disconnected during the query";
+    if (listing.error.empty()) lifecycles_.complete(listing);
     return listing;
 }
 
 /// The migration of an earlier guard shows by the mark that it has left.
-void Census::follow_migration(ListedVm& vm, bool is_launched, Instant now) {
+void DomainLister::follow_migration(ListedVm& vm, bool is_launched, Instant now) {
     const bool is_marked = vm.handover && !vm.handover->complete;
     if (!is_active(vm.is) || (!is_launched && !is_marked)) return forget_migration(vm.uuid);
     vm.migration = progress_of(vm.uuid, now);
@@ -185,7 +185,7 @@ void Census::follow_migration(ListedVm& vm, bool is_launched, Instant now) {
 }
 
 /// Returns the last answer, and asks for the next.
-std::optional<MigrationProgress> Census::progress_of(const VmUuid& uuid, Instant now) {
+std::optional<MigrationProgress> DomainLister::progress_of(const VmUuid& uuid, Instant now) {
     const std::lock_guard lock(mutex_);
     Progress& progress = progress_[uuid];
     if (progress.asked) return progress.last;
@@ -202,12 +202,12 @@ std::optional<MigrationProgress> Census::progress_of(const VmUuid& uuid, Instant
     return progress.last;
 }
 
-void Census::forget_migration(const VmUuid& uuid) {
+void DomainLister::forget_migration(const VmUuid& uuid) {
     const std::lock_guard lock(mutex_);
     progress_.erase(uuid);
 }
 
-std::string Census::failed_disks_of(const VmUuid& uuid, Instant now) {
+std::string DomainLister::failed_disks_of(const VmUuid& uuid, Instant now) {
     const std::lock_guard lock(mutex_);
     FailedDisks& failed = failed_[uuid];
     if (!failed.asked) {
@@ -223,7 +223,7 @@ std::string Census::failed_disks_of(const VmUuid& uuid, Instant now) {
     return is_silent ? unnamed : failed.names;
 }
 
-bool Census::describe(virDomainPtr domain, ListedVm& vm, Instant now) {
+bool DomainLister::describe(virDomainPtr domain, ListedVm& vm, Instant now) {
     const std::optional<Traits> traits = traits_of(domain, vm.uuid, now);
     if (!traits) return false;
     // libvirt sends no event for a snapshot.
@@ -250,14 +250,14 @@ bool Census::describe(virDomainPtr domain, ListedVm& vm, Instant now) {
     return true;
 }
 
-std::string Census::passwords(const VmUuid& uuid) {
+std::string DomainLister::passwords(const VmUuid& uuid) {
     const std::lock_guard lock(mutex_);
     const auto found = passwords_.find(uuid);
     return found == passwords_.end() ? "" : found->second;
 }
 
-std::optional<Census::Traits> Census::traits_of(virDomainPtr domain, const VmUuid& uuid,
-                                                Instant now) {
+std::optional<DomainLister::Traits> DomainLister::traits_of(virDomainPtr domain, const VmUuid& uuid,
+                                                            Instant now) {
     {
         const std::lock_guard lock(mutex_);
         const auto found = known_.find(uuid);
@@ -291,7 +291,7 @@ std::optional<Census::Traits> Census::traits_of(virDomainPtr domain, const VmUui
     return traits;
 }
 
-void Census::look_again_at(const VmUuid& uuid) {
+void DomainLister::look_again_at(const VmUuid& uuid) {
     const std::lock_guard lock(mutex_);
     known_.erase(uuid);
 }

@@ -2,8 +2,8 @@
 // the XML of each. No call of a listing waits for a guest: one hung QEMU would hide all others.
 #pragma once
 
-#include "vmguard/libvirt/lifecycles.hpp"
 #include "vmguard/libvirt/connection.hpp"
+#include "vmguard/libvirt/lifecycles.hpp"
 #include "vmguard/libvirt/migrations.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
@@ -14,9 +14,9 @@
 
 namespace inquest::vmguard {
 
-class Census : public std::enable_shared_from_this<Census> {
+class DomainLister : public std::enable_shared_from_this<DomainLister> {
  public:
-    Census(const std::string& uri, std::shared_ptr<const Migrations> migrations)
+    DomainLister(const std::string& uri, std::shared_ptr<const Migrations> migrations)
         : migrations_(std::move(migrations)), asking_(uri, 2 + migrations_max) {}
 
     Listing take(const Connection& connection);
@@ -61,7 +61,7 @@ class Census : public std::enable_shared_from_this<Census> {
     std::map<VmUuid, Progress> progress_;
     std::shared_ptr<const Migrations> migrations_;
     Lifecycles lifecycles_;
-    LibvirtLine asking_;
+    LibvirtWorker asking_;
 };
 
 }  // namespace inquest::vmguard

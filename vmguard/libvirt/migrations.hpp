@@ -12,9 +12,9 @@ namespace inquest::vmguard {
 
 class Migrations {
  public:
-    void order(const VmUuid& uuid) {
+    void add(const VmUuid& uuid) {
         const std::lock_guard lock(mutex_);
-        ++moves_[uuid].orders;
+        ++moves_[uuid].requests;
     }
     /// The move goes to libvirt next. False: it was aborted, and must not begin.
     bool launch(const VmUuid& uuid) {
@@ -23,10 +23,10 @@ class Migrations {
         if (!move.is_aborted) move.is_launched = true;
         return !move.is_aborted;
     }
-    /// Once for each `order`.
+    /// Once for each `add`.
     void end(const VmUuid& uuid) {
         const std::lock_guard lock(mutex_);
-        if (--moves_[uuid].orders == 0) moves_.erase(uuid);
+        if (--moves_[uuid].requests == 0) moves_.erase(uuid);
     }
     /// Concerns only moves that are ordered by now.
     void abort(const VmUuid& uuid) {
@@ -50,7 +50,7 @@ class Migrations {
 
  private:
     struct Move {
-        unsigned orders = 0;
+        unsigned requests = 0;
         bool is_launched = false;
         bool is_aborted = false;
     };

@@ -34,70 +34,76 @@ bool has_migrated(virDomainPtr domain) {
            reason == VIR_DOMAIN_SHUTOFF_MIGRATED;
 }
 
-Outcome failed_move(const Order& order, std::string why, Cause cause = Cause::error) {
-    return {.action = order.action, .uuid = order.uuid, .trouble = std::move(why), .cause = cause};
+ActionResult failed_move(const ActionRequest& request, std::string why,
+                         Cause cause = Cause::error) {
+    return {
+        .action = request.action, .uuid = request.uuid, .error = std::move(why), .cause = cause};
 }
 
-Outcome aborted_move(const Order& order) {
-    return failed_move(order, "the migration was aborted", Cause::cancelled);
+ActionResult aborted_move(const ActionRequest& request) {
+    return failed_move(request, "the migration was aborted", Cause::cancelled);
 }
 
-Outcome unanswered_move(const Order& order, std::string why) {
-    Outcome outcome = failed_move(order, std::move(why));
-    outcome.unanswered = true;
-    return outcome;
+ActionResult unanswered_move(const ActionRequest& request, std::string why) {
+    ActionResult result = failed_move(request, std::move(why));
+    result.unanswered = true;
+    return result;
 }
 
 /// Of this thread's last call.
-Outcome refused_move(const Order& order) {
+ActionResult refused_move(const ActionRequest& request) {
     const int code = virGetLastErrorCode();
-    if (code == VIR_ERR_OPERATION_ABORTED) return aborted_move(order);
+    if (code == VIR_ERR_OPERATION_ABORTED) return aborted_move(request);
     const bool is_lasting = code == VIR_ERR_MIGRATE_UNSAFE || code == VIR_ERR_CPU_INCOMPATIBLE ||
                             says_unmigratable(virGetLastErrorMessage());
-    return failed_move(order, libvirt_trouble(), is_lasting ? Cause::needs_restart : Cause::error);
+    return failed_move(request, libvirt_error(), is_lasting ? Cause::needs_restart : Cause::error);
 }
 
-Outcome migrate(virDomainPtr domain, const Order& order, const std::string& to) {
+ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const std::string& to) {
     virTypedParameterPtr parameters = nullptr;
     int count = 0;
     int room = 0;
     // Its memory goes where the node is known to be, not to what its host name means here.
     virTypedParamsAddString(&parameters, &count, &room, VIR_MIGRATE_PARAM_URI,
-                            ("tcp://" + uri_host(order.to)).c_str());
+                            ("tcp://" + uri_host(request.to)).c_str());
     constexpr unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED |
                                VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_ABORT_ON_ERROR |
                                VIR_MIGRATE_AUTO_CONVERGE;
     const bool is_done = virDomainMigrateToURI3(domain, to.c_str(), parameters,
                                                 static_cast<unsigned>(count), flags) == 0;
-    const Outcome outcome = is_done ? Outcome{order.action, order.uuid} : refused_move(order);
+    const ActionResult result =
+        is_done ? ActionResult{request.action, request.uuid} : refused_move(request);
     virTypedParamsFree(parameters, count);
-    return outcome;
+    return result;
 }
 
 /// The guest is gone here, so the copy there is all there is of it.
-bool complete_handover(const Connection& there, const std::string& to, const Order& order) {
+bool complete_handover(const Connection& there, const std::string& to,
+                       const ActionRequest& request) {
     const Connection alive =
         virConnectIsAlive(there.get()) == 1 ? there : connect_to_peer(to).value_or(nullptr);
     if (!alive) return false;
-    const Domain copy = domain_of(alive, order.uuid);
-    return copy && set_handover(copy.get(), Handover{order.epoch, true});
+    const Domain copy = domain_of(alive, request.uuid);
+    return copy && set_handover(copy.get(), Handover{request.epoch, true});
 }
 
 /// libvirtd goes on with the migration of a guard that has died. Returns how that one ends;
 /// nothing if there is none, or if it fails.
-std::optional<Outcome> await_earlier_job(virDomainPtr domain, const Order& order,
-                                         const std::string& to, const Migrations& migrations) {
+std::optional<ActionResult> await_earlier_job(virDomainPtr domain, const ActionRequest& request,
+                                              const std::string& to, const Migrations& migrations) {
     OutgoingJob job = outgoing_job(domain);
     if (job && !*job) return std::nullopt;
     for (; job && *job; job = outgoing_job(domain)) std::this_thread::sleep_for(job_asked_each);
-    if (!job) return unanswered_move(order, job.error());
+    if (!job) return unanswered_move(request, job.error());
     if (!has_migrated(domain))
-        return migrations.is_aborted(order.uuid) ? std::optional(aborted_move(order))
-                                                 : std::nullopt;
+        return migrations.is_aborted(request.uuid) ? std::optional(aborted_move(request))
+                                                   : std::nullopt;
     // Only the copy proves that the earlier job had the same target.
     const auto there = connect_to_peer(to);
-    if (there && complete_handover(*there, to, order)) return Outcome{order.action, order.uuid};
-    return unanswered_move(order, "an earlier migration has completed, and its copy is not found");
+    if (there && complete_handover(*there, to, request))
+        return ActionResult{request.action, request.uuid};
+    return unanswered_move(request,
+                           "an earlier migration has completed, and its copy is not found");
 }
 
 }  // namespace
@@ -109,9 +115,9 @@ OutgoingJob outgoing_job(virDomainPtr domain) {
         // libvirt has no figures of an incoming migration.
         if (is_no_such_domain() || virGetLastErrorCode() == VIR_ERR_OPERATION_UNSUPPORTED)
             return std::nullopt;
-        const std::string trouble = libvirt_trouble();
+        const std::string error = libvirt_error();
         if (virDomainIsActive(domain) == 0 || is_no_such_domain()) return std::nullopt;
-        return tl::unexpected(trouble);
+        return tl::unexpected(error);
     }
     const auto figure = [&](const char* name) {
         unsigned long long value = 0;
@@ -128,65 +134,65 @@ OutgoingJob outgoing_job(virDomainPtr domain) {
     return progress;
 }
 
-Outcome libvirt_move(const Connection& connection, const Order& order, const std::string& uri,
-                     Migrations& migrations) {
-    const auto is_aborted = [&] { return migrations.is_aborted(order.uuid); };
-    const Domain domain = domain_of(connection, order.uuid);
-    if (!domain) return failed_move(order, libvirt_trouble());
-    const std::string to = peer_uri(uri, order.to);
-    if (const auto earlier = await_earlier_job(domain.get(), order, to, migrations))
+ActionResult libvirt_move(const Connection& connection, const ActionRequest& request,
+                          const std::string& uri, Migrations& migrations) {
+    const auto is_aborted = [&] { return migrations.is_aborted(request.uuid); };
+    const Domain domain = domain_of(connection, request.uuid);
+    if (!domain) return failed_move(request, libvirt_error());
+    const std::string to = peer_uri(uri, request.to);
+    if (const auto earlier = await_earlier_job(domain.get(), request, to, migrations))
         return *earlier;
 
     const auto there = connect_to_peer(to, is_aborted);
-    if (is_aborted()) return aborted_move(order);
-    if (!there) return failed_move(order, there.error(), Cause::needs_restart);
+    if (is_aborted()) return aborted_move(request);
+    if (!there) return failed_move(request, there.error(), Cause::needs_restart);
     // libvirt refuses a VM that the target still has under an earlier name.
-    if (const Domain old = domain_of(*there, order.uuid)) {
-        std::string trouble = rename_inactive(old.get(), virDomainGetName(domain.get()));
-        if (!trouble.empty()) return failed_move(order, std::move(trouble));
+    if (const Domain old = domain_of(*there, request.uuid)) {
+        std::string error = rename_inactive(old.get(), virDomainGetName(domain.get()));
+        if (!error.empty()) return failed_move(request, std::move(error));
     }
-    if (!migrations.launch(order.uuid)) return aborted_move(order);
-    if (!set_handover(domain.get(), Handover{order.epoch, false}))
-        return failed_move(order, libvirt_trouble());
+    if (!migrations.launch(request.uuid)) return aborted_move(request);
+    if (!set_handover(domain.get(), Handover{request.epoch, false}))
+        return failed_move(request, libvirt_error());
 
-    const Outcome outcome = migrate(domain.get(), order, to);
-    if (!outcome.trouble.empty()) {
+    const ActionResult result = migrate(domain.get(), request, to);
+    if (!result.error.empty()) {
         const OutgoingJob job = outgoing_job(domain.get());
-        if (!job || *job) return unanswered_move(order, outcome.trouble);
+        if (!job || *job) return unanswered_move(request, result.error);
         if (!has_migrated(domain.get())) {
             set_handover(domain.get(), std::nullopt);
-            return is_aborted() ? aborted_move(order) : outcome;
+            return is_aborted() ? aborted_move(request) : result;
         }
     }
     // From level 3 on the ledger tells the target too.
-    complete_handover(*there, to, order);
-    return {order.action, order.uuid};
+    complete_handover(*there, to, request);
+    return {request.action, request.uuid};
 }
 
 /// Asks again and again: libvirt takes no abort for a job that it is just about to begin.
-Outcome libvirt_abort_move(const Connection& connection, const Order& order,
-                           const Migrations& migrations) {
-    const Domain domain = domain_of(connection, order.uuid);
+ActionResult libvirt_abort_move(const Connection& connection, const ActionRequest& request,
+                                const Migrations& migrations) {
+    const Domain domain = domain_of(connection, request.uuid);
     if (!domain)
-        return is_no_such_domain() ? Outcome{order.action, order.uuid}
-                                   : unanswered_move(order, libvirt_trouble());
+        return is_no_such_domain() ? ActionResult{request.action, request.uuid}
+                                   : unanswered_move(request, libvirt_error());
     const Instant end = after(read_clocks().now, abort_patience);
     bool is_inherited = false;
     for (; read_clocks().now < end; std::this_thread::sleep_for(job_asked_each)) {
-        const bool is_own = migrations.launched().contains(order.uuid);
+        const bool is_own = migrations.launched().contains(request.uuid);
         // The guard has ordered a new move since.
-        if (is_own && !migrations.is_aborted(order.uuid)) return {order.action, order.uuid};
+        if (is_own && !migrations.is_aborted(request.uuid)) return {request.action, request.uuid};
         const OutgoingJob job = outgoing_job(domain.get());
-        if (!job) return unanswered_move(order, job.error());
+        if (!job) return unanswered_move(request, job.error());
         if (*job) {
             is_inherited = !is_own;
             virDomainAbortJob(domain.get());
         } else if (!is_own) {
             if (is_inherited) set_handover(domain.get(), std::nullopt);
-            return {order.action, order.uuid};
+            return {request.action, request.uuid};
         }
     }
-    return unanswered_move(order, "libvirt has not ended the migration");
+    return unanswered_move(request, "libvirt has not ended the migration");
 }
 
 }  // namespace inquest::vmguard

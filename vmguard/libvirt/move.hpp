@@ -25,11 +25,11 @@ OutgoingJob outgoing_job(virDomainPtr domain);
 
 /// `uri` leads to libvirt there, with {} for the address. After a failure no migration job runs,
 /// unless the outcome is `unanswered`.
-Outcome libvirt_move(const Connection& connection, const Order& order, const std::string& uri,
-                     Migrations& migrations);
+ActionResult libvirt_move(const Connection& connection, const ActionRequest& request,
+                          const std::string& uri, Migrations& migrations);
 
 /// Pre: Migrations::abort() has been called. Aborts no other kind of job.
-Outcome libvirt_abort_move(const Connection& connection, const Order& order,
-                           const Migrations& migrations);
+ActionResult libvirt_abort_move(const Connection& connection, const ActionRequest& request,
+                                const Migrations& migrations);
 
 }  // namespace inquest::vmguard

@@ -15,7 +15,7 @@ constexpr unsigned peer_keepalive_unanswered = 4;
 
 tl::expected<Connection, std::string> open_peer(const std::string& uri) {
     virConnectPtr opened = virConnectOpen(uri.c_str());
-    if (opened == nullptr) return tl::unexpected(libvirt_trouble());
+    if (opened == nullptr) return tl::unexpected(libvirt_error());
     virConnectSetKeepAlive(opened, peer_keepalive_seconds, peer_keepalive_unanswered);
     return Connection(opened, virConnectClose);
 }

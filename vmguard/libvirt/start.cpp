@@ -21,79 +21,80 @@ bool has_met_a_lock() {
     return virGetLastErrorCode() == VIR_ERR_RESOURCE_BUSY || says_locked(virGetLastErrorMessage());
 }
 
-std::string keep_aside(virDomainPtr domain, const Order& order,
+std::string keep_aside(virDomainPtr domain, const ActionRequest& request,
                        const std::filesystem::path& state) {
-    if (!order.keeps_replaced || is_same_definition(order.replaces, order.definition)) return "";
+    if (!request.keeps_replaced || is_same_definition(request.replaces, request.definition))
+        return "";
     const std::string name = fmt::format("{}.{}.xml", file_stem_of(domain), std::time(nullptr));
-    return files::write_private(state / "replaced" / name, order.replaces);
+    return files::write_private(state / "replaced" / name, request.replaces);
 }
 
 }  // namespace
 
 std::string discard_saved_memory(virDomainPtr domain) {
     const bool has_saved_memory = virDomainHasManagedSaveImage(domain, 0) == 1;
-    return has_saved_memory && virDomainManagedSaveRemove(domain, 0) != 0 ? libvirt_trouble() : "";
+    return has_saved_memory && virDomainManagedSaveRemove(domain, 0) != 0 ? libvirt_error() : "";
 }
 
 std::string rename_inactive(virDomainPtr domain, const std::string& name) {
     if (name == virDomainGetName(domain) || virDomainIsActive(domain) != 0) return "";
-    if (std::string trouble = discard_saved_memory(domain); !trouble.empty()) return trouble;
-    return virDomainRename(domain, name.c_str(), 0) == 0 ? "" : libvirt_trouble();
+    if (std::string error = discard_saved_memory(domain); !error.empty()) return error;
+    return virDomainRename(domain, name.c_str(), 0) == 0 ? "" : libvirt_error();
 }
 
-Outcome libvirt_start(const Connection& connection, const Order& order,
-                      const std::filesystem::path& state, Launches& launches) {
-    Outcome outcome{.action = VmAction::start, .uuid = order.uuid};
-    const Domain before = domain_of(connection, order.uuid);
+ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
+                           const std::filesystem::path& state, Launches& launches) {
+    ActionResult result{.action = VmAction::start, .uuid = request.uuid};
+    const Domain before = domain_of(connection, request.uuid);
     if (!before && !is_no_such_domain())
-        return {.uuid = order.uuid, .trouble = libvirt_trouble(), .unanswered = true};
-    if (before && virDomainIsActive(before.get()) == 1) return outcome;
-    outcome.trouble = wrong_disk(order, storage::identify);
-    if (outcome.trouble.empty()) outcome.trouble = FirmwareState(state, order.definition).restore();
-    if (outcome.trouble.empty() && before) {
+        return {.uuid = request.uuid, .error = libvirt_error(), .unanswered = true};
+    if (before && virDomainIsActive(before.get()) == 1) return result;
+    result.error = wrong_disk(request, storage::identify);
+    if (result.error.empty()) result.error = FirmwareState(state, request.definition).restore();
+    if (result.error.empty() && before) {
         const auto defined = definition_of(before.get());
-        if (!defined) return {.uuid = order.uuid, .trouble = libvirt_trouble(), .unanswered = true};
-        outcome.unanswered = !is_same_definition(*defined, order.replaces);
-        outcome.trouble = outcome.unanswered ? "its definition has just been edited"
-                                             : keep_aside(before.get(), order, state);
+        if (!defined) return {.uuid = request.uuid, .error = libvirt_error(), .unanswered = true};
+        result.unanswered = !is_same_definition(*defined, request.replaces);
+        result.error = result.unanswered ? "its definition has just been edited"
+                                         : keep_aside(before.get(), request, state);
     }
-    if (!outcome.trouble.empty()) return outcome;
+    if (!result.error.empty()) return result;
 
     const std::string xml =
-        ConsoleStore(state, order.definition).unmasked(passwords_of(before.get()));
-    if (before) outcome.trouble = rename_inactive(before.get(), name_of(xml));
-    if (!outcome.trouble.empty()) return outcome;
+        ConsoleStore(state, request.definition).unmasked(passwords_of(before.get()));
+    if (before) result.error = rename_inactive(before.get(), name_of(xml));
+    if (!result.error.empty()) return result;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
-    if (domain) outcome.defined = definition_of(domain.get()).value_or("");
+    if (domain) result.defined = definition_of(domain.get()).value_or("");
     constexpr int no = 0;
-    const unsigned how = order.restores ? VIR_DOMAIN_NONE : VIR_DOMAIN_START_FORCE_BOOT;
-    launches.begin(order.uuid);
+    const unsigned how = request.restores ? VIR_DOMAIN_NONE : VIR_DOMAIN_START_FORCE_BOOT;
+    launches.begin(request.uuid);
     const bool has_started = domain && virDomainSetAutostart(domain.get(), no) == 0 &&
                              virDomainCreateWithFlags(domain.get(), how) == 0;
-    launches.end(order.uuid);
-    if (has_started) return outcome;
-    outcome.trouble = libvirt_trouble();
-    outcome.locked = has_met_a_lock();
-    return outcome;
+    launches.end(request.uuid);
+    if (has_started) return result;
+    result.error = libvirt_error();
+    result.locked = has_met_a_lock();
+    return result;
 }
 
-std::string libvirt_define(const Connection& connection, const Order& order,
+std::string libvirt_define(const Connection& connection, const ActionRequest& request,
                            const std::filesystem::path& state) {
-    const Domain before = domain_of(connection, order.uuid);
-    if (!before && !is_no_such_domain()) return libvirt_trouble();
+    const Domain before = domain_of(connection, request.uuid);
+    if (!before && !is_no_such_domain()) return libvirt_error();
     if (before && virDomainIsActive(before.get()) != 0) return "it has just been started";
-    std::string trouble = FirmwareState(state, order.definition).restore();
-    Order replacing = order;
+    std::string error = FirmwareState(state, request.definition).restore();
+    ActionRequest replacing = request;
     replacing.keeps_replaced = true;
-    if (trouble.empty() && before) trouble = keep_aside(before.get(), replacing, state);
-    if (!trouble.empty()) return trouble;
+    if (error.empty() && before) error = keep_aside(before.get(), replacing, state);
+    if (!error.empty()) return error;
     const std::string xml =
-        ConsoleStore(state, order.definition).unmasked(passwords_of(before.get()));
-    if (before) trouble = rename_inactive(before.get(), name_of(xml));
-    if (!trouble.empty()) return trouble;
+        ConsoleStore(state, request.definition).unmasked(passwords_of(before.get()));
+    if (before) error = rename_inactive(before.get(), name_of(xml));
+    if (!error.empty()) return error;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
     // The disks have gone on since a memory was saved here.
-    return domain ? discard_saved_memory(domain.get()) : libvirt_trouble();
+    return domain ? discard_saved_memory(domain.get()) : libvirt_error();
 }
 
 }  // namespace inquest::vmguard

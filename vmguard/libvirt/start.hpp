@@ -1,8 +1,8 @@
 // Defines and starts a guarded VM in libvirt.
 #pragma once
 
-#include "vmguard/libvirt/launches.hpp"
 #include "vmguard/libvirt/connection.hpp"
+#include "vmguard/libvirt/launches.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 
 #include <filesystem>
@@ -10,12 +10,12 @@
 namespace inquest::vmguard {
 
 /// `state`: the guard's own folder. Waits for the VM's storage and for libvirt's hook.
-Outcome libvirt_start(const Connection& connection, const Order& order,
-                      const std::filesystem::path& state, Launches& launches);
+ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
+                           const std::filesystem::path& state, Launches& launches);
 
 /// Defines an unguarded VM as a start would, with its firmware state and console passwords, and
 /// keeps a copy of a definition that differs. Returns the error, if any.
-std::string libvirt_define(const Connection& connection, const Order& order,
+std::string libvirt_define(const Connection& connection, const ActionRequest& request,
                            const std::filesystem::path& state);
 
 /// Gives an inactive domain the name that its VM has by now. NVRAM, TPM state and snapshots stay;

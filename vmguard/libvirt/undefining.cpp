@@ -17,14 +17,13 @@ namespace {
 
 void must_succeed(bool done, const std::string& what) {
     if (!done)
-        throw service::Failure(what + ": " + libvirt_trouble() +
-                               ": see `systemctl status libvirtd`");
+        throw service::Failure(what + ": " + libvirt_error() + ": see `systemctl status libvirtd`");
 }
 
 void save_xml(const std::filesystem::path& file, const std::string& xml) {
     must_succeed(!xml.empty(), "cannot read the XML for " + file.string());
-    if (const std::string trouble = files::write_private(file, xml); !trouble.empty())
-        throw service::Failure(trouble);
+    if (const std::string error = files::write_private(file, xml); !error.empty())
+        throw service::Failure(error);
 }
 
 std::vector<Domain> guarded_domains(const Connection& connection, const std::string& list) {

@@ -23,15 +23,15 @@ constexpr auto arrival_poll = std::chrono::milliseconds(50);
 constexpr auto lock_poll = std::chrono::milliseconds(2);
 
 /// A copy that is here already keeps the epoch under which it came.
-bool note_arrival(const std::string& id, std::uint64_t epoch) {
+bool record_arrival(const std::string& id, std::uint64_t epoch) {
     return !Qemu::of(id) && arrivals.set(id, std::to_string(epoch));
 }
 
 std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context) {
     std::map<std::string, std::uint64_t> epochs;
-    const auto duty = context.duty();
+    const auto desired = context.desired();
     std::optional<Survey> cluster;
-    for (const wire::DesiredVm& vm : duty->vms) {
+    for (const wire::DesiredVm& vm : desired->vms) {
         const std::string id = vm.part == wire::VmPart::arrive ? id_of(vm.uuid) : "";
         if (id.empty() || !context.has_part(id, wire::VmPart::arrive)) continue;
         if (!cluster) cluster = context.view({}, {}).cluster;
@@ -74,13 +74,13 @@ void follow_lock(const std::string& id, std::uint64_t epoch, const std::vector<i
     }
     if (permits.target(id) == lock) return;
     permits.clear_link(id);
-    if (!lock.empty() && !permits.has(id) && note_arrival(id, epoch)) permits.link(id, lock);
+    if (!lock.empty() && !permits.has(id) && record_arrival(id, epoch)) permits.link(id, lock);
 }
 
 }  // namespace
 
 bool permit_arrival(const std::string& id, std::uint64_t epoch) {
-    return note_arrival(id, epoch) && permits.set(id, incoming_start);
+    return record_arrival(id, epoch) && permits.set(id, incoming_start);
 }
 
 std::vector<int> receivers_of(const CommandLines& processes, const std::string& id) {

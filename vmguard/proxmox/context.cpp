@@ -11,18 +11,18 @@ std::string mark_file(const std::string& id) { return "/etc/pve/inquest/" + id; 
 
 std::string id_of(const VmUuid& uuid) { return domain::id_of_uuid(wire::uuid_text(uuid)); }
 
-void Context::follow(const wire::DesiredState& duty) {
+void Context::follow(const wire::DesiredState& desired) {
     const std::lock_guard lock(mutex_);
-    duty_ = std::make_shared<const wire::DesiredState>(duty);
+    desired_ = std::make_shared<const wire::DesiredState>(desired);
 }
 
-std::shared_ptr<const wire::DesiredState> Context::duty() const {
+std::shared_ptr<const wire::DesiredState> Context::desired() const {
     const std::lock_guard lock(mutex_);
-    return duty_;
+    return desired_;
 }
 
-std::optional<wire::DesiredVm> Context::duty_of(const std::string& id) const {
-    const auto all = duty();
+std::optional<wire::DesiredVm> Context::desired_of(const std::string& id) const {
+    const auto all = desired();
     if (!all) return std::nullopt;
     for (const wire::DesiredVm& vm : all->vms) {
         if (vm.name == id && id_of(vm.uuid) == id) return vm;
@@ -31,18 +31,18 @@ std::optional<wire::DesiredVm> Context::duty_of(const std::string& id) const {
 }
 
 bool Context::has_lease() const {
-    const auto all = duty();
+    const auto all = desired();
     return all && wire::remaining(all->lease, read_clocks().reading()) > Duration::zero();
 }
 
 bool Context::has_part(const std::string& id, wire::VmPart part) const {
-    const auto vm = duty_of(id);
+    const auto vm = desired_of(id);
     return vm && vm->part == part && has_lease();
 }
 
 Surveyed Context::read() {
     const Instant began = boot_now();
-    Surveyed cluster = survey([&](const std::string& id) { return duty_of(id).has_value(); });
+    Surveyed cluster = survey([&](const std::string& id) { return desired_of(id).has_value(); });
     Keys marks;
     for (const std::string& id : arrivals.ids())
         marks[id] = files::read_start(mark_file(id)).value_or("");
@@ -52,7 +52,7 @@ Surveyed Context::read() {
     if (cluster)
         view_ = {*cluster, marks, began, ""};
     else
-        view_.trouble = cluster.error();
+        view_.error = cluster.error();
     was_read_.notify_all();
     return cluster;
 }
@@ -67,7 +67,7 @@ Surveyed Context::fresh() const {
     const Instant since = boot_now() - std::chrono::milliseconds(50);
     View seen = view(since, std::chrono::seconds(5));
     if (seen.read >= since) return std::move(seen.cluster);
-    return tl::unexpected(seen.trouble.empty() ? "/etc/pve does not answer" : seen.trouble);
+    return tl::unexpected(seen.error.empty() ? "/etc/pve does not answer" : seen.error);
 }
 
 }  // namespace inquest::proxmox

@@ -43,13 +43,13 @@ class Context {
         Survey cluster;  ///< the last one that could be read
         Keys marks;      ///< of the arrivals
         Instant read;    ///< when that reading began
-        std::string trouble = "/etc/pve has not answered yet";
+        std::string error = "/etc/pve has not answered yet";
     };
 
-    void follow(const wire::DesiredState& duty);
+    void follow(const wire::DesiredState& desired);
     /// Null before the first.
-    std::shared_ptr<const wire::DesiredState> duty() const;
-    std::optional<wire::DesiredVm> duty_of(const std::string& id) const;
+    std::shared_ptr<const wire::DesiredState> desired() const;
+    std::optional<wire::DesiredVm> desired_of(const std::string& id) const;
     bool has_lease() const;
     /// Is that this node's part in the VM, under a lease?
     bool has_part(const std::string& id, wire::VmPart part) const;
@@ -66,7 +66,7 @@ class Context {
  private:
     mutable std::mutex mutex_;
     mutable std::condition_variable was_read_;
-    std::shared_ptr<const wire::DesiredState> duty_;
+    std::shared_ptr<const wire::DesiredState> desired_;
     View view_;
     Instant tried_;
 };

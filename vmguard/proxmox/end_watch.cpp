@@ -40,15 +40,15 @@ EndWatch::End EndWatch::end_of(const std::string& id, Instant seen) {
     if (std::error_code ignored; std::filesystem::exists(qemu_folder + id + ".pid", ignored))
         return End::unknown;
     std::unique_lock lock(mutex_);
-    const bool is_noted =
-        noted_.wait_for(lock, verdict_takes, [&] { return verdicts_[id].at >= seen; });
-    return is_noted ? verdicts_[id].end : End::unknown;
+    const bool is_recorded =
+        recorded_.wait_for(lock, verdict_takes, [&] { return verdicts_[id].at >= seen; });
+    return is_recorded ? verdicts_[id].end : End::unknown;
 }
 
-void EndWatch::note(const std::string& id, End end) {
+void EndWatch::record(const std::string& id, End end) {
     const std::lock_guard lock(mutex_);
     verdicts_[id] = {boot_now(), end};
-    noted_.notify_all();
+    recorded_.notify_all();
 }
 
 void EndWatch::watch(const std::stop_token& stop) {
@@ -65,17 +65,17 @@ void EndWatch::watch(const std::stop_token& stop) {
             if (lock_vm(id, {}).is_open())
                 awaited[id] = boot_now() + cleanup_begins;
             else
-                note(id, End::unknown);
+                record(id, End::unknown);
         }
         if (awaited.empty()) continue;
         for (const auto& [pid, words] : all_command_lines()) {
             const std::vector<std::string> call = qm_arguments(words);
             if (call.size() == 4 && call[0] == "cleanup" && awaited.erase(call[1]) > 0)
-                note(call[1], call[2] == "1" && call[3] == "1" ? End::shut_down : End::unknown);
+                record(call[1], call[2] == "1" && call[3] == "1" ? End::shut_down : End::unknown);
         }
         std::erase_if(awaited, [&](const auto& one) {
             if (boot_now() < one.second) return false;
-            note(one.first, End::unknown);
+            record(one.first, End::unknown);
             return true;
         });
     }

@@ -29,10 +29,10 @@ class EndWatch {
     };
 
     void watch(const std::stop_token& stop);
-    void note(const std::string& id, End end);
+    void record(const std::string& id, End end);
 
     std::mutex mutex_;
-    std::condition_variable noted_;
+    std::condition_variable recorded_;
     std::map<std::string, Verdict> verdicts_;
     std::jthread thread_{[this](const std::stop_token& stop) { watch(stop); }};
 };

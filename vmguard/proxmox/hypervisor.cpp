@@ -3,9 +3,9 @@
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/proxmox/arrivals.hpp"
-#include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/config/assessment.hpp"
 #include "vmguard/proxmox/examination.hpp"
+#include "vmguard/proxmox/lister.hpp"
 #include "vmguard/proxmox/move.hpp"
 #include "vmguard/proxmox/start.hpp"
 #include "vmguard/proxmox/task.hpp"
@@ -26,7 +26,7 @@ constexpr const char* backup_start = "backup";
 /// Between the hook and the scope qm activates the VM's volumes.
 constexpr Duration permit_lasts = 2min;
 
-std::string ordered(const std::string& id, const char* command) {
+std::string run_qmp(const std::string& id, const char* command) {
     const auto done = qmp(id, command);
     return done ? "" : done.error();
 }
@@ -43,40 +43,41 @@ std::string resume(const std::string& id) {
     const std::string status = qmp(id, "query-status").value_or("");
     // The source has finished when its kernel has the last bytes. `cont` would succeed too early.
     if (status == "inmigrate") return "the last of its memory has not arrived yet";
-    std::string trouble = ordered(id, status == "suspended" ? "system_wakeup" : "cont");
-    if (!trouble.empty()) return trouble;
+    std::string error = run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
+    if (!error.empty()) return error;
     arrivals.clear(id);
     interruptions.clear(id);
     return "";
 }
 
 /// The rules repeat a failed order after a second, and each qm takes as long.
-std::string slowly(std::string trouble) {
-    std::this_thread::sleep_for(trouble.empty() ? 500ms : 10s);
-    return trouble;
+std::string slowly(std::string error) {
+    std::this_thread::sleep_for(error.empty() ? 500ms : 10s);
+    return error;
 }
 
 /// `move` is the VM's last one; null: it has had none.
-vmguard::Outcome outcome_of(Context& context, const vmguard::Order& order, MoveControl* move) {
-    const std::string id = id_of(order.uuid);
-    const auto done = [&](const std::string& trouble) {
-        return vmguard::Outcome{order.action, order.uuid, trouble};
+vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& request,
+                              MoveControl* move) {
+    const std::string id = id_of(request.uuid);
+    const auto done = [&](const std::string& error) {
+        return vmguard::ActionResult{request.action, request.uuid, error};
     };
-    switch (order.action) {
+    switch (request.action) {
         case VmAction::start: break;
-        case VmAction::shut_down: return done(ordered(id, "system_powerdown"));
+        case VmAction::shut_down: return done(run_qmp(id, "system_powerdown"));
         case VmAction::destroy: return done(destroy(id));
-        case VmAction::pause: interruptions.set(id); return done(ordered(id, "stop"));
+        case VmAction::pause: interruptions.set(id); return done(run_qmp(id, "stop"));
         case VmAction::resume: return done(resume(id));
-        case VmAction::move: return move_live(context, order, *move);
-        case VmAction::abort_move: return abort_move(order, move);
+        case VmAction::move: return move_live(context, request, *move);
+        case VmAction::abort_move: return abort_move(request, move);
         case VmAction::secure: return done(slowly(secure(context, id)));
         // All nodes share one definition, so none is removed.
         case VmAction::undefine:
         case VmAction::hand_back:
         case VmAction::unmark: return done(slowly(unmark(context, id)));
     }
-    return start(context, order);
+    return start(context, request);
 }
 
 /// No permit outlives the guard that gave it.
@@ -89,8 +90,8 @@ void revoke_permits() {
 
 class ProxmoxHypervisor final : public vmguard::Hypervisor {
  public:
-    ProxmoxHypervisor(boost::asio::io_context& io, Hearers hearers, Context::Log log)
-        : hearers_(std::move(hearers)),
+    ProxmoxHypervisor(boost::asio::io_context& io, Callbacks callbacks, Context::Log log)
+        : callbacks_(std::move(callbacks)),
           context_(std::make_shared<Context>(std::move(log))),
           lanes_(io) {
         revoke_permits();
@@ -100,8 +101,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     ~ProxmoxHypervisor() override { revoke_permits(); }
 
-    void follow(const wire::DesiredState& duty) override {
-        context_->follow(duty);
+    void follow(const wire::DesiredState& desired) override {
+        context_->follow(desired);
         once("arrivals", [](Context& context) { watch_arrivals(context); });
     }
 
@@ -140,36 +141,37 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("sweep", [sweeper = sweeper_](Context& context) { sweeper->sweep(context); });
         run(
             "census",
-            [asked, census = census_](Context& context) {
+            [asked, lister = lister_](Context& context) {
                 const vmguard::HookState hook = keep_refusals(context);
-                vmguard::Listing listing = census->take(context, asked);
+                vmguard::Listing listing = lister->take(context, asked);
                 listing.hook = hook;
                 return listing;
             },
             [this](const vmguard::Listing& listing) {
                 looks_ = false;
-                hearers_.listed(listing);
+                callbacks_.listed(listing);
                 if (std::exchange(looks_again_, false)) look();
             });
     }
 
     /// A pause must not overtake a resume.
-    void carry_out(const vmguard::Order& order) override {
-        if (order.action == VmAction::start)
+    void carry_out(const vmguard::ActionRequest& request) override {
+        if (request.action == VmAction::start)
             once("survey", [](Context& context) { context.read(); });
-        std::shared_ptr<MoveControl>& move = moves_[order.uuid];
-        if (order.action == VmAction::move) move = std::make_shared<MoveControl>();
-        if (order.action == VmAction::abort_move && move) move->is_aborted = true;
-        const VmAction lane = order.action == VmAction::pause ? VmAction::resume : order.action;
+        std::shared_ptr<MoveControl>& move = moves_[request.uuid];
+        if (request.action == VmAction::move) move = std::make_shared<MoveControl>();
+        if (request.action == VmAction::abort_move && move) move->is_aborted = true;
+        const VmAction lane = request.action == VmAction::pause ? VmAction::resume : request.action;
         run(
-            std::string(word(lane)) + " " + id_of(order.uuid),
-            [order, move](Context& context) { return outcome_of(context, order, move.get()); },
-            hearers_.done);
+            std::string(word(lane)) + " " + id_of(request.uuid),
+            [request, move](Context& context) { return perform(context, request, move.get()); },
+            callbacks_.done);
     }
 
     void find(const std::string& name) override {
         run(
-            "find", [name](Context& context) { return candidate(context, name); }, hearers_.found);
+            "find", [name](Context& context) { return candidate(context, name); },
+            callbacks_.found);
     }
 
     void examine(const std::vector<vmguard::Examined>& vms,
@@ -204,10 +206,10 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
  private:
-    template <typename Work, typename Hearer>
-    void run(const std::string& lane, Work work, Hearer hearer) {
-        lanes_.take(lane, [context = context_, work, hearer] {
-            return [hearer, result = work(*context)] { hearer(result); };
+    template <typename Work, typename Callback>
+    void run(const std::string& lane, Work work, Callback callback) {
+        lanes_.take(lane, [context = context_, work, callback] {
+            return [callback, result = work(*context)] { callback(result); };
         });
     }
 
@@ -223,14 +225,14 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     /// The hook has seen that this very start waits for the VM's memory, and is asked only once.
     std::string admit_migration(vmguard::HookQuestion question, const Rules& rules) {
         const std::string id = id_of(question.uuid);
-        const auto duty = context_->duty_of(id);
-        question.migration_epoch = duty ? duty->epoch : 0;
+        const auto desired = context_->desired_of(id);
+        question.migration_epoch = desired ? desired->epoch : 0;
         question.ticket = 1;
         std::string why = rules(question);
         question.operation = vmguard::HookQuestion::Operation::prepare;
         if (why.empty()) why = rules(question);
-        if (!why.empty() || !duty) return why;
-        if (!permit_arrival(id, duty->epoch))
+        if (!why.empty() || !desired) return why;
+        if (!permit_arrival(id, desired->epoch))
             return "a QEMU of it is here, or /run is not writable";
         revoke_after_start(id, incoming_start);
         return "";
@@ -246,9 +248,9 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         });
     }
 
-    Hearers hearers_;
+    Callbacks callbacks_;
     std::shared_ptr<Context> context_;
-    std::shared_ptr<Census> census_ = std::make_shared<Census>();
+    std::shared_ptr<VmLister> lister_ = std::make_shared<VmLister>();
     std::shared_ptr<Sweeper> sweeper_ = std::make_shared<Sweeper>();
     vmguard::StorageLanes lanes_;
     std::map<std::string, int> queued_;
@@ -260,10 +262,10 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
 }  // namespace
 
-std::unique_ptr<vmguard::Hypervisor> make_hypervisor(boost::asio::io_context& io,
-                                                     const vmguard::Hypervisor::Hearers& hearers,
-                                                     std::function<void(const std::string&)> log) {
-    return std::make_unique<ProxmoxHypervisor>(io, hearers, std::move(log));
+std::unique_ptr<vmguard::Hypervisor> make_hypervisor(
+    boost::asio::io_context& io, const vmguard::Hypervisor::Callbacks& callbacks,
+    std::function<void(const std::string&)> log) {
+    return std::make_unique<ProxmoxHypervisor>(io, callbacks, std::move(log));
 }
 
 }  // namespace inquest::proxmox

@@ -13,8 +13,8 @@
 namespace inquest::proxmox {
 
 /// The hearers are called on the thread of `io`, `log` on any.
-std::unique_ptr<vmguard::Hypervisor> make_hypervisor(boost::asio::io_context& io,
-                                                     const vmguard::Hypervisor::Hearers& hearers,
-                                                     std::function<void(const std::string&)> log);
+std::unique_ptr<vmguard::Hypervisor> make_hypervisor(
+    boost::asio::io_context& io, const vmguard::Hypervisor::Callbacks& callbacks,
+    std::function<void(const std::string&)> log);
 
 }  // namespace inquest::proxmox

@@ -49,15 +49,15 @@ HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>
     return memory;
 }
 
-std::string hold_of(const Context::View& view, const wire::DesiredState& duty, Instant now) {
+std::string hold_of(const Context::View& view, const wire::DesiredState& desired, Instant now) {
     const Survey& cluster = view.cluster;
-    if (!view.trouble.empty()) return view.trouble;
+    if (!view.error.empty()) return view.error;
     if (now - view.read > survey_lasts)
         return "/etc/pve does not answer: see `systemctl status pve-cluster`";
-    if (!duty.node.empty() && cluster.node_named(duty.node) != cluster.self)
+    if (!desired.node.empty() && cluster.node_named(desired.node) != cluster.self)
         return "Proxmox VE calls this node " + cluster.self +
                ": let it join Inquest under that name";
-    const bool waits = way_to_start(cluster, duty.off, allowed_here(cluster)) == StartWay::none;
+    const bool waits = way_to_start(cluster, desired.off, allowed_here(cluster)) == StartWay::none;
     return waits ? "corosync has no quorum, so Proxmox VE starts nothing: see `pvecm status` and "
                    "docs/guides/proxmox.md"
                  : "";
@@ -65,7 +65,7 @@ std::string hold_of(const Context::View& view, const wire::DesiredState& duty, I
 
 }  // namespace
 
-std::string Census::find_processes(const std::set<std::string>& guarded) {
+std::string VmLister::find_processes(const std::set<std::string>& guarded) {
     for (auto& [id, known] : known_) {
         if (!known.qemu || !known.qemu->ends_within({})) continue;
         known.qemu.reset();
@@ -106,12 +106,12 @@ std::string Census::find_processes(const std::set<std::string>& guarded) {
     return "";
 }
 
-vmguard::ListedVm Census::listed(const Context& context, const Context::View& view,
-                                 const std::string& id) {
+vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& view,
+                                   const std::string& id) {
     Known& known = known_[id];
     const Guest& guest = view.cluster.guest(id);
     const bool is_filed = guest.node == view.cluster.self;
-    const auto duty = context.duty_of(id);
+    const auto desired = context.desired_of(id);
     vmguard::ListedVm vm{.uuid = *vmguard::parse_uuid(domain::uuid_of_id(id)), .name = id};
     vm.end = known.end;
     vm.autostart = is_filed && is_on(guest.settings, "onboot");
@@ -120,20 +120,20 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
     if (orphans.has(id) && (known.qemu || (lock_vm(id, {}).is_open() && !Qemu::of(id))))
         orphans.clear(id);
     if (!known.qemu) {
-        if (!duty || !vmguard::is_ours(*duty)) known.may_have_migrated = false;
+        if (!desired || !vmguard::is_ours(*desired)) known.may_have_migrated = false;
         if (known.may_have_migrated && !is_filed) vm.is = Is::migrated;
         // The survey may be older than the move, so only the move tells a hand-over from a crash.
         if (orphans.has(id) || departures.has(id))
             vm.is = Is::running;
-        else if (duty && vmguard::is_ours(*duty) &&
-                 departed.text(id).starts_with(std::to_string(duty->epoch) + " "))
+        else if (desired && vmguard::is_ours(*desired) &&
+                 departed.text(id).starts_with(std::to_string(desired->epoch) + " "))
             vm.is = Is::migrated;
         return vm;
     }
     const bool is_held =
         known.status == "prelaunch" ||
         (known.status.empty() && known.qemu->has_option("-S") &&
-         !known.qemu->has_option("-incoming") && duty && duty->part == wire::VmPart::unowned);
+         !known.qemu->has_option("-incoming") && desired && desired->part == wire::VmPart::unowned);
     if (is_held && value_of(guest.settings, "lock") == "backup") return vm;
 
     const bool awaits_qmeventd = known.powered_off && known.end == End::unknown;
@@ -148,7 +148,7 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
         vm.handover = {std::strtoull(epoch.c_str(), nullptr, 10),
                        value_of(view.marks, id) == epoch + " " + view.cluster.self};
         vm.handover->has_never_run = true;
-        if (!duty || !vmguard::is_ours(*duty) || known.unowned_at == Instant())
+        if (!desired || !vmguard::is_ours(*desired) || known.unowned_at == Instant())
             known.unowned_at = boot_now();
         vm.handover->is_known = vm.handover->complete || view.read > known.unowned_at + mark_lags;
     }
@@ -166,11 +166,11 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
     return vm;
 }
 
-vmguard::Listing Census::take(const Context& context, Instant asked) {
+vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     vmguard::Listing listing{.asked = asked};
     const std::set<std::string> guarded = asserted_ids();
-    listing.trouble = find_processes(guarded);
-    if (!listing.trouble.empty()) return listing;
+    listing.error = find_processes(guarded);
+    if (!listing.error.empty()) return listing;
     const Context::View view = context.view(asked, 300ms);
     for (const auto& [id, guest] : view.cluster.guests) {
         if (guest.node == view.cluster.self && !guest.is_container) known_.try_emplace(id);
@@ -183,13 +183,13 @@ vmguard::Listing Census::take(const Context& context, Instant asked) {
         const Guest& guest = view.cluster.guest(id);
         vm.marked = guarded.contains(id) &&
                     (guest.node != view.cluster.self || guest.settings.contains("hookscript"));
-        if (vm.is != Is::off || !vm.defined.empty()) listing.domains.push_back(std::move(vm));
+        if (vm.is != Is::off || !vm.defined.empty()) listing.vms.push_back(std::move(vm));
     }
-    std::sort(listing.domains.begin(), listing.domains.end(),
+    std::sort(listing.vms.begin(), listing.vms.end(),
               [](const auto& a, const auto& b) { return a.uuid < b.uuid; });
-    const auto duty = context.duty();
-    listing.hold = hold_of(view, duty ? *duty : wire::DesiredState{}, asked);
-    listing.memory = memory_of(view.cluster, listing.domains);
+    const auto desired = context.desired();
+    listing.hold = hold_of(view, desired ? *desired : wire::DesiredState{}, asked);
+    listing.memory = memory_of(view.cluster, listing.vms);
     listing.vcpus = static_cast<std::uint16_t>(std::thread::hardware_concurrency());
     return listing;
 }

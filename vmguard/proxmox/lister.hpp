@@ -13,7 +13,7 @@
 namespace inquest::proxmox {
 
 /// One thread at a time.
-class Census {
+class VmLister {
  public:
     vmguard::Listing take(const Context& context, Instant asked);
 

@@ -118,8 +118,12 @@ std::string hindrance(const Surveyed& cluster, const std::string& id, const std:
 /// One `qm migrate`.
 class Move {
  public:
-    Move(Context& context, const wire::DesiredVm& duty, const MoveControl& control)
-        : context_(context), duty_(duty), control_(control), id_(duty.name), qemu_(Qemu::of(id_)) {}
+    Move(Context& context, const wire::DesiredVm& desired, const MoveControl& control)
+        : context_(context),
+          desired_(desired),
+          control_(control),
+          id_(desired.name),
+          qemu_(Qemu::of(id_)) {}
 
     Failure run() {
         if (Failure failure = take_lock()) return failure;
@@ -133,7 +137,7 @@ class Move {
                                                            before + "; resume the VM first"};
         paused_departures.clear(id_);
         if ((is_paused_ && !paused_departures.set(id_)) ||
-            !departures.set(id_, std::to_string(duty_.epoch) + " " + target_))
+            !departures.set(id_, std::to_string(desired_.epoch) + " " + target_))
             return MoveFailure{.why = "/run is not writable"};
         Failure failure = migrate();
         if (failure && end_migration(context_, id_)) failure.reset();
@@ -144,13 +148,13 @@ class Move {
  private:
     std::string status() const { return qmp(id_, "query-status").value_or(""); }
 
-    bool is_ordered() const {
+    bool is_requested() const {
         return context_.has_part(id_, wire::VmPart::leave) &&
-               context_.duty_of(id_).value_or(wire::DesiredVm{}).to_node == duty_.to_node;
+               context_.desired_of(id_).value_or(wire::DesiredVm{}).to_node == desired_.to_node;
     }
     bool is_wanted() const {
-        return is_ordered() && !control_.is_aborted &&
-               !context_.duty_of(id_).value_or(duty_).move.agreed.is_cancelled;
+        return is_requested() && !control_.is_aborted &&
+               !context_.desired_of(id_).value_or(desired_).move.agreed.is_cancelled;
     }
     static MoveFailure aborted() { return {Cause::cancelled, "the migration was aborted"}; }
 
@@ -158,9 +162,9 @@ class Move {
     Failure take_lock() {
         for (const Instant began = boot_now(); is_wanted(); std::this_thread::sleep_for(200ms)) {
             const Surveyed cluster = context_.fresh();
-            std::string why = hindrance(cluster, id_, duty_.to_node);
+            std::string why = hindrance(cluster, id_, desired_.to_node);
             if (why.empty()) {
-                target_ = cluster->node_named(duty_.to_node);
+                target_ = cluster->node_named(desired_.to_node);
                 lock_ = lock_vm(id_, 1s);
                 if (lock_.is_open()) return std::nullopt;
                 why = "another task of Proxmox VE works on it";
@@ -185,7 +189,7 @@ class Move {
         lock_.close();
         if (!failure) failure = await(task, "starting migration of VM", standstill_max);
         if (failure) return failure;
-        if (!is_ordered()) return aborted();
+        if (!is_requested()) return aborted();
         if (!is_paused_ && !qmp(id_, "cont", 1s))
             return MoveFailure{.why = "the guest does not resume"};
         return follow(task);
@@ -197,7 +201,7 @@ class Move {
     }
 
     Failure await(Task& task, const std::string& words, Duration patience) const {
-        for (const Instant end = boot_now() + patience; !task.has_said(words);) {
+        for (const Instant end = boot_now() + patience; !task.has_printed(words);) {
             if (!task.goes_on(50ms)) return failure_of(task);
             if (!is_wanted()) return aborted();
             if (boot_now() >= end)
@@ -207,27 +211,27 @@ class Move {
     }
 
     Failure follow(Task& task) const {
-        for (Instant heard = boot_now(); is_wanted();) {
+        for (Instant last_output = boot_now(); is_wanted();) {
             const std::size_t before = task.output().size();
             const bool goes_on = task.goes_on(50ms);
             if (hand_over(context_, id_, qemu_)) return std::nullopt;
             if (!goes_on) return failure_of(task);
             if (!qemu_ || qemu_->ends_within({}))
                 return MoveFailure{.why = "its QEMU has ended during the migration"};
-            if (task.output().size() != before) heard = boot_now();
-            if (boot_now() - heard >= silence_max)
+            if (task.output().size() != before) last_output = boot_now();
+            if (boot_now() - last_output >= silence_max)
                 return MoveFailure{.why = target_ + " no longer answers"};
         }
         // A guest whose memory has left stands still, so it does not wait for qm.
         for (const Instant end = boot_now() + qm_cleans_up;
-             is_ordered() && boot_now() < end && qmp(id_, "migrate_cancel") &&
+             is_requested() && boot_now() < end && qmp(id_, "migrate_cancel") &&
              status() != "postmigrate" && task.goes_on(200ms);)
             continue;
         return aborted();
     }
 
     Context& context_;
-    const wire::DesiredVm& duty_;
+    const wire::DesiredVm& desired_;
     const MoveControl& control_;
     const std::string id_;
     const std::optional<Qemu> qemu_;
@@ -238,35 +242,37 @@ class Move {
 
 }  // namespace
 
-vmguard::Outcome move_live(Context& context, const vmguard::Order& order, MoveControl& control) {
-    const auto duty = context.duty_of(id_of(order.uuid));
-    Failure failure = duty ? Move(context, *duty, control).run()
-                           : MoveFailure{Cause::cancelled, "it is no longer guarded"};
+vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& request,
+                                MoveControl& control) {
+    const auto desired = context.desired_of(id_of(request.uuid));
+    Failure failure = desired ? Move(context, *desired, control).run()
+                              : MoveFailure{Cause::cancelled, "it is no longer guarded"};
     // qm has now ended the copy that an earlier migration left at the target.
-    if (duty && failure && failure->why.find("already running") != std::string::npos &&
-        !interruptions.has(duty->name))
-        failure = Move(context, *duty, control).run();
+    if (desired && failure && failure->why.find("already running") != std::string::npos &&
+        !interruptions.has(desired->name))
+        failure = Move(context, *desired, control).run();
     control.has_ended = true;
-    if (!failure) return {order.action, order.uuid, ""};
-    return {.action = order.action,
-            .uuid = order.uuid,
-            .trouble = failure->why,
+    if (!failure) return {request.action, request.uuid, ""};
+    return {.action = request.action,
+            .uuid = request.uuid,
+            .error = failure->why,
             .cause = failure->cause};
 }
 
-vmguard::Outcome abort_move(const vmguard::Order& order, const MoveControl* control) {
-    const std::string id = id_of(order.uuid);
+vmguard::ActionResult abort_move(const vmguard::ActionRequest& request,
+                                 const MoveControl* control) {
+    const std::string id = id_of(request.uuid);
     for (const Instant end = boot_now() + abort_takes_max; boot_now() < end;
          std::this_thread::sleep_for(200ms)) {
         // The move's own thread may hang in /etc/pve.
         qmp(id, "migrate_cancel");
         if ((control != nullptr && !control->has_ended) || departures.has(id)) continue;
         const auto migration = migration_of(id);
-        if (migration ? !migration->runs : !Qemu::of(id)) return {order.action, order.uuid, ""};
+        if (migration ? !migration->runs : !Qemu::of(id)) return {request.action, request.uuid, ""};
     }
-    return {.action = order.action,
-            .uuid = order.uuid,
-            .trouble = "its migration has not ended yet",
+    return {.action = request.action,
+            .uuid = request.uuid,
+            .error = "its migration has not ended yet",
             .unanswered = true};
 }
 

@@ -16,11 +16,12 @@ struct MoveControl {
     std::atomic<bool> has_ended = false;
 };
 
-vmguard::Outcome move_live(Context& context, const vmguard::Order& order, MoveControl& control);
+vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& request,
+                                MoveControl& control);
 
 /// Cancels the VM's migration until none runs. `control` is that of this guard's last move of the
 /// VM, and is already marked as aborted; null: there was none.
-vmguard::Outcome abort_move(const vmguard::Order& order, const MoveControl* control);
+vmguard::ActionResult abort_move(const vmguard::ActionRequest& request, const MoveControl* control);
 
 /// Ends a move that has failed, or whose guard has died. It resumes nothing: the rules do that,
 /// and the Sweeper unlocks the VM.

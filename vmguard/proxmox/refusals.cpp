@@ -30,9 +30,9 @@ std::string install_hook_script() {
     static const std::string hook =
         fs::read_symlink("/proc/self/exe").replace_filename("inquest-hook");
     if (::access(hook.c_str(), X_OK) != 0) return hook + " is missing: reinstall inquest-guardd";
-    const std::string trouble = keep_file(script, "#!/bin/sh\nexec '" + hook + "' \"$@\"\n");
+    const std::string error = keep_file(script, "#!/bin/sh\nexec '" + hook + "' \"$@\"\n");
     if (::access(script, X_OK) != 0) ::chmod(script, 0755);
-    return trouble;
+    return error;
 }
 
 std::string add_assertion(const std::string& id) {

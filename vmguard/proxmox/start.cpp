@@ -23,14 +23,15 @@ constexpr const char* start_in_perl =
     "shift});";
 
 /// Why the VM cannot start here at all.
-std::string obstacle(const Survey& cluster, const vmguard::Order& order, const std::string& id) {
+std::string obstacle(const Survey& cluster, const vmguard::ActionRequest& request,
+                     const std::string& id) {
     if (cluster.guest(id).settings.empty()) return "Proxmox VE has no VM " + id + " any more";
     // `qm start` would only ask the HA, and report success.
     if (cluster.in_ha.contains(id)) return ha_conflict(id);
     if (cluster.guest(id).node == cluster.self) return "";
     const Assessment vm = assess(cluster, id);
     for (const domain::Disk& disk : vm.summary.disks) {
-        if (domain::is_another_disk(storage::identify(disk.source), order.disks))
+        if (domain::is_another_disk(storage::identify(disk.source), request.disks))
             return disk.source.path + " is another disk on this node";
     }
     return vm.ties.empty() ? "" : vm.ties.front();
@@ -44,14 +45,14 @@ bool is_stale(const std::string& lock, const Survey& cluster, const Guest& guest
 
 class Start {
  public:
-    Start(Context& context, const vmguard::Order& order)
-        : context_(context), order_(order), id_(id_of(order.uuid)) {}
+    Start(Context& context, const vmguard::ActionRequest& request)
+        : context_(context), request_(request), id_(id_of(request.uuid)) {}
 
-    vmguard::Outcome run() const {
+    vmguard::ActionResult run() const {
         const Surveyed cluster = context_.fresh();
         if (!cluster) return later(cluster.error());
-        if (const std::string why = obstacle(*cluster, order_, id_); !why.empty())
-            return result(why);
+        if (const std::string why = obstacle(*cluster, request_, id_); !why.empty())
+            return finished(why);
         const Guest& guest = cluster->guest(id_);
         const std::string lock = value_of(guest.settings, "lock");
         if (!lock.empty() && !is_stale(lock, *cluster, guest))
@@ -61,8 +62,8 @@ class Start {
         if (departures.has(id_) || !drops_mark(*cluster))
             return later("its last move is not cleared up");
         if (Qemu::of(id_)) return later("a QEMU of it is still there");
-        if (const std::string why = add_assertion(id_); !why.empty()) return result(why);
-        switch (way_to_start(*cluster, context_.duty()->off, allowed_here(*cluster))) {
+        if (const std::string why = add_assertion(id_); !why.empty()) return finished(why);
+        switch (way_to_start(*cluster, context_.desired()->off, allowed_here(*cluster))) {
             case StartWay::none: return later("corosync has no quorum");
             case StartWay::lower_votes: return lower_votes(*cluster);
             case StartWay::in_place: return start_unfiled(*cluster);
@@ -74,78 +75,78 @@ class Start {
     }
 
  private:
-    vmguard::Outcome result(const std::string& trouble) const {
-        return {vmguard::VmAction::start, order_.uuid, trouble};
+    vmguard::ActionResult finished(const std::string& error) const {
+        return {vmguard::VmAction::start, request_.uuid, error};
     }
     /// No fault of the VM: the guard tries again.
-    vmguard::Outcome later(const std::string& why) const {
-        return {.uuid = order_.uuid, .trouble = why, .unanswered = true};
+    vmguard::ActionResult later(const std::string& why) const {
+        return {.uuid = request_.uuid, .error = why, .unanswered = true};
     }
-    vmguard::Outcome in_use(const std::string& why) const {
-        return {.uuid = order_.uuid, .trouble = why, .locked = true};
+    vmguard::ActionResult in_use(const std::string& why) const {
+        return {.uuid = request_.uuid, .error = why, .locked = true};
     }
 
     bool is_wanted() const {
-        return context_.has_part(id_, wire::VmPart::run) && !context_.duty()->condemned;
+        return context_.has_part(id_, wire::VmPart::run) && !context_.desired()->condemned;
     }
 
     /// A copy that was handed over under this epoch is outdated from this start on.
     bool drops_mark(const Survey& cluster) const {
         const std::string epoch =
-            std::to_string(context_.duty_of(id_).value_or(wire::DesiredVm{}).epoch);
+            std::to_string(context_.desired_of(id_).value_or(wire::DesiredVm{}).epoch);
         const auto mark = files::read_start(mark_file(id_));
         if (!mark) return mark.error() == std::errc::no_such_file_or_directory;
         return !mark->starts_with(epoch + " ") ||
                (cluster.is_quorate && ::unlink(mark_file(id_).c_str()) == 0);
     }
 
-    vmguard::Outcome lower_votes(const Survey& cluster) const {
+    vmguard::ActionResult lower_votes(const Survey& cluster) const {
         const std::string votes = std::to_string(votes_present(cluster));
         context_.log("corosync=expected votes=" + votes + " why=\"every missing node is fenced\"");
         const std::string why = Task({"pvecm", "expected", votes}).finish();
         if (why.empty()) return later("waiting for corosync's quorum");
         return allowed_here(cluster).start_without_quorum ? start_unfiled(cluster)
-                                                          : result("pvecm expected: " + why);
+                                                          : finished("pvecm expected: " + why);
     }
 
     /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
-    vmguard::Outcome start_unfiled(const Survey& cluster) const {
+    vmguard::ActionResult start_unfiled(const Survey& cluster) const {
         if (!summary_format()
-                 .differing_disks(to_text(assess(cluster, id_).summary), order_.definition)
+                 .differing_disks(to_text(assess(cluster, id_).summary), request_.definition)
                  .empty())
-            return result("this node's copy of its file names other disks than the ledger");
+            return finished("this node's copy of its file names other disks than the ledger");
         context_.log("vm=" + id_ + " start=without-quorum");
         unfiled.set(id_);
         return permitted({"perl", "-e", start_in_perl, id_, cluster.guest(id_).node});
     }
 
-    vmguard::Outcome permitted(const std::vector<std::string>& words) const {
+    vmguard::ActionResult permitted(const std::vector<std::string>& words) const {
         if (!is_wanted() || !permits.set(id_, own_start)) return later("it has no permit to start");
         interruptions.clear(id_);
         departed.clear(id_);
         Task task(words);
-        vmguard::Outcome outcome = result(task.finish());
+        vmguard::ActionResult result = finished(task.finish());
         permits.clear(id_);
         // The rules then take a file that differs from the ledger for an edit.
-        outcome.defined = order_.definition;
-        if (outcome.trouble.empty()) return outcome;
-        outcome.locked = task.has_said("\"write\" lock") || task.has_said("VM is locked") ||
-                         task.has_said("can't lock file");
+        result.defined = request_.definition;
+        if (result.error.empty()) return result;
+        result.locked = task.has_printed("\"write\" lock") || task.has_printed("VM is locked") ||
+                        task.has_printed("can't lock file");
         const Surveyed after = context_.fresh();
-        outcome.unanswered =
-            !after || task.has_said("no quorum") || task.has_said("inquest: ") || Qemu::of(id_);
-        return outcome;
+        result.unanswered = !after || task.has_printed("no quorum") ||
+                            task.has_printed("inquest: ") || Qemu::of(id_);
+        return result;
     }
 
     Context& context_;
-    const vmguard::Order& order_;
+    const vmguard::ActionRequest& request_;
     const std::string id_;
 };
 
 }  // namespace
 
-vmguard::Outcome start(Context& context, const vmguard::Order& order) {
-    return Start(context, order).run();
+vmguard::ActionResult start(Context& context, const vmguard::ActionRequest& request) {
+    return Start(context, request).run();
 }
 
 std::string fetch_file(const Context& context, const Survey& cluster, const std::string& id) {

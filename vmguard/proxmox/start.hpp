@@ -10,7 +10,7 @@ namespace inquest::proxmox {
 /// The text of the permit during the guard's own start.
 inline constexpr const char* own_start = "start";
 
-vmguard::Outcome start(Context& context, const vmguard::Order& order);
+vmguard::ActionResult start(Context& context, const vmguard::ActionRequest& request);
 
 /// Moves the VM's file into this node's folder. Returns why that failed; empty: it is here.
 std::string fetch_file(const Context& context, const Survey& cluster, const std::string& id);

@@ -22,7 +22,9 @@ class Task {
 
     /// Reads its output for at most that long. False: it has ended.
     bool goes_on(Duration time);
-    bool has_said(std::string_view words) const { return output_.find(words) != std::string::npos; }
+    bool has_printed(std::string_view words) const {
+        return output_.find(words) != std::string::npos;
+    }
     const std::string& output() const { return output_; }
     /// Waits for its end. Returns why it failed; empty: it has not. qm's exit codes mean nothing.
     std::string finish();

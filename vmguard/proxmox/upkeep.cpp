@@ -13,20 +13,20 @@
 namespace inquest::proxmox {
 
 vmguard::HookState keep_refusals(const Context& context) {
-    std::string trouble = install_hook_script();
-    if (const auto duty = context.duty()) {
-        for (const wire::DesiredVm& vm : duty->vms) {
-            if (trouble.empty() && !id_of(vm.uuid).empty()) trouble = add_assertion(id_of(vm.uuid));
+    std::string error = install_hook_script();
+    if (const auto desired = context.desired()) {
+        for (const wire::DesiredVm& vm : desired->vms) {
+            if (error.empty() && !id_of(vm.uuid).empty()) error = add_assertion(id_of(vm.uuid));
         }
     }
-    return trouble.empty() ? vmguard::HookState{}
-                           : vmguard::HookState{vmguard::HookState::Is::failed, trouble};
+    return error.empty() ? vmguard::HookState{}
+                         : vmguard::HookState{vmguard::HookState::Is::failed, error};
 }
 
 std::string secure(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
     if (!cluster) return cluster.error();
-    if (std::string trouble = add_assertion(id); !trouble.empty()) return trouble;
+    if (std::string error = add_assertion(id); !error.empty()) return error;
     const Guest& guest = cluster->guest(id);
     std::vector<std::string> words{"qm", "set", id, "--onboot", "0"};
     if (guest.node != cluster->self) return "";
@@ -42,7 +42,7 @@ std::string secure(Context& context, const std::string& id) {
 std::string unmark(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
     if (!cluster) return cluster.error();
-    if (context.duty_of(id)) return "it is guarded again";
+    if (context.desired_of(id)) return "it is guarded again";
     const Guest& guest = cluster->guest(id);
     if (guest.node == cluster->self && value_of(guest.settings, "hookscript") == our_hook_script) {
         if (std::string why = Task({"qm", "set", id, "--delete", "hookscript"}).finish();
@@ -67,15 +67,15 @@ void Sweeper::sweep(Context& context) {
     using namespace std::chrono_literals;
     const Survey cluster = context.view({}, {}).cluster;
     for (const std::string& id : asserted_ids()) {
-        if (lasts("unguarded " + id, context.has_lease() && !context.duty_of(id), 5s))
+        if (lasts("unguarded " + id, context.has_lease() && !context.desired_of(id), 5s))
             unmark(context, id);
         const bool is_locked = cluster.guest(id).node == cluster.self &&
                                value_of(cluster.guest(id).settings, "lock") == "migrate";
-        const bool is_owed = (is_locked || unfiled.has(id)) && cluster.is_quorate &&
-                             (context.has_part(id, wire::VmPart::run) ||
-                              context.has_part(id, wire::VmPart::leave)) &&
-                             !departures.has(id) && Qemu::of(id) && lock_vm(id, {}).is_open();
-        if (lasts("file " + id, is_owed, is_locked ? 5s : 1s) &&
+        const bool is_pending = (is_locked || unfiled.has(id)) && cluster.is_quorate &&
+                                (context.has_part(id, wire::VmPart::run) ||
+                                 context.has_part(id, wire::VmPart::leave)) &&
+                                !departures.has(id) && Qemu::of(id) && lock_vm(id, {}).is_open();
+        if (lasts("file " + id, is_pending, is_locked ? 5s : 1s) &&
             fetch_file(context, cluster, id).empty())
             unfiled.clear(id);
     }

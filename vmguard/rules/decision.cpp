@@ -8,46 +8,46 @@
 namespace inquest::vmguard {
 namespace rule {
 
-Decision as_it_is(const LocalVm& vm, std::string why) {
+Decision no_action(const LocalVm& vm, std::string why) {
     const State state = vm.pending.has(VmAction::start) ? State::starting
                         : !vm.is_active()               ? State::absent
-                        : vm.domain->is == Is::running  ? State::running
+                        : vm.actual->is == Is::running  ? State::running
                                                         : State::paused;
     return {.state = state, .why = std::move(why)};
 }
 
 Decision not_listed_yet(const LocalVm& vm, const HostContext& host) {
-    if (vm.pending.has(VmAction::start)) return as_it_is(vm, "");
-    const bool was_begun = vm.note && vm.note->what != Noted::ended;
+    if (vm.pending.has(VmAction::start)) return no_action(vm, "");
+    const bool was_begun = vm.record && vm.record->what != RecordedState::ended;
     if (!vm.was_listed() && was_begun)
         return {.state = State::unknown, .why = "the hypervisor has not answered yet"};
-    return as_it_is(vm, host.in_touch ? "" : "the hypervisor is silent");
+    return no_action(vm, host.is_responsive ? "" : "the hypervisor is silent");
 }
 
 Decision power_cut(std::string why, std::string how) {
     return {.state = State::stopping,
             .why = std::move(why),
             .action = VmAction::destroy,
-            .event = event::PowerCutOrdered{std::move(how)}};
+            .event = event::PowerCutRequested{std::move(how)}};
 }
 
 /// A start that is under way may be running by the time it is listed, so it is ended unseen.
 Decision isolated(const LocalVm& vm) {
     const std::string why = "there is no lease";
     const bool runs = vm.is_active() || vm.pending.has(VmAction::start);
-    Decision decision = as_it_is(vm, why);
-    switch (vm.duty->when_isolated) {
+    Decision decision = no_action(vm, why);
+    switch (vm.desired->when_isolated) {
         case wire::WhenIsolated::keep_running: break;
         case wire::WhenIsolated::stop: return runs ? power_cut(why) : decision;
         case wire::WhenIsolated::pause:
             if (!runs) break;
             // No pause holds a start, a migration, or a guest that may wake by itself.
-            if (!vm.is_active() || vm.in<phase::Migrating>() || vm.domain->is == Is::asleep)
+            if (!vm.is_active() || vm.in<phase::Migrating>() || vm.actual->is == Is::asleep)
                 return power_cut(why);
-            if (vm.domain->is != Is::running) break;
+            if (vm.actual->is != Is::running) break;
             decision.action = VmAction::pause;
             // Record the pause, so that a restarted guard resumes the VM.
-            decision.note = Note{vm.duty->since, Noted::paused};
+            decision.record = VmRecord{vm.desired->since, RecordedState::paused};
     }
     return decision;
 }
@@ -56,56 +56,56 @@ namespace {
 
 /// It has migrated in, and has not run here.
 bool is_incoming_copy(const LocalVm& vm) {
-    return vm.is_active() && vm.domain->is == Is::paused && vm.domain->handover &&
-           vm.domain->handover->epoch == vm.duty->epoch;
+    return vm.is_active() && vm.actual->is == Is::paused && vm.actual->handover &&
+           vm.actual->handover->epoch == vm.desired->epoch;
 }
 
 Decision foreign(const LocalVm& vm, const HostContext& host) {
-    const std::string& owner = vm.duty->owner;
-    if (!vm.is_active()) return as_it_is(vm, "");
+    const std::string& owner = vm.desired->owner;
+    if (!vm.is_active()) return no_action(vm, "");
     if (owner.empty()) return power_cut("a storage cut has taken it from this node");
     // The move was called off too late: this is the only copy, and its release will name this node.
-    if (is_incoming_copy(vm) && vm.domain->handover->complete && !host.is_isolated())
-        return as_it_is(vm, "it has migrated in");
+    if (is_incoming_copy(vm) && vm.actual->handover->complete && !host.is_isolated())
+        return no_action(vm, "it has migrated in");
     return power_cut(fmt::format("it runs here without a right: {} owns it", owner));
 }
 
 /// A guest that migrates in carries the mark of its hand-over. Any other was started here by hand.
 Decision arriving(const LocalVm& vm, const HostContext& host) {
-    if (!vm.is_active()) return as_it_is(vm, "");
+    if (!vm.is_active()) return no_action(vm, "");
     // The copy counts as running, so the watchdog would reset the host for it.
     if (host.is_isolated()) return power_cut("there is no lease");
-    const ListedVm& domain = *vm.domain;
-    const bool is_stray = domain.is == Is::running && !domain.handover && !domain.live.empty() &&
-                          !host.format.was_handed_over(domain.live);
-    return is_stray ? foreign(vm, host) : as_it_is(vm, "it is migrating in");
+    const ListedVm& actual = *vm.actual;
+    const bool is_stray = actual.is == Is::running && !actual.handover && !actual.live.empty() &&
+                          !host.format.was_handed_over(actual.live);
+    return is_stray ? foreign(vm, host) : no_action(vm, "it is migrating in");
 }
 
 Decision unowned(const LocalVm& vm, const HostContext& host) {
-    if (!vm.is_active()) return as_it_is(vm, "");
+    if (!vm.is_active()) return no_action(vm, "");
     if (host.is_isolated()) return isolated(vm);
-    if (is_incoming_copy(vm) && vm.duty->is_stopped)
+    if (is_incoming_copy(vm) && vm.desired->is_stopped)
         return power_cut("it was stopped while it migrated in");
-    return as_it_is(vm, "it runs here, and has no owner");
+    return no_action(vm, "it runs here, and has no owner");
 }
 
 /// The machine shuts down. Nothing: the VM's ordinary rule holds.
 std::optional<Decision> evicted(const LocalVm& vm, const HostContext& host, Instant since) {
     const Duration waited = host.now - since;
-    if (vm.duty->part == wire::VmPart::run) {
-        const bool may_move = host.attended && vm.is_active() && !vm.in<phase::ShuttingDown>() &&
+    if (vm.desired->part == wire::VmPart::run) {
+        const bool may_move = host.has_daemon && vm.is_active() && !vm.in<phase::ShuttingDown>() &&
                               waited < destination_awaited;
         return may_move ? std::nullopt : std::optional(stop(vm, host));
     }
     const bool is_stranded =
-        !is_ours(*vm.duty) && vm.duty->part != wire::VmPart::foreign && vm.is_active();
+        !is_ours(*vm.desired) && vm.desired->part != wire::VmPart::foreign && vm.is_active();
     if (is_stranded && waited >= shutdown_timeout(vm, host)) return stop(vm, host);
     return std::nullopt;
 }
 
 Decision released(const LocalVm& vm, const HostContext& host) {
     if (vm.is_active()) return power_cut("it runs under an epoch that has ended");
-    if (!vm.has_ended(vm.duty->since) || vm.may_run()) return release(vm);
+    if (!vm.has_ended(vm.desired->since) || vm.may_run()) return release(vm);
     const auto* stopped = vm.in<phase::Stopped>();
     const std::string how = stopped == nullptr ? "" : stopped->how;
     // The end of the hypervisor's message has the cause.
@@ -118,19 +118,19 @@ Decision released(const LocalVm& vm, const HostContext& host) {
 }
 
 Decision by_part(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    const wire::DesiredVm& duty = *vm.duty;
+    const wire::DesiredVm& desired = *vm.desired;
     if (vm.is_draining()) return {.state = State::stopping, .why = vm.writes.reason()};
     // Nothing follows from the owner that an old ledger names. The lease still ends what runs.
-    if (vm.is_duty_old())
+    if (vm.is_desired_stale())
         return host.is_isolated() && vm.may_run()
                    ? isolated(vm)
-                   : as_it_is(vm, "this node's ledger lags behind what is noted here");
-    if (is_ours(duty) && vm.is_ending(duty.since)) return released(vm, host);
-    if (is_ours(duty) && vm.in<phase::Migrating>() && !host.is_isolated())
+                   : no_action(vm, "this node's ledger lags behind what is noted here");
+    if (is_ours(desired) && vm.is_ending(desired.since)) return released(vm, host);
+    if (is_ours(desired) && vm.in<phase::Migrating>() && !host.is_isolated())
         return watch_migration(vm, host);
     const std::optional<Instant> since = evicted_since(vm, host);
     if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;
-    switch (duty.part) {
+    switch (desired.part) {
         case wire::VmPart::run: return run(vm, host, context);
         case wire::VmPart::stop: return stop(vm, host);
         case wire::VmPart::foreign: return foreign(vm, host);
@@ -157,7 +157,7 @@ void doubt(Decision& decision, const LocalVm& vm, const HostContext& host) {
 }  // namespace rule
 
 Duration shutdown_timeout(const LocalVm& vm, const HostContext& host) {
-    const Duration own = vm.duty->shutdown_timeout;
+    const Duration own = vm.desired->shutdown_timeout;
     return own > Duration::zero() ? own : host.shutdown_grace;
 }
 
@@ -167,15 +167,15 @@ std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host)
 }
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    if (!vm.duty)
-        return rule::as_it_is(vm, "its mark says that it is guarded; the ledger does not");
+    if (!vm.desired)
+        return rule::no_action(vm, "its mark says that it is guarded; the ledger does not");
     Decision decision = rule::by_part(vm, host, context);
-    if (decision.note && !host.unwritten.empty()) decision.why = host.unwritten;
+    if (decision.record && !host.unwritten.empty()) decision.why = host.unwritten;
     // Memory that was saved before this run must never be restored.
     const bool has_old_memory =
-        vm.is_active() && vm.domain->has_saved_memory && vm.in<phase::Running>();
+        vm.is_active() && vm.actual->has_saved_memory && vm.in<phase::Running>();
     const bool is_insecure =
-        vm.domain && (!vm.domain->marked || vm.domain->autostart || has_old_memory);
+        vm.actual && (!vm.actual->marked || vm.actual->autostart || has_old_memory);
     if (is_insecure && !decision.action && !decision.event) decision.action = VmAction::secure;
     rule::doubt(decision, vm, host);
     return decision;

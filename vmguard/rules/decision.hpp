@@ -2,7 +2,7 @@
 //
 // A decision follows from what shall be, what is, and the VM's phase. It changes nothing. So a step
 // that was lost or has failed is found missing again, and a new guard goes on where the last one
-// stopped. The caller must write `note` before it acts on a later decision that rests on it.
+// stopped. The caller must write `record` before it acts on a later decision that rests on it.
 #pragma once
 
 #include "vmguard/rules/format.hpp"
@@ -30,18 +30,18 @@ struct HostContext {
     Instant now;
     bool leased = false;
     bool condemned = false;
-    bool in_touch = false;   ///< the hypervisor answers
-    bool is_silent = false;  ///< it has not for so long that its last listing proves nothing
-    std::string unwritten;   ///< why nothing can be noted; empty: it can
+    bool is_responsive = false;  ///< the hypervisor answers
+    bool is_silent = false;      ///< it has not for so long that its last listing proves nothing
+    std::string unwritten;       ///< why nothing can be noted; empty: it can
     Duration shutdown_grace = shutdown_grace_default;
-    bool attended =
+    bool has_daemon =
         true;  ///< false: inquestd has gone since its last DesiredState, so nothing starts
     HookState::Is hook = HookState::Is::proven;
     bool is_held = false;  ///< the hypervisor starts nothing now
     /// Running VMs may run on without `leased`: inquestd has renewed the lease without a
     /// DesiredState, or the cluster is disarmed. That lets no VM start, resume or move.
     bool is_tolerated = false;
-    Instant duty_made{};                      ///< when inquestd made the newest DesiredState
+    Instant desired_at{};                     ///< when inquestd made the newest DesiredState
     std::optional<Instant> shutdown_began{};  ///< of the machine
     unsigned migrations = 0;                  ///< that run from here now
 
@@ -60,7 +60,7 @@ struct Decision {
     std::optional<VmAction> action;
     /// The phase follows this once the action is ordered, or at once where there is no action.
     std::optional<VmEvent> event;
-    std::optional<Note> note;              ///< to be on the disk
+    std::optional<VmRecord> record;        ///< to be on the disk
     std::optional<MoveError> move_failed;  ///< for the ledger
     std::string progress;                  ///< replaces `why`, but not in the log
     bool fetch = false;                    ///< what it is started from is missing

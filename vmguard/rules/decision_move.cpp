@@ -30,8 +30,9 @@ constexpr Duration move_tried_again = std::chrono::seconds(30);
 
 const MoveError cancelled{Cause::cancelled, "its move was cancelled"};
 
-Instant target_heard(const LocalVm& vm, const HostContext& host) {
-    return host.duty_made - std::min(vm.duty->move.report_age, host.duty_made.time_since_epoch());
+Instant target_reported_at(const LocalVm& vm, const HostContext& host) {
+    return host.desired_at -
+           std::min(vm.desired->move.report_age, host.desired_at.time_since_epoch());
 }
 
 std::string size_text(std::uint64_t bytes) {
@@ -42,43 +43,44 @@ std::string size_text(std::uint64_t bytes) {
 }
 
 std::string progress_text(const std::string& lead, const MigrationProgress& progress) {
-    std::string said = fmt::format("{}: {} sent, {} left", lead, size_text(progress.sent_bytes),
+    std::string line = fmt::format("{}: {} sent, {} left", lead, size_text(progress.sent_bytes),
                                    size_text(progress.remaining_bytes));
-    if (progress.bytes_per_second == 0) return said;
+    if (progress.bytes_per_second == 0) return line;
     constexpr std::uint64_t day = 86'400;
     const auto seconds = std::min(progress.remaining_bytes / progress.bytes_per_second + 1, day);
     const Duration left = std::chrono::seconds(seconds < 120 ? seconds : seconds / 60 * 60);
-    return fmt::format("{}, {}/s, about {}", said, size_text(progress.bytes_per_second),
+    return fmt::format("{}, {}/s, about {}", line, size_text(progress.bytes_per_second),
                        text(left));
 }
 
 std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrating& migrating,
                                          const HostContext& host) {
-    const wire::DesiredVm& duty = *vm.duty;
+    const wire::DesiredVm& desired = *vm.desired;
     if (migrating.abort) return migrating.abort;
-    if (migrating.is_abandoned || duty.part != wire::VmPart::leave || duty.move.agreed.is_cancelled)
+    if (migrating.is_abandoned || desired.part != wire::VmPart::leave ||
+        desired.move.agreed.is_cancelled)
         return cancelled;
-    if (host.now >= after(migrating.began, duty.move.timeout))
+    if (host.now >= after(migrating.began, desired.move.timeout))
         return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
-                                                   duty.to_node, text(duty.move.timeout))};
+                                                   desired.to_node, text(desired.move.timeout))};
     // Only a DesiredState can tell of the target, so a daemon that is away aborts nothing.
-    if (duty.move.target == Target::silent && duty.move.report_age >= target_lost_after)
+    if (desired.move.target == Target::silent && desired.move.report_age >= target_lost_after)
         return MoveError{Cause::cancelled,
-                         duty.to_node + " stopped answering during the migration"};
+                         desired.to_node + " stopped answering during the migration"};
     return std::nullopt;
 }
 
 /// A machine that shuts down cannot keep the guest.
 Decision give_up(const LocalVm& vm, const HostContext& host, MoveError error) {
     if (host.shutdown_began) return stop(vm, host, error.why);
-    Decision decision = as_it_is(vm, "its move has failed: " + error.why);
+    Decision decision = no_action(vm, "its move has failed: " + error.why);
     decision.event = event::MoveGivenUp{std::move(error), host.now};
     return decision;
 }
 
 Decision report(const LocalVm& vm, const HostContext& host, const MoveError& error) {
     const std::string lead = "its move has failed: ";
-    Decision decision = as_it_is(
+    Decision decision = no_action(
         vm, lead + host.format.cause_in(error.why, wire::guard_why_bytes_max - lead.size()));
     decision.move_failed = error;
     return decision;
@@ -88,74 +90,77 @@ Decision report(const LocalVm& vm, const HostContext& host, const MoveError& err
 std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
                                      Instant waiting_since, Instant since,
                                      const std::string& failure) {
-    const wire::DesiredVm& duty = *vm.duty;
-    if (duty.move.target == Target::ready && target_heard(vm, host) >= since) return std::nullopt;
+    const wire::DesiredVm& desired = *vm.desired;
+    if (desired.move.target == Target::ready && target_reported_at(vm, host) >= since)
+        return std::nullopt;
     const Instant until =
         after(waiting_since, host.shutdown_began ? destination_awaited : target_awaited);
     const std::string after_failure = failure.empty() ? "" : "; " + failure;
-    if (duty.move.target == Target::unfit)
-        return give_up(vm, host,
-                       {Cause::error, duty.to_node + " " + duty.move.obstacle + after_failure});
+    if (desired.move.target == Target::unfit)
+        return give_up(
+            vm, host,
+            {Cause::error, desired.to_node + " " + desired.move.obstacle + after_failure});
     if (host.now >= until)
         return give_up(vm, host,
-                       {Cause::error,
-                        duty.to_node + " " +
-                            (duty.move.obstacle.empty() ? "has not confirmed that it can run the VM"
-                                                        : duty.move.obstacle) +
-                            after_failure});
-    Decision decision = as_it_is(vm, "its move waits for a report of " + duty.to_node);
+                       {Cause::error, desired.to_node + " " +
+                                          (desired.move.obstacle.empty()
+                                               ? "has not confirmed that it can run the VM"
+                                               : desired.move.obstacle) +
+                                          after_failure});
+    Decision decision = no_action(vm, "its move waits for a report of " + desired.to_node);
     decision.again = until;
     return decision;
 }
 
 Decision migrate(const LocalVm& vm, const HostContext& host) {
     if (host.migrations >= migrations_max)
-        return as_it_is(vm, "its move waits for other migrations");
-    Decision decision = as_it_is(vm, "migrating to " + vm.duty->to_node);
+        return no_action(vm, "its move waits for other migrations");
+    Decision decision = no_action(vm, "migrating to " + vm.desired->to_node);
     // A guard of release 0.3, to which a node may go back below level 3, reads no target.
-    const std::string target = vm.duty->move.can_end ? vm.duty->to_node : "";
-    const Note leaving{vm.duty->since, Noted::leaving, target, vm.domain->is == Is::paused};
-    if (vm.note != leaving) {
-        decision.note = leaving;
+    const std::string target = vm.desired->move.can_end ? vm.desired->to_node : "";
+    const VmRecord leaving{vm.desired->since, RecordedState::leaving, target,
+                           vm.actual->is == Is::paused};
+    if (vm.record != leaving) {
+        decision.record = leaving;
         return decision;
     }
     decision.action = VmAction::move;
-    decision.event = event::MigrationOrdered{host.now};
+    decision.event = event::MigrationRequested{host.now};
     return decision;
 }
 
 Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_since,
                  const MoveError& error) {
-    if (vm.duty->move.agreed.is_live_only) return give_up(vm, host, error);
+    if (vm.desired->move.agreed.is_live_only) return give_up(vm, host, error);
     if (auto waits = await_target(vm, host, waiting_since, host.now - report_counts_for, error.why))
         return *waits;
     return stop(vm, host, error.why);
 }
 
 Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    const Is is = vm.domain->is;
+    const Is is = vm.actual->is;
     if (is == Is::asleep)
         return give_up(vm, host, {Cause::error, "its guest is asleep; wake it first"});
     // QEMU before 10.0 crashes on the second migration of a guest that has not run in between.
-    if (is == Is::paused && vm.is_noted(Noted::arrived))
+    if (is == Is::paused && vm.is_recorded(RecordedState::arrived))
         return give_up(
             vm, host,
             {Cause::error, "it has been paused since its last migration; resume it first"});
     if (is == Is::stuck)
-        return restart(vm, host, vm.wished_since,
+        return restart(vm, host, vm.desired_since,
                        {Cause::needs_restart, "a storage error has paused it"});
-    if (!context.restart_reason.empty() && !vm.duty->move.agreed.is_live_only)
-        return restart(vm, host, vm.wished_since,
+    if (!context.restart_reason.empty() && !vm.desired->move.agreed.is_live_only)
+        return restart(vm, host, vm.desired_since,
                        {Cause::needs_restart, std::string(context.restart_reason)});
     // A move may have waited long for its turn.
-    const Instant since = std::max(vm.wished_since, vm.target_was_ready);
+    const Instant since = std::max(vm.desired_since, vm.target_was_ready);
     if (auto waits = await_target(vm, host, since, Instant(), "")) return *waits;
     return migrate(vm, host);
 }
 
 Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
                        const HostContext& host) {
-    const wire::MoveTerms& terms = vm.duty->move;
+    const wire::MoveTerms& terms = vm.desired->move;
     if (failed.is_final && host.shutdown_began) return stop(vm, host, failed.error.why);
     if (failed.is_final) {
         Decision decision = report(vm, host, failed.error);
@@ -175,7 +180,7 @@ Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
 
 /// A VM without a process moves by its release, which would lose saved memory.
 Decision leave_while_off(const LocalVm& vm, const HostContext& host) {
-    const VmMove& move = vm.duty->move.agreed;
+    const VmMove& move = vm.desired->move.agreed;
     const bool keeps_memory =
         vm.in<phase::Saved>() && (move.is_live_only || move.is_cancelled) && !host.shutdown_began;
     if (!keeps_memory) return stop(vm, host);
@@ -189,21 +194,21 @@ Decision leave_while_off(const LocalVm& vm, const HostContext& host) {
 }  // namespace
 
 bool has_migrated(const LocalVm& vm) {
-    return vm.domain && vm.domain->is == Is::migrated && vm.is_noted(Noted::leaving);
+    return vm.actual && vm.actual->is == Is::migrated && vm.is_recorded(RecordedState::leaving);
 }
 
 Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     const phase::Migrating& migrating = *vm.in<phase::Migrating>();
     if (!vm.was_listed()) return not_listed_yet(vm, host);
-    const std::string& target = vm.duty->to_node;
+    const std::string& target = vm.desired->to_node;
     const std::string lead = "migrating to " + (target.empty() ? "another node" : target);
-    Decision decision = as_it_is(vm, lead);
+    Decision decision = no_action(vm, lead);
     // The hypervisor pauses the guest for the last pages, and then ends it.
-    if (!vm.note || !vm.note->is_paused) decision.state = State::running;
-    if (vm.domain && vm.domain->migration)
-        decision.progress = progress_text(lead, *vm.domain->migration);
+    if (!vm.record || !vm.record->is_paused) decision.state = State::running;
+    if (vm.actual && vm.actual->migration)
+        decision.progress = progress_text(lead, *vm.actual->migration);
     const bool is_in_last_phase =
-        decision.state == State::running && vm.domain && vm.domain->is == Is::paused;
+        decision.state == State::running && vm.actual && vm.actual->is == Is::paused;
     if (is_in_last_phase && !decision.progress.empty())
         decision.progress += "; the guest is paused for the last pages";
     const std::optional<MoveError> abort = reason_to_abort(vm, migrating, host);
@@ -212,29 +217,30 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     decision.why = "its migration is being aborted";
     decision.progress.clear();
     decision.action = VmAction::abort_move;
-    if (!migrating.is_abandoned) decision.event = event::AbortOrdered{*abort};
+    if (!migrating.is_abandoned) decision.event = event::AbortRequested{*abort};
     return decision;
 }
 
 Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     if (!host.leased && vm.may_run()) {
         if (host.is_isolated()) return isolated(vm);
-        return host.shutdown_began ? stop(vm, host) : as_it_is(vm, "its move waits for a lease");
+        return host.shutdown_began ? stop(vm, host) : no_action(vm, "its move waits for a lease");
     }
     // After a migration that has failed the last listing may still show the guest as paused.
     if (vm.pending.has(VmAction::start) || !vm.is_known()) return not_listed_yet(vm, host);
     if (!vm.is_active()) return leave_while_off(vm, host);
     const auto* down = vm.in<phase::ShuttingDown>();
-    const bool is_cancelled = vm.duty->move.agreed.is_cancelled;
+    const bool is_cancelled = vm.desired->move.agreed.is_cancelled;
     if (is_cancelled && !vm.pending.may_change_state())
         return host.shutdown_began ? stop(vm, host) : report(vm, host, cancelled);
     if (down != nullptr && !down->is_withdrawn) return stop(vm, host);
-    const bool has_run_again = vm.is_noted(Noted::arrived) && vm.domain->is == Is::running;
+    const bool has_run_again =
+        vm.is_recorded(RecordedState::arrived) && vm.actual->is == Is::running;
     const bool is_unsettled =
-        down != nullptr || vm.in<phase::PoweringOff>() || vm.domain->is == Is::crashed;
+        down != nullptr || vm.in<phase::PoweringOff>() || vm.actual->is == Is::crashed;
     if (awaits_resume(vm) || has_run_again || is_unsettled) return keep_running(vm, host);
-    if (vm.pending.may_change_state()) return as_it_is(vm, "");
-    if (!vm.holds.release.empty()) return as_it_is(vm, vm.holds.release);
+    if (vm.pending.may_change_state()) return no_action(vm, "");
+    if (!vm.holds.release.empty()) return no_action(vm, vm.holds.release);
     const auto* failed = vm.in<phase::MoveFailed>();
     return failed != nullptr ? after_failure(vm, *failed, host) : begin_move(vm, host, context);
 }

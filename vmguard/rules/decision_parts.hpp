@@ -9,7 +9,7 @@ using Is = ListedVm::Is;
 using State = wire::VmState;
 
 // decision.cpp
-Decision as_it_is(const LocalVm& vm, std::string why);
+Decision no_action(const LocalVm& vm, std::string why);
 /// The hypervisor has not listed the VM since the last action on it.
 Decision not_listed_yet(const LocalVm& vm, const HostContext& host);
 /// `how`: as in phase::Stopped.
@@ -29,7 +29,7 @@ Decision stop(const LocalVm& vm, const HostContext& host, const std::string& mov
 /// Ends the ownership for good. Pre: the VM has no process.
 Decision release(const LocalVm& vm);
 /// The veto against a VM that has strayed; nothing: it has not, or a person has overridden that.
-std::optional<Decision> strayed(const LocalVm& vm);
+std::optional<Decision> outside_migration_veto(const LocalVm& vm);
 
 // decision_move.cpp
 Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context);

@@ -22,27 +22,28 @@ bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
 /// A copy that has migrated in goes on only on the word of its last owner: the mark on the copy, or
 /// the release in the ledger. Any other copy may be older than its disks.
 std::optional<Decision> take_over(const LocalVm& vm) {
-    const wire::DesiredVm& duty = *vm.duty;
-    const auto& handover = vm.domain->handover;
-    if (!handover || vm.domain->is == Is::running) return std::nullopt;
-    const bool is_new = !vm.note || vm.note->since < duty.since;
+    const wire::DesiredVm& desired = *vm.desired;
+    const auto& handover = vm.actual->handover;
+    if (!handover || vm.actual->is == Is::running) return std::nullopt;
+    const bool is_new = !vm.record || vm.record->since < desired.since;
     // The copy of a source that died may appear after this node has noted its own start.
-    const bool came_late = handover->has_never_run && vm.is_noted(Noted::begun);
+    const bool came_late = handover->has_never_run && vm.is_recorded(RecordedState::begun);
     if (!is_new && !came_late) return std::nullopt;
-    const bool is_released = duty.arrived != wire::Arrived::no;
+    const bool is_released = desired.arrived != wire::Arrived::no;
     if (!vm.is_known() || (!handover->is_known && !is_released))
-        return as_it_is(vm, "it has migrated in");
+        return no_action(vm, "it has migrated in");
     const bool is_complete = handover->complete || is_released;
-    if (!is_complete || handover->epoch + 1 != duty.epoch)
+    if (!is_complete || handover->epoch + 1 != desired.epoch)
         return power_cut("its migration to this node was not completed");
-    Decision decision = as_it_is(vm, "it has migrated in");
-    decision.note =
-        Note{duty.since, duty.arrived == wire::Arrived::paused ? Noted::arrived : Noted::paused};
+    Decision decision = no_action(vm, "it has migrated in");
+    decision.record =
+        VmRecord{desired.since, desired.arrived == wire::Arrived::paused ? RecordedState::arrived
+                                                                         : RecordedState::paused};
     return decision;
 }
 
 /// The end of a shutdown or a power cut that is no longer wanted, and has not come.
-std::optional<VmEvent> outlived_order(const LocalVm& vm, const HostContext& host) {
+std::optional<VmEvent> outlived_request(const LocalVm& vm, const HostContext& host) {
     const auto* down = vm.in<phase::ShuttingDown>();
     const bool has_ignored_button =
         down != nullptr && host.now >= after(down->began, shutdown_timeout(vm, host));
@@ -54,23 +55,24 @@ std::optional<VmEvent> outlived_order(const LocalVm& vm, const HostContext& host
 
 /// By the end of the lease, or by the last phase of a migration that has then failed.
 bool is_paused_by_guard(const LocalVm& vm) {
-    if (vm.domain->is != Is::paused || !vm.note) return false;
-    return vm.note->what == Noted::paused || (vm.is_noted(Noted::leaving) && !vm.note->is_paused);
+    if (vm.actual->is != Is::paused || !vm.record) return false;
+    return vm.record->what == RecordedState::paused ||
+           (vm.is_recorded(RecordedState::leaving) && !vm.record->is_paused);
 }
 
 void retry_storage(Decision& decision, const LocalVm& vm, const HostContext& host) {
-    decision.why = vm.domain->interrupted ? "the hypervisor left it paused after a call that failed"
+    decision.why = vm.actual->interrupted ? "the hypervisor left it paused after a call that failed"
                                           : "its storage did not answer";
     decision.again = after(vm.storage.resumed, storage_tried_again);
     if (host.now < decision.again) return;
     decision.action = VmAction::resume;
-    decision.check_images = vm.domain->is == Is::stuck && may_use_ceph(vm, host);
+    decision.check_images = vm.actual->is == Is::stuck && may_use_ceph(vm, host);
 }
 
 /// Nothing: the guest gives no sign of life elsewhere, as far as that has to be known.
 std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) {
     const auto* stopped = vm.in<phase::Stopped>();
-    const bool needs_probe = stopped != nullptr && vm.duty->vetoes == wire::Vetoes::heeded &&
+    const bool needs_probe = stopped != nullptr && vm.desired->vetoes == wire::Vetoes::heeded &&
                              vm.has_text() && (!vm.text.probes.empty() || may_use_ceph(vm, host));
     if (!needs_probe) return std::nullopt;
     const LifeProbe& probe = stopped->probe;
@@ -87,8 +89,8 @@ std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) 
 }
 
 Decision start(const LocalVm& vm, const HostContext& host) {
-    const bool heeds_vetoes = vm.duty->vetoes == wire::Vetoes::heeded;
-    if (auto veto = strayed(vm)) return *veto;
+    const bool heeds_vetoes = vm.desired->vetoes == wire::Vetoes::heeded;
+    if (auto veto = outside_migration_veto(vm)) return *veto;
     if (vm.holds.unsure)
         return {.state = State::failed,
                 .why =
@@ -100,10 +102,11 @@ Decision start(const LocalVm& vm, const HostContext& host) {
     if (auto probing = probe_first(vm, host)) return *probing;
     Decision decision{
         .state = State::absent, .why = "it is about to start", .fetch = !vm.has_text()};
-    if (!vm.is_noted(Noted::begun)) decision.note = Note{vm.duty->since, Noted::begun};
-    if (decision.fetch || decision.note) return decision;
+    if (!vm.is_recorded(RecordedState::begun))
+        decision.record = VmRecord{vm.desired->since, RecordedState::begun};
+    if (decision.fetch || decision.record) return decision;
     decision.action = VmAction::start;
-    decision.event = event::StartOrdered{};
+    decision.event = event::StartRequested{};
     return decision;
 }
 
@@ -120,43 +123,44 @@ Decision wait(const phase::Waiting& waiting, const HostContext& host) {
 }  // namespace
 
 bool awaits_resume(const LocalVm& vm) {
-    return vm.is_active() && vm.domain->is == Is::paused &&
-           (vm.domain->interrupted || take_over(vm) || is_paused_by_guard(vm));
+    return vm.is_active() && vm.actual->is == Is::paused &&
+           (vm.actual->interrupted || take_over(vm) || is_paused_by_guard(vm));
 }
 
 Decision keep_running(const LocalVm& vm, const HostContext& host) {
     if (auto decision = take_over(vm)) return *decision;
-    const Is is = vm.domain->is;
+    const Is is = vm.actual->is;
     if (is == Is::crashed)
         return {.state = State::stopping, .why = "it has crashed", .action = VmAction::destroy};
     if (is == Is::stuck && vm.storage.shut_out >= shut_out_checks)
         return power_cut("Ceph has shut it out for good, and its images answer again");
-    Decision decision = as_it_is(vm, "");
+    Decision decision = no_action(vm, "");
     const auto* running = vm.in<phase::Running>();
     const bool resumes = is_paused_by_guard(vm);
     if (running != nullptr && running->has_skipped_hook) decision.why = host.format.unasked_hook();
     if (is == Is::asleep) decision.why = "its guest is asleep (suspended to RAM)";
     if (is == Is::paused && !resumes) decision.why = "it was paused by hand";
     if (resumes) decision.action = VmAction::resume;
-    if (is == Is::stuck || vm.domain->interrupted) retry_storage(decision, vm, host);
-    if (!decision.action) decision.event = outlived_order(vm, host);
+    if (is == Is::stuck || vm.actual->interrupted) retry_storage(decision, vm, host);
+    if (!decision.action) decision.event = outlived_request(vm, host);
     // The notes `paused` and `arrived` stand until the VM runs.
-    const bool stays_noted = resumes || (is == Is::paused && vm.is_noted(Noted::arrived));
-    if (!stays_noted && !vm.is_noted(Noted::begun))
-        decision.note = Note{vm.duty->since, Noted::begun};
+    const bool keeps_record =
+        resumes || (is == Is::paused && vm.is_recorded(RecordedState::arrived));
+    if (!keeps_record && !vm.is_recorded(RecordedState::begun))
+        decision.record = VmRecord{vm.desired->since, RecordedState::begun};
     return decision;
 }
 
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    if (!host.leased && vm.may_run()) return host.is_tolerated ? as_it_is(vm, "") : isolated(vm);
+    if (!host.leased && vm.may_run()) return host.is_tolerated ? no_action(vm, "") : isolated(vm);
     if (vm.is_active()) return keep_running(vm, host);
     if (vm.may_run()) return not_listed_yet(vm, host);
     // A condemned node starts nothing any more, so a VM that is off here may begin elsewhere.
     if (host.condemned || has_migrated(vm)) return release(vm);
     if (!host.leased) return {.state = State::absent, .why = "there is no lease"};
-    if (!host.attended || context.awaits_ledger)
+    if (!host.has_daemon || context.awaits_ledger)
         return {.state = State::absent, .why = "it waits for inquestd"};
-    if (vm.in<phase::Saved>() && vm.duty->is_saved)
+    if (vm.in<phase::Saved>() && vm.desired->is_saved)
         return {.state = State::paused,
                 .why = "its memory was saved by hand; `inquest vm start` restores it"};
     if (host.hook == HookState::Is::failed || host.is_held) return release(vm);
@@ -165,7 +169,7 @@ Decision run(const LocalVm& vm, const HostContext& host, const VmContext& contex
     const auto* waiting = vm.in<phase::Waiting>();
     const bool is_reverting =
         waiting != nullptr && waiting->reason == phase::Waiting::Reason::revert;
-    if (!vm.duty->is_allowed && !is_reverting) return release(vm);
+    if (!vm.desired->is_allowed && !is_reverting) return release(vm);
     return waiting != nullptr ? wait(*waiting, host) : start(vm, host);
 }
 

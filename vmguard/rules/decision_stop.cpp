@@ -35,11 +35,12 @@ std::string power_cut_text(const phase::ShuttingDown& down, Duration timeout) {
 /// A paused or sleeping guest can shut down in order once it runs. A copy that has migrated in runs
 /// only by the rule for its arrival.
 bool may_be_resumed(const LocalVm& vm, const HostContext& host) {
-    const bool is_own_guest =
-        is_ours(*vm.duty) && vm.note && vm.note->since == vm.duty->since &&
-        !(vm.domain->handover && vm.domain->handover->has_never_run && vm.is_noted(Noted::begun));
-    return host.leased && !host.condemned && is_own_guest &&
-           (vm.domain->is == Is::paused || vm.domain->is == Is::asleep);
+    const bool is_own_vm = is_ours(*vm.desired) && vm.record &&
+                           vm.record->since == vm.desired->since &&
+                           !(vm.actual->handover && vm.actual->handover->has_never_run &&
+                             vm.is_recorded(RecordedState::begun));
+    return host.leased && !host.condemned && is_own_vm &&
+           (vm.actual->is == Is::paused || vm.actual->is == Is::asleep);
 }
 
 Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string& move_error) {
@@ -53,7 +54,7 @@ Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string
     if (vm.in<phase::PoweringOff>()) return power_cut("its power is being cut");
     if (host.now >= ends)
         return power_cut("it did not shut down in time", power_cut_text(down, timeout));
-    const bool runs = vm.domain->is == Is::running;
+    const bool runs = vm.actual->is == Is::running;
     if (!runs && !may_be_resumed(vm, host))
         return power_cut("it cannot shut down",
                          down.move_error.empty()
@@ -66,35 +67,36 @@ Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string
                       .again = std::min(std::max(due, host.now), ends)};
     if (host.now < due || vm.pending.has(VmAction::start)) return decision;
     decision.action = runs ? VmAction::shut_down : VmAction::resume;
-    decision.event = event::ShutdownOrdered{host.now, runs, move_error};
+    decision.event = event::ShutdownRequested{host.now, runs, move_error};
     return decision;
 }
 
 }  // namespace
 
-std::optional<Decision> strayed(const LocalVm& vm) {
-    if (!vm.in<phase::Strayed>() || vm.duty->vetoes != wire::Vetoes::heeded) return std::nullopt;
+std::optional<Decision> outside_migration_veto(const LocalVm& vm) {
+    if (!vm.in<phase::MigratedOutside>() || vm.desired->vetoes != wire::Vetoes::heeded)
+        return std::nullopt;
     return Decision{.state = State::vetoed, .why = "it was migrated away by hand, past the guard"};
 }
 
 /// The state `gone` follows from the note, and only from that.
 Decision release(const LocalVm& vm) {
-    if (auto veto = strayed(vm)) return *veto;
+    if (auto veto = outside_migration_veto(vm)) return *veto;
     if (!vm.holds.release.empty()) return {.state = State::stopping, .why = vm.holds.release};
     if (vm.pending.may_change_state())
         return {.state = State::stopping, .why = "a call to the hypervisor has not returned yet"};
-    Note ended = has_migrated(vm) ? *vm.note : Note{vm.duty->since};
-    ended.what = Noted::ended;
-    return {.state = State::stopping, .why = "it is off, which is being noted", .note = ended};
+    VmRecord ended = has_migrated(vm) ? *vm.record : VmRecord{vm.desired->since};
+    ended.what = RecordedState::ended;
+    return {.state = State::stopping, .why = "it is off, which is being noted", .record = ended};
 }
 
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error) {
-    const bool keeps = vm.duty->when_isolated == wire::WhenIsolated::keep_running;
+    const bool keeps = vm.desired->when_isolated == wire::WhenIsolated::keep_running;
     if (host.is_isolated() && !keeps && (vm.is_active() || vm.pending.has(VmAction::start)))
         return power_cut("there is no lease");
     // A guest that has just migrated in shuts down in order too.
-    if (host.leased && is_ours(*vm.duty) && awaits_resume(vm) && !vm.domain->interrupted &&
-        !host.condemned && (!vm.note || vm.note->since < vm.duty->since))
+    if (host.leased && is_ours(*vm.desired) && awaits_resume(vm) && !vm.actual->interrupted &&
+        !host.condemned && (!vm.record || vm.record->since < vm.desired->since))
         return keep_running(vm, host);
     if (vm.is_active()) return shut_down(vm, host, move_error);
     if (vm.may_run()) return not_listed_yet(vm, host);

@@ -13,34 +13,34 @@ namespace {
 using domain::Disk;
 using wire::VmPart;
 
-bool is_drifted(const wire::DesiredVm& duty) { return duty.drift != VmDrift::What::none; }
+bool is_drifted(const wire::DesiredVm& desired) { return desired.drift != VmDrift::What::none; }
 
 /// The rules of definition.hpp, applied to one sighting.
 class Tracker {
  public:
-    Tracker(const Format& format, Definition& definition, const Sighting& sighting)
+    Tracker(const Format& format, Definition& definition, const Observation& observation)
         : format_(format),
           it_(definition),
-          duty_(sighting.duty),
-          agreed_(sighting.agreed),
-          domain_(sighting.domain),
-          ours_(is_ours(duty_)),
-          runs_(is_active(domain_.is)) {}
+          desired_(observation.desired),
+          agreed_(observation.agreed),
+          actual_(observation.actual),
+          ours_(is_ours(desired_)),
+          runs_(is_active(actual_.is)) {}
 
     void look() {
         if (!goes_on_here()) give_up();
-        const bool takes_over = ours_ && it_.since != duty_.since;
+        const bool takes_over = ours_ && it_.since != desired_.since;
         // The record that knew why the VM drifted is lost.
-        if (takes_over && is_drifted(duty_) && !knows_its_drift()) it_.unsure = true;
+        if (takes_over && is_drifted(desired_) && !knows_its_drift()) it_.unsure = true;
         if (takes_over && runs_) adopt_running();
-        if (takes_over && (runs_ || it_.rests_on == duty_.domain)) it_.since = duty_.since;
-        if (ours_ && it_.since == duty_.since) it_.rests_on = duty_.domain;
+        if (takes_over && (runs_ || it_.rests_on == desired_.domain)) it_.since = desired_.since;
+        if (ours_ && it_.since == desired_.since) it_.rests_on = desired_.domain;
         // Known edits have migrated along. A disk that is new at this look may be a snapshot.
-        if (domain_.is == ListedVm::Is::migrated && ours_) it_.pending.clear();
+        if (actual_.is == ListedVm::Is::migrated && ours_) it_.pending.clear();
         read_definition();
         if (ours_ && runs_) follow_running();
         // A change that does not count as an edit may be the pivot of a block job.
-        if (takes_over && !runs_ && is_drifted(duty_) && it_.stray_edit) it_.unsure = true;
+        if (takes_over && !runs_ && is_drifted(desired_) && it_.stray_edit) it_.unsure = true;
         if (!runs_ && counts_edits()) apply_pending(it_.pending);
         conclude();
     }
@@ -52,9 +52,9 @@ class Tracker {
     }
     bool counts_edits() const {
         // The ledger may still name this node's last boot as the owner.
-        const bool was_ours = it_.since != 0 && it_.since == duty_.since;
-        if ((was_ours || is_drifted(duty_)) && it_.rests_on == duty_.domain) return true;
-        return (ours_ || duty_.part == VmPart::unowned) && it_.rests_on == duty_.domain;
+        const bool was_ours = it_.since != 0 && it_.since == desired_.since;
+        if ((was_ours || is_drifted(desired_)) && it_.rests_on == desired_.domain) return true;
+        return (ours_ || desired_.part == VmPart::unowned) && it_.rests_on == desired_.domain;
     }
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.
@@ -64,11 +64,11 @@ class Tracker {
 
     /// No: another node has had the VM, or a person has decided for the agreed definition.
     bool goes_on_here() const {
-        if (is_drifted(duty_)) return true;
-        const bool is_agreed_alike = it_.rests_on == duty_.domain;
+        if (is_drifted(desired_)) return true;
+        const bool is_agreed_alike = it_.rests_on == desired_.domain;
         if (it_.drifted && !runs_ && (is_agreed_alike || it_.unsure)) return false;
-        if (ours_ && it_.since == duty_.since) return true;
-        return counts_edits() && duty_.epoch <= it_.epoch + (ours_ ? 1 : 0);
+        if (ours_ && it_.since == desired_.since) return true;
+        return counts_edits() && desired_.epoch <= it_.epoch + (ours_ ? 1 : 0);
     }
 
     void give_up() {
@@ -87,19 +87,19 @@ class Tracker {
     /// The guard has not started it: it ran before it was guarded, or it has migrated in. libvirt
     /// rewrites a definition that migrates, which is no edit.
     void adopt_running() {
-        if (domain_.defined.empty()) return;
-        if (!it_.seen && !domain_.handover) become(format_.with_disks(domain_.defined, current()));
-        it_.seen = domain_.defined;
+        if (actual_.defined.empty()) return;
+        if (!it_.seen && !actual_.handover) become(format_.with_disks(actual_.defined, current()));
+        it_.seen = actual_.defined;
         it_.stray_edit = false;
         it_.pending.clear();
         const std::vector<Disk> known = format_.disks_of(current());
-        for (const Disk& disk : format_.disks_of(domain_.defined)) {
+        for (const Disk& disk : format_.disks_of(actual_.defined)) {
             if (domain::disk_at(known, disk.target) == nullptr) it_.pending.insert(disk.target);
         }
     }
 
     void read_definition() {
-        const std::string& defined = domain_.defined;
+        const std::string& defined = actual_.defined;
         if (!it_.seen) it_.seen = defined;
         // A definition that was removed has no edit to keep.
         if (defined.empty() && std::exchange(it_.stray_edit, false)) {
@@ -108,16 +108,17 @@ class Tracker {
         }
         if (defined.empty()) return;
         const std::string before = std::exchange(*it_.seen, defined);
-        const bool has_migrated_in = runs_ && !ours_ && domain_.handover;
+        const bool has_migrated_in = runs_ && !ours_ && actual_.handover;
         if (!has_migrated_in && !format_.is_same_definition(before, defined)) take_edit(before);
-        if (it_.rests_on == duty_.domain || !format_.is_same_definition(defined, agreed_)) return;
-        it_.rests_on = duty_.domain;
+        if (it_.rests_on == desired_.domain || !format_.is_same_definition(defined, agreed_))
+            return;
+        it_.rests_on = desired_.domain;
         it_.stray_edit = false;
         it_.pending.clear();
     }
 
     void take_edit(const std::string& before) {
-        const std::string& defined = domain_.defined;
+        const std::string& defined = actual_.defined;
         it_.pending.merge(format_.differing_disks(before, defined));
         if (!counts_edits()) return set_aside();
         // A snapshot changes the disks alone. The rest then stays as agreed, without the additions
@@ -132,16 +133,16 @@ class Tracker {
     }
 
     void follow_running() {
-        const std::string& live = domain_.live;
+        const std::string& live = actual_.live;
         if (live.empty()) return;
-        const Targets apart = format_.differing_disks(domain_.defined, live);
+        const Targets apart = format_.differing_disks(actual_.defined, live);
         Targets in_effect = it_.pending;
         std::erase_if(in_effect, [&](const std::string& one) { return apart.contains(one); });
         apply_pending(std::move(in_effect));
         const Targets moved = format_.differing_disks(current(), live);
         become(format_.with_disks(current(), live, moved));
         become(format_.with_protection(current(), live));
-        const std::vector<Disk> defined = format_.disks_of(domain_.defined);
+        const std::vector<Disk> defined = format_.disks_of(actual_.defined);
         it_.unsure = false;
         for (const Disk& disk : format_.disks_of(live)) {
             const Disk* edited = domain::disk_at(defined, disk.target);
@@ -156,39 +157,40 @@ class Tracker {
     }
 
     void conclude() {
-        it_.epoch = duty_.epoch;
+        it_.epoch = desired_.epoch;
         it_.unagreed = !format_.is_same_definition(current(), agreed_);
         if (!ours_) return;
         it_.drifted =
-            is_drifted(duty_) && (it_.unsure || !block_jobs(format_, domain_.live).empty() ||
-                                  !moved_disks(format_, agreed_, current()).empty());
+            is_drifted(desired_) && (it_.unsure || !block_jobs(format_, actual_.live).empty() ||
+                                     !moved_disks(format_, agreed_, current()).empty());
     }
 
     const Format& format_;
     Definition& it_;
-    const wire::DesiredVm& duty_;
+    const wire::DesiredVm& desired_;
     const std::string& agreed_;
-    const ListedVm& domain_;
+    const ListedVm& actual_;
     bool ours_;
     bool runs_;
 };
 
 }  // namespace
 
-void track(const Format& format, Definition& definition, const Sighting& sighting) {
-    Tracker(format, definition, sighting).look();
+void track(const Format& format, Definition& definition, const Observation& observation) {
+    Tracker(format, definition, observation).look();
 }
 
-void note_written(Definition& definition, const wire::DesiredVm& duty, const std::string& defined) {
+void track_start(Definition& definition, const wire::DesiredVm& desired,
+                 const std::string& defined) {
     definition.seen = defined;
     definition.pending.clear();
     definition.stray_edit = false;
-    definition.rests_on = duty.domain;
-    definition.since = duty.since;
+    definition.rests_on = desired.domain;
+    definition.since = desired.since;
 }
 
-std::string offered(const Format& format, const Definition& definition, const std::string& agreed,
-                    const std::string& defined) {
+std::string definition_to_enroll(const Format& format, const Definition& definition,
+                                 const std::string& agreed, const std::string& defined) {
     if (definition.stray_edit)
         return format.with_disks(format.with_disks(defined, agreed), defined, definition.pending);
     if (definition.rests_on == 0) return format.with_disks(defined, agreed);

@@ -37,21 +37,22 @@ struct Definition {
 using Definitions = std::map<VmUuid, Definition>;
 
 /// One look at a VM.
-struct Sighting {
-    const wire::DesiredVm& duty;
+struct Observation {
+    const wire::DesiredVm& desired;
     const std::string& agreed;  ///< its XML
-    const ListedVm& domain;     ///< off and without XML where libvirt has none
+    const ListedVm& actual;     ///< off and without XML where libvirt has none
 };
 
-void track(const Format& format, Definition& definition, const Sighting& sighting);
+void track(const Format& format, Definition& definition, const Observation& observation);
 
 /// The guard has defined the VM for a start; `defined` is what libvirt has made of that.
-void note_written(Definition& definition, const wire::DesiredVm& duty, const std::string& defined);
+void track_start(Definition& definition, const wire::DesiredVm& desired,
+                 const std::string& defined);
 
 /// The XML for `inquest vm guard` of a VM that is guarded already. The command takes a stray edit
 /// over, and never the outdated disks of the definition in which that edit was made.
-std::string offered(const Format& format, const Definition& definition, const std::string& agreed,
-                    const std::string& defined);
+std::string definition_to_enroll(const Format& format, const Definition& definition,
+                                 const std::string& agreed, const std::string& defined);
 
 /// The disks, without drives, that are new, gone or elsewhere: "vda is file /srv/web.nightly".
 std::string moved_disks(const Format& format, std::string_view agreed, std::string_view current);

@@ -10,17 +10,17 @@ namespace {
 
 using DiskKind = domain::Identity::Kind;
 
-std::string problem_of(const Offer& offer, const domain::Disk& disk,
+std::string problem_of(const Enrollment& enrollment, const domain::Disk& disk,
                        const domain::Identity& identity) {
     const domain::Source& source = disk.source;
     if (source == domain::Source{}) return "";
     const std::string name = source.path.empty() ? domain::text_of(source) : source.path;
     const bool is_local = identity.kind == DiskKind::local_file &&
-                          !(offer.agreed && domain::is_agreed(identity, *offer.agreed));
-    if (!disk.is_written() && (is_local || !offer.allows_media))
+                          !(enrollment.agreed && domain::is_agreed(identity, *enrollment.agreed));
+    if (!disk.is_written() && (is_local || !enrollment.allows_media))
         return fmt::format(
             "disk {} holds a medium that other nodes may lack ({}): eject it first{}", disk.target,
-            name, offer.allows_media ? ", or move it to storage that all nodes share" : "");
+            name, enrollment.allows_media ? ", or move it to storage that all nodes share" : "");
     return is_local ? name + " is on this node alone: move it to storage that all nodes share" : "";
 }
 
@@ -49,16 +49,17 @@ std::string note_on(const Need& need, const domain::Identify& identify) {
 
 }  // namespace
 
-wire::CandidateFound appraised(const Format& format, const Offer& offer, std::uint32_t offset,
-                               const domain::Identify& identify) {
-    wire::CandidateFound answer = format.found(offer.candidate, offset);
+wire::CandidateFound assess_enrollment(const Format& format, const Enrollment& enrollment,
+                                       std::uint32_t offset, const domain::Identify& identify) {
+    wire::CandidateFound answer = format.found(enrollment.candidate, offset);
     const auto add = [](std::vector<std::string>& texts, std::string text) {
         if (!text.empty()) texts.push_back(std::move(text));
     };
-    const std::vector<domain::Disk> disks = format.disks_of(offer.candidate.definition);
+    const std::vector<domain::Disk> disks = format.disks_of(enrollment.candidate.definition);
     for (const domain::Disk& disk : disks)
-        add(answer.problems, problem_of(offer, disk, identify(disk.source)));
-    if (const auto taken = domain::collision(offer.claims, uuid_text(answer.uuid), disks, identify))
+        add(answer.problems, problem_of(enrollment, disk, identify(disk.source)));
+    if (const auto taken =
+            domain::collision(enrollment.claims, uuid_text(answer.uuid), disks, identify))
         add(answer.problems, to_text(*taken) + ": " + domain::collision_remedy);
     answer.disks = domain::agreed_disks(disks, identify);
     if (answer.disks.size() > written_disks_max) {
@@ -66,7 +67,7 @@ wire::CandidateFound appraised(const Format& format, const Offer& offer, std::ui
                                          answer.disks.size(), written_disks_max));
         answer.disks.clear();
     }
-    for (const Need& need : format.things_needed(offer.candidate.definition))
+    for (const Need& need : format.things_needed(enrollment.candidate.definition))
         add(answer.notes, note_on(need, identify));
     return answer;
 }

@@ -13,7 +13,7 @@
 
 namespace inquest::vmguard {
 
-struct Offer {
+struct Enrollment {
     Candidate candidate;  ///< with the definition that the ledger is to have
     std::optional<std::vector<AgreedDisk>> agreed;  ///< nothing: it is not guarded yet
     domain::Claims claims;                          ///< of the guarded VMs
@@ -21,7 +21,7 @@ struct Offer {
 };
 
 /// With the piece of the definition from `offset` on.
-wire::CandidateFound appraised(const Format& format, const Offer& offer, std::uint32_t offset,
-                               const domain::Identify& identify);
+wire::CandidateFound assess_enrollment(const Format& format, const Enrollment& enrollment,
+                                       std::uint32_t offset, const domain::Identify& identify);
 
 }  // namespace inquest::vmguard

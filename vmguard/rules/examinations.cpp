@@ -31,13 +31,13 @@ Duration doubled(Duration first, Duration last, unsigned times) {
     return std::min(last, first * (1U << std::min(times, doublings_max)));
 }
 
-bool moves(const wire::DesiredVm& duty) {
-    return duty.part == wire::VmPart::arrive || duty.part == wire::VmPart::leave;
+bool moves(const wire::DesiredVm& desired) {
+    return desired.part == wire::VmPart::arrive || desired.part == wire::VmPart::leave;
 }
 
 std::set<std::uint64_t> storages_of(const LocalVm& vm) {
     std::set<std::uint64_t> storages;
-    for (const AgreedDisk& disk : vm.duty->disks) storages.insert(disk.storage);
+    for (const AgreedDisk& disk : vm.desired->disks) storages.insert(disk.storage);
     return storages;
 }
 
@@ -46,13 +46,13 @@ bool can_be_examined(const LocalVm* vm) { return vm->has_text() && vm->was_liste
 }  // namespace
 
 Examined examined_form(const LocalVm& vm) {
-    const bool is_secured = vm.domain && vm.domain->marked;
+    const bool is_secured = vm.actual && vm.actual->marked;
     return {.uuid = vm.uuid,
             .definition = vm.text.definition,
-            .is_defined = vm.domain.has_value(),
-            .autostart = is_secured && vm.domain->autostart,
-            .disks = vm.duty->disks,
-            .live = vm.domain && is_ours(*vm.duty) ? vm.domain->live : ""};
+            .is_defined = vm.actual.has_value(),
+            .autostart = is_secured && vm.actual->autostart,
+            .disks = vm.desired->disks,
+            .live = vm.actual && is_ours(*vm.desired) ? vm.actual->live : ""};
 }
 
 // ---- When ---------------------------------------------------------------------------------------
@@ -60,10 +60,10 @@ Examined examined_form(const LocalVm& vm) {
 bool Examinations::is_due(const LocalVm& vm, Instant now) {
     if (!can_be_examined(&vm)) return false;
     const Record& record = records_[vm.uuid];
-    const wire::DesiredVm& duty = *vm.duty;
+    const wire::DesiredVm& desired = *vm.desired;
     const bool is_outdated = record.number == 0 || record.began < record.outdated ||
-                             (moves(duty) && record.began < vm.wished_since);
-    const bool is_down = duty.part == wire::VmPart::unowned && !duty.is_stopped;
+                             (moves(desired) && record.began < vm.desired_since);
+    const bool is_down = desired.part == wire::VmPart::unowned && !desired.is_stopped;
     const bool is_awaited = is_down && std::ranges::any_of(record.faults, fails_a_start);
     return is_outdated || now >= after(record.ended, is_awaited ? examined_often : examined_each);
 }
@@ -200,11 +200,11 @@ wire::Fitness Examinations::fitness(const std::vector<const LocalVm*>& vms, Inst
         if (hangs_on(vm->uuid, record, now))
             add(Fault::no_answer, "the examination of its disks hangs; check this node's storage");
         if (now < record.rests_until) add(Fault::resting, record.failed_start);
-        if (is_ours(*vm->duty) && vm->domain && vm->domain->is == ListedVm::Is::stuck)
+        if (is_ours(*vm->desired) && vm->actual && vm->actual->is == ListedVm::Is::stuck)
             add(Fault::needs_restart, "a storage error has paused it");
         if (record.page_kib != 0) all.huge_pages.push_back({vm->uuid, record.page_kib});
-        if (vm->duty->part == wire::VmPart::arrive && record.number != 0 &&
-            record.began >= vm->wished_since)
+        if (vm->desired->part == wire::VmPart::arrive && record.number != 0 &&
+            record.began >= vm->desired_since)
             all.arrivals.push_back(vm->uuid);
     }
     // The line to inquestd cuts a long list short, and placement must not miss what blocks.

@@ -29,25 +29,25 @@ class Follower {
     struct Step {
         const Format& format;
         Instant now;
-        const wire::DesiredState& duty;
+        const wire::DesiredState& desired;
         Identities& identities;
         Tasks& tasks;
-        wire::DiskReport& news;
+        wire::DiskReport& disk_report;
     };
 
     Follower() = default;
     explicit Follower(Definition before) : definition_(before), stored_(std::move(before)) {}
 
     /// Sets the guest's `holds` too. Pre: it has a duty.
-    void step(LocalVm& guest, const Step& step);
+    void step(LocalVm& vm, const Step& step);
     /// The VM is guarded no more.
     void forget(const VmUuid& uuid, Tasks& tasks);
-    void written(const LocalVm& guest, const std::string& defined);
-    /// `trouble`: why the firmware state is not saved; empty: it is.
-    void saved(const std::string& trouble);
+    void written(const LocalVm& vm, const std::string& defined);
+    /// `error`: why the firmware state is not saved; empty: it is.
+    void saved(const std::string& error);
 
     /// A start of the VM as it is; its definition is not checked yet.
-    Order start(const Format& format, const LocalVm& guest) const;
+    ActionRequest start(const Format& format, const LocalVm& vm) const;
     /// The disks that it is started from or runs on.
     const std::vector<domain::Disk>& disks() const { return look_.disks; }
     const std::vector<domain::Disk>& agreed_disks() const { return look_.agreed_disks; }
@@ -56,8 +56,8 @@ class Follower {
  private:
     /// The results of parsing, which is done again only when the duty or the domain has changed.
     struct Look {
-        std::optional<wire::DesiredVm> duty;
-        ListedVm domain;
+        std::optional<wire::DesiredVm> desired;
+        ListedVm actual;
         std::vector<domain::Disk> disks;
         std::vector<domain::Disk> agreed_disks;
         std::string moved;
@@ -66,14 +66,14 @@ class Follower {
         bool has_firmware_state = false;
     };
 
-    const std::string& current(const LocalVm& guest) const;
-    void look_at(const LocalVm& guest, const Step& step);
+    const std::string& current(const LocalVm& vm) const;
+    void look_at(const LocalVm& vm, const Step& step);
     bool is_reached(const Step& step) const;
-    std::vector<AgreedDisk> disks_to_agree(const LocalVm& guest, const Step& step) const;
-    wire::DefinitionProposal proposal(const LocalVm& guest, const Step& step) const;
-    void propose(LocalVm& guest, const Step& step);
-    void save_firmware(const LocalVm& guest, const Step& step);
-    void remark(const LocalVm& guest, const Step& step) const;
+    std::vector<AgreedDisk> disks_to_agree(const LocalVm& vm, const Step& step) const;
+    wire::DefinitionProposal proposal(const LocalVm& vm, const Step& step) const;
+    void propose(LocalVm& vm, const Step& step);
+    void save_firmware(const LocalVm& vm, const Step& step);
+    void remark(const LocalVm& vm, const Step& step) const;
 
     Definition definition_;
     Definition stored_;
@@ -84,7 +84,7 @@ class Follower {
     Instant proposed_at_;
     Instant save_begun_;
     bool is_saving_ = false;
-    std::string save_trouble_;
+    std::string save_error_;
 };
 
 }  // namespace inquest::vmguard

@@ -97,15 +97,15 @@ struct HookState {
 /// Everything that is there, at an instant after `asked`.
 struct Listing {
     Instant asked;
-    std::string trouble;            ///< why there is no answer; empty: there is one
-    std::vector<ListedVm> domains;  ///< ascending by uuid
+    std::string error;          ///< why there is no answer; empty: there is one
+    std::vector<ListedVm> vms;  ///< ascending by uuid
     HostMemory memory{};
     std::uint16_t vcpus = 0;
     HookState hook{};
     std::string hold{};  ///< why it starts nothing now, though it knows its guests
     /// The reverts, reboots and undefines since the last listing, each told once.
     std::vector<std::pair<VmUuid, VmFailure::What>> events{};
-    /// How transient domains have ended lately, which `domains` no longer has.
+    /// How transient domains have ended lately, which `vms` no longer has.
     std::vector<std::pair<VmUuid, ListedVm::End>> vanished{};
 };
 
@@ -127,7 +127,7 @@ enum class VmAction : std::uint8_t {
 inline constexpr std::size_t vm_actions = 11;
 std::string_view word(VmAction action);
 
-struct Order {
+struct ActionRequest {
     VmAction action = VmAction::start;
     VmUuid uuid{};
     std::string definition;   ///< for a start: what it is defined as from now on
@@ -143,10 +143,10 @@ struct Order {
     bool restores = false;
 };
 
-struct Outcome {
+struct ActionResult {
     VmAction action = VmAction::start;
     VmUuid uuid{};
-    std::string trouble;  ///< why it was not done; empty: it was
+    std::string error;    ///< why it was not done; empty: it was
     bool locked = false;  ///< because somebody holds its disk
     /// Nobody has answered: whether it was done, the next Listing tells.
     bool unanswered = false;
@@ -159,7 +159,7 @@ struct Outcome {
 /// A domain as somebody would have it guarded.
 struct Candidate {
     std::string name;
-    std::string trouble;     ///< why there is none; empty: there is
+    std::string error;       ///< why there is none; empty: there is
     std::string definition;  ///< inactive, without secrets
     bool running = false;
     std::uint32_t memory_mib = 0;
@@ -215,9 +215,9 @@ constexpr std::string_view word(HookQuestion::Operation operation) {
 
 class Hypervisor {
  public:
-    struct Hearers {
+    struct Callbacks {
         std::function<void(const Listing&)> listed;
-        std::function<void(const Outcome&)> done;
+        std::function<void(const ActionResult&)> done;
         std::function<void(const Candidate&)> found;
     };
 
@@ -227,7 +227,7 @@ class Hypervisor {
     virtual ~Hypervisor() = default;
 
     /// For a hypervisor whose refusals and clean-ups depend on the ledger.
-    virtual void follow(const wire::DesiredState& /*duty*/) {}
+    virtual void follow(const wire::DesiredState& /*desired*/) {}
 
     /// Returns why the hook's question is refused, which `rules` decide.
     using Rules = std::function<std::string(const HookQuestion&)>;
@@ -241,8 +241,8 @@ class Hypervisor {
 
     /// A Listing follows soon. One also comes each second, and when something has happened.
     virtual void look() = 0;
-    /// Exactly one Outcome follows.
-    virtual void carry_out(const Order& order) = 0;
+    /// Exactly one ActionResult follows.
+    virtual void carry_out(const ActionRequest& request) = 0;
     /// Exactly one Candidate follows.
     virtual void find(const std::string& name) = 0;
     /// What keeps them from running here, or would harm them, follows once. An examination may hang

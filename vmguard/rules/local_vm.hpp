@@ -1,13 +1,13 @@
-// One guarded VM as this node knows it: what shall be (`duty`), what is (`domain`), what is on the
-// guard's disk (`note`), and its phase. decision.hpp has the rule that looks at them.
+// One guarded VM as this node knows it: what shall be (`desired`), what is (`actual`), what is on
+// the guard's disk (`record`), and its phase. decision.hpp has the rule that looks at them.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/rules/last_writes.hpp"
-#include "vmguard/rules/vm_record.hpp"
 #include "vmguard/rules/vm_phase.hpp"
+#include "vmguard/rules/vm_record.hpp"
 
 #include <array>
 #include <chrono>
@@ -24,8 +24,8 @@ inline constexpr Duration storage_settles = std::chrono::seconds(5);
 enum class ShutOut : std::uint8_t { no, yes };
 
 /// What a VM is started from, as far as it has come.
-struct StartText {
-    std::uint64_t domain = 0;  ///< its digest
+struct StartDefinition {
+    std::uint64_t digest = 0;  ///< its digest
     std::vector<std::string> probes;
     std::string definition;
     bool complete = false;
@@ -72,22 +72,22 @@ struct LocalVm {
     VmUuid uuid{};
     std::string name;
 
-    std::optional<wire::DesiredVm> duty;  ///< nothing: no DesiredState has named it
-    Instant owned_since;                  ///< when the guard first heard of this ownership
-    Instant wished_since;                 ///< and of this part, or of this move
+    std::optional<wire::DesiredVm> desired;  ///< nothing: no DesiredState has named it
+    Instant owned_since;                     ///< when the guard first heard of this ownership
+    Instant desired_since;                   ///< and of this part, or of this move
     Instant target_was_ready;  ///< the last DesiredState that said so of its move's target
-    StartText text;
+    StartDefinition text;
     Holds holds;
 
-    std::optional<ListedVm> domain;  ///< nothing: the hypervisor has none of that uuid
+    std::optional<ListedVm> actual;  ///< nothing: the hypervisor has none of that uuid
     Instant listed;                  ///< when that listing was asked for
     Instant changed;                 ///< a listing from before says nothing any more
     bool has_crashed = false;        ///< the last listing of its process has shown that
     LastWrites writes;
     StorageErrors storage;
 
-    std::optional<Note> note;    ///< on this node's disk
-    std::optional<Note> noting;  ///< on its way there
+    std::optional<VmRecord> record;          ///< on this node's disk
+    std::optional<VmRecord> pending_record;  ///< on its way there
 
     Phase phase;
     PendingActions pending;
@@ -99,16 +99,16 @@ struct LocalVm {
     }
 
     /// All that it is started from is here.
-    bool has_text() const { return duty && text.complete && text.domain == duty->domain; }
+    bool has_text() const { return desired && text.complete && text.digest == desired->domain; }
     /// The DesiredState comes from a ledger that lags: a newer ownership is noted here.
-    bool is_duty_old() const {
-        return duty && note && duty->since > 0 && note->since > duty->since;
+    bool is_desired_stale() const {
+        return desired && record && desired->since > 0 && record->since > desired->since;
     }
     bool is_known() const { return listed > changed; }
     bool was_listed() const { return listed > Instant(); }
-    bool is_active() const { return domain && vmguard::is_active(domain->is); }
+    bool is_active() const { return actual && vmguard::is_active(actual->is); }
     /// True if the ledger lists the VM or its definition carries our mark.
-    bool is_guarded() const { return duty || (domain && domain->marked); }
+    bool is_guarded() const { return desired || (actual && actual->marked); }
     /// What is unknown counts as running.
     bool may_have_process() const {
         return pending.has(VmAction::start) || !is_known() || is_active();
@@ -117,23 +117,25 @@ struct LocalVm {
     bool is_draining() const { return !may_have_process() && writes.may_land(); }
     bool may_run() const { return may_have_process() || is_draining(); }
     /// Is that noted for the present ownership? Pre: it has a duty.
-    bool is_noted(Noted what) const {
-        return note && note->since == duty->since && note->what == what;
+    bool is_recorded(RecordedState what) const {
+        return record && record->since == desired->since && record->what == what;
     }
     /// Once it has been decided nothing takes it back, not even before it is on the disk.
-    bool is_ending(std::uint64_t since) const { return ends(noting, since) || has_ended(since); }
-    bool has_ended(std::uint64_t since) const { return ends(note, since); }
+    bool is_ending(std::uint64_t since) const {
+        return ends(pending_record, since) || has_ended(since);
+    }
+    bool has_ended(std::uint64_t since) const { return ends(record, since); }
 
  private:
-    static bool ends(const std::optional<Note>& said, std::uint64_t since) {
-        return said && said->since >= since && said->what == Noted::ended;
+    static bool ends(const std::optional<VmRecord>& stored, std::uint64_t since) {
+        return stored && stored->since >= since && stored->what == RecordedState::ended;
     }
 };
 
 /// This boot owns it, whatever shall become of it.
-constexpr bool is_ours(const wire::DesiredVm& duty) {
-    return duty.part == wire::VmPart::run || duty.part == wire::VmPart::stop ||
-           duty.part == wire::VmPart::leave;
+constexpr bool is_ours(const wire::DesiredVm& desired) {
+    return desired.part == wire::VmPart::run || desired.part == wire::VmPart::stop ||
+           desired.part == wire::VmPart::leave;
 }
 
 }  // namespace inquest::vmguard

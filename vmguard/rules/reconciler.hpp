@@ -7,9 +7,9 @@
 #include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/decision.hpp"
+#include "vmguard/rules/enrollment.hpp"
 #include "vmguard/rules/examinations.hpp"
 #include "vmguard/rules/follower.hpp"
-#include "vmguard/rules/enrollment.hpp"
 #include "vmguard/rules/permit.hpp"
 #include "vmguard/rules/tasks.hpp"
 
@@ -23,23 +23,23 @@
 namespace inquest::vmguard {
 
 /// Does the DesiredState let a VM run on this node, or come in?
-bool admits_vms(const wire::DesiredState& duty);
+bool admits_vms(const wire::DesiredState& desired);
 
 class Reconciler {
  public:
     /// `before`: what this node's guard had noted in this boot. `definitions`: in any boot.
     /// `writers`: the VMs whose writes it had not seen end.
-    Reconciler(const Format& format, const Notes& before,
+    Reconciler(const Format& format, const VmRecords& before,
                Duration shutdown_grace = shutdown_grace_default,
                const Definitions& definitions = {}, const std::vector<VmUuid>& writers = {});
 
-    void hear(const wire::DesiredState& duty, const Clocks& now);
-    void hear(const wire::LeaseUpdate& lease, const Clocks& now);
-    void hear(const wire::DefinitionPiece& piece, const Clocks& now);
-    void see(const Listing& listing, const Clocks& now);
-    void done(const Outcome& outcome, const Clocks& now);
-    /// The notes of the last Tasks are on the disk; `trouble` says why they are not.
-    void noted(const std::string& trouble, const Clocks& now);
+    void receive(const wire::DesiredState& desired, const Clocks& now);
+    void receive(const wire::LeaseUpdate& lease, const Clocks& now);
+    void receive(const wire::DefinitionPiece& piece, const Clocks& now);
+    void receive_listing(const Listing& listing, const Clocks& now);
+    void done(const ActionResult& result, const Clocks& now);
+    /// The notes of the last Tasks are on the disk; `error` says why they are not.
+    void records_written(const std::string& error, const Clocks& now);
     /// `life`: what answered at the guest's addresses, or Ceph's veto; empty: neither.
     void probed(const VmUuid& uuid, const std::string& life, const Clocks& now);
     void checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now);
@@ -47,8 +47,8 @@ class Reconciler {
                     const Clocks& now);
     /// `pending`: why a write of its ended process may still land; empty: none can.
     void checked_writes(const VmUuid& uuid, const std::string& pending, const Clocks& now);
-    /// `trouble`: why its firmware state is not saved; empty: it is.
-    void saved(const VmUuid& uuid, const std::string& trouble, const Clocks& now);
+    /// `error`: why its firmware state is not saved; empty: it is.
+    void saved(const VmUuid& uuid, const std::string& error, const Clocks& now);
 
     /// The result of the Tasks::examination of that number.
     void examined(std::uint64_t number, const ExaminedFaults& found, const Clocks& now);
@@ -56,7 +56,7 @@ class Reconciler {
     void repeat_fitness() { examinations_.repeat(); }
 
     /// The line to inquestd has closed: no guest starts before the next DesiredState.
-    void lose_daemon() { attended_ = false; }
+    void lose_daemon() { has_daemon_ = false; }
     /// Is it certain that no guarded VM runs here, and that none starts before the next
     /// DesiredState?
     bool is_idle() const;
@@ -65,7 +65,7 @@ class Reconciler {
     /// By the ledger, or by its own mark.
     bool is_guarded(const VmUuid& uuid) const;
     /// The ledger may guard this domain, as it runs, before a DesiredState says so.
-    void note_offer(const Candidate& candidate, const Clocks& now);
+    void begin_enrollment(const Candidate& candidate, const Clocks& now);
     /// systemd stops the machine: every guest moves or ends, and is released.
     void shut_down(const Clocks& now);
     /// The machine shuts down, and the guard has nothing left to wait for.
@@ -77,19 +77,19 @@ class Reconciler {
     std::optional<std::vector<Examined>> to_examine() const;
     /// The domain as `inquest vm guard` would guard it; nothing before a step has followed a
     /// listing that is newer than the question.
-    std::optional<Offer> offer(Candidate candidate, Instant asked) const;
+    std::optional<Enrollment> enrollment(Candidate candidate, Instant asked) const;
     /// When to step though nothing is heard or seen.
     Instant next_step() const { return next_; }
 
-    wire::GuardStatus presence(const Clocks& now) const;
+    wire::GuardStatus status(const Clocks& now) const;
     /// Why it is refused; empty: it may begin. What may begin counts as running from now on.
     std::string answer(const HookQuestion& question, const Clocks& now);
 
  private:
-    struct Care {
-        LocalVm guest;
+    struct Entry {
+        LocalVm vm;
         Follower follower;
-        wire::VmState told = wire::VmState::absent;  ///< in the log
+        wire::VmState logged_state = wire::VmState::absent;  ///< in the log
         std::string why;
         std::uint32_t failures_in_a_row = 0;
         Instant failed;   ///< last
@@ -101,25 +101,25 @@ class Reconciler {
         std::uint64_t handed_back = 0;     ///< and of the last one that has succeeded
     };
 
-    Care& care(const VmUuid& uuid);
+    Entry& entry(const VmUuid& uuid);
     HostContext host_context(const Clocks& now) const;
-    void assign(const wire::DesiredVm& duty, const Clocks& now);
-    Decision decide_on(const Care& care, const HostContext& host) const;
-    void carry_out(Care& care, const Decision& decision, const Clocks& now, Tasks& tasks);
+    void assign(const wire::DesiredVm& desired, const Clocks& now);
+    Decision decide_on(const Entry& entry, const HostContext& host) const;
+    void carry_out(Entry& entry, const Decision& decision, const Clocks& now, Tasks& tasks);
     /// False: the hypervisor is not asked now.
-    bool order(Care& care, VmAction action, const Clocks& now, Tasks& tasks);
-    void log_state(Care& care, const Decision& decision, Tasks& tasks);
-    void fetch(Care& care, const Clocks& now, Tasks& tasks);
+    bool submit(Entry& entry, VmAction action, const Clocks& now, Tasks& tasks);
+    void log_state(Entry& entry, const Decision& decision, Tasks& tasks);
+    void fetch(Entry& entry, const Clocks& now, Tasks& tasks);
     void fetch_ahead(const Clocks& now, Tasks& tasks);
-    void write_notes(const Clocks& now, Tasks& tasks);
+    void write_records(const Clocks& now, Tasks& tasks);
 
     // reconciler_events.cpp
-    void observe(Care& care, const Listing& listing, const Clocks& now);
-    void observe_end(Care& care, ListedVm::End end, const Clocks& now);
-    void finish_start(Care& care, const Outcome& outcome, const Clocks& now);
-    void finish_move(Care& care, const Outcome& outcome, const Clocks& now);
+    void observe(Entry& entry, const Listing& listing, const Clocks& now);
+    void observe_end(Entry& entry, ListedVm::End end, const Clocks& now);
+    void finish_start(Entry& entry, const ActionResult& result, const Clocks& now);
+    void finish_move(Entry& entry, const ActionResult& result, const Clocks& now);
     /// Reports the failure, and returns the wait before the next start.
-    phase::Waiting fail(Care& care, VmFailure::What what, const std::string& why,
+    phase::Waiting fail(Entry& entry, VmFailure::What what, const std::string& why,
                         const Clocks& now);
     void report(const LocalVm& vm, VmFailure::What what, const std::string& why, const Clocks& now);
     // reconciler_hand_back.cpp
@@ -128,36 +128,36 @@ class Reconciler {
     /// Why a VM that was unguarded may not start here yet; empty: nothing of the kind.
     std::string hand_back_refusal(const VmUuid& uuid) const;
     // reconciler_hook.cpp
-    std::string admit(Care& care, const HookQuestion& question, const Clocks& now);
+    std::string admit(Entry& entry, const HookQuestion& question, const Clocks& now);
     // reconciler_shutdown.cpp
     bool is_handing_over(const HostContext& host) const;
-    void forget_offers(Instant now);
+    void expire_enrollments(Instant now);
     // reconciler_disks.cpp
     void follow_disks(Instant now, Tasks& tasks);
-    void check_writes(Care& care, Instant now, Tasks& tasks);
+    void check_writes(Entry& entry, Instant now, Tasks& tasks);
     void claim_disks(Instant now, Tasks& tasks);
     void find_second_writers(Instant now);
 
     const Format* format_;
     Duration shutdown_grace_;
-    std::map<VmUuid, Care> cares_;
-    std::optional<wire::DesiredState> duty_;
+    std::map<VmUuid, Entry> entries_;
+    std::optional<wire::DesiredState> desired_;
     wire::LeaseUpdate lease_;  ///< the newest, of a DesiredState or alone
     Listing listing_;
-    bool attended_ = true;
+    bool has_daemon_ = true;
     bool admits_vms_ =
         false;  ///< the newest DesiredState does, and its lease has not been seen to end
     std::optional<Instant> shutdown_began_;
     std::map<std::string, Instant>
-        offered_;  ///< running domains that no DesiredState has named yet
+        enrolling_;  ///< running domains that no DesiredState has named yet
     Instant votes_until_;
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
-    std::optional<Instant> in_touch_;      ///< when the newest good listing was asked
-    Notes notes_;                          ///< on the disk
-    Notes wanted_;                         ///< to be there
-    std::optional<Notes> writing_;
+    std::optional<Instant> last_listed_;   ///< when the newest good listing was asked
+    VmRecords records_;                    ///< on the disk
+    VmRecords wanted_;                     ///< to be there
+    std::optional<VmRecords> writing_;
     Instant write_at_;  ///< not before
-    std::string write_trouble_;
+    std::string write_error_;
     std::vector<wire::VmFailureReport> failures_;  ///< not heard yet
     std::uint32_t last_failure_ = 0;
     Instant next_;
@@ -166,7 +166,7 @@ class Reconciler {
     std::optional<domain::Claims> claims_;
     Instant claimed_at_;
     std::vector<wire::VmRemark> second_writers_;
-    wire::DiskReport news_;  ///< of the last step
+    wire::DiskReport disk_report_;  ///< of the last step
 };
 
 }  // namespace inquest::vmguard

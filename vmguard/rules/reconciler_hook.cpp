@@ -6,27 +6,27 @@ namespace {
 
 /// The source marks the running VM with its epoch, and the mark migrates with it. A start from the
 /// target's own definition has none, and a copy of the source's XML has no ticket.
-bool is_awaited_migration(const HookQuestion& question, const wire::DesiredVm& duty) {
-    return duty.part == wire::VmPart::arrive && question.migration_epoch == duty.epoch &&
+bool is_awaited_migration(const HookQuestion& question, const wire::DesiredVm& desired) {
+    return desired.part == wire::VmPart::arrive && question.migration_epoch == desired.epoch &&
            question.ticket != 0;
 }
 
 /// Why no start of the VM may pass here, whoever asks; empty: this node may run it.
 std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
-    if (!vm.duty) return "this node's ledger does not know it";
-    const wire::DesiredVm& duty = *vm.duty;
-    if (vm.is_duty_old()) return "this node's ledger lags: try again in a moment";
-    if (vm.is_draining() && duty.part == wire::VmPart::arrive) return vm.writes.reason();
-    switch (duty.part) {
+    if (!vm.desired) return "this node's ledger does not know it";
+    const wire::DesiredVm& desired = *vm.desired;
+    if (vm.is_desired_stale()) return "this node's ledger lags: try again in a moment";
+    if (vm.is_draining() && desired.part == wire::VmPart::arrive) return vm.writes.reason();
+    switch (desired.part) {
         case wire::VmPart::foreign:
-            return duty.owner.empty() ? "this node has lost it" : duty.owner + " owns it";
+            return desired.owner.empty() ? "this node has lost it" : desired.owner + " owns it";
         case wire::VmPart::unowned: return "nobody owns it: see inquest vm start";
         case wire::VmPart::stop: return "it is to stay stopped: see inquest vm start";
         case wire::VmPart::leave: return "it moves to another node";
         case wire::VmPart::arrive: return host.leased ? "" : "this node has no lease";
         case wire::VmPart::run: break;
     }
-    if (vm.is_ending(duty.since)) return "this node has given it back";
+    if (vm.is_ending(desired.since)) return "this node has given it back";
     if (host.condemned) return "this node is condemned";
     if (!host.leased) return "this node has no lease";
     if (host.shutdown_began && !vm.pending.has(VmAction::start))
@@ -36,8 +36,8 @@ std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
 
 /// The hypervisor may continue the owner's own guest: it ends the VM and starts it again for a
 /// revert, and it restores memory that was saved under this ownership.
-bool continues_guest(const LocalVm& vm, const HostContext& host) {
-    if (!host.in_touch || !host.attended || vm.pending.may_change_state()) return false;
+bool continues_own_vm(const LocalVm& vm, const HostContext& host) {
+    if (!host.is_responsive || !host.has_daemon || vm.pending.may_change_state()) return false;
     const auto* running = vm.in<phase::Running>();
     const auto* waiting = vm.in<phase::Waiting>();
     const bool may_revert =
@@ -48,7 +48,7 @@ bool continues_guest(const LocalVm& vm, const HostContext& host) {
 
 /// The guard's own start asks too, while its permit is unused.
 bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
-    if (!refusal_to_start(vm, host).empty() || vm.duty->part != wire::VmPart::run) return false;
+    if (!refusal_to_start(vm, host).empty() || vm.desired->part != wire::VmPart::run) return false;
     const auto* starting = vm.in<phase::Starting>();
     return vm.in<phase::Saved>() != nullptr ||
            (starting != nullptr && starting->restores && has_permit);
@@ -57,36 +57,36 @@ bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
 }  // namespace
 
 std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) {
-    const auto found = cares_.find(question.uuid);
+    const auto found = entries_.find(question.uuid);
     if (std::string refusal = hand_back_refusal(question.uuid); !refusal.empty()) return refusal;
-    const bool is_named = found != cares_.end() && found->second.guest.duty;
+    const bool is_named = found != entries_.end() && found->second.vm.desired;
     // What was known before counts until inquestd speaks.
-    const bool is_guarded = question.marked || is_named || (question.listed && !duty_);
+    const bool is_guarded = question.marked || is_named || (question.listed && !desired_);
     if (!is_guarded) return "";
     switch (question.operation) {
         case HookQuestion::Operation::migrate:
             if (handing_over_) return "this node is shutting down";
-            if (!attended_) return "inquestd does not run here";
-            if (!is_named || !is_awaited_migration(question, *found->second.guest.duty))
+            if (!has_daemon_) return "inquestd does not run here";
+            if (!is_named || !is_awaited_migration(question, *found->second.vm.desired))
                 return "only inquest vm move migrates it";
             found->second.permit =
-                Permit(Permit::Operation::incoming_migration, found->second.guest.duty->since,
+                Permit(Permit::Operation::incoming_migration, found->second.vm.desired->since,
                        now.now, question.ticket);
             return "";
         case HookQuestion::Operation::restore:
             if (is_named &&
-                may_restore(found->second.guest, host_context(now),
+                may_restore(found->second.vm, host_context(now),
                             found->second.permit.is_unused() && !question.precedes_own_start))
                 return "";
             return "its disks have gone on since its memory was saved";
         case HookQuestion::Operation::backup:
-            if (attended_ && is_named && found->second.guest.duty->part == wire::VmPart::unowned)
+            if (has_daemon_ && is_named && found->second.vm.desired->part == wire::VmPart::unowned)
                 return "";
             return "it is not stopped: back it up in snapshot mode, or after inquest vm stop";
         case HookQuestion::Operation::prepare: break;
     }
-    if (!duty_) return "inquestd has not said yet whose it is: try again in a moment";
-    if (found == cares_.end())
+    if (!desired_) return "inquestd has not said yet whose it is: try again in a moment";
+    if (found == entries_.end())
         return "this node's ledger does not know it; if it is guarded no more: " +
                format_->unmark_command();
     return admit(found->second, question, now);
@@ -94,29 +94,30 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
 
 /// libvirt asks twice for a VM that migrates in: `migrate`, then `prepare`. A start asks only the
 /// second. A start that is refused leaves the permit to the operation that it was given for.
-std::string Reconciler::admit(Care& care, const HookQuestion& question, const Clocks& now) {
+std::string Reconciler::admit(Entry& entry, const HookQuestion& question, const Clocks& now) {
     const HostContext host = host_context(now);
-    const std::string refusal = refusal_to_start(care.guest, host);
+    const std::string refusal = refusal_to_start(entry.vm, host);
     if (!refusal.empty()) return refusal;
-    const wire::DesiredVm& duty = *care.guest.duty;
-    if (duty.part == wire::VmPart::arrive) {
-        const bool is_admitted = is_awaited_migration(question, duty) &&
-                                 care.permit.use(Permit::Operation::incoming_migration, duty.since,
-                                                 now.now, question.ticket);
-        return is_admitted ? "" : duty.owner + " owns it";
+    const wire::DesiredVm& desired = *entry.vm.desired;
+    if (desired.part == wire::VmPart::arrive) {
+        const bool is_admitted = is_awaited_migration(question, desired) &&
+                                 entry.permit.use(Permit::Operation::incoming_migration,
+                                                  desired.since, now.now, question.ticket);
+        return is_admitted ? "" : desired.owner + " owns it";
     }
-    if (continues_guest(care.guest, host)) {
-        care.guest.apply(event::Started{});
-        care.guest.changed = now.now;
-        care.guest.writes.expect();
+    if (continues_own_vm(entry.vm, host)) {
+        entry.vm.apply(event::Started{});
+        entry.vm.changed = now.now;
+        entry.vm.writes.expect();
         return "";
     }
-    if (!care.guest.pending.has(VmAction::start)) {
-        const std::string why = decide_on(care, host).why;
+    if (!entry.vm.pending.has(VmAction::start)) {
+        const std::string why = decide_on(entry, host).why;
         return "inquest starts it by itself" + (why.empty() ? "" : ": " + why);
     }
-    const bool is_own_start = !question.precedes_own_start &&
-                              care.permit.use(Permit::Operation::own_start, duty.since, now.now);
+    const bool is_own_start =
+        !question.precedes_own_start &&
+        entry.permit.use(Permit::Operation::own_start, desired.since, now.now);
     return is_own_start ? "" : "inquest is starting it already";
 }
 

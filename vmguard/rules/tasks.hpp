@@ -27,7 +27,7 @@ struct Tasks {
     std::optional<Examination> examination;  ///< for the hypervisor; answered by `examined`
     /// For inquestd, before the next GuardStatus. It comes on each change, and every few seconds.
     std::optional<wire::Fitness> fitness;
-    std::vector<Order> orders;                        ///< for the hypervisor
+    std::vector<ActionRequest> requests;              ///< for the hypervisor
     std::vector<wire::PieceRequest> wants;            ///< for inquestd
     std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd
     std::vector<Probe> probes;                        ///< answered by `probed`
@@ -38,8 +38,8 @@ struct Tasks {
     std::map<VmUuid, std::string> image_checks;
     /// The disks of VMs whose process has ended; answered by `checked_writes`.
     std::map<VmUuid, std::vector<domain::Disk>> write_checks;
-    std::vector<VmUuid> flushed;  ///< the VMs whose writes have ended without a check
-    std::optional<Notes> notes;   ///< to be on the disk; answered by `noted`
+    std::vector<VmUuid> flushed;       ///< the VMs whose writes have ended without a check
+    std::optional<VmRecords> records;  ///< to be on the disk; answered by `noted`
     /// To be on the disk soon; nothing: to be removed.
     std::map<VmUuid, std::optional<Definition>> definitions;
     std::optional<domain::Claims> claims;  ///< for libvirt's hook

@@ -17,7 +17,7 @@ concept OneOf = (std::same_as<P, Ones> || ...);
 template <typename P>
 concept Alive = OneOf<P, Running, Migrating, MoveFailed>;
 template <typename P>
-concept Off = OneOf<P, Stopped, Waiting, Saved, Strayed>;
+concept Off = OneOf<P, Stopped, Waiting, Saved, MigratedOutside>;
 
 template <typename P, typename E>
 Phase on(P phase, const E&) {
@@ -36,13 +36,13 @@ Phase on(ShuttingDown down, const NewOwnership&) {
     return down;
 }
 
-Phase on(MoveFailed, const WishChanged&) { return Running{}; }
-Phase on(Migrating migrating, const WishChanged&) {
+Phase on(MoveFailed, const DesiredChanged&) { return Running{}; }
+Phase on(Migrating migrating, const DesiredChanged&) {
     migrating.is_abandoned = migrating.is_of_old_move = true;
     return migrating;
 }
-Phase on(ShuttingDown down, const WishChanged& wish) {
-    down.is_withdrawn = down.is_withdrawn || wish.shall_run;
+Phase on(ShuttingDown down, const DesiredChanged& change) {
+    down.is_withdrawn = down.is_withdrawn || change.shall_run;
     return down;
 }
 
@@ -76,15 +76,15 @@ Phase on(P, const SeenMigrated&) {
     return Stopped{};
 }
 template <OneOf<Running, Migrating, MoveFailed, ShuttingDown> P>
-Phase on(P, const SeenStrayed&) {
-    return Strayed{};
+Phase on(P, const SeenMigratedOutside&) {
+    return MigratedOutside{};
 }
-Phase on(PoweringOff, const SeenStrayed&) { return Stopped{}; }
+Phase on(PoweringOff, const SeenMigratedOutside&) { return Stopped{}; }
 
 // ---- Starts -------------------------------------------------------------------------------------
 
 template <Off P>
-Phase on(P, const StartOrdered&) {
+Phase on(P, const StartRequested&) {
     return Starting{.restores = std::same_as<P, Saved>};
 }
 template <OneOf<Starting, Waiting, Saved> P>
@@ -95,12 +95,12 @@ Phase on(Starting, const StartFailed& failed) { return failed.next; }
 
 // ---- Moves --------------------------------------------------------------------------------------
 
-Phase on(Running, const MigrationOrdered& ordered) { return Migrating{ordered.now}; }
-Phase on(MoveFailed failed, const MigrationOrdered& ordered) {
-    return Migrating{ordered.now, failed.tries + 1};
+Phase on(Running, const MigrationRequested& requested) { return Migrating{requested.now}; }
+Phase on(MoveFailed failed, const MigrationRequested& requested) {
+    return Migrating{requested.now, failed.tries + 1};
 }
-Phase on(Migrating migrating, const AbortOrdered& ordered) {
-    migrating.abort = migrating.abort.value_or(ordered.why);
+Phase on(Migrating migrating, const AbortRequested& requested) {
+    migrating.abort = migrating.abort.value_or(requested.why);
     return migrating;
 }
 Phase on(Migrating migrating, const MigrationUnanswered& lost) {
@@ -120,18 +120,19 @@ Phase on(P, const MoveGivenUp& given_up) {
 // ---- Ends ---------------------------------------------------------------------------------------
 
 template <OneOf<Running, MoveFailed> P>
-Phase on(P, const ShutdownOrdered& ordered) {
-    return ShuttingDown{ordered.now, ordered.is_pressed ? std::optional(ordered.now) : std::nullopt,
-                        ordered.move_error};
+Phase on(P, const ShutdownRequested& requested) {
+    return ShuttingDown{requested.now,
+                        requested.is_pressed ? std::optional(requested.now) : std::nullopt,
+                        requested.move_error};
 }
-Phase on(ShuttingDown down, const ShutdownOrdered& ordered) {
-    if (down.is_withdrawn) return on(Running{}, ordered);
-    if (ordered.is_pressed) down.pressed = ordered.now;
+Phase on(ShuttingDown down, const ShutdownRequested& requested) {
+    if (down.is_withdrawn) return on(Running{}, requested);
+    if (requested.is_pressed) down.pressed = requested.now;
     return down;
 }
 template <OneOf<Starting, Running, Migrating, MoveFailed, ShuttingDown> P>
-Phase on(P, const PowerCutOrdered& ordered) {
-    return PoweringOff{ordered.how};
+Phase on(P, const PowerCutRequested& requested) {
+    return PoweringOff{requested.how};
 }
 
 Phase on(Waiting, const TimedOut&) { return Stopped{}; }

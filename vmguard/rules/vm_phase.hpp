@@ -95,20 +95,20 @@ struct PoweringOff {
 struct Saved {};
 
 /// A person has migrated it past the guard, so it may run on a host that the cluster does not know.
-struct Strayed {};
+struct MigratedOutside {};
 
 }  // namespace phase
 
 using Phase = std::variant<phase::Stopped, phase::Waiting, phase::Starting, phase::Running,
                            phase::Migrating, phase::MoveFailed, phase::ShuttingDown,
-                           phase::PoweringOff, phase::Saved, phase::Strayed>;
+                           phase::PoweringOff, phase::Saved, phase::MigratedOutside>;
 
 namespace event {
 
 // From the ledger.
 struct NewOwnership {};
 /// The VM is to run here after all, or its move has been replaced.
-struct WishChanged {
+struct DesiredChanged {
     bool shall_run = true;
 };
 
@@ -119,20 +119,20 @@ struct SeenEnded {
 };
 struct SeenSaved {};
 struct SeenMigrated {};
-struct SeenStrayed {};
+struct SeenMigratedOutside {};
 
 // From the guard's own orders, their results, and the hook.
-struct StartOrdered {};
+struct StartRequested {};
 struct Started {
     bool has_skipped_hook = false;
 };
 struct StartFailed {
     phase::Waiting next{};
 };
-struct MigrationOrdered {
+struct MigrationRequested {
     Instant now{};
 };
-struct AbortOrdered {
+struct AbortRequested {
     MoveError why{};
 };
 struct MigrationUnanswered {
@@ -148,12 +148,12 @@ struct MoveGivenUp {
     MoveError error{};
     Instant now{};
 };
-struct ShutdownOrdered {
+struct ShutdownRequested {
     Instant now{};
     bool is_pressed = true;  ///< false: the guard resumes the VM first
     std::string move_error{};
 };
-struct PowerCutOrdered {
+struct PowerCutRequested {
     std::string how{};
 };
 
@@ -163,12 +163,12 @@ struct TimedOut {};
 }  // namespace event
 
 using VmEvent =
-    std::variant<event::NewOwnership, event::WishChanged, event::SeenActive, event::SeenEnded,
-                 event::SeenSaved, event::SeenMigrated, event::SeenStrayed, event::StartOrdered,
-                 event::Started, event::StartFailed, event::MigrationOrdered, event::AbortOrdered,
-                 event::MigrationUnanswered, event::MigrationFailed, event::MigrationEnded,
-                 event::MoveGivenUp, event::ShutdownOrdered, event::PowerCutOrdered,
-                 event::TimedOut>;
+    std::variant<event::NewOwnership, event::DesiredChanged, event::SeenActive, event::SeenEnded,
+                 event::SeenSaved, event::SeenMigrated, event::SeenMigratedOutside,
+                 event::StartRequested, event::Started, event::StartFailed,
+                 event::MigrationRequested, event::AbortRequested, event::MigrationUnanswered,
+                 event::MigrationFailed, event::MigrationEnded, event::MoveGivenUp,
+                 event::ShutdownRequested, event::PowerCutRequested, event::TimedOut>;
 
 Phase next_phase(Phase phase, const VmEvent& event);
 

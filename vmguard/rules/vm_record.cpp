@@ -32,36 +32,37 @@ std::optional<VmUuid> parse_uuid(std::string_view text) {
     return wire::from_hex<VmUuid>(digits);
 }
 
-std::string to_text(const Notes& notes) {
+std::string to_text(const VmRecords& records) {
     std::string text;
-    for (const auto& [uuid, note] : notes)
-        text += fmt::format("{} {} {}{}{}\n", uuid_text(uuid), note.since, word(note.what),
-                            note.to_node.empty() ? "" : " " + note.to_node,
-                            note.is_paused && !note.to_node.empty() ? " paused" : "");
+    for (const auto& [uuid, record] : records)
+        text += fmt::format("{} {} {}{}{}\n", uuid_text(uuid), record.since, word(record.what),
+                            record.to_node.empty() ? "" : " " + record.to_node,
+                            record.is_paused && !record.to_node.empty() ? " paused" : "");
     return text;
 }
 
-std::optional<Notes> parse_notes(std::string_view text) {
-    Notes notes;
+std::optional<VmRecords> parse_records(std::string_view text) {
+    VmRecords records;
     if (!text.empty() && text.back() != '\n') return std::nullopt;
     while (!text.empty()) {
         std::string_view line = taken(text, '\n');
         const auto uuid = parse_uuid(taken(line, ' '));
         const std::string_view number = taken(line, ' ');
-        Note note;
-        const auto read = std::from_chars(number.data(), number.data() + number.size(), note.since);
-        const auto what = from_word<Noted>(taken(line, ' '));
-        note.to_node = taken(line, ' ');
-        note.is_paused = line == "paused";
-        const bool may_have_target = what == Noted::leaving || what == Noted::ended;
-        if ((!line.empty() && !note.is_paused) || (!note.to_node.empty() && !may_have_target))
+        VmRecord record;
+        const auto read =
+            std::from_chars(number.data(), number.data() + number.size(), record.since);
+        const auto what = from_word<RecordedState>(taken(line, ' '));
+        record.to_node = taken(line, ' ');
+        record.is_paused = line == "paused";
+        const bool may_have_target = what == RecordedState::leaving || what == RecordedState::ended;
+        if ((!line.empty() && !record.is_paused) || (!record.to_node.empty() && !may_have_target))
             return std::nullopt;
         const bool is_number = read.ec == std::errc() && read.ptr == number.data() + number.size();
         if (!uuid || !is_number || !what) return std::nullopt;
-        note.what = *what;
-        if (!notes.emplace(*uuid, note).second) return std::nullopt;
+        record.what = *what;
+        if (!records.emplace(*uuid, record).second) return std::nullopt;
     }
-    return notes;
+    return records;
 }
 
 }  // namespace inquest::vmguard

@@ -22,7 +22,7 @@
 
 namespace inquest::vmguard {
 
-enum class Noted : std::uint8_t {
+enum class RecordedState : std::uint8_t {
     begun,    ///< it may run here
     paused,   ///< by us, because the lease had ended
     ended,    ///< its guest is gone and its last write done
@@ -30,34 +30,34 @@ enum class Noted : std::uint8_t {
     arrived,  ///< it has migrated in paused, and has not run since
 };
 
-constexpr std::string_view word(Noted noted) {
-    switch (noted) {
-        case Noted::begun: return "begun";
-        case Noted::paused: return "paused";
-        case Noted::ended: return "ended";
-        case Noted::leaving: return "leaving";
-        case Noted::arrived: return "arrived";
+constexpr std::string_view word(RecordedState state) {
+    switch (state) {
+        case RecordedState::begun: return "begun";
+        case RecordedState::paused: return "paused";
+        case RecordedState::ended: return "ended";
+        case RecordedState::leaving: return "leaving";
+        case RecordedState::arrived: return "arrived";
     }
     return "?";
 }
 
-struct Note {
+struct VmRecord {
     std::uint64_t since = 0;  ///< DesiredVm::since
-    Noted what = Noted::begun;
+    RecordedState what = RecordedState::begun;
     std::string to_node{};   ///< with `leaving`, and with the `ended` that follows a migration
     bool is_paused = false;  ///< with `to_node`: a person had paused the VM
 
-    friend bool operator==(const Note&, const Note&) = default;
+    friend bool operator==(const VmRecord&, const VmRecord&) = default;
 };
 
-using Notes = std::map<VmUuid, Note>;
+using VmRecords = std::map<VmUuid, VmRecord>;
 
 using wire::uuid_text;
 /// Nothing where it is not exactly as libvirt writes it.
 std::optional<VmUuid> parse_uuid(std::string_view text);
 
-std::string to_text(const Notes& notes);
+std::string to_text(const VmRecords& records);
 /// Nothing where a line is none: a file that lies about one VM may lie about all.
-std::optional<Notes> parse_notes(std::string_view text);
+std::optional<VmRecords> parse_records(std::string_view text);
 
 }  // namespace inquest::vmguard

@@ -145,7 +145,7 @@ void GuardClient::send_desired_state() {
     const wire::LeaseUpdate lease = callbacks_.lease();
     if (!presence_) return;
     if (state == nullptr || !may_send(lease)) return send_lease();
-    wire::DesiredState duty = guests::duty_of(*state, here_, digests_, callbacks_.hosts());
+    wire::DesiredState duty = guests::desired_state_of(*state, here_, digests_, callbacks_.hosts());
     if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
         timer_.set(now + std::min(interval_of_move, telling_interval(*state)));
     duty.lease = lease;

@@ -21,11 +21,11 @@ std::string saved_in(const std::filesystem::path& file, Journal& journal) {
     return "";
 }
 
-fencing::OrderResult::Outcome outcome_of(fencing::DeviceOrder::Action action, bool is_good,
-                                         const std::string& why) {
-    using Outcome = fencing::OrderResult::Outcome;
+fencing::CommandResult::Outcome outcome_of(fencing::DeviceCommand::Action action, bool is_good,
+                                           const std::string& why) {
+    using Outcome = fencing::CommandResult::Outcome;
     if (!is_good) return Outcome::failed;
-    if (action != fencing::DeviceOrder::Action::status)
+    if (action != fencing::DeviceCommand::Action::status)
         return why == wire::was_off_before ? Outcome::is_off : Outcome::switched;
     if (why == wire::status_on) return Outcome::is_on;
     return why == wire::status_off ? Outcome::is_off : Outcome::failed;
@@ -47,18 +47,18 @@ StorageDevices::StorageDevices(boost::asio::io_context& io, Fencing& fencing, Jo
 void StorageDevices::step() {
     const fencing::Context context = parts_.context();
     const fencing::Steps steps = decisions_.step(context);
-    for (const fencing::OrderId order : steps.cancel) {
+    for (const fencing::CommandId order : steps.cancel) {
         if (const auto cancelled = running_.extract(order)) fencing_.give_up(cancelled.mapped());
     }
-    for (const fencing::DeviceOrder& order : steps.run) run(order);
+    for (const fencing::DeviceCommand& order : steps.run) run(order);
     save();
     timer_.set(decisions_.next_deadline(context.now));
     for (const fencing::CutAlert& alert : steps.alerts) parts_.alert(alert);
     for (const fencing::LedgerRequest& request : steps.requests) parts_.ask(request);
 }
 
-void StorageDevices::run(const fencing::DeviceOrder& order) {
-    using Action = fencing::DeviceOrder::Action;
+void StorageDevices::run(const fencing::DeviceCommand& order) {
+    using Action = fencing::DeviceCommand::Action;
     const auto done = [this, order](bool is_good, const std::string& why) {
         finish(order, is_good, why);
     };
@@ -68,12 +68,12 @@ void StorageDevices::run(const fencing::DeviceOrder& order) {
     running_[order.id] = (fencing_.*ask)(order.device, order.target, order.node, done);
 }
 
-void StorageDevices::finish(const fencing::DeviceOrder& order, bool is_good,
+void StorageDevices::finish(const fencing::DeviceCommand& order, bool is_good,
                             const std::string& why) {
     running_.erase(order.id);
     decisions_.take({order.id, outcome_of(order.action, is_good, why), why}, read_clocks().now);
-    if (order.action == fencing::DeviceOrder::Action::on) {
-        const std::string trouble = own_access().trouble();
+    if (order.action == fencing::DeviceCommand::Action::on) {
+        const std::string trouble = own_access().error();
         if (is_good)
             journal_.log(Level::notice,
                          fmt::format("storage: {} unfenced this node: {}", order.device.name, why));

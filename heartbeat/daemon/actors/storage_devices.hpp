@@ -41,8 +41,8 @@ class StorageDevices {
     const fencing::Unfencing& own_access() const { return decisions_.own_access(); }
 
  private:
-    void run(const fencing::DeviceOrder& order);
-    void finish(const fencing::DeviceOrder& order, bool is_good, const std::string& why);
+    void run(const fencing::DeviceCommand& order);
+    void finish(const fencing::DeviceCommand& order, bool is_good, const std::string& why);
     void save();
 
     Fencing& fencing_;
@@ -50,7 +50,7 @@ class StorageDevices {
     Parts parts_;
     fencing::StorageFencing decisions_;
     BootTimer timer_;
-    std::map<fencing::OrderId, std::uint64_t> running_;  ///< with the numbers of `fencing_`
+    std::map<fencing::CommandId, std::uint64_t> running_;  ///< with the numbers of `fencing_`
     std::string saved_;
     std::string logged_trouble_;
 };

@@ -149,10 +149,10 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     if (k.fitness != nullptr) check_migration(*k.fitness, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
-    if (room != nullptr && room->trouble.starts_with(wire::hook_unproven)) return;
+    if (room != nullptr && room->error.starts_with(wire::hook_unproven)) return;
     if (room == nullptr || !room->ready) {
         checks.push_back(check("guard", "warning",
-                               room == nullptr ? "inquest-guardd does not run" : room->trouble,
+                               room == nullptr ? "inquest-guardd does not run" : room->error,
                                "no guarded VM starts here: see `systemctl status inquest-guardd "
                                "libvirtd`"));
         return;
@@ -164,7 +164,7 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     check_fitness(k, state, self, checks);
     check_placement(k, *member, checks);
     for (const GuardedVm& vm : state.vms.list) {
-        const wire::VmStatus* seen = runner->vm_view().guest(self, vm.uuid, k.clocks.now);
+        const wire::VmStatus* seen = runner->vm_view().vm(self, vm.uuid, k.clocks.now);
         if (seen != nullptr) check_vm(vm, *seen, checks);
     }
 }

@@ -26,9 +26,10 @@ ordered_json fence_seen_here(const ReplyContext& k) {
     return all;
 }
 
-void add_fence_of_others(ordered_json& all, const std::vector<fencing::FenceView::Told>& told,
+void add_fence_of_others(ordered_json& all,
+                         const std::vector<fencing::FenceView::RemoteProbe>& told,
                          const ClusterState& state, const Clocks& clocks) {
-    for (const fencing::FenceView::Told& one : told) {
+    for (const fencing::FenceView::RemoteProbe& one : told) {
         const AgreedMember* target = state.member(one.target);
         const AgreedMember* by = state.member(one.by);
         if (target == nullptr || by == nullptr) continue;

@@ -14,7 +14,7 @@ nlohmann::ordered_json fence_seen_here(const ReplyContext& k);
 
 /// The same as the other members have told it.
 void add_fence_of_others(nlohmann::ordered_json& all,
-                         const std::vector<fencing::FenceView::Told>& told,
+                         const std::vector<fencing::FenceView::RemoteProbe>& told,
                          const ClusterState& state, const Clocks& clocks);
 
 /// Of each node: would its levels switch it off, by what all members have lately seen?

@@ -22,7 +22,7 @@ std::string no_node(const std::string& name) {
     return refusal("there is no node " + name, "see `inquest status` for their names");
 }
 
-std::string fit_text(const guests::VmPicture& picture, const GuardedVm& vm,
+std::string fit_text(const guests::VmOverview& picture, const GuardedVm& vm,
                      const AgreedMember& member) {
     std::vector<std::string> blocking;
     std::string warning;

@@ -18,7 +18,7 @@ ReportedVerdict reported_verdict(Verdict heard, const std::string& reason, Membe
     const AgreementRunner* runner = k.membership.runner();
     if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
     const std::string storage =
-        guests::storage_trouble(runner->agreement().state(), runner->vm_view(), id, k.clocks.now);
+        guests::storage_error(runner->agreement().state(), runner->vm_view(), id, k.clocks.now);
     std::vector<std::string> reasons{disk_trouble(runner->disk_of(id)), storage};
     std::erase(reasons, "");
     if (reasons.empty()) return {word(heard), reason, ""};

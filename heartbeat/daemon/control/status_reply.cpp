@@ -237,8 +237,8 @@ LongReply status_reply(const ReplyContext& k) {
     const AgreementRunner* runner = k.membership.runner();
     return [status = std::move(brief), seen = std::move(report), cluster = k.config.cluster,
             known = vm_snapshot(k),
-            reported = runner == nullptr ? std::vector<fencing::FenceView::Told>()
-                                         : runner->fence_view().told()]() mutable {
+            reported = runner == nullptr ? std::vector<fencing::FenceView::RemoteProbe>()
+                                         : runner->fence_view().remote_probes()]() mutable {
         add_fence_of_others(status["fence"], reported, known.state, known.clocks);
         JsonText all = JsonText::object();
         for (const auto& field : status.items()) all.add(field.key(), field.value());

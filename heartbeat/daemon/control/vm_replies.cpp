@@ -64,11 +64,11 @@ ordered_json failed_move(const ClusterState& state, const GuardedVm& vm) {
             {"why", vm.failed_move->why}};
 }
 
-ordered_json seen_ms(const guests::VmStanding& standing) {
+ordered_json seen_ms(const guests::VmSummary& standing) {
     return standing.since_seen ? ordered_json(ms(*standing.since_seen)) : ordered_json(nullptr);
 }
 
-ordered_json findings(const guests::VmPicture& picture, const GuardedVm& vm) {
+ordered_json findings(const guests::VmOverview& picture, const GuardedVm& vm) {
     ordered_json all = ordered_json::array();
     for (const guests::VmFinding& finding :
          guests::findings_of(picture.state, picture.view, vm, picture.now))
@@ -102,10 +102,10 @@ ordered_json down_ms(const VmSnapshot& known, const GuardedVm& vm) {
 }
 
 /// `fits` comes last: a reader that keeps the order of the fields copies the earlier ones.
-std::string vm(const guests::VmPicture& picture, const StorageNames& known, const GuardedVm& vm,
+std::string vm(const guests::VmOverview& picture, const StorageNames& known, const GuardedVm& vm,
                const ordered_json& down, const std::string& fits) {
     const ClusterState& state = picture.state;
-    const guests::VmStanding standing = guests::standing_of(picture, vm);
+    const guests::VmSummary standing = guests::summary_of(picture, vm);
     const VmSettings& settings = vm.settings;
     return JsonText::object()
         .add("name", vm.name)
@@ -145,7 +145,7 @@ std::string vm(const guests::VmPicture& picture, const StorageNames& known, cons
         .text();
 }
 
-std::string vms(const VmSnapshot& known, const guests::VmPicture& picture,
+std::string vms(const VmSnapshot& known, const guests::VmOverview& picture,
                 const StorageNames& storages) {
     JsonText all = JsonText::array();
     // Most VMs fit the same nodes.
@@ -170,7 +170,7 @@ ordered_json stranded(const ClusterState& state, const std::vector<placement::Sh
 }
 
 /// What placement knows of the member, after the reservations of moves.
-void add_placement(const guests::VmPicture& picture, MemberId member, ordered_json& room) {
+void add_placement(const guests::VmOverview& picture, MemberId member, ordered_json& room) {
     const placement::Host* host = picture.fit.host(member);
     const HostMemory memory = host == nullptr ? HostMemory{} : host->room.memory;
     room["memory_promised_mib"] = memory.promised_mib;
@@ -190,14 +190,14 @@ void add_placement(const guests::VmPicture& picture, MemberId member, ordered_js
     }
 }
 
-ordered_json rooms(const guests::VmPicture& picture) {
+ordered_json rooms(const guests::VmOverview& picture) {
     const std::vector<placement::Shortage> shortages = capacity(picture.state, picture.hosts);
     ordered_json all = ordered_json::array();
     for (const AgreedMember& member : picture.state.members) {
         const guests::VmView::Room* told = picture.view.room(member.id, picture.now);
         ordered_json json{{"node", member.name}, {"role", word(member.role)}};
         json["ready"] = told != nullptr && told->ready;
-        json["trouble"] = told == nullptr ? "it does not report its VMs" : told->trouble;
+        json["trouble"] = told == nullptr ? "it does not report its VMs" : told->error;
         json["enforces"] = member.self_fencing.has_value();
         json["memory_mib"] = told == nullptr ? 0 : told->memory_mib;
         json["memory_free_mib"] = told == nullptr ? 0 : told->memory_free_mib;
@@ -210,7 +210,7 @@ ordered_json rooms(const guests::VmPicture& picture) {
 }
 
 /// VMs that are no longer guarded, with the nodes that still have to tidy their definitions.
-ordered_json unguarded(const guests::VmPicture& picture) {
+ordered_json unguarded(const guests::VmOverview& picture) {
     ordered_json all = ordered_json::array();
     for (const UnguardedVm& vm : picture.state.vms.unguarded) {
         ordered_json pending = ordered_json::array();
@@ -238,19 +238,19 @@ VmSnapshot vm_snapshot(const ReplyContext& k) {
             k.clocks, is_in_quorum,     k.outages};
 }
 
-guests::VmPicture vm_picture(const VmSnapshot& known) {
-    guests::VmPicture seen =
-        guests::picture_of(known.state, known.view, known.hosts, known.clocks.now,
-                           known.clocks.realtime / std::chrono::seconds(1));
+guests::VmOverview vm_picture(const VmSnapshot& known) {
+    guests::VmOverview seen =
+        guests::overview_of(known.state, known.view, known.hosts, known.clocks.now,
+                            known.clocks.realtime / std::chrono::seconds(1));
     seen.is_in_quorum = known.is_in_quorum;
     return seen;
 }
 
 std::string vms_of_status(const VmSnapshot& known) {
     JsonText all = JsonText::array();
-    const guests::VmPicture seen = vm_picture(known);
+    const guests::VmOverview seen = vm_picture(known);
     for (const GuardedVm& one : known.state.vms.list) {
-        const guests::VmStanding standing = guests::standing_of(seen, one);
+        const guests::VmSummary standing = guests::summary_of(seen, one);
         all.push(JsonText::object()
                      .add("name", one.name)
                      .add("owner", owner(known.state, one))
@@ -273,7 +273,7 @@ LongReply vms_reply(const ReplyContext& k) {
     return
         [known = vm_snapshot(k), storage_names = std::move(names),
          node = k.node.roster().name(k.node.roster().self()), has_ledger = agreed(k) != nullptr] {
-            const guests::VmPicture seen = vm_picture(known);
+            const guests::VmOverview seen = vm_picture(known);
             const std::optional<std::uint16_t> overcommit = known.state.overcommit_percent;
             return JsonText::object()
                 .add("node", node)
@@ -292,8 +292,8 @@ std::optional<ExplainedVm> explained_vm(const ReplyContext& k, const std::string
     const VmSnapshot known = vm_snapshot(k);
     const GuardedVm* vm = known.state.vms.vm(std::string_view(name));
     if (vm == nullptr) return std::nullopt;
-    const guests::VmPicture seen = vm_picture(known);
-    return ExplainedVm{guests::standing_of(seen, *vm).state, guests::explain_vm(seen, *vm)};
+    const guests::VmOverview seen = vm_picture(known);
+    return ExplainedVm{guests::summary_of(seen, *vm).state, guests::explain_vm(seen, *vm)};
 }
 
 std::string domain_reply(const wire::CandidateFound* found) {

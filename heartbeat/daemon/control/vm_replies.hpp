@@ -24,7 +24,7 @@ struct VmSnapshot {
 /// Without a ledger its state is empty.
 VmSnapshot vm_snapshot(const ReplyContext& context);
 /// It refers to `known`.
-guests::VmPicture vm_picture(const VmSnapshot& known);
+guests::VmOverview vm_picture(const VmSnapshot& known);
 
 /// `vms` of `inquest status --json`: name, owner, epoch, state.
 std::string vms_of_status(const VmSnapshot& known);

@@ -109,7 +109,7 @@ fencing::Context AgreementRunner::storage_context() const {
 /// A node that does not reach its disks is no place for a VM, however well its hypervisor is.
 void AgreementRunner::take(GuardReports guard) {
     std::optional<wire::GuardStatus>& presence = guard.presence;
-    if (presence && presence->error.empty()) presence->error = storage_.own_access().trouble();
+    if (presence && presence->error.empty()) presence->error = storage_.own_access().error();
     guard_heard_at_ = read_clocks().now;
     step(guests::hypervisor_seen(agreement_.state(), identity_.self, presence, guard.fitness,
                                  guard.guard_level, guard.is_leased));
@@ -138,9 +138,9 @@ void AgreementRunner::propose(const wire::DefinitionProposal& proposal) {
 /// The others hear of it at once, and again with what the guard says a second later: what is lost
 /// on the way is not sent again.
 void AgreementRunner::tell_vms(const wire::DiskReport& news) {
-    const wire::HypervisorReport sight = reports_.sight(agreement_.state().level);
+    const wire::HypervisorReport sight = reports_.status(agreement_.state().level);
     vm_view_.take(identity_.self, sight, read_clocks().now);
-    vm_view_.take_news(identity_.self, news, read_clocks().now);
+    vm_view_.take_disk_report(identity_.self, news, read_clocks().now);
     std::vector<wire::Bytes> bodies = wire::encode(sight);
     for (wire::Bytes& body : wire::encode(news)) bodies.push_back(std::move(body));
     for (const wire::Bytes& body : bodies) {
@@ -155,7 +155,7 @@ void AgreementRunner::report_missing_guard() {
     const Instant now = read_clocks().now;
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(agreement_.state(), identity_.self)) return;
-    const bool is_absent = reports_.sight(agreement_.state().level).error == guests::guard_absent;
+    const bool is_absent = reports_.status(agreement_.state().level).error == guests::guard_absent;
     const wire::HypervisorReport sight{
         .incarnation = identity_.incarnation,
         .error = is_absent ? guests::guard_absent : guests::guard_silent};
@@ -170,7 +170,7 @@ void AgreementRunner::take_vms(const bus::Message& message) {
     const auto sight = wire::decode_hypervisor_report(message.body);
     if (sight) vm_view_.take(message.sender, *sight, read_clocks().now);
     const auto news = wire::decode_disk_report(message.body);
-    if (news && vm_view_.take_news(message.sender, *news, read_clocks().now))
+    if (news && vm_view_.take_disk_report(message.sender, *news, read_clocks().now))
         followers_.disk_news();
 }
 

@@ -195,15 +195,15 @@ class Translator {
     }
 
     Answer operator()(const wire::VmGuardChange& change) const {
-        return answer(guests::sentence_of(change, state_, here_.boot, here_.found));
+        return answer(guests::entry_for(change, state_, here_.boot, here_.found));
     }
 
     Answer operator()(const wire::VmUnguardChange& change) const {
-        return answer(guests::sentence_of(change, state_, here_.boot));
+        return answer(guests::entry_for(change, state_, here_.boot));
     }
 
     Answer operator()(const wire::VmWantChange& change) const {
-        return answer(guests::sentence_of(change, state_));
+        return answer(guests::entry_for(change, state_));
     }
 
  private:

@@ -66,7 +66,7 @@ void OrderOracle::judge_acquittal(const World& world, const Acquitted& acquitted
 }
 
 void OrderOracle::ordered(const World& world, const StorageWork& work) {
-    using Action = fencing::DeviceOrder::Action;
+    using Action = fencing::DeviceCommand::Action;
     const MemberId target = work.order.target;
     if (work.order.action == Action::off)
         judge_reason(world, work.by, storages_cut(state_.member(target)) > 0,

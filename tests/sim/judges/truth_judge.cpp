@@ -83,13 +83,13 @@ void TruthJudge::sampled(const World& world) {
 void TruthJudge::judge_list(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
     const agreement::Agreement& agreement = machine.scribe().agreement();
-    guests::VmPicture picture = guests::picture_of(
+    guests::VmOverview picture = guests::overview_of(
         agreement.state(), machine.guard_line()->view(), agreement.vm_hosts(),
         machine.clock().since_boot(world.now()), machine.clock().realtime(world.now()) / 1s);
     picture.is_in_quorum = agreement.coordinator() != nobody &&
                            machine.lease_remaining(world.now()) > Duration::zero();
     for (const GuardedVm& vm : picture.state.vms.list) {
-        const guests::VmStanding shown = guests::standing_of(picture, vm);
+        const guests::VmSummary shown = guests::summary_of(picture, vm);
         // A guest that is stopping may or may not execute.
         if (shown.state == "unknown" || shown.state == "stopping") {
             ++findings_.availability.unknown;
@@ -103,7 +103,8 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
         if (owner && owner == owner_of(world, truth_.state(), *truth_.state().vms.vm(vm.uuid)))
             was_so = history.absent[*owner];
         if (shown.state == "running" || shown.state == "paused") {
-            const auto at = owner ? owner : world.place(picture.view.stray(vm.uuid, picture.now));
+            const auto at =
+                owner ? owner : world.place(picture.view.unowned_runner(vm.uuid, picture.now));
             was_so = (shown.state == "running" ? history.executed : history.paused)[at.value()];
         }
         if (world.now() - was_so <= may_lag) continue;

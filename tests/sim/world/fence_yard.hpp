@@ -35,9 +35,9 @@ struct StorageWork {
     std::size_t by = 0;
     std::uint32_t run = 0;
     std::size_t target = 0;
-    fencing::DeviceOrder order;
+    fencing::DeviceCommand order;
     bool cancelled = false;
-    fencing::OrderResult::Outcome outcome = fencing::OrderResult::Outcome::failed;
+    fencing::CommandResult::Outcome outcome = fencing::CommandResult::Outcome::failed;
 };
 
 class FenceYard {

@@ -70,17 +70,17 @@ void Guard::daemon_ends() {
 
 void Guard::hear(const wire::DesiredState& duty, Moment now) {
     if (vmguard::admits_vms(duty)) idle_ = false;
-    reconciler_.value().hear(duty, clocks(now));
+    reconciler_.value().receive(duty, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
 
 void Guard::hear(const wire::LeaseUpdate& lease, Moment now) {
-    reconciler_.value().hear(lease, clocks(now));
+    reconciler_.value().receive(lease, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
 
 void Guard::hear(const wire::DefinitionPiece& piece, Moment now) {
-    reconciler_.value().hear(piece, clocks(now));
+    reconciler_.value().receive(piece, clocks(now));
     acts_at_ = std::min(acts_at_, now + turn_time);
 }
 
@@ -92,7 +92,7 @@ void Guard::look_soon(Moment now) {
 Moment Guard::due() const { return std::min(acts_at_, hypervisor_.due()); }
 
 void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
-    for (const vmguard::Outcome& outcome : hypervisor_.work(now, peers)) {
+    for (const vmguard::ActionResult& outcome : hypervisor_.work(now, peers)) {
         reconciler_.value().done(outcome, clocks(now));
         look_soon(now);
         acts_at_ = now;
@@ -124,12 +124,12 @@ void Guard::act(Moment now) {
     if (now >= looks_at_) {
         looks_at_ = now + interval;
         if (!hypervisor_.hangs(now)) {
-            reconciler_->see(hypervisor_.list(here.now, now), here);
+            reconciler_->receive_listing(hypervisor_.list(here.now, now), here);
             for (const VmUuid& uuid : hypervisor_.guests()) writers_.insert(uuid);
         }
     }
     vmguard::Tasks tasks = reconciler_->step(here);
-    for (vmguard::Order& order : tasks.orders) hypervisor_.take(std::move(order), now);
+    for (vmguard::ActionRequest& order : tasks.requests) hypervisor_.take(std::move(order), now);
     for (const domain::Source& source : tasks.sources)
         reconciler_->identified(source, hypervisor_.identify(source.path), here);
     if (tasks.examination) hypervisor_.examine(std::move(*tasks.examination), now);
@@ -158,14 +158,14 @@ void Guard::store(vmguard::Tasks& tasks, const Clocks& here) {
         else
             definitions_.erase(uuid);
     }
-    if (!tasks.notes) return;
-    notes_ = *tasks.notes;
-    reconciler_->noted("", here);
+    if (!tasks.records) return;
+    notes_ = *tasks.records;
+    reconciler_->records_written("", here);
 }
 
 void Guard::report(Moment now) {
     if (now < connects_at_) return;
-    wire::GuardStatus presence = reconciler_->presence(clocks(now));
+    wire::GuardStatus presence = reconciler_->status(clocks(now));
     if (reported_ == presence && now < reports_at_) return;
     reports_.emplace_back(presence);
     reported_ = std::move(presence);

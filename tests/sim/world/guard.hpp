@@ -64,7 +64,7 @@ class Guard {
     std::optional<vmguard::Reconciler> reconciler_;  ///< none while the process does not run
     bool idle_ = true;
     bool shuts_down_ = false;
-    vmguard::Notes notes_;
+    vmguard::VmRecords notes_;
     std::set<VmUuid> writers_;  ///< the VMs that have a record of open disks
     vmguard::Definitions definitions_;
     Moment acts_at_ = end_of_time;  ///< or starts, while it does not run

@@ -12,7 +12,7 @@ GuardLine::GuardLine(guests::ThisBoot here, guests::VmReports::Requests requests
     : here_(here), reports_(here, std::move(requests)), silent_until_(silent_until) {}
 
 void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                         const Leases& leases, const std::string& storage_trouble) {
+                         const Leases& leases, const std::string& storage_error) {
     const wire::LeaseUpdate& lease = leases.for_duty;
     const ClusterState& state = agreement.state();
     if (guard.has_ended() && presence_) guard_left();
@@ -20,7 +20,7 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
     for (wire::GuardReport& report : guard.take_reports()) {
         if (auto* presence = std::get_if<wire::GuardStatus>(&report)) {
             presence_ = std::move(*presence);
-            if (presence_->error.empty()) presence_->error = storage_trouble;
+            if (presence_->error.empty()) presence_->error = storage_error;
             has_news = true;
             reports_.take(presence_);
             pressed_index_ = 0;
@@ -55,18 +55,18 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
 void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,
                           const wire::LeaseUpdate& lease) {
     wire::DesiredState duty =
-        guests::duty_of(agreement.state(), here_, digests_, agreement.vm_hosts());
+        guests::desired_state_of(agreement.state(), here_, digests_, agreement.vm_hosts());
     if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
         duty_due_ = std::min(duty_due_, lease.read.now + 200ms);
     duty.lease = lease;
-    duty.peer_report = view_.news_for(here_.self, lease.read.now);
+    duty.peer_report = view_.disk_report_for(here_.self, lease.read.now);
     duty.vote_needed = view_.is_another_stopping(here_.self, lease.read.now);
     duty.failures_acked = reports_.failures_acked();
     guard.hear(duty, now);
 }
 
 void GuardLine::hear(MemberId from, const wire::DiskReport& news, Instant now) {
-    if (view_.take_news(from, news, now)) duty_due_ = {};
+    if (view_.take_disk_report(from, news, now)) duty_due_ = {};
 }
 
 void GuardLine::watch_outages(const agreement::Agreement& agreement, Instant now,

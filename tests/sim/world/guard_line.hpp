@@ -26,7 +26,7 @@ class GuardLine {
     };
     /// Reads the guard's reports, and sends it a duty or the bare lease if one is due.
     void exchange(Moment now, Guard& guard, const agreement::Agreement& agreement,
-                  const Leases& leases, const std::string& storage_trouble);
+                  const Leases& leases, const std::string& storage_error);
     bool has_only_own_vms(const ClusterState& state) const {
         return reports_.has_only_own_vms(state);
     }
@@ -37,7 +37,7 @@ class GuardLine {
     std::optional<placement::HypervisorSeen> take_news();
     /// A member's guard, or this node's, asks or answers about disks.
     void hear(MemberId from, const wire::DiskReport& news, Instant now);
-    wire::HypervisorReport sight() const { return reports_.sight(level_); }
+    wire::HypervisorReport sight() const { return reports_.status(level_); }
     void hear(MemberId from, const wire::HypervisorReport& sight, Instant now) {
         view_.take(from, sight, now);
     }

@@ -92,7 +92,7 @@ void Host::tend_vms(Moment now, Actions& out) {
         storage_->own_access().holds_starts())
         lease.left = {};
     guard_line_->exchange(now, *guard_, scribe_.agreement(), {lease, bare},
-                          storage_->own_access().trouble());
+                          storage_->own_access().error());
     const auto& presence = guard_line_->presence();
     RunningVms guests = presence ? presence->guests : RunningVms::unknown;
     if (guests == RunningVms::unknown && guard_->is_idle()) guests = RunningVms::none;

@@ -50,10 +50,10 @@ void switch_image(Hypervisor::Domain& domain, const std::string& path) {
 
 // ---- Orders -------------------------------------------------------------------------------------
 
-void Hypervisor::take(vmguard::Order order, Moment now) {
+void Hypervisor::take(vmguard::ActionRequest order, Moment now) {
     const bool is_slow = order.action == VmAction::shut_down || order.action == VmAction::move;
     const Duration takes = is_slow ? slow_order_time : order_time;
-    const vmguard::Outcome outcome{.action = order.action, .uuid = order.uuid};
+    const vmguard::ActionResult outcome{.action = order.action, .uuid = order.uuid};
     jobs_.push_back(
         {.order = std::move(order), .ordered = now, .due = now + takes, .outcome = outcome});
 }
@@ -90,8 +90,8 @@ Moment Hypervisor::due() const {
     return late_writers_.empty() ? first : std::min(first, stalls_until_);
 }
 
-std::vector<vmguard::Outcome> Hypervisor::work(Moment now, const Peers& peers) {
-    std::vector<vmguard::Outcome> outcomes;
+std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& peers) {
+    std::vector<vmguard::ActionResult> outcomes;
     if (now >= stalls_until_) late_writers_.clear();
     if (hangs(now)) return outcomes;
     for (auto& [uuid, domain] : domains_) {
@@ -106,16 +106,16 @@ std::vector<vmguard::Outcome> Hypervisor::work(Moment now, const Peers& peers) {
         return true;
     });
     for (auto job = jobs_.begin(); job != jobs_.end();) {
-        const auto trouble = now < job->due ? std::nullopt : advance(*job, now, peers);
-        if (trouble && job->has_client) outcomes.emplace_back(job->outcome).trouble = *trouble;
-        job = trouble ? jobs_.erase(job) : job + 1;
+        const auto error = now < job->due ? std::nullopt : advance(*job, now, peers);
+        if (error && job->has_client) outcomes.emplace_back(job->outcome).error = *error;
+        job = error ? jobs_.erase(job) : job + 1;
     }
     return outcomes;
 }
 
 /// Nothing: the job goes on. Otherwise why it failed; empty: it is done.
 std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers& peers) {
-    const vmguard::Order& order = job.order;
+    const vmguard::ActionRequest& order = job.order;
     if (now < no_quorum_until_ &&
         (order.action == VmAction::start || order.action == VmAction::move)) {
         job.due = std::min(no_quorum_known_, no_quorum_until_);
@@ -126,7 +126,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
     }
     if (order.action == VmAction::start) {
         job.outcome = start(order, now);
-        return job.outcome.trouble;
+        return job.outcome.error;
     }
     if (order.action == VmAction::abort_move) return abort_move(job, now);
     const auto found = domains_.find(order.uuid);
@@ -179,16 +179,16 @@ void Hypervisor::note_harm(const Job& job, const Domain& domain) {
 }
 
 /// As vmguard/libvirt/start.cpp: it overwrites no definition that the guard has not seen.
-vmguard::Outcome Hypervisor::start(const vmguard::Order& order, Moment now) {
-    vmguard::Outcome outcome{.action = order.action, .uuid = order.uuid};
+vmguard::ActionResult Hypervisor::start(const vmguard::ActionRequest& order, Moment now) {
+    vmguard::ActionResult outcome{.action = order.action, .uuid = order.uuid};
     if (const auto known = domains_.find(order.uuid); known != domains_.end()) {
         if (is_active(known->second.seen.is)) return outcome;
         outcome.unanswered = known->second.seen.defined != order.replaces;
     }
     const auto find = [this](const domain::Source& source) { return identify(source.path); };
-    outcome.trouble = outcome.unanswered ? "its definition has changed" : wrong_disk(order, find);
-    if (!outcome.trouble.empty()) return outcome;
-    outcome.trouble = start(order.uuid, order.definition, now);
+    outcome.error = outcome.unanswered ? "its definition has changed" : wrong_disk(order, find);
+    if (!outcome.error.empty()) return outcome;
+    outcome.error = start(order.uuid, order.definition, now);
     outcome.defined = order.definition;
     return outcome;
 }
@@ -240,9 +240,9 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
     if (job.is_aborted) job.outcome.cause = FailedMove::Cause::cancelled;
     if (job.is_aborted && !job.is_copying) return "operation aborted";
     if (!job.is_copying) {
-        std::string trouble = why_busy(uuid);
-        if (trouble.empty()) trouble = peer->receive(domain, job.order.epoch, now);
-        if (!trouble.empty()) return trouble;
+        std::string error = why_busy(uuid);
+        if (error.empty()) error = peer->receive(domain, job.order.epoch, now);
+        if (!error.empty()) return error;
         job.is_copying = true;
         job.due = now + migration_time;
         return std::nullopt;
@@ -284,7 +284,7 @@ std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Momen
         if (std::string refusal = admit(operation, source, now, epoch); !refusal.empty())
             return refusal;
     }
-    if (std::string trouble = lack(source.seen.uuid); !trouble.empty()) return trouble;
+    if (std::string error = lack(source.seen.uuid); !error.empty()) return error;
     Domain& copy = domains_[source.seen.uuid] = source;
     copy.seen.is = Is::paused;
     copy.has_partial_memory = true;
@@ -305,7 +305,7 @@ std::string Hypervisor::why_busy(const VmUuid& uuid) const {
 }
 
 std::string Hypervisor::snapshot(const VmUuid& uuid, const std::string& name) {
-    if (std::string trouble = why_busy(uuid); !trouble.empty()) return trouble;
+    if (std::string error = why_busy(uuid); !error.empty()) return error;
     Domain& domain = domains_.at(uuid);
     const std::string path = image_path(storage_of(domain.images.front()), name);
     if (storage_of(path) == local_storage) local_images_.push_back(path);
@@ -315,7 +315,7 @@ std::string Hypervisor::snapshot(const VmUuid& uuid, const std::string& name) {
 }
 
 std::string Hypervisor::copy_disk(const VmUuid& uuid, const std::string& path, Moment now) {
-    if (std::string trouble = why_busy(uuid); !trouble.empty()) return trouble;
+    if (std::string error = why_busy(uuid); !error.empty()) return error;
     if (storage_of(path) == local_storage) local_images_.push_back(path);
     if (!reaches(path)) return "cannot access " + path;
     Domain& domain = domains_.at(uuid);
@@ -363,7 +363,7 @@ vmguard::Listing Hypervisor::list(Instant asked, Moment now) const {
     vmguard::Listing listing{.asked = asked,
                              .memory = {memory_mib_.value_or(ample_mib), memory_free_mib()},
                              .vcpus = vcpus};
-    for (const auto& [uuid, domain] : domains_) listing.domains.push_back(domain.seen);
+    for (const auto& [uuid, domain] : domains_) listing.vms.push_back(domain.seen);
     if (now >= no_quorum_known_ && now < no_quorum_until_) listing.hold = no_quorum;
     return listing;
 }

@@ -46,7 +46,7 @@ class Hypervisor {
     explicit Hypervisor(Hook hook) : hook_(std::move(hook)) {}
 
     // The guard's side.
-    void take(vmguard::Order order, Moment now);
+    void take(vmguard::ActionRequest order, Moment now);
     /// It takes a moment, and hangs with the hypervisor or the storage.
     void examine(vmguard::Tasks::Examination examination, Moment now);
     std::vector<std::pair<std::uint64_t, wire::Fitness>> take_examined() {
@@ -55,7 +55,7 @@ class Hypervisor {
     /// The guard has died: its orders go on, and their outcomes are lost.
     void lose_client();
     /// Does everything that is due.
-    std::vector<vmguard::Outcome> work(Moment now, const Peers& peers);
+    std::vector<vmguard::ActionResult> work(Moment now, const Peers& peers);
     Moment due() const;
     bool hangs(Moment now) const { return now < hangs_until_; }
     vmguard::Listing list(Instant asked, Moment now) const;
@@ -104,16 +104,16 @@ class Hypervisor {
 
  private:
     struct Job {
-        vmguard::Order order;
+        vmguard::ActionRequest order;
         Moment ordered;
         Moment due;
-        vmguard::Outcome outcome;
+        vmguard::ActionResult outcome;
         bool is_copying = false;  ///< a migration has made its paused copy
         bool has_client = true;
         bool is_aborted = false;
     };
 
-    vmguard::Outcome start(const vmguard::Order& order, Moment now);
+    vmguard::ActionResult start(const vmguard::ActionRequest& order, Moment now);
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
     std::optional<std::string> abort_move(Job& job, Moment now);

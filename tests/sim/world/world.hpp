@@ -175,7 +175,7 @@ class World {
     void restore_storage(std::size_t host);
     void do_storage_work(std::uint32_t work);
     void step_storage(std::size_t host);
-    void carry_out(std::size_t host, const fencing::DeviceOrder& order);
+    void carry_out(std::size_t host, const fencing::DeviceCommand& order);
     void answer_storage(std::uint32_t work);
 
     // Guarded VMs (world_vms.cpp).

@@ -41,8 +41,8 @@ void World::restore_storage(std::size_t place) {
 
 /// What a device has been told it does, unless a daemon that still runs has cancelled it.
 void World::do_storage_work(std::uint32_t number) {
-    using Action = fencing::DeviceOrder::Action;
-    using Outcome = fencing::OrderResult::Outcome;
+    using Action = fencing::DeviceCommand::Action;
+    using Outcome = fencing::CommandResult::Outcome;
     StorageWork& work = storage_works_[number];
     if (work.cancelled) return;
     const FenceDevice& device = work.order.device;
@@ -68,13 +68,13 @@ void World::step_storage(std::size_t place) {
     if (host.storage() == nullptr) return;
     const std::uint32_t run = host.run();
     const fencing::Steps steps = host.step_storage(now_);
-    for (const fencing::OrderId order : steps.cancel) {
+    for (const fencing::CommandId order : steps.cancel) {
         for (StorageWork& work : storage_works_) {
             if (work.by == place && work.run == run && work.order.id == order)
                 work.cancelled = true;
         }
     }
-    for (const fencing::DeviceOrder& order : steps.run) carry_out(place, order);
+    for (const fencing::DeviceCommand& order : steps.run) carry_out(place, order);
     for (const fencing::CutAlert& alert : steps.alerts) {
         const Transition told{.kind = Transition::Kind::fencing,
                               .when = host.clock().since_boot(now_),
@@ -91,7 +91,7 @@ void World::step_storage(std::size_t place) {
     }
 }
 
-void World::carry_out(std::size_t by, const fencing::DeviceOrder& order) {
+void World::carry_out(std::size_t by, const fencing::DeviceCommand& order) {
     const auto target = place(order.target);
     if (!target) return;
     const auto number = static_cast<std::uint32_t>(storage_works_.size());
@@ -115,7 +115,7 @@ void World::answer_storage(std::uint32_t number) {
     if (!host.is_member() || host.run() != work.run || work.cancelled) return;
     if (now_ < host.paused_until())
         return put(Due::Kind::storage_answer, host.paused_until(), by, number);
-    const bool has_failed = work.outcome == fencing::OrderResult::Outcome::failed;
+    const bool has_failed = work.outcome == fencing::CommandResult::Outcome::failed;
     host.storage()->take({work.order.id, work.outcome, has_failed ? "the device fails" : ""},
                          host.clock().since_boot(now_));
     step_storage(by);

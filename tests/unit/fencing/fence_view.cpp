@@ -62,10 +62,10 @@ TEST_CASE("fence view: only what the plans have that member ask is kept") {
         FenceView view;
         view.take(row.by, sight(row.device, true), told.state, start);
         view.take(row.by, sight(row.device, false), told.state, start);
-        CHECK(view.told().size() == row.kept);
+        CHECK(view.remote_probes().size() == row.kept);
         told.accept(FencePlanSet{id(3), plan({"pdu-a"})});
         view.follow(told.state);
-        CHECK(view.told().empty());
+        CHECK(view.remote_probes().empty());
     }
 }
 
@@ -73,11 +73,11 @@ TEST_CASE("fence view: what is told is as old here as it was there") {
     const Told told = planned();
     FenceView view;
     view.take(id(2), sight("bmc-n3", true, 20s), told.state, start);
-    REQUIRE(view.told().size() == 1);
-    CHECK(view.told()[0].seen == start - 20s);
-    CHECK(view.told()[0].since == start - 21s);
+    REQUIRE(view.remote_probes().size() == 1);
+    CHECK(view.remote_probes()[0].seen == start - 20s);
+    CHECK(view.remote_probes()[0].since == start - 21s);
     view.take(id(2), sight("bmc-n3", true, 24h * 365), told.state, start);
-    CHECK_MESSAGE(view.told()[0].seen == Instant{}, "no older than this machine's clock");
+    CHECK_MESSAGE(view.remote_probes()[0].seen == Instant{}, "no older than this machine's clock");
 }
 
 TEST_CASE("fence view: a change is news once, and names what would not do") {

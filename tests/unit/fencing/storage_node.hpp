@@ -14,8 +14,8 @@ namespace inquest::test {
 
 /// Member 3 can be cut off by `san`, and switched off by a BMC.
 struct StorageNode {
-    using Action = fencing::DeviceOrder::Action;
-    using Outcome = fencing::OrderResult::Outcome;
+    using Action = fencing::DeviceCommand::Action;
+    using Outcome = fencing::CommandResult::Outcome;
 
     VmsTold told;
     MemberId self;
@@ -26,7 +26,7 @@ struct StorageNode {
     Instant confirmed_until{};
     RunningVms guests = RunningVms::none;
     bool has_only_own_vms = true;
-    fencing::OrderId last_order = 0;
+    fencing::CommandId last_order = 0;
     std::vector<std::string> alerts;
 
     explicit StorageNode(Level level, int member = 3, std::uint32_t boot = 4,
@@ -49,7 +49,7 @@ struct StorageNode {
             const fencing::Steps steps = decisions.step(
                 {state(), now, is_current, in_touch, in_touch, guests, has_only_own_vms});
             words.insert(words.end(), steps.cancel.size(), "cancel");
-            for (const fencing::DeviceOrder& order : steps.run) {
+            for (const fencing::DeviceCommand& order : steps.run) {
                 last_order = order.id;
                 words.emplace_back(order.action == Action::status ? "status"
                                    : order.action == Action::on   ? "on"

@@ -82,12 +82,11 @@ TEST_CASE("unfencing: a boot waits until it is accepted, and its first VM until 
     node.told.accept(given(1, 3, 1, 5));
     CHECK(node.look().empty());
     CHECK(node.access().holds_starts());
-    CHECK(node.access().trouble() ==
-          "its storage may still be cut off: san has not unfenced it yet");
+    CHECK(node.access().error() == "its storage may still be cut off: san has not unfenced it yet");
     node.answer(Outcome::switched);
     CHECK(node.look().empty());
     CHECK_FALSE(node.access().holds_starts());
-    CHECK(node.access().trouble().empty());
+    CHECK(node.access().error().empty());
 }
 
 TEST_CASE("unfencing: the order follows its entry at once, or not at all") {
@@ -125,7 +124,7 @@ TEST_CASE("unfencing: a success ends the open order, and a failure is tried agai
         node.now += 4s;
         CHECK(node.look().empty());
         CHECK(open() == 1);
-        CHECK(node.access().trouble() == "its storage is still cut off: san: no route");
+        CHECK(node.access().error() == "its storage is still cut off: san: no route");
         node.now += 1s;
     }
     node.unfence();
@@ -165,7 +164,7 @@ TEST_CASE("unfencing: below level 3 a cut is lifted only without VMs") {
     node.answer(Outcome::is_off);
     CHECK(node.look().empty());
     CHECK(node.alerts == std::vector<std::string>{"cut-off"});
-    CHECK(node.access().trouble() ==
+    CHECK(node.access().error() ==
           "its storage may be cut off: san unfences it when no guarded VM runs here");
 
     StorageNode next_run(2, 3, 4, node.access().saved());
@@ -190,7 +189,7 @@ TEST_CASE("unfencing: a node that is cut and not condemned alerts, and lifts the
         node.has_only_own_vms = false;
         CHECK(node.look().empty());
         CHECK(node.alerts.size() == 1);
-        CHECK(node.access().trouble().ends_with("reboot the node if that lasts"));
+        CHECK(node.access().error().ends_with("reboot the node if that lasts"));
         node.has_only_own_vms = true;
     }
     node.unfence();

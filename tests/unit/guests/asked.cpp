@@ -29,7 +29,7 @@ wire::VmGuardChange change_of(int vm) { return {.vm = "vm" + std::to_string(vm)}
 /// As a person's command does it: asks until nothing more is to be said. Result: how often.
 int guard_all(VmsTold& told, const wire::VmGuardChange& change, const wire::CandidateFound& found) {
     for (int sentences = 1;; ++sentences) {
-        const VmAnswer next = sentence_of(change, told.told.state, n1, &found);
+        const VmAnswer next = entry_for(change, told.told.state, n1, &found);
         REQUIRE(next.has_value());
         REQUIRE(told.tell(next->body) == "accepted");
         if (!next->more) return sentences;
@@ -88,21 +88,21 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
         wire::VmGuardChange change = change_of(1);
         wire::CandidateFound found = domain(1, "/srv/a");
         row.spoils(told, change, found);
-        const VmAnswer answer = sentence_of(change, told.told.state, n1, &found);
+        const VmAnswer answer = entry_for(change, told.told.state, n1, &found);
         REQUIRE_FALSE(answer.has_value());
         CAPTURE(answer.error().why);
         CHECK(answer.error().why.find(row.expect) != std::string::npos);
         CHECK_FALSE(answer.error().remedy.empty());
     }
     const VmsTold told;
-    CHECK_FALSE(sentence_of(change_of(1), told.told.state, n1, nullptr).has_value());
+    CHECK_FALSE(entry_for(change_of(1), told.told.state, n1, nullptr).has_value());
 }
 
 TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one") {
     VmsTold told;
     told.accept(guarded(1));
     const wire::VmUnguardChange change{"vm1"};
-    const auto said = [&] { return sentence_of(change, told.told.state, n1); };
+    const auto said = [&] { return entry_for(change, told.told.state, n1); };
     REQUIRE(said().has_value());
     CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), nobody});
     told.accept(given(1, 2));
@@ -111,14 +111,14 @@ TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one
     told.accept(given(1, 1, 2));
     REQUIRE(said().has_value());
     CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), id(1)});
-    CHECK_FALSE(sentence_of(wire::VmUnguardChange{"vm9"}, told.told.state, n1).has_value());
+    CHECK_FALSE(entry_for(wire::VmUnguardChange{"vm9"}, told.told.state, n1).has_value());
 }
 
 TEST_CASE("asked guests: a condemned node does not keep an unguarded VM") {
     VmsTold told;
     told.accept(guarded(1));
     const auto kept_on = [&](const char* node) {
-        return sentence_of(wire::VmUnguardChange{"vm1", node}, told.told.state, n1);
+        return entry_for(wire::VmUnguardChange{"vm1", node}, told.told.state, n1);
     };
     REQUIRE(kept_on("n3").has_value());
     condemn(told.told, 3);
@@ -131,7 +131,7 @@ TEST_CASE("asked guests: what is wanted, and where") {
     VmsTold told;
     told.accept(guarded(1));
     const auto said = [&](const char* vm, const char* node) {
-        return sentence_of(wire::VmWantChange{vm, Wanted::running, node}, told.told.state);
+        return entry_for(wire::VmWantChange{vm, Wanted::running, node}, told.told.state);
     };
     REQUIRE(said("vm1", "n2").has_value());
     CHECK(std::get<VmWanted>(said("vm1", "n2")->body) == VmWanted{uuid(1), Wanted::running, id(2)});
@@ -144,7 +144,7 @@ TEST_CASE("asked guests: what a cluster below level 3 refuses with a reason") {
     VmsTold told;
     const auto is_too_new = [&](const wire::VmGuardChange& change, std::size_t padding = 0) {
         const wire::CandidateFound found = domain(1, "/srv/a", padding);
-        const VmAnswer next = sentence_of(change, told.told.state, n1, &found);
+        const VmAnswer next = entry_for(change, told.told.state, n1, &found);
         return !next && next.error().why.ends_with("needs release 0.4 on all nodes");
     };
     for (const bool is_old : {true, false}) {
@@ -177,7 +177,7 @@ TEST_CASE("asked guests: a start leaves a move alone, and a cancel ends it") {
     told.accept(guarded(1));
     told.accept(given(1, 3));
     const auto want = [&](const wire::VmWantChange& change) {
-        return told.tell(sentence_of(change, told.told.state).value().body);
+        return told.tell(entry_for(change, told.told.state).value().body);
     };
     CHECK(want({.vm = "vm1", .node = "n2", .is_live_only = true}) == "accepted");
     CHECK(want({.vm = "vm1"}) == "already");

@@ -102,15 +102,15 @@ TEST_CASE("disk news: a question goes to the other guards, and its answer back")
     const auto tell = [&](int member, const wire::DiskReport& news) {
         const wire::Bytes body = wire::encode(news).at(0);
         CHECK_FALSE(wire::decode_hypervisor_report(body));
-        return view.take_news(id(member), wire::decode_disk_report(body).value(), at(1s));
+        return view.take_disk_report(id(member), wire::decode_disk_report(body).value(), at(1s));
     };
     CHECK(tell(3, {.questions = {question}}));
     CHECK_FALSE(tell(3, {.questions = {question}}));
-    CHECK(view.news_for(id(3), at(1s)) == wire::DiskReport{});
-    CHECK(view.news_for(id(1), at(1s)).questions.at(0) == question);
+    CHECK(view.disk_report_for(id(3), at(1s)) == wire::DiskReport{});
+    CHECK(view.disk_report_for(id(1), at(1s)).questions.at(0) == question);
     CHECK(tell(1, {.reached = {question.key()}}));
-    CHECK(view.news_for(id(3), at(1s)).reached.at(0) == question.key());
-    CHECK(view.news_for(id(3), at(7s)).reached.empty());
+    CHECK(view.disk_report_for(id(3), at(1s)).reached.at(0) == question.key());
+    CHECK(view.disk_report_for(id(3), at(7s)).reached.empty());
 }
 
 TEST_CASE("proposals: a new name travels with the definition") {

@@ -1,6 +1,5 @@
 // What a guard is told to see to, and what of its reports the others must agree on.
 #include "heartbeat/guests/desired_state.hpp"
-
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -118,7 +117,7 @@ TEST_CASE("duties: all VMs are named, with their owner and what they are started
     told.accept(guarded(2, paused));
     told.accept(given(1, 2));
     DefinitionDigests digests;
-    const wire::DesiredState duty = duty_of(told.told.state, n1, digests);
+    const wire::DesiredState duty = desired_state_of(told.told.state, n1, digests);
     CHECK((duty.member == id(1) && duty.node == "n1" && duty.incarnation == Incarnation(4)));
     CHECK_FALSE(duty.condemned);
     REQUIRE(duty.vms.size() == 2);
@@ -130,7 +129,7 @@ TEST_CASE("duties: all VMs are named, with their owner and what they are started
     CHECK(duty.vms[0].domain != duty.vms[1].domain);
     paused.probes = {"192.0.2.81"};
     told.accept(guarded(2, paused));
-    CHECK(duty_of(told.told.state, n1, digests).vms[1].domain != duty.vms[1].domain);
+    CHECK(desired_state_of(told.told.state, n1, digests).vms[1].domain != duty.vms[1].domain);
 }
 
 TEST_CASE("duties: which guests may go on without a lease") {
@@ -174,8 +173,8 @@ TEST_CASE("duties: a condemned boot is told so") {
     VmsTold told = with_one();
     condemn(told.told, 3);
     DefinitionDigests digests;
-    CHECK(duty_of(told.told.state, {id(3), Incarnation(4), kernel}, digests).condemned);
-    CHECK_FALSE(duty_of(told.told.state, n1, digests).condemned);
+    CHECK(desired_state_of(told.told.state, {id(3), Incarnation(4), kernel}, digests).condemned);
+    CHECK_FALSE(desired_state_of(told.told.state, n1, digests).condemned);
 }
 
 TEST_CASE("duties: what has ended is released by whoever owned it under this kernel") {

@@ -35,7 +35,7 @@ struct Scene {
         view.take(id(number), sight, start);
     }
     std::string trouble(int number, Duration later = 0s) const {
-        return storage_trouble(told.told.state, view, id(number), start + later);
+        return storage_error(told.told.state, view, id(number), start + later);
     }
 };
 
@@ -66,7 +66,7 @@ TEST_CASE("storage: each change is told once") {
     const auto changes = [&](Duration later = 0s) {
         std::vector<std::string> nodes;
         for (const auto& change : watch.follow(scene.told.told.state, scene.view, start + later))
-            nodes.push_back(change.node + (change.trouble.empty() ? " well" : " ill"));
+            nodes.push_back(change.node + (change.error.empty() ? " well" : " ill"));
         return nodes;
     };
     CHECK(changes().empty());

@@ -43,8 +43,8 @@ struct Scene {
                    .vms = std::move(vms)},
                   start);
     }
-    VmPicture picture(Duration later) const {
-        return picture_of(told.told.state, view, hosts, start + later, 1000);
+    VmOverview picture(Duration later) const {
+        return overview_of(told.told.state, view, hosts, start + later, 1000);
     }
 };
 
@@ -171,8 +171,8 @@ TEST_CASE("guest story: one word and one reason") {
         CAPTURE(row.why);
         Scene scene;
         row.happens(scene);
-        const VmPicture picture = scene.picture(row.later);
-        const VmStanding standing = standing_of(picture, scene.told.vm(1));
+        const VmOverview picture = scene.picture(row.later);
+        const VmSummary standing = summary_of(picture, scene.told.vm(1));
         CHECK(standing.state == row.state);
         CAPTURE(standing.why);
         CHECK(standing.why.find(row.reason) != std::string::npos);
@@ -184,9 +184,9 @@ TEST_CASE("guest story: one word and one reason") {
 TEST_CASE("guest story: without a coordinator only a guest that is seen has a state") {
     Scene scene;
     const auto shown = [&] {
-        VmPicture picture = scene.picture(0s);
+        VmOverview picture = scene.picture(0s);
         picture.is_in_quorum = false;
-        return standing_of(picture, *picture.state.vms.vm(uuid(1)));
+        return summary_of(picture, *picture.state.vms.vm(uuid(1)));
     };
     scene.told.accept(given(1, 1));
     scene.tell(1, {seen(wire::VmState::absent, "there is no lease")});
@@ -202,12 +202,12 @@ TEST_CASE("guest story: an unknown VM comes with the age of the last evidence") 
     Scene scene;
     scene.told.accept(given(1, 1));
     scene.tell(1, {seen(wire::VmState::running)});
-    CHECK_FALSE(standing_of(scene.picture(1s), scene.told.vm(1)).since_seen);
+    CHECK_FALSE(summary_of(scene.picture(1s), scene.told.vm(1)).since_seen);
     scene.view.take(
         id(1),
         {.incarnation = Incarnation(4), .ready = true, .vms = {seen(wire::VmState::unknown)}},
         start + 40s);
-    const VmStanding standing = standing_of(scene.picture(42s), scene.told.vm(1));
+    const VmSummary standing = summary_of(scene.picture(42s), scene.told.vm(1));
     CHECK((standing.state == "unknown" && standing.since_seen == 42s));
 }
 
@@ -217,7 +217,7 @@ TEST_CASE("guest story: explain names every obstacle of each node") {
     scene.hosts.back().findings = std::make_shared<placement::Findings>(
         placement::Findings{{.text = "no bridge br0", .vms = {uuid(1)}}});
     scene.tell(3, {}, 0, "libvirt does not answer");
-    const VmPicture picture = scene.picture(0s);
+    const VmOverview picture = scene.picture(0s);
     std::string claims;
     for (const Explanation& one : explain_vm(picture, scene.told.vm(1)).because)
         claims += one.claim + "\n";
@@ -237,13 +237,13 @@ TEST_CASE("guest view: a member's words count for five seconds, and for one boot
     view.take(id(1), sight, start);
     CHECK(view.room(id(1), start + 5s) != nullptr);
     CHECK(view.room(id(1), start + 5s + 1ns) == nullptr);
-    CHECK(view.guest(id(1), uuid(1), start + 5s) != nullptr);
-    CHECK(view.guest(id(1), uuid(1), start + 5s + 1ns) == nullptr);
-    CHECK(view.guest(id(2), uuid(1), start) == nullptr);
+    CHECK(view.vm(id(1), uuid(1), start + 5s) != nullptr);
+    CHECK(view.vm(id(1), uuid(1), start + 5s + 1ns) == nullptr);
+    CHECK(view.vm(id(2), uuid(1), start) == nullptr);
     sight.incarnation = Incarnation(5);
     sight.vms.clear();
     view.take(id(1), sight, start);
-    CHECK(view.guest(id(1), uuid(1), start) == nullptr);
+    CHECK(view.vm(id(1), uuid(1), start) == nullptr);
     view.take(id(9), sight, start);
     view.follow(told.told.state);
     CHECK(view.room(id(9), start) == nullptr);

@@ -37,7 +37,7 @@ std::string next_of(const VmsTold& guests, const Hosts& hosts,
     if (plan.waiting.empty()) return "";
     const WaitingVm& first = plan.waiting.front();
     CHECK_FALSE(describe(guests.told.state, first).empty());
-    return guests.vms().vm(first.vm)->name + " " + std::string(word(first.holdup));
+    return guests.vms().vm(first.vm)->name + " " + std::string(word(first.blocker));
 }
 
 }  // namespace
@@ -198,7 +198,7 @@ TEST_CASE("placement: one after the other, by priority, into what is left") {
     CHECK(next_of(guests, {host(1, 2048)}) == "vm3->n1");
     const VmPlan plan = plan_vms(guests.told.state, {host(1, 2048)}, some_time);
     const std::vector<WaitingVm> waiting{
-        {uuid(3), VmHoldup::next}, {uuid(2), VmHoldup::next}, {uuid(1), VmHoldup::no_memory}};
+        {uuid(3), VmBlocker::next}, {uuid(2), VmBlocker::next}, {uuid(1), VmBlocker::no_memory}};
     CHECK(plan.waiting == waiting);
     // What was given since the room was told is not in it yet.
     guests.accept(given(3, 1));
@@ -224,7 +224,7 @@ TEST_CASE("placement: two of one group are never together") {
     // Also when both are planned at once.
     guests.accept(released(1, 1));
     const VmPlan plan = plan_vms(guests.told.state, {host(1)}, some_time);
-    CHECK(plan.waiting.back() == WaitingVm{uuid(2), VmHoldup::group});
+    CHECK(plan.waiting.back() == WaitingVm{uuid(2), VmBlocker::group});
 }
 
 TEST_CASE("placement: what would not fit after each loss") {
@@ -263,8 +263,8 @@ TEST_CASE("placement: what a member tells of its room") {
 
 TEST_CASE("placement: each holdup has a word of its own") {
     std::set<std::string_view> words;
-    for (std::size_t i = 0; i < vm_holdups; ++i) words.insert(word(static_cast<VmHoldup>(i)));
-    CHECK(words.size() == vm_holdups);
+    for (std::size_t i = 0; i < vm_blockers; ++i) words.insert(word(static_cast<VmBlocker>(i)));
+    CHECK(words.size() == vm_blockers);
     CHECK(words.count("?") == 0);
 }
 

@@ -68,20 +68,20 @@ struct Host {
             duty.domain = wire::definition_digest(agreed, {});
             wire::DesiredState all{
                 .lease = {now().reading(), 5s}, .vms = {duty}, .follows = follows};
-            for (const wire::DiskQuestion& question : guard.presence(now()).disk_report.questions) {
+            for (const wire::DiskQuestion& question : guard.status(now()).disk_report.questions) {
                 if (question.source.starts_with("file /srv/"))
                     all.peer_report.reached.push_back(question.key());
             }
-            guard.hear(all, now());
+            guard.receive(all, now());
             const auto bytes = static_cast<std::uint32_t>(agreed.size());
-            guard.hear(wire::DefinitionPiece{web, duty.domain, {}, bytes, 0, agreed}, now());
-            guard.see({.asked = now().now, .domains = {seen, other}}, now());
+            guard.receive(wire::DefinitionPiece{web, duty.domain, {}, bytes, 0, agreed}, now());
+            guard.receive_listing({.asked = now().now, .vms = {seen, other}}, now());
             carry_out(guard.step(now()));
         }
     }
 
     void carry_out(const Tasks& tasks) {
-        if (tasks.notes) guard.noted("", now());
+        if (tasks.records) guard.records_written("", now());
         for (const auto& source : tasks.sources)
             guard.identified(source, identity_of(source), now());
         for (const auto& check : tasks.write_checks) guard.checked_writes(check.first, "", now());
@@ -95,7 +95,7 @@ struct Host {
             agreed = proposal.definition;
             duty.disks = proposal.disks;
         }
-        for (const Order& order : tasks.orders) {
+        for (const ActionRequest& order : tasks.requests) {
             end();
             if (order.action == VmAction::start) {
                 started = order;
@@ -106,9 +106,9 @@ struct Host {
         }
     }
 
-    wire::VmState state() const { return guard.presence(now()).vms.at(0).state; }
+    wire::VmState state() const { return guard.status(now()).vms.at(0).state; }
     bool remarks(Remark what) const {
-        const auto all = guard.presence(now()).disk_report.remarks;
+        const auto all = guard.status(now()).disk_report.remarks;
         return all.size() == 1 && all[0].what == what;
     }
 
@@ -119,7 +119,7 @@ struct Host {
     ListedVm seen{.uuid = web, .name = "web", .marked = true};
     ListedVm other{.uuid = mail, .name = "mail"};
     Definitions records;
-    Order started;
+    ActionRequest started;
     int marks = 0;
     bool commits = true;
     bool follows = true;
@@ -249,9 +249,10 @@ TEST_CASE("following: a node that comes back with an old definition proposes not
         host.seen.defined = vm(disk("/srv/base"), 32);
         host.pass(1s);
         CHECK(host.remarks(Remark::stray_edit));
-        const auto offer = host.guard.offer({.name = "web", .definition = host.seen.defined}, {});
-        CHECK(first_disk(offer.value().candidate.definition) == "/srv/top");
-        CHECK(offer->candidate.memory_mib == 32);
+        const auto enrollment =
+            host.guard.enrollment({.name = "web", .definition = host.seen.defined}, {});
+        CHECK(first_disk(enrollment.value().candidate.definition) == "/srv/top");
+        CHECK(enrollment->candidate.memory_mib == 32);
     }
     const bool was_edited = host.remarks(Remark::stray_edit);
     host.become(Part::run);
@@ -351,9 +352,10 @@ TEST_CASE("offer: names what hinders a domain, and what other nodes would lack")
     };
     for (const Row& row : rows) {
         CAPTURE(row.devices);
-        const Offer offer{.candidate = {.name = "web", .definition = vm(row.devices)},
-                          .allows_media = true};
-        const wire::CandidateFound answer = appraised(libvirt_xml(), offer, 0, identity_of);
+        const Enrollment enrollment{.candidate = {.name = "web", .definition = vm(row.devices)},
+                                    .allows_media = true};
+        const wire::CandidateFound answer =
+            assess_enrollment(libvirt_xml(), enrollment, 0, identity_of);
         CHECK(says(answer.problems, row.problem));
         CHECK(says(answer.notes, row.note));
     }

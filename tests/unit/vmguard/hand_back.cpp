@@ -10,7 +10,7 @@ void unguard(GuardWorld& node, const std::string& keeper) {
     node.duty.vms.clear();
     node.duty.lease = {node.now().reading(), 1h};
     node.duty.hand_backs = {{web, 17, "web", keeper, keeper == node.duty.node ? node.xml : ""}};
-    node.reconciler.hear(node.duty, node.now());
+    node.reconciler.receive(node.duty, node.now());
 }
 
 std::string hook(GuardWorld& node) {
@@ -18,7 +18,7 @@ std::string hook(GuardWorld& node) {
 }
 
 bool is_reported(const GuardWorld& node) {
-    return node.reconciler.presence(node.now()).handed_back == std::vector<std::uint64_t>{17};
+    return node.reconciler.status(node.now()).handed_back == std::vector<std::uint64_t>{17};
 }
 
 }  // namespace

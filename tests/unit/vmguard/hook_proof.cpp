@@ -11,7 +11,7 @@ TEST_CASE("hook: a start waits for the test") {
     node.say(wire::VmPart::run, 4);
     node.settle();
     CHECK_FALSE(node.was(VmAction::start));
-    CHECK(node.reconciler.presence(node.now()).error == wire::hook_unproven);
+    CHECK(node.reconciler.status(node.now()).error == wire::hook_unproven);
     node.hook = {};
     node.settle();
     CHECK(node.was(VmAction::start));
@@ -24,7 +24,7 @@ TEST_CASE("hook: after a failed test a guest runs on, and is released when it ha
     node.done.clear();
     node.hook = {HookState::Is::failed, "reload it"};
     node.settle();
-    const wire::GuardStatus presence = node.reconciler.presence(node.now());
+    const wire::GuardStatus presence = node.reconciler.status(node.now());
     CHECK(presence.guests == RunningVms::some);
     CHECK(presence.error == "the hook is not proven: reload it");
     CHECK(presence.disk_report.remarks.at(0).what == wire::VmRemark::What::no_hook);

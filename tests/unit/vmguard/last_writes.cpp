@@ -22,7 +22,7 @@ GuardWorld running() {
 }
 
 void check_that_it_counts(const GuardWorld& node) {
-    CHECK(node.reconciler.presence(node.now()).guests == RunningVms::some);
+    CHECK(node.reconciler.status(node.now()).guests == RunningVms::some);
     CHECK(node.seen().state == State::stopping);
     CHECK(node.seen().why.starts_with("its process is gone, but "));
     CHECK_FALSE(node.was(VmAction::start));
@@ -68,7 +68,7 @@ TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
     node.settle(100);
     node.duty.vms.clear();
     node.duty.hand_backs = {{web, 17, "web", "n2", ""}};
-    node.reconciler.hear(node.duty, node.now());
+    node.reconciler.receive(node.duty, node.now());
     node.settle(100);
     CHECK_FALSE(node.was(VmAction::undefine));
     let_writes_end(node);
@@ -101,7 +101,7 @@ TEST_CASE("last writes: a check says nothing of a process that began after it") 
 TEST_CASE("last writes: a VM that has vanished while no guard ran is checked") {
     GuardWorld node;
     SUBCASE("by the note of any release") {
-        node.reconciler = Reconciler(libvirt_xml(), {{web, {4, Noted::begun}}});
+        node.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::begun}}});
         node.say(Part::stop, 4, 1h);
     }
     SUBCASE("by the record of its open disks") {
@@ -112,7 +112,7 @@ TEST_CASE("last writes: a VM that has vanished while no guard ran is checked") {
     node.settle();
     check_that_it_counts(node);
     let_writes_end(node);
-    CHECK(node.reconciler.presence(node.now()).guests == RunningVms::none);
+    CHECK(node.reconciler.status(node.now()).guests == RunningVms::none);
 }
 
 TEST_CASE("last writes: a VM that begins and ends between two listings is checked") {

@@ -103,29 +103,30 @@ TEST_CASE("libvirt: each event is told once, and a transient domain's end for a 
         lifecycles.complete(listing);
         return listing;
     };
-    lifecycles.hear(web, VIR_DOMAIN_EVENT_STOPPED, VIR_DOMAIN_EVENT_STOPPED_FROM_SNAPSHOT, noon);
-    lifecycles.hear(web, VIR_DOMAIN_EVENT_STARTED, VIR_DOMAIN_EVENT_STARTED_FROM_SNAPSHOT, noon);
-    lifecycles.hear(web, VIR_DOMAIN_EVENT_UNDEFINED, VIR_DOMAIN_EVENT_UNDEFINED_RENAMED, noon);
-    lifecycles.hear_reboot(web, noon);
+    lifecycles.receive(web, VIR_DOMAIN_EVENT_STOPPED, VIR_DOMAIN_EVENT_STOPPED_FROM_SNAPSHOT, noon);
+    lifecycles.receive(web, VIR_DOMAIN_EVENT_STARTED, VIR_DOMAIN_EVENT_STARTED_FROM_SNAPSHOT, noon);
+    lifecycles.receive(web, VIR_DOMAIN_EVENT_UNDEFINED, VIR_DOMAIN_EVENT_UNDEFINED_RENAMED, noon);
+    lifecycles.receive_reboot(web, noon);
     const Listing first = listed(noon);
     CHECK(first.events == decltype(first.events){{web, What::reverted}, {web, What::rebooted}});
     CHECK(first.vanished.empty());
-    lifecycles.hear_reboot(web, noon + 1s);
+    lifecycles.receive_reboot(web, noon + 1s);
     CHECK(listed(noon + 1s).events.empty());
-    lifecycles.hear(web, VIR_DOMAIN_EVENT_STOPPED, VIR_DOMAIN_EVENT_STOPPED_DESTROYED, noon + 2s);
+    lifecycles.receive(web, VIR_DOMAIN_EVENT_STOPPED, VIR_DOMAIN_EVENT_STOPPED_DESTROYED,
+                       noon + 2s);
     CHECK(listed(noon + 50s).vanished == decltype(first.vanished){{web, ListedVm::End::destroyed}});
     CHECK(listed(noon + 70s).vanished.empty());
 }
 
 TEST_CASE("libvirt: an abort stops a move that has not begun, and no later one") {
     Migrations migrations;
-    migrations.order(web);
+    migrations.add(web);
     migrations.abort(web);
     CHECK_FALSE(migrations.launch(web));
     CHECK(migrations.launched().empty());
     migrations.end(web);
     migrations.abort(web);
-    migrations.order(web);
+    migrations.add(web);
     CHECK(migrations.launch(web));
     CHECK(migrations.launched().contains(web));
 }

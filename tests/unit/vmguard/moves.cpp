@@ -25,12 +25,12 @@ struct Source : GuardWorld {
         settle();
     }
     void fail_move(Cause cause = Cause::error) {
-        reconciler.done(
-            {.action = VmAction::move, .uuid = web, .trouble = "refused", .cause = cause}, now());
+        reconciler.done({.action = VmAction::move, .uuid = web, .error = "refused", .cause = cause},
+                        now());
         settle();
     }
     wire::MoveEnd result() const {
-        const auto ends = reconciler.presence(now()).moves;
+        const auto ends = reconciler.status(now()).moves;
         return ends.empty() ? wire::MoveEnd{} : ends.front();
     }
 };
@@ -119,7 +119,7 @@ TEST_CASE("moves: a migration whose answer is lost ends the move, and its pause 
     node.leave();
     node.is = Is::paused;
     node.reconciler.done(
-        {.action = VmAction::move, .uuid = web, .trouble = "gone", .unanswered = true}, node.now());
+        {.action = VmAction::move, .uuid = web, .error = "gone", .unanswered = true}, node.now());
     node.holds = false;
     node.wait(1min);
     CHECK(node.done == Actions{VmAction::move, VmAction::abort_move, VmAction::resume});
@@ -142,7 +142,8 @@ TEST_CASE("moves: the release names the target, also after a restart of the guar
     node.leave();
     REQUIRE(node.done == Actions{VmAction::move});
     node.reconciler = Reconciler(
-        libvirt_xml(), *parse_notes(to_text(Notes{{web, {4, Noted::leaving, "n3", true}}})));
+        libvirt_xml(),
+        *parse_records(to_text(VmRecords{{web, {4, RecordedState::leaving, "n3", true}}})));
     node.show();
     node.leave();
     CHECK(node.done.back() == VmAction::abort_move);

@@ -26,7 +26,7 @@ struct Owner : GuardWorld {
     }
     std::vector<What> reports() const {
         std::vector<What> all;
-        for (const auto& one : reconciler.presence(now()).failures) all.push_back(one.what);
+        for (const auto& one : reconciler.status(now()).failures) all.push_back(one.what);
         return all;
     }
     bool admits(Operation operation) {
@@ -89,7 +89,7 @@ TEST_CASE("no crash: the hook admits the one start of a revert on the owner") {
     SUBCASE("after it") { node.ends(End::reverted); }
     CHECK(node.admits(Operation::prepare));
     CHECK_FALSE(node.admits(Operation::prepare));
-    CHECK(node.reconciler.presence(node.now()).guests == RunningVms::some);
+    CHECK(node.reconciler.status(node.now()).guests == RunningVms::some);
     node.is = Is::running;
     node.wait(10s);
     CHECK(node.done.empty());

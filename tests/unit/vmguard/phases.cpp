@@ -75,17 +75,17 @@ TEST_CASE(
             for (const bool is_leased : {true, false}) {
                 CAPTURE(name_of(from));
                 CAPTURE(part);
-                LocalVm vm{
-                    .uuid = web,
-                    .duty = wire::DesiredVm{.part = static_cast<wire::VmPart>(part), .since = 4}};
+                LocalVm vm{.uuid = web,
+                           .desired = wire::DesiredVm{.part = static_cast<wire::VmPart>(part),
+                                                      .since = 4}};
                 vm.text.complete = true;
                 vm.listed = at(1s);
-                vm.note = Note{4, Noted::begun};
+                vm.record = VmRecord{4, RecordedState::begun};
                 vm.phase = from;
                 const HostContext host{.format = libvirt_xml(), .now = at(2s), .leased = is_leased};
-                const bool may_start = is_leased && vm.duty->part == wire::VmPart::run;
+                const bool may_start = is_leased && vm.desired->part == wire::VmPart::run;
                 CHECK((may_start || decide(vm, host).action != VmAction::start));
-                vm.domain = ListedVm{.uuid = web, .is = ListedVm::Is::running, .marked = true};
+                vm.actual = ListedVm{.uuid = web, .is = ListedVm::Is::running, .marked = true};
                 const auto action = decide(vm, host).action;
                 CHECK(
                     (!may_start || (action != VmAction::destroy && action != VmAction::shut_down)));

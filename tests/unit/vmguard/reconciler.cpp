@@ -13,14 +13,14 @@ using wire::WhenIsolated;
 
 TEST_CASE("a VM that this boot owns is started, once all is there") {
     GuardWorld world;
-    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::unknown);
+    CHECK(world.reconciler.status(world.now()).guests == RunningVms::unknown);
     world.say(Part::run, 4);
     world.settle();
     CHECK(world.done == std::vector{VmAction::start});
     CHECK(world.last.definition.find(mark_uri) != std::string::npos);
     CHECK(world.seen().state == State::running);
     CHECK(world.seen().epoch == 4);
-    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
+    CHECK(world.reconciler.status(world.now()).guests == RunningVms::some);
 }
 
 TEST_CASE("nothing starts without a right to it") {
@@ -45,14 +45,14 @@ TEST_CASE("nothing starts without a right to it") {
          State::gone},
         {"it was given back before, whatever a lagging ledger says",
          [](GuardWorld& world) {
-             world.reconciler = Reconciler(libvirt_xml(), {{web, {4, Noted::ended}}});
+             world.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::ended}}});
              world.show();
              world.say(Part::run, 4);
          },
          State::gone},
         {"a newer epoch is known here than this ledger's",
          [](GuardWorld& world) {
-             world.reconciler = Reconciler(libvirt_xml(), {{web, {5, Noted::ended}}});
+             world.reconciler = Reconciler(libvirt_xml(), {{web, {5, RecordedState::ended}}});
              world.show();
              world.say(Part::run, 4);
          },
@@ -66,7 +66,7 @@ TEST_CASE("nothing starts without a right to it") {
          State::vetoed},
         {"it cannot be noted that it began",
          [](GuardWorld& world) {
-             world.notes_fail = true;
+             world.records_fail = true;
              world.say(Part::run, 4);
          },
          State::absent},
@@ -142,7 +142,7 @@ TEST_CASE("when the lease ends, each guest is treated as its policy says, at tha
         world.say(Part::run, 4, 5s);
         world.settle();
         CHECK(world.done == row.when_it_returns);
-        CHECK(world.reconciler.presence(world.now()).failures.empty());
+        CHECK(world.reconciler.status(world.now()).failures.empty());
     }
 }
 
@@ -164,7 +164,7 @@ TEST_CASE("a guest that was just being started is ended with the lease") {
     world.settle();
     REQUIRE(world.done == std::vector{VmAction::start});
     CHECK(world.seen().state == State::starting);
-    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
+    CHECK(world.reconciler.status(world.now()).guests == RunningVms::some);
     world.clock += 5s;
     world.step();
     CHECK(world.done == std::vector{VmAction::start, VmAction::destroy});
@@ -189,7 +189,7 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     world.settle();
     CHECK(world.seen().state == State::gone);
     CHECK(world.seen().epoch == 4);
-    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::none);
+    CHECK(world.reconciler.status(world.now()).guests == RunningVms::none);
     world.done.clear();
     world.say(Part::run, 4, 1h);
     world.settle();
@@ -201,12 +201,12 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
 
 TEST_CASE("nothing is given back before it is noted") {
     GuardWorld world;
-    world.notes_fail = true;
+    world.records_fail = true;
     world.say(Part::stop, 4, 1h);
     world.settle();
     CHECK(world.seen().state == State::stopping);
     CHECK(world.seen().why == "no space left");
-    world.notes_fail = false;
+    world.records_fail = false;
     world.settle(200);
     CHECK(world.seen().state == State::gone);
 }
@@ -219,7 +219,7 @@ TEST_CASE("a guest that somebody migrated past the guard may run on where nobody
     world.is = Is::migrated;
     SUBCASE("the guard sees it") { world.settle(); }
     SUBCASE("the guard was away") {
-        world.reconciler = Reconciler(libvirt_xml(), {{web, {4, Noted::begun}}});
+        world.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::begun}}});
         world.show();
         world.say(Part::run, 4, 1h);
         world.settle();
@@ -343,13 +343,13 @@ TEST_CASE("a guest found running is taken for what it is") {
 }
 
 TEST_CASE("an inquestd whose ledger lags does not end our guest") {
-    GuardWorld world({{web, {5, Noted::begun}}});
+    GuardWorld world({{web, {5, RecordedState::begun}}});
     world.is = Is::running;
     world.show();
     world.say(Part::foreign, 4);
     world.settle();
     CHECK(world.done.empty());
-    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
+    CHECK(world.reconciler.status(world.now()).guests == RunningVms::some);
     SUBCASE("but the end of the lease does") {
         world.clock += 5s;
         world.settle();
@@ -369,7 +369,7 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     world.is = Is::off;
     world.settle(3);
     CHECK(world.done == std::vector{VmAction::start});
-    const auto told = world.reconciler.presence(world.now()).failures;
+    const auto told = world.reconciler.status(world.now()).failures;
     REQUIRE(told.size() == 1);
     CHECK(told[0].what == VmFailure::What::crashed);
     CHECK(told[0].epoch == 4);
@@ -383,7 +383,7 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     CHECK(world.done == std::vector{VmAction::start});
     world.duty.failures_acked = 1;
     world.say(Part::run, 4, 1h);
-    CHECK(world.reconciler.presence(world.now()).failures.size() == 1);
+    CHECK(world.reconciler.status(world.now()).failures.size() == 1);
 }
 
 TEST_CASE("a start that fails is told with its reason") {
@@ -392,7 +392,7 @@ TEST_CASE("a start that fails is told with its reason") {
     world.say(Part::run, 4, 1h);
     world.settle();
     world.finish(VmAction::start, "unsupported configuration");
-    const auto presence = world.reconciler.presence(world.now());
+    const auto presence = world.reconciler.status(world.now());
     REQUIRE(presence.failures.size() == 1);
     CHECK(presence.failures[0].what == VmFailure::What::start_failed);
     CHECK(presence.failures[0].why == "unsupported configuration");
@@ -408,7 +408,7 @@ TEST_CASE("a disk that somebody holds is a veto, and no failure") {
     world.settle();
     CHECK(world.seen().state == State::vetoed);
     CHECK(world.seen().why.find("in use") != std::string::npos);
-    CHECK(world.reconciler.presence(world.now()).failures.empty());
+    CHECK(world.reconciler.status(world.now()).failures.empty());
     world.clock += 5s;
     world.settle();
     CHECK(world.done == std::vector{VmAction::start, VmAction::start});
@@ -420,9 +420,9 @@ TEST_CASE("a hypervisor that is away says nothing against the guest that was to 
     world.say(Part::run, 4, 1h);
     world.settle();
     world.reconciler.done(
-        {.action = VmAction::start, .uuid = web, .trouble = "it has gone", .unanswered = true},
+        {.action = VmAction::start, .uuid = web, .error = "it has gone", .unanswered = true},
         world.now());
-    CHECK(world.reconciler.presence(world.now()).failures.empty());
+    CHECK(world.reconciler.status(world.now()).failures.empty());
     world.step();
     CHECK(world.done == std::vector{VmAction::start});
     world.clock += 1s;
@@ -436,9 +436,10 @@ TEST_CASE("a hypervisor that is silent is no lost guest") {
     world.settle();
     world.done.clear();
     world.clock += 10s;
-    world.reconciler.see({.asked = world.now().now, .trouble = "connection refused"}, world.now());
+    world.reconciler.receive_listing({.asked = world.now().now, .error = "connection refused"},
+                                     world.now());
     world.step();
-    const auto presence = world.reconciler.presence(world.now());
+    const auto presence = world.reconciler.status(world.now());
     CHECK(presence.guests == RunningVms::unknown);
     CHECK(presence.error == "connection refused");
     CHECK(presence.vms.at(0).state == State::unknown);
@@ -570,7 +571,7 @@ TEST_CASE("a copy that comes in after the start was ordered is ended, unless it 
         world.settle();
         world.is = ListedVm::Is::paused;
         world.handover = Handover{.epoch = 3, .has_never_run = has_never_run};
-        world.reconciler.done({.uuid = web, .trouble = "a QEMU is there", .unanswered = true},
+        world.reconciler.done({.uuid = web, .error = "a QEMU is there", .unanswered = true},
                               world.now());
         world.clock += 2s;
         world.say(Part::run, 4);
@@ -601,16 +602,16 @@ TEST_CASE("a domain loses its mark when it is guarded no more") {
     world.say(Part::run, 4, 1h);
     world.settle();
     world.duty.vms.clear();
-    world.reconciler.hear(world.duty, world.now());
+    world.reconciler.receive(world.duty, world.now());
     world.settle();
     CHECK_FALSE(world.was(VmAction::unmark));
-    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::some);
+    CHECK(world.reconciler.status(world.now()).guests == RunningVms::some);
     world.clock += 5s;
     world.step();
     CHECK(world.was(VmAction::unmark));
     world.settle();
     CHECK_FALSE(world.was(VmAction::destroy));
-    CHECK(world.reconciler.presence(world.now()).guests == RunningVms::none);
+    CHECK(world.reconciler.status(world.now()).guests == RunningVms::none);
 }
 
 }  // namespace

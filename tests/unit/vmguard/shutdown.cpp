@@ -39,7 +39,7 @@ TEST_CASE("shutdown: a guest moves live to its destination, and the guard awaits
 TEST_CASE("shutdown: a guest without a destination gets its own time after the power button") {
     Stopping node;
     node.duty.vms[0].shutdown_timeout = 30min;
-    node.reconciler.hear(node.duty, node.now());
+    node.reconciler.receive(node.duty, node.now());
     node.pass(destination_awaited);
     node.pass(29min + 20s);
     CHECK(node.seen().why == "it has not obeyed the power button yet: its power is cut in 40s");
@@ -82,10 +82,10 @@ TEST_CASE("a guard stays idle while libvirt is stopped, but not while a domain i
     node.say(Part::foreign, 4);
     node.settle();
     node.clock += 1h;
-    node.reconciler.see({.trouble = "libvirt is not reached"}, node.now());
+    node.reconciler.receive_listing({.error = "libvirt is not reached"}, node.now());
     node.reconciler.lose_daemon();
     CHECK(node.reconciler.is_idle());
-    node.reconciler.note_offer({.name = "mail", .running = true}, node.now());
+    node.reconciler.begin_enrollment({.name = "mail", .running = true}, node.now());
     CHECK_FALSE(node.reconciler.is_idle());
 }
 

@@ -25,12 +25,13 @@ std::string domain(const std::string& disk, const std::string& uuid = web) {
 }
 
 TEST_CASE("notes are read as they were written, and no other way") {
-    const Notes notes{{*parse_uuid(web), {4, Noted::ended}},
-                      {*parse_uuid("ffffffff-2222-3333-4444-000000000001"), {1, Noted::begun}}};
+    const VmRecords notes{
+        {*parse_uuid(web), {4, RecordedState::ended}},
+        {*parse_uuid("ffffffff-2222-3333-4444-000000000001"), {1, RecordedState::begun}}};
     const std::string text = to_text(notes);
     CHECK(text.substr(0, web.size() + 9) == web + " 4 ended\n");
-    CHECK(parse_notes(text) == notes);
-    CHECK(parse_notes("") == Notes{});
+    CHECK(parse_records(text) == notes);
+    CHECK(parse_records("") == VmRecords{});
     struct Row {
         const char* why;
         std::string text;
@@ -46,7 +47,7 @@ TEST_CASE("notes are read as they were written, and no other way") {
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        CHECK_FALSE(parse_notes(row.text).has_value());
+        CHECK_FALSE(parse_records(row.text).has_value());
     }
 }
 
@@ -159,7 +160,7 @@ TEST_CASE("whoever would guard a domain is told all that hinders it") {
     CHECK(rest.digest == whole.digest);
     CHECK(found(candidate, 1'000'000).definition.empty());
 
-    candidate.trouble = "Domain not found";
+    candidate.error = "Domain not found";
     CHECK(found(candidate, 0).problems == std::vector<std::string>{"Domain not found"});
 }
 

@@ -29,7 +29,9 @@ inline std::string xml_of(const VmUuid& uuid) {
 /// A node whose hypervisor does at once what it is asked, unless a test says otherwise.
 class GuardWorld {
  public:
-    explicit GuardWorld(const Notes& before = {}) : reconciler(libvirt_xml(), before) { show(); }
+    explicit GuardWorld(const VmRecords& before = {}) : reconciler(libvirt_xml(), before) {
+        show();
+    }
 
     Clocks now() const { return {at(clock), 1'790'000'000s + clock, clock}; }
 
@@ -45,7 +47,7 @@ class GuardWorld {
         if (adjust) adjust(duty.vms[0]);
         duty.vms[0].since = part == wire::VmPart::unowned ? 0 : epoch;
         duty.vms[0].domain = wire::definition_digest(xml, probes);
-        reconciler.hear(duty, now());
+        reconciler.receive(duty, now());
     }
 
     /// What the hypervisor has of web; nothing: no such domain.
@@ -53,23 +55,23 @@ class GuardWorld {
         clock += 1ms;
         Listing listing{.asked = now().now, .hook = hook};
         const std::string silent = is == ListedVm::Is::stuck ? "vda" : "";
-        if (is) listing.domains.push_back({web, "web", *is, marked, false, handover, silent});
-        if (is) listing.domains[0].end = end;
-        if (is) listing.domains[0].migration = migration;
-        if (is) listing.domains[0].has_saved_memory = end == ListedVm::End::saved;
-        reconciler.see(listing, now());
+        if (is) listing.vms.push_back({web, "web", *is, marked, false, handover, silent});
+        if (is) listing.vms[0].end = end;
+        if (is) listing.vms[0].migration = migration;
+        if (is) listing.vms[0].has_saved_memory = end == ListedVm::End::saved;
+        reconciler.receive_listing(listing, now());
     }
 
     /// One step, and all that it asks for is done but what `holds` keeps back.
     Tasks step() {
         clock += 1ms;
         Tasks tasks = reconciler.step(now());
-        if (tasks.notes) reconciler.noted(notes_fail ? "no space left" : "", now());
+        if (tasks.records) reconciler.records_written(records_fail ? "no space left" : "", now());
         for (const wire::PieceRequest& wanted : tasks.wants) {
-            reconciler.hear(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
-                                                  static_cast<std::uint32_t>(xml.size()),
-                                                  wanted.offset, xml.substr(wanted.offset)},
-                            now());
+            reconciler.receive(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
+                                                     static_cast<std::uint32_t>(xml.size()),
+                                                     wanted.offset, xml.substr(wanted.offset)},
+                               now());
         }
         for (const Tasks::Probe& probe : tasks.probes) reconciler.probed(probe.uuid, life, now());
         for (const auto& check : tasks.image_checks)
@@ -81,7 +83,7 @@ class GuardWorld {
         if (tasks.examination && faults)
             reconciler.examined(tasks.examination->number, wire::Fitness{*faults}, now());
         if (tasks.fitness) fitness = *tasks.fitness;
-        for (const Order& order : tasks.orders) {
+        for (const ActionRequest& order : tasks.requests) {
             last = order;
             done.push_back(order.action);
             if (!holds) finish(order.action);
@@ -89,10 +91,10 @@ class GuardWorld {
         return tasks;
     }
 
-    /// The hypervisor has done it, or `trouble` says why not.
-    void finish(VmAction action, const std::string& trouble = "") {
+    /// The hypervisor has done it, or `error` says why not.
+    void finish(VmAction action, const std::string& error = "") {
         clock += 1ms;
-        if (trouble.empty()) {
+        if (error.empty()) {
             if (action == VmAction::start || action == VmAction::resume) is = ListedVm::Is::running;
             if (action == VmAction::start && end == ListedVm::End::saved) end = {};
             if (action == VmAction::destroy) is = ListedVm::Is::off;
@@ -101,7 +103,7 @@ class GuardWorld {
             if (action == VmAction::secure || action == VmAction::start) marked = true;
             if (action == VmAction::unmark) marked = false;
         }
-        reconciler.done({action, web, trouble}, now());
+        reconciler.done({action, web, error}, now());
         if (!blind) show();
     }
 
@@ -126,7 +128,7 @@ class GuardWorld {
     bool was(VmAction action) const { return std::count(done.begin(), done.end(), action) > 0; }
 
     wire::VmStatus seen() const {
-        const wire::GuardStatus presence = reconciler.presence(now());
+        const wire::GuardStatus presence = reconciler.status(now());
         return presence.vms.empty() ? wire::VmStatus{} : presence.vms.front();
     }
 
@@ -152,10 +154,10 @@ class GuardWorld {
     wire::Fitness fitness;
     std::optional<std::string> pending_writes = "";  ///< what a check finds; nothing: it hangs
     int write_checks = 0;
-    bool notes_fail = false;
+    bool records_fail = false;
     bool holds = false;  ///< the hypervisor takes its time
     bool blind = false;  ///< it lists nothing of what it has done
-    Order last;
+    ActionRequest last;
     std::vector<VmAction> done;
 };
 

@@ -149,7 +149,7 @@ std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) {
     return targets;
 }
 
-std::string wrong_disk(const Order& start, const domain::Identify& identify) {
+std::string wrong_disk(const ActionRequest& start, const domain::Identify& identify) {
     for (const domain::Disk& disk : domain::disks_of(start.definition)) {
         if (disk.is_written() && domain::is_another_disk(identify(disk.source), start.disks))
             return fmt::format(
@@ -165,8 +165,8 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
                                .running = candidate.running,
                                .memory_mib = candidate.memory_mib,
                                .vcpus = candidate.vcpus};
-    if (!candidate.trouble.empty()) {
-        found.problems.push_back(candidate.trouble);
+    if (!candidate.error.empty()) {
+        found.problems.push_back(candidate.error);
         return found;
     }
     const XmlDocument read(candidate.definition);

@@ -39,7 +39,7 @@ std::string as_guarded(std::string_view xml);
 std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks);
 
 /// Why that start would use another disk than the agreed one; empty: nothing says so.
-std::string wrong_disk(const Order& start, const domain::Identify& identify);
+std::string wrong_disk(const ActionRequest& start, const domain::Identify& identify);
 
 /// The answer to whoever would have it guarded: all that hinders it, and its XML as the ledger is
 /// to have it. The piece of it is that from `offset` on.

@@ -36,7 +36,7 @@ struct Owner : VmsTold {
 TEST_CASE("holds: only the level that reports the node off passes, and it is not counted") {
     Owner cluster;
     condemn(cluster.told, 3, Hold::too_many);
-    CHECK(placement::describe(cluster.told.state, {uuid(1), placement::VmHoldup::not_proven})
+    CHECK(placement::describe(cluster.told.state, {uuid(1), placement::VmBlocker::not_proven})
               .ends_with("`inquest release n3` ends the hold"));
     CHECK_FALSE(cluster.next({cluster.hands}));
     FenceBegun cut = begin(cluster.told, 0, {id(1)});
