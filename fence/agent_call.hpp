@@ -1,10 +1,9 @@
-// How an agent is called, and what its answer is worth (ClusterLabs FenceAgentAPI).
+// Builds a fence agent's input, and interprets its result (ClusterLabs FenceAgentAPI). Pure.
 //
-// An agent reads `name=value` lines; of two with one name the last counts, so what decides over a
-// machine's power stands last. Its exit code is its answer: 0 is well, and to `status` 0 is on and
-// 2 is off. But a shell and Python end with 2 as well when they cannot even read the agent or its
-// arguments; so 2 counts only with the word `off` in the output, or once `monitor`, called in the
-// same way, has ended with 0.
+// An agent reads `name=value` lines. The last line of a name wins, so the action comes last. Exit
+// code 0 means success; for `status`, 0 means on and 2 means off. But a shell and Python also exit
+// with 2 when they cannot read the agent or its arguments. So 2 counts only with the word `off` in
+// the output, or after `monitor`, called in the same way, has exited with 0.
 #pragma once
 
 #include "heartbeat/core/settings/fence_topology.hpp"
@@ -17,18 +16,18 @@
 
 namespace inquest::fence {
 
-/// `fence_` and then small letters, digits, `_` and `-`: no path, and nothing hidden.
+/// True for `fence_` followed by lower-case letters, digits, `_` and `-`. A path is refused.
 bool is_agent_name(std::string_view name);
 
 enum class AgentAction : std::uint8_t { off, on, status, monitor, metadata };
 
 std::string_view word(AgentAction action);
 
-/// What inquest-fenced itself says to an agent, and nobody else may. A plug is said under both of
-/// its names, since an agent passes over the one that it does not know.
+/// True for the options that only inquest-fenced may set. It passes a plug under both of its names,
+/// since an agent ignores the one that it does not know.
 bool is_reserved(std::string_view option);
 
-/// All that an agent finds there. Agents call ipmitool, ssh, snmpset and the like by their names.
+/// The agent's whole environment. It has a PATH, because agents call ipmitool, ssh and the like.
 std::vector<std::string> agent_environment();
 
 /// The agent's standard input.
@@ -39,15 +38,15 @@ std::string agent_input(AgentAction action, const wire::AgentCall& call,
 struct ProcessEnd {
     enum class How : std::uint8_t {
         exited,       ///< by itself; `number` is its exit code
-        signalled,    ///< `number` is the signal, which did not come from here
-        out_of_time,  ///< ended from here
-        given_up,     ///< ended from here, since nobody wants its answer any more
+        signalled,    ///< `number` is the signal, which this daemon did not send
+        out_of_time,  ///< killed at its timeout
+        given_up,     ///< killed because its order was cancelled
         not_started,  ///< `number` is errno
     };
     How how = How::exited;
     int number = 0;
     Duration took{};
-    std::string output;  ///< standard output, cut, without secrets
+    std::string output;  ///< standard output, truncated, without secrets
     std::string error;   ///< the same of standard error
 
     bool was_good() const { return how == How::exited && number == 0; }

@@ -1,9 +1,8 @@
-// What the members have agreed on: the state that the ledger's entries make, one after the other,
-// the same on every member (docs/internals/overview.md).
+// The replicated state: the result of applying the ledger's entries in order. It is the same on
+// every member (docs/internals/overview.md).
 //
-// The state is plain data; cluster_entry.hpp has the sentences that change it, cluster_rules.hpp
-// when each of them is accepted. The ledger knows nothing of this, and this knows nothing of votes
-// and terms: whoever runs both tells the place of each entry.
+// The state is plain data. cluster_entry.hpp has the entries that change it, and cluster_rules.hpp
+// decides when each is accepted. It knows nothing of Raft: the caller passes each entry's index.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -31,29 +30,28 @@ inline constexpr std::size_t name_bytes_max = 63;
 /// The longest IPv6 address as text.
 inline constexpr std::size_t address_bytes_max = 45;
 inline constexpr std::size_t cluster_key_bytes = 32;
-/// The one that signs, and the one before it: the bus understands no third.
+/// The signing key and its predecessor. The bus supports only two.
 inline constexpr std::size_t agreed_keys_max = 2;
-/// Removed members are remembered, the newest of them.
+/// The newest removed members are kept.
 inline constexpr std::size_t tombstones_max = 256;
-/// Requests are remembered so that none is carried out twice, the newest of them.
+/// The newest requests are kept, so that none takes effect twice.
 inline constexpr std::size_t requests_max = 128;
-/// Lost majorities that were given up are remembered, the newest of them.
+/// The newest quorum recoveries are kept.
 inline constexpr std::size_t recoveries_max = 8;
 
-/// Drawn at the founding: two clusters of one name are two clusters.
+/// Random, chosen by `inquest init`. It tells two clusters of the same name apart.
 using ClusterUuid = std::array<std::byte, 16>;
 
-/// The machine that a state folder belongs to, drawn at random when it was tied to it; 0: not
-/// known.
+/// A random id of the machine that owns a state folder; 0: unknown.
 using MachineId = Strong<std::uint64_t, struct MachineIdTag>;
 
-/// A request, drawn at random by whoever makes it; 0 is none.
+/// A random id, chosen by the requester; 0: none.
 using RequestId = Strong<std::uint64_t, struct RequestIdTag>;
 
 /// A key's number in cluster.keys and in each beat, 1..255.
 using KeyNumber = Strong<std::uint8_t, struct KeyNumberTag>;
 
-/// A secret's digest: it can be compared, and not be turned back.
+/// The one-way hash of a secret.
 using SecretDigest = std::array<std::byte, 16>;
 
 enum class Vote : std::uint8_t { no, yes };
@@ -62,13 +60,13 @@ enum class Armed : std::uint8_t { no, yes };
 
 /// What a boot has committed about the end of its lease (docs/internals/safety.md).
 enum class Enforcement : std::uint8_t {
-    on,      ///< it stops its VMs without a lease, and its watchdog sees to that
+    on,      ///< without a lease it stops its VMs, backed by its watchdog
     unsure,  ///< it may have stopped enforcing, or may not have begun again
     off,     ///< it has stopped enforcing, since the last `disarm`
 };
 inline constexpr std::size_t enforcements = 3;
 
-/// A path's agreed part; its PathId is its place in the list, for ever.
+/// The replicated settings of a path. Its PathId is its index in the list, and never changes.
 struct AgreedPath {
     std::string name;
     PathKind kind = PathKind::udp;
@@ -79,7 +77,7 @@ struct AgreedPath {
     friend bool operator==(const AgreedPath&, const AgreedPath&) = default;
 };
 
-/// Where a member is on a path.
+/// A member's address on a path.
 struct PathAddress {
     PathId path;
     std::string address;
@@ -87,47 +85,46 @@ struct PathAddress {
     friend bool operator==(const PathAddress&, const PathAddress&) = default;
 };
 
-/// Why no device is asked for a condemned incarnation: the guard against fence storms.
+/// Why fencing of a condemned incarnation is on hold (StormGuard).
 enum class Hold : std::uint8_t {
     none,
-    too_many,   ///< more than its limit are missed at one time
-    same_fate,  ///< another one that is missed shares its rack, chassis or power
-    storm,      ///< as many as its limit were switched off within its window
+    too_many,   ///< more nodes than the limit are missing at once
+    same_fate,  ///< another missing node shares its rack, chassis or power
+    storm,      ///< the limit of fencings within the window is reached
 };
 inline constexpr std::size_t holds = 4;
 
 /// All storages that devices can cover.
 inline constexpr std::size_t storages_cut_max = fence_devices_max * fence_covers_max;
 
-/// The decision that one incarnation of a member shall run nothing any more
-/// (docs/internals/safety.md).
+/// The decision that one incarnation of a member must stop running VMs (docs/internals/safety.md).
 struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at most one a member
     std::uint64_t index = 0;  ///< of its entry: acquittals and receipts name it
     Incarnation incarnation;
     Hold hold = Hold::none;
     Duration silence{};             ///< of all paths, when it was proposed
     Electorate witnesses;           ///< the voters that testified to it, ascending
-    std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for people
+    std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
     Receipt receipt = Receipt::none;
-    std::string person;          ///< who gave their word, by the system's name for them
-    bool withdrawn = false;      ///< such a word was given, and taken back
-    std::string requested_by;    ///< the person who wants it switched off; empty: it was silent
-    bool hold_lifted = false;    ///< by a person: the guard against storms keeps nobody from it
-    std::uint16_t attempts = 0;  ///< to switch it off, that have begun
-    std::optional<FenceAttempt> attempt;  ///< the last of them; none: it may be acquitted
-    /// Storages that devices keep it from, ascending: its VMs on these alone are free.
+    std::string person;          ///< the user who ran `inquest confirm-off`
+    bool withdrawn = false;      ///< such a confirmation was revoked
+    std::string requested_by;    ///< the user who requested the fencing; empty: automatic
+    bool hold_lifted = false;    ///< by `inquest release`: the storm limit no longer applies
+    std::uint16_t attempts = 0;  ///< fence attempts begun so far
+    std::optional<FenceAttempt> attempt;  ///< the last one; none: it may be acquitted
+    /// The storages that it is cut off from, ascending. VMs that use only these can be recovered.
     std::vector<std::uint64_t> cut{};
     Cause cause = Cause::silence;
     /// An earlier attempt was replaced before all its devices had answered.
     std::optional<OpenOrder> abandoned{};
-    /// Attempts that have begun at each level, modulo 256. They decide which member asks next.
+    /// Attempts begun at each level, modulo 256. They select the member that runs the next one.
     std::array<std::uint8_t, fence_levels_max> tries{};
 
     friend bool operator==(const Condemnation&, const Condemnation&) = default;
 };
 
 struct AgreedMember {
-    /// Invited members are known to all and have not shown themselves yet.
+    /// An invited member is known to all, but has not presented its token yet.
     enum class Standing : std::uint8_t { invited, joined };
 
     MemberId id;
@@ -137,13 +134,13 @@ struct AgreedMember {
     Vote votes = Vote::no;      ///< as the last change of voters left it
     Standing standing = Standing::invited;
     Maintenance maintenance = Maintenance::off;
-    SecretDigest invitation{};           ///< what the one who joins must show, once
-    Incarnation incarnation;             ///< newest that began, or the floor below which none may
-    std::uint32_t boot_tag = 0;          ///< of that incarnation; 0: a floor, not a boot
-    std::vector<PathAddress> addresses;  ///< ascending by path
+    SecretDigest invitation{};                 ///< the digest of the token's one-time secret
+    Incarnation incarnation;                   ///< the newest boot, or the floor for the first
+    std::uint32_t boot_tag = 0;                ///< of that incarnation; 0: a floor, not a boot
+    std::vector<PathAddress> addresses;        ///< ascending by path
     std::optional<SelfFencing> self_fencing;   ///< of `incarnation`; none: it enforces nothing
     std::optional<Condemnation> condemnation;  ///< of `incarnation`
-    FencePlan fence;                           ///< no levels: nothing switches it off
+    FencePlan fence;                           ///< no levels: it has no fence device
     MachineId machine{};                       ///< of `incarnation`
     std::vector<OpenUnfencing> unfencings{};
     /// An "off" against an earlier boot. Until it expires, this boot gets no VM and lifts no cut.
@@ -151,18 +148,18 @@ struct AgreedMember {
     /// The newest entry that acquitted it after a storage cut, which may have cost it VMs.
     std::uint64_t loss_index = 0;
     Enforcement enforcement = Enforcement::on;  ///< of `incarnation`
-    bool keeps_vms = false;  ///< in maintenance: a person has left its VMs there on purpose
+    bool keeps_vms = false;  ///< in maintenance: its VMs were left there by `--keep-vms`
     /// The power devices of its plan that reported "on" while `incarnation` was heard, ascending.
     std::vector<std::string> said_on{};
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };
 
-/// Does its own reset count as a proof that it runs nothing any more? Only while it enforces its
-/// lease; and where a plan says how it is switched off, only if the plan says that too.
+/// True if self-fencing counts as a receipt for this member: it enforces its lease, and its fence
+/// plan is empty or allows self-fencing.
 bool proves_itself(const AgreedMember& member);
 
-/// A member that was: its id never comes back.
+/// A removed member. Its id is never reused.
 struct Tombstone {
     MemberId id;
     std::string name;
@@ -171,14 +168,14 @@ struct Tombstone {
     friend bool operator==(const Tombstone&, const Tombstone&) = default;
 };
 
-/// A lost majority that was given up: `survivor` went on alone. Whom it left behind are the
-/// tombstones of that index.
+/// A recovery from lost quorum: `survivor` continued alone. The members that it removed are the
+/// tombstones with that index.
 struct Recovery {
     std::uint32_t generation = 0;  ///< that began with it
     std::uint64_t index = 0;       ///< of its entry
     MemberId survivor;
-    std::string person;             ///< who confirmed it, by the system's name for them
-    std::int64_t wall_seconds = 0;  ///< since 1970, by the survivor's clock; for people
+    std::string person;             ///< the user who confirmed it
+    std::int64_t wall_seconds = 0;  ///< since 1970, by the survivor's clock; for display
 
     friend bool operator==(const Recovery&, const Recovery&) = default;
 };
@@ -190,7 +187,7 @@ struct AgreedKey {
     friend bool operator==(const AgreedKey&, const AgreedKey&) = default;
 };
 
-/// What became of a request, remembered by all.
+/// The result of a request.
 struct HandledRequest {
     RequestId id;
     EntryRefusal outcome = EntryRefusal::none;
@@ -213,8 +210,8 @@ struct ClusterState {
     std::vector<AgreedPath> paths;
     std::vector<AgreedMember> members;     ///< ascending by id
     std::vector<Tombstone> tombstones;     ///< oldest first
-    std::vector<AgreedKey> keys;           ///< the first signs, all are understood
-    KeyNumber key_waiting;                 ///< understood by now, and to take over; 0: none
+    std::vector<AgreedKey> keys;           ///< the first signs; all are accepted
+    KeyNumber key_waiting;                 ///< accepted, and the next to sign; 0: none
     std::vector<HandledRequest> requests;  ///< oldest first
     MemberId newest_id;                    ///< the highest ever given
     std::vector<Recovery> recoveries;      ///< oldest first
@@ -239,8 +236,8 @@ struct ClusterState {
     friend bool operator==(const ClusterState&, const ClusterState&) = default;
 };
 
-/// The configuration that the core runs with. Its hash is of what it says, so that members that
-/// have followed the same entries show the same one.
+/// The core's configuration. Its hash covers only its content, so members that have applied the
+/// same entries have the same hash.
 ClusterConfig configuration(const ClusterState& state);
 
 inline bool name_fits(const std::string& name) {

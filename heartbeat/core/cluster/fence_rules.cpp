@@ -24,7 +24,7 @@ bool is_fit_to_ask(const ClusterState& state, const FenceDevice& device, MemberI
     return may_ask(device, asker);
 }
 
-/// The level's parts as tasks, each device with who asks it; nothing where that does not add up.
+/// The level's parts as tasks, with the member that runs each device; nullopt if they do not match.
 std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state, const FenceLevel& level,
                                                const FenceBegun& begun) {
     std::vector<FenceTask> tasks;
@@ -51,16 +51,15 @@ bool switches_power(const std::vector<FenceTask>& tasks) {
     });
 }
 
-/// What a level proves when all of it is done. Power off is more than a cut, and also where both
-/// were asked for.
+/// The receipt of a completed level. A power-off outranks a storage cut in the same level.
 Receipt proven_by(const FenceAttempt& attempt) {
     return switches_power(attempt.tasks) ? Receipt::power_off : Receipt::storage_cut;
 }
 
-/// Ascending, with all that the attempt's devices keep a node from.
+/// Adds the storages that the attempt's devices cover, in ascending order.
 void add_cut(const ClusterState& state, MemberId member, const FenceAttempt& attempt,
              std::vector<std::uint64_t>& cut) {
-    // Such a node runs its VMs on without a lease, and would write again when the cut is lifted.
+    // Such a node keeps its VMs running without a lease, and would write again after unfencing.
     if (state.member(member)->enforcement != Enforcement::on) return;
     for (const FenceTask& task : attempt.tasks) {
         const FenceDevice* device = state.device(task.part.device);
@@ -119,7 +118,7 @@ void keep_open_orders(const ClusterState& state, AgreedMember& member) {
     }
 }
 
-// ---- What there is ------------------------------------------------------------------------------
+// ---- Configuration ------------------------------------------------------------------------------
 
 EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
     const auto place = std::lower_bound(
@@ -150,13 +149,13 @@ EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set) {
     AgreedMember* member = state.member(set.member);
     if (member == nullptr) return Refusal::no_member;
     if (member->fence == set.plan) return Refusal::already;
-    // Of a node that has said nothing of a watchdog yet it is not known.
+    // Unknown until the node has reported its watchdog.
     const bool is_doubtful =
         member->self_fencing && member->self_fencing->watchdog.trusted == Trusted::no;
     const auto& levels = set.plan.levels;
     if (is_doubtful && std::any_of(levels.begin(), levels.end(), has_itself))
         return Refusal::not_trusted;
-    // An isolated node would not know that others wait for its reset by now.
+    // An isolated node would not learn that the others now rely on its self-fencing.
     if (!is_confirmed_by_devices(set.plan) && owns_one_that_keeps_running(state, set.member))
         return Refusal::unconfirmed;
     member->fence = set.plan;
@@ -170,7 +169,7 @@ EntryRefusal set_storm_guard(ClusterState& state, const StormGuardSet& set) {
     return Refusal::none;
 }
 
-/// One that only it could run may be tried by anybody: at the worst it fails, and says so.
+/// If only that member could run a device, any member may now try it. At worst it fails.
 void forget_in_devices(ClusterState& state, MemberId gone) {
     for (FenceDevice& device : state.devices) {
         std::erase(device.run_by, gone);
@@ -200,7 +199,7 @@ EntryRefusal note_power(ClusterState& state, const PowerSeen& seen) {
     return Refusal::none;
 }
 
-// ---- What is done -------------------------------------------------------------------------------
+// ---- Attempts -----------------------------------------------------------------------------------
 
 const RecentFence* limiting_fence(const ClusterState& state, std::uint64_t condemnation) {
     std::size_t counted = 0;
@@ -234,16 +233,16 @@ bool is_storm_active(const ClusterState& state, std::uint64_t condemnation,
 EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     Condemnation* stands = standing(state, begun.member, begun.condemnation);
     if (stands == nullptr) return Refusal::no_condemnation;
-    // A person's wish waits for no leave to act, and says nothing of a common cause.
-    const bool is_wished = !stands->requested_by.empty();
-    if (state.armed == Armed::no && !is_wished) return Refusal::not_armed;
-    if (is_spared(state, *state.member(begun.member)) && !(is_wished && state.level >= 3))
+    // A manual request needs no armed cluster, and does not indicate a common cause.
+    const bool is_manual = !stands->requested_by.empty();
+    if (state.armed == Armed::no && !is_manual) return Refusal::not_armed;
+    if (is_spared(state, *state.member(begun.member)) && !(is_manual && state.level >= 3))
         return Refusal::in_maintenance;
     if (stands->receipt != Receipt::none) return Refusal::already;
     if (stands->hold != Hold::none && !begun.seen_off) return Refusal::storm;
     if (begun.number != stands->attempts + 1) return Refusal::no_attempt;
     if (stands->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
-    if (!stands->hold_lifted && !is_wished && !begun.seen_off &&
+    if (!stands->hold_lifted && !is_manual && !begun.seen_off &&
         is_storm_active(state, stands->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
     const FencePlan& plan = state.member(begun.member)->fence;
@@ -251,7 +250,7 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
     auto tasks = tasks_of(state, plan.levels[begun.level], begun);
     if (!tasks) return Refusal::not_fit;
     if (begun.seen_off && !switches_power(*tasks)) return Refusal::malformed;
-    if (!is_wished && !begun.seen_off && !is_counted(state, *stands)) {
+    if (!is_manual && !begun.seen_off && !is_counted(state, *stands)) {
         state.fences.push_back({stands->index, begun.member, begun.wall_seconds});
         keep_newest(state.fences, recent_fences_max);
     }

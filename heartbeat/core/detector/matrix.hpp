@@ -1,8 +1,8 @@
-// The matrix: what every member that this node can reach says of every other
-// (docs/internals/verdicts.md).
+// The matrix: the views of all members that this node can reach (docs/internals/verdicts.md).
 //
-// A view is one node's word about all others, taken from its newest beat. A view that is not
-// current says nothing. Claims age in our hands: "I hear n3", said some time ago, wears off.
+// A view is one node's testimony about all others, from its newest beat. The caller passes each
+// beat to heard(), and refreshes own() before it computes verdicts. Views and their claims expire
+// here, so an outdated "I hear n3" counts for nothing.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -30,9 +30,9 @@ Testimony testimony(const FixedVector<Cell, paths_max>& cells);
 
 /// What one view says of one peer.
 struct Claim {
-    bool made = false;                ///< its observer knows the peer, and speaks of it
+    bool made = false;                ///< its observer knows the peer
     Incarnation incarnation;          ///< newest heard, 0 = never
-    std::optional<Instant> heard_at;  ///< its newest beat on a path of its own, on our clock
+    std::optional<Instant> heard_at;  ///< its newest direct beat, on this node's clock
     bool relayed = false;
     bool left = false;
     Testimony testimony = Testimony::none;
@@ -44,21 +44,20 @@ struct Claim {
 struct View {
     bool present = false;     ///< a beat of its observer was heard
     bool left = false;        ///< its observer said goodbye
-    bool stalled = false;     ///< its observer woke late and testifies nothing yet
+    bool stalled = false;     ///< its observer has stalled, and cannot testify yet
     Incarnation incarnation;  ///< of the observer
     Session session;
     Sequence sequence;
-    MemberId via = nobody;  ///< who passed it on
+    MemberId via = nobody;  ///< the relaying member
     Instant received{};
     Instant counted_from{};             ///< received, plus own stalls since
     std::array<Claim, members_max> of;  ///< by the peer's place in the roster
 };
 
-/// Is "not heard yet" an excuse? For others it is; of its own paths a node knows that one is
-/// missing.
+/// Whether a path that was not heard yet counts as a fault. It does only for this node's own paths.
 enum class Unheard : std::uint8_t { excused, counted };
 
-/// The claim that a row makes, said at `said`.
+/// Converts a beat's row, sent at `said`, to a claim.
 Claim claim(const PeerRow& row, std::size_t paths, Instant said, Unheard unheard);
 
 class Matrix {
@@ -67,28 +66,28 @@ class Matrix {
 
     /// A beat's row becomes its sender's view. A beat older than the view is ignored.
     void heard(std::size_t observer, const Beat& beat, Instant arrived);
-    /// This node's own view, written anew before each judgement.
+    /// This node's own view. The caller rewrites it before each evaluation.
     View& own() { return views_[self_]; }
     void extend(Duration stall, Instant now);
-    /// Another configuration: the views and claims of members that stay are kept, of others none.
+    /// Adopts a new roster. Only the views and claims of remaining members are kept.
     void follow(const Roster& roster, const Places& before);
-    /// From now on a view ends at this age.
+    /// Sets the age at which a view expires.
     void end_views_after(Duration view_limit) { view_limit_ = view_limit; }
 
     const View& view(std::size_t observer) const { return views_[observer]; }
-    /// Own view, or one that is recent and whose owner has not said goodbye.
+    /// True for this node's own view, and for a recent one whose owner has not said goodbye.
     bool current(std::size_t observer, Instant now) const;
     /// When the next view stops being current.
     Instant next_deadline(Instant now) const;
 
-    /// What a current view says of a peer now. An "I hear it" that has grown old says nothing, and
-    /// one of an incarnation that has ended is a doubt.
+    /// The testimony of a current view about a peer. An expired `hears` abstains, and one about an
+    /// earlier incarnation is a doubt.
     Testimony says(std::size_t observer, std::size_t peer, Incarnation newest, Instant now) const;
 
-    /// It misses somebody and hears nobody at all: it is isolated, and accuses nobody.
+    /// True if the observer misses a peer and hears none. It then testifies against no peer.
     bool isolated(std::size_t observer) const;
 
-    /// Votes of the members that I hear and that hear me, mine included.
+    /// The votes of this node and of the members that hear it and are heard by it.
     int votes_together(const Roster& roster, Incarnation own, Instant now) const;
 
  private:

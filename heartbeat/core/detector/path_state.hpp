@@ -1,5 +1,4 @@
-// What one observer can say of one path to one peer, and why it cannot
-// (docs/internals/verdicts.md).
+// The state of one path to one peer, as one observer sees it (docs/internals/verdicts.md).
 #pragma once
 
 #include <cstdint>
@@ -50,7 +49,7 @@ constexpr std::string_view word(BlindReason reason) {
     return "?";
 }
 
-/// One place in a view: a path's state with its reason.
+/// One cell of a view: a path's state with its reason.
 struct Cell {
     PathState state = PathState::blind;
     BlindReason reason = BlindReason::not_heard_yet;

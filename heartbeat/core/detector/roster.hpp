@@ -1,5 +1,5 @@
-// The members of a cluster by number, name and place. Places are what the core counts in: the order
-// of the configuration, so that every walk over the members is the same on every node.
+// The members of a cluster by id, name and place. A place is an index in the order of the
+// configuration, so every node iterates over the members in the same order.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"

@@ -1,4 +1,4 @@
-// Everything that can happen to the core. Events are arguments of Node::step and are not kept.
+// The inputs of Node::step. The node keeps no reference to an event.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -22,16 +22,16 @@ struct BeatHeard {
     const Beat& beat;
     PathId path;
     Instant arrived;
-    bool retired_key = false;  ///< signed with another key than the one that signs now: no grant
+    bool retired_key = false;  ///< not signed with the current key, so it gets no grant
 };
 
-/// The local half of a path (link, port, address) broke: evidence of nothing but ourselves.
+/// The local side of a path (link, port, address) has failed. That is no evidence against a peer.
 struct LocalHalfBroken {
     PathId path;
-    std::string_view reason;  ///< for a person: "eth1: no carrier"
+    std::string_view reason;  ///< for display: "eth1: no carrier"
 };
 
-/// The local half of a path is known to be good.
+/// The local side of a path works.
 struct LocalHalfGood {
     PathId path;
 };
@@ -41,13 +41,13 @@ struct Overrun {
     PathId path;
 };
 
-/// The deadline has come, and every socket has been drained. The only event that judges, and that
-/// lets beats leave; `raw` was read together with `now`, before that.
+/// The deadline has come, and every socket has been drained. Only this event evaluates deadlines
+/// and sends beats. `raw` was read together with `now`, before the drain.
 struct Wake {
     Duration raw{};
 };
 
-/// The daemon is told to stop.
+/// The daemon is shutting down.
 struct Leave {};
 
 /// The cluster has another configuration from now on; this node beats and judges by it at once.
@@ -72,24 +72,24 @@ struct PulseSeen {
     PulseWaits waits{};
 };
 
-/// A peer's kernel has ended a connection over RDMA: the process that had it is gone. It says
-/// nothing of guests, and changes no verdict; it is told to whoever asks why.
+/// A peer's kernel has closed an RDMA connection, so its daemon is gone. That says nothing about
+/// its VMs and changes no verdict; only `explain` shows it.
 struct ConnectionClosed {
     MemberId member;
     PathId path;
     Instant when;
 };
 
-/// Whether guarded VMs run here, from whoever knows; until then it is unknown.
+/// Reports whether guarded VMs run here. Until the first report that is unknown.
 struct RunningVmsUpdate {
     RunningVms guests = RunningVms::unknown;
-    /// Every one of them may go on without a lease: only a device's word proves this node off. Also
-    /// while the node does not enforce its lease.
+    /// All of them may keep running without a lease, because only a fence device can confirm this
+    /// node off. Also true while the node does not enforce its lease.
     bool outlive_lease = false;
 };
 
-/// Another member says over a disk that this very boot is condemned, by an entry that the ledger
-/// here has not come to. Told again and again for as long as it stands there.
+/// A poison pill on a shared disk says that this boot is condemned, by an entry that the local
+/// ledger has not reached. The event repeats while the pill is there.
 struct PoisonPillSeen {
     std::uint64_t condemnation = 0;  ///< its index
 };
