@@ -37,20 +37,36 @@ bool ends_well(pid_t child, steady_clock::time_point deadline) {
 
 }  // namespace
 
-pid_t begin_program(std::vector<const char*> words, int output, Errors errors, int input) {
+tl::expected<pid_t, std::error_code> start_program(std::vector<const char*> words, Streams streams,
+                                                   Session session) {
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);
-    ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    if (input >= 0) ::posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
-    ::posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-    ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-    if (errors == Errors::kept) ::posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
+    if (streams.input >= 0)
+        ::posix_spawn_file_actions_adddup2(&actions, streams.input, STDIN_FILENO);
+    if (streams.output >= 0)
+        ::posix_spawn_file_actions_adddup2(&actions, streams.output, STDOUT_FILENO);
+    if (streams.errors >= 0)
+        ::posix_spawn_file_actions_adddup2(&actions, streams.errors, STDERR_FILENO);
+    posix_spawnattr_t attributes;
+    ::posix_spawnattr_init(&attributes);
+    if (session == Session::own) ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
     words.push_back(nullptr);
     pid_t child = 0;
-    const int error = ::posix_spawnp(&child, words[0], &actions, nullptr,
+    const int error = ::posix_spawnp(&child, words[0], &actions, &attributes,
                                      const_cast<char**>(words.data()), environ);
+    ::posix_spawnattr_destroy(&attributes);
     ::posix_spawn_file_actions_destroy(&actions);
-    return error == 0 ? child : 0;
+    if (error != 0) return tl::unexpected(std::error_code(error, std::generic_category()));
+    return child;
+}
+
+pid_t begin_program(std::vector<const char*> words, int output, Errors errors, int input) {
+    const Descriptor null(::open("/dev/null", O_RDWR | O_CLOEXEC));
+    if (!null.is_open()) return 0;
+    const Streams streams{.input = input >= 0 ? input : null.get(),
+                          .output = output,
+                          .errors = errors == Errors::kept ? output : null.get()};
+    return start_program(std::move(words), streams).value_or(0);
 }
 
 ProgramOutput output_of(std::vector<const char*> words, Duration patience, Errors errors,
@@ -86,13 +102,10 @@ ProgramOutput output_of(std::vector<const char*> words, Duration patience, Error
 }
 
 bool succeeds(const std::vector<std::string>& words) {
-    std::vector<char*> argv;
-    for (const std::string& word : words) argv.push_back(const_cast<char*>(word.c_str()));
-    argv.push_back(nullptr);
-    pid_t child = 0;
+    std::vector<const char*> argv;
+    for (const std::string& word : words) argv.push_back(word.c_str());
     int status = -1;
-    if (::posix_spawnp(&child, argv[0], nullptr, nullptr, argv.data(), environ) == 0)
-        ::waitpid(child, &status, 0);
+    if (const auto child = start_program(std::move(argv), {})) ::waitpid(*child, &status, 0);
     return status == 0;
 }
 

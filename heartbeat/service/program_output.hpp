@@ -1,10 +1,14 @@
-// Runs a program of this host and reads its answer, within a limit of time and length.
+// Starts the programs of this host. Only fence agents start elsewhere (fence/spawn.hpp).
 #pragma once
 
 #include "heartbeat/base/time.hpp"
 
+#include <tl/expected.hpp>
+
+#include <cstdint>
 #include <string>
 #include <sys/types.h>
+#include <system_error>
 #include <vector>
 
 namespace inquest::service {
@@ -14,6 +18,18 @@ struct ProgramOutput {
     bool is_late = false;     ///< it has not answered in time
     bool has_failed = false;  ///< it has not started, not exited with 0, or said too much
 };
+
+/// Descriptors for the standard streams of a new program; -1: it inherits this process's.
+struct Streams {
+    int input = -1;
+    int output = -1;
+    int errors = -1;
+};
+enum class Session : std::uint8_t { same, own };
+
+/// `words`: the program, which is searched in PATH, and its arguments. The caller reaps the child.
+tl::expected<pid_t, std::error_code> start_program(std::vector<const char*> words, Streams streams,
+                                                   Session session = Session::same);
 
 enum class Errors : std::uint8_t { dropped, kept };
 

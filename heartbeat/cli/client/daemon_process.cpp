@@ -48,39 +48,20 @@ std::string last_line(const fs::path& file) {
     return last;
 }
 
-/// What the child says if it cannot become inquestd: errno, over a pipe that exec closes.
-[[noreturn]] void become_daemon(const Folders& folders, int report) {
-    ::setsid();
-    const int nothing = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-    const int log =
-        ::open(log_file(folders).c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    ::dup2(nothing, STDIN_FILENO);
-    ::dup2(log < 0 ? nothing : log, STDOUT_FILENO);
-    ::dup2(log < 0 ? nothing : log, STDERR_FILENO);
-    ::execlp("inquestd", "inquestd", "--etc", folders.etc.c_str(), "--state", folders.state.c_str(),
-             "--run", folders.run.c_str(), nullptr);
-    const int error = errno;
-    static_cast<void>(!::write(report, &error, sizeof error));
-    ::_exit(127);
-}
-
 wire::ErrorReply not_started(const std::string& why, const std::string& remedy) {
     return {{"inquestd does not start", why, remedy}, wire::Exit::failed};
 }
 
 tl::expected<pid_t, wire::ErrorReply> spawn(const Folders& folders) {
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-        return tl::unexpected(not_started(std::strerror(errno), "run the same command again"));
-    const Descriptor reader(ends[0]);
-    Descriptor writer(ends[1]);
-    const pid_t child = ::fork();
-    if (child == 0) become_daemon(folders, writer.get());
-    writer.close();
-    int error = child < 0 ? errno : 0;
-    if (child > 0 && ::read(reader.get(), &error, sizeof error) != sizeof error) return child;
-    if (child > 0) ::waitpid(child, nullptr, 0);
-    return tl::unexpected(not_started(std::strerror(error), "install inquestd into PATH"));
+    const Descriptor null(::open("/dev/null", O_RDONLY | O_CLOEXEC));
+    const Descriptor log(
+        ::open(log_file(folders).c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
+    const int output = log.is_open() ? log.get() : null.get();
+    const auto child = service::start_program({"inquestd", "--etc", folders.etc.c_str(), "--state",
+                                               folders.state.c_str(), "--run", folders.run.c_str()},
+                                              {null.get(), output, output}, service::Session::own);
+    if (child) return *child;
+    return tl::unexpected(not_started(child.error().message(), "install inquestd into PATH"));
 }
 
 bool has_ended(pid_t child) { return child > 0 && ::waitpid(child, nullptr, WNOHANG) == child; }

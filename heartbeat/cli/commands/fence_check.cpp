@@ -3,6 +3,7 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/config/fence_objections.hpp"
 #include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/service/program_output.hpp"
 #include "heartbeat/wire/local/fence_check.hpp"
 
 #include <fmt/format.h>
@@ -14,7 +15,6 @@
 #include <cstring>
 #include <fcntl.h>
 #include <optional>
-#include <spawn.h>
 #include <string>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -94,17 +94,10 @@ tl::expected<std::string, std::string> asked(const std::string& question,
     auto to = make_pipe();
     auto from = make_pipe();
     if (!to || !from) return tl::unexpected<std::string>(std::strerror(errno));
-    posix_spawn_file_actions_t actions;
-    ::posix_spawn_file_actions_init(&actions);
-    ::posix_spawn_file_actions_adddup2(&actions, to->reads.get(), STDIN_FILENO);
-    ::posix_spawn_file_actions_adddup2(&actions, from->writes.get(), STDOUT_FILENO);
-    const std::string folder = etc.string();
-    std::array<const char*, 5> words{program, "--etc", folder.c_str(), "check", nullptr};
-    pid_t child = 0;
-    const int error = ::posix_spawnp(&child, program, &actions, nullptr,
-                                     const_cast<char**>(words.data()), environ);
-    ::posix_spawn_file_actions_destroy(&actions);
-    if (error != 0) return tl::unexpected<std::string>(std::strerror(error));
+    const auto child =
+        service::start_program({program, "--etc", etc.c_str(), "check"},
+                               {.input = to->reads.get(), .output = from->writes.get()});
+    if (!child) return tl::unexpected(child.error().message());
     to->reads.close();
     from->writes.close();
     const auto before = ::signal(SIGPIPE, SIG_IGN);
@@ -113,7 +106,7 @@ tl::expected<std::string, std::string> asked(const std::string& question,
     to->writes.close();
     std::string answer = read_all(from->reads.get(), wire::fence_check_bytes_max);
     int status = 0;
-    ::waitpid(child, &status, 0);
+    ::waitpid(*child, &status, 0);
     return answer;
 }
 
