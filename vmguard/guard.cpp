@@ -36,10 +36,10 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
           .listed = [this](const Listing& listing) { receive_listing(listing); },
           .done =
               [this](const ActionResult& result) {
-                  if (!result.error.empty())
+                  if (result.error)
                       log_(fmt::format("vm={} action={} failed=\"{}\"", uuid_text(result.uuid),
-                                       word(result.action), result.error));
-                  if (result.action == VmAction::move && !result.error.empty()) peers_.repeat();
+                                       word(result.action), result.error->message));
+                  if (result.action == VmAction::move && result.error) peers_.repeat();
                   reconciler_.done(result, read_clocks());
                   hypervisor_->look();
                   act_soon();

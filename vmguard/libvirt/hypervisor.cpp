@@ -262,11 +262,11 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
     const auto job = [dispatcher = dispatcher_, lister = lister_, request, requested,
                       settings = settings_, launches = launches_, migrations = migrations_](
                          const Connection& connection, const std::string& error) {
-        ActionResult result{request.action, request.uuid, error};
+        ActionResult result = result_of(request, error);
         const bool is_late =
             request.action == VmAction::start && read_clocks().now >= after(requested, start_worth);
         if (is_late)
-            result.error = "libvirt timed out";
+            result = result_of(request, "libvirt timed out");
         else if (connection && request.action == VmAction::start)
             result = libvirt_start(connection, request, settings.state, *launches);
         else if (connection && request.action == VmAction::move)
@@ -274,13 +274,13 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         else if (connection && request.action == VmAction::abort_move)
             result = libvirt_abort_move(connection, request, *migrations);
         else if (connection)
-            result.error = carried_out(connection, request, settings.state);
+            result = result_of(request, carried_out(connection, request, settings.state));
         if (request.action == VmAction::move) migrations->end(request.uuid);
         if (request.action == VmAction::move || request.action == VmAction::abort_move)
             lister->forget_migration(request.uuid);
         const bool has_answered =
             !is_late && connection && virConnectIsAlive(connection.get()) == 1;
-        if (!result.error.empty() && !has_answered) result.unanswered = true;
+        if (result.error && !has_answered) result.error->kind = ActionError::Kind::unanswered;
         lister->look_again_at(request.uuid);
         dispatcher->dispatch(&Callbacks::done, result);
     };

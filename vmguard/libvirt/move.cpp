@@ -36,8 +36,8 @@ bool has_migrated(virDomainPtr domain) {
 
 ActionResult failed_move(const ActionRequest& request, std::string why,
                          Cause cause = Cause::error) {
-    return {
-        .action = request.action, .uuid = request.uuid, .error = std::move(why), .cause = cause};
+    return {request.action, request.uuid,
+            ActionError{ActionError::Kind::failed, std::move(why), cause}};
 }
 
 ActionResult aborted_move(const ActionRequest& request) {
@@ -45,9 +45,7 @@ ActionResult aborted_move(const ActionRequest& request) {
 }
 
 ActionResult unanswered_move(const ActionRequest& request, std::string why) {
-    ActionResult result = failed_move(request, std::move(why));
-    result.unanswered = true;
-    return result;
+    return result_of(request, std::move(why), ActionError::Kind::unanswered);
 }
 
 /// Of this thread's last call.
@@ -156,9 +154,9 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
         return failed_move(request, libvirt_error());
 
     const ActionResult result = migrate(domain.get(), request, to);
-    if (!result.error.empty()) {
+    if (result.error) {
         const OutgoingJob job = outgoing_job(domain.get());
-        if (!job || *job) return unanswered_move(request, result.error);
+        if (!job || *job) return unanswered_move(request, result.error->message);
         if (!has_migrated(domain.get())) {
             set_handover(domain.get(), std::nullopt);
             return is_aborted() ? aborted_move(request) : result;

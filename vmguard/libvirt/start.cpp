@@ -44,26 +44,30 @@ std::string rename_inactive(virDomainPtr domain, const std::string& name) {
 
 ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
                            const std::filesystem::path& state, Launches& launches) {
-    ActionResult result{.action = VmAction::start, .uuid = request.uuid};
+    using Kind = ActionError::Kind;
     const Domain before = domain_of(connection, request.uuid);
     if (!before && !is_no_such_domain())
-        return {.uuid = request.uuid, .error = libvirt_error(), .unanswered = true};
-    if (before && virDomainIsActive(before.get()) == 1) return result;
-    result.error = wrong_disk(request, storage::identify);
-    if (result.error.empty()) result.error = FirmwareState(state, request.definition).restore();
-    if (result.error.empty() && before) {
+        return result_of(request, libvirt_error(), Kind::unanswered);
+    if (before && virDomainIsActive(before.get()) == 1) return {request.action, request.uuid};
+    if (auto checked = result_of(request, wrong_disk(request, storage::identify)); checked.error)
+        return checked;
+    if (auto restored = result_of(request, FirmwareState(state, request.definition).restore());
+        restored.error)
+        return restored;
+    if (before) {
         const auto defined = definition_of(before.get());
-        if (!defined) return {.uuid = request.uuid, .error = libvirt_error(), .unanswered = true};
-        result.unanswered = !is_same_definition(*defined, request.replaces);
-        result.error = result.unanswered ? "its definition has just been edited"
-                                         : keep_aside(before.get(), request, state);
+        if (!defined) return result_of(request, libvirt_error(), Kind::unanswered);
+        if (!is_same_definition(*defined, request.replaces))
+            return result_of(request, "its definition has just been edited", Kind::unanswered);
+        if (auto kept = result_of(request, keep_aside(before.get(), request, state)); kept.error)
+            return kept;
     }
-    if (!result.error.empty()) return result;
 
     const std::string xml =
         ConsoleStore(state, request.definition).unmasked(passwords_of(before.get()));
-    if (before) result.error = rename_inactive(before.get(), name_of(xml));
-    if (!result.error.empty()) return result;
+    ActionResult result =
+        result_of(request, before ? rename_inactive(before.get(), name_of(xml)) : "");
+    if (result.error) return result;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
     if (domain) result.defined = definition_of(domain.get()).value_or("");
     constexpr int no = 0;
@@ -72,9 +76,8 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     const bool has_started = domain && virDomainSetAutostart(domain.get(), no) == 0 &&
                              virDomainCreateWithFlags(domain.get(), how) == 0;
     launches.end(request.uuid);
-    if (has_started) return result;
-    result.error = libvirt_error();
-    result.locked = has_met_a_lock();
+    if (!has_started)
+        result.error = ActionError{has_met_a_lock() ? Kind::locked : Kind::failed, libvirt_error()};
     return result;
 }
 

@@ -60,9 +60,7 @@ std::string slowly(std::string error) {
 vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& request,
                               MoveControl* move) {
     const std::string id = id_of(request.uuid);
-    const auto done = [&](const std::string& error) {
-        return vmguard::ActionResult{request.action, request.uuid, error};
-    };
+    const auto done = [&](const std::string& error) { return vmguard::result_of(request, error); };
     switch (request.action) {
         case VmAction::start: break;
         case VmAction::shut_down: return done(run_qmp(id, "system_powerdown"));

@@ -252,11 +252,10 @@ vmguard::ActionResult move_live(Context& context, const vmguard::ActionRequest& 
         !interruptions.has(desired->name))
         failure = Move(context, *desired, control).run();
     control.has_ended = true;
-    if (!failure) return {request.action, request.uuid, ""};
+    if (!failure) return {request.action, request.uuid};
     return {.action = request.action,
             .uuid = request.uuid,
-            .error = failure->why,
-            .cause = failure->cause};
+            .error = vmguard::ActionError{.message = failure->why, .cause = failure->cause}};
 }
 
 vmguard::ActionResult abort_move(const vmguard::ActionRequest& request,
@@ -268,12 +267,10 @@ vmguard::ActionResult abort_move(const vmguard::ActionRequest& request,
         qmp(id, "migrate_cancel");
         if ((control != nullptr && !control->has_ended) || departures.has(id)) continue;
         const auto migration = migration_of(id);
-        if (migration ? !migration->runs : !Qemu::of(id)) return {request.action, request.uuid, ""};
+        if (migration ? !migration->runs : !Qemu::of(id)) return {request.action, request.uuid};
     }
-    return {.action = request.action,
-            .uuid = request.uuid,
-            .error = "its migration has not ended yet",
-            .unanswered = true};
+    return vmguard::result_of(request, "its migration has not ended yet",
+                              vmguard::ActionError::Kind::unanswered);
 }
 
 void break_off(Context& context, const std::string& id) {

@@ -75,15 +75,17 @@ class Start {
     }
 
  private:
+    using Kind = vmguard::ActionError::Kind;
+
     vmguard::ActionResult finished(const std::string& error) const {
-        return {vmguard::VmAction::start, request_.uuid, error};
+        return vmguard::result_of(request_, error);
     }
     /// No fault of the VM: the guard tries again.
     vmguard::ActionResult later(const std::string& why) const {
-        return {.uuid = request_.uuid, .error = why, .unanswered = true};
+        return vmguard::result_of(request_, why, Kind::unanswered);
     }
     vmguard::ActionResult in_use(const std::string& why) const {
-        return {.uuid = request_.uuid, .error = why, .locked = true};
+        return vmguard::result_of(request_, why, Kind::locked);
     }
 
     bool is_wanted() const {
@@ -129,12 +131,14 @@ class Start {
         permits.clear(id_);
         // The rules then take a file that differs from the ledger for an edit.
         result.defined = request_.definition;
-        if (result.error.empty()) return result;
-        result.locked = task.has_printed("\"write\" lock") || task.has_printed("VM is locked") ||
-                        task.has_printed("can't lock file");
+        if (!result.error) return result;
+        if (task.has_printed("\"write\" lock") || task.has_printed("VM is locked") ||
+            task.has_printed("can't lock file"))
+            result.error->kind = Kind::locked;
         const Surveyed after = context_.fresh();
-        result.unanswered = !after || task.has_printed("no quorum") ||
-                            task.has_printed("inquest: ") || Qemu::of(id_);
+        if (!after || task.has_printed("no quorum") || task.has_printed("inquest: ") ||
+            Qemu::of(id_))
+            result.error->kind = Kind::unanswered;
         return result;
     }
 

@@ -143,18 +143,33 @@ struct ActionRequest {
     bool restores = false;
 };
 
+struct ActionError {
+    enum class Kind : std::uint8_t {
+        failed,
+        locked,      ///< another process holds the VM's disk
+        unanswered,  ///< no answer or no attempt: the next Listing shows whether it was done
+    };
+    Kind kind = Kind::failed;
+    std::string message;
+    /// Of a move: `cancelled` if it was aborted.
+    FailedMove::Cause cause = FailedMove::Cause::error;
+};
+
 struct ActionResult {
     VmAction action = VmAction::start;
     VmUuid uuid{};
-    std::string error;    ///< why it was not done; empty: it was
-    bool locked = false;  ///< because somebody holds its disk
-    /// Nobody has answered: whether it was done, the next Listing tells.
-    bool unanswered = false;
-    std::string
-        defined{};  ///< of a start: the inactive definition that the hypervisor has made of ours
-    /// Of a move that has failed: `cancelled` where it was aborted.
-    FailedMove::Cause cause = FailedMove::Cause::error;
+    std::optional<ActionError> error{};
+    std::string defined{};  ///< of a start: the inactive definition as the hypervisor has stored it
+
+    bool has_error(ActionError::Kind kind) const { return error && error->kind == kind; }
 };
+
+/// For a back end whose call returns a message only if it fails.
+inline ActionResult result_of(const ActionRequest& request, std::string message,
+                              ActionError::Kind kind = ActionError::Kind::failed) {
+    if (message.empty()) return {request.action, request.uuid};
+    return {request.action, request.uuid, ActionError{kind, std::move(message)}};
+}
 
 /// A domain as somebody would have it guarded.
 struct Candidate {

@@ -10,6 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using End = ListedVm::End;
+using ErrorKind = ActionError::Kind;
 using Is = ListedVm::Is;
 using Reason = phase::Waiting::Reason;
 using What = VmFailure::What;
@@ -33,7 +34,8 @@ Duration retry_after(std::uint32_t failures) {
 
 /// A process may begin and end between two listings.
 bool may_have_run(const ActionResult& result) {
-    if (result.action == VmAction::start) return result.error.empty() || result.unanswered;
+    if (result.action == VmAction::start)
+        return !result.error || result.has_error(ErrorKind::unanswered);
     return result.action == VmAction::destroy;
 }
 
@@ -177,45 +179,46 @@ phase::Waiting Reconciler::fail(Entry& entry, What what, const std::string& why,
 void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Clocks& now) {
     LocalVm& vm = entry.vm;
     const bool has_permit_left = std::exchange(entry.permit, {}).is_unused();
-    if (result.error.empty()) {
+    if (!result.error) {
         examinations_.forget_rests(vm.uuid);
         return vm.apply(event::Started{has_permit_left});
     }
     // A hypervisor that is away says nothing against the VM; the next listing tells.
     const auto* starting = vm.in<phase::Starting>();
     const bool restores = starting != nullptr && starting->restores;
-    if (result.unanswered)
+    if (result.has_error(ErrorKind::unanswered))
         return vm.apply(restores ? VmEvent(event::SeenSaved{}) : event::StartFailed{});
     // A QEMU that was listed while it failed to start has not run.
     assume_done(vm, VmAction::destroy);
     // A start that the guard has ended itself is no failure of the VM.
     if (starting == nullptr) return;
     // The holder of its disk may be the guest itself, elsewhere. So no other node would do better.
-    if (result.locked) {
+    if (result.has_error(ErrorKind::locked)) {
         const std::string lead = "its disk is in use: ";
-        const std::string why =
-            lead + format_->cause_in(result.error, wire::guard_why_bytes_max - lead.size());
+        const std::string why = lead + format_->cause_in(result.error->message,
+                                                         wire::guard_why_bytes_max - lead.size());
         return vm.apply(
             event::StartFailed{{Reason::locked_disk, why, after(now.now, lock_asked_again)}});
     }
-    const bool is_lacking =
-        examinations_.predicts_failure(vm.uuid) || format_->names_missing_thing(result.error);
+    const bool is_lacking = examinations_.predicts_failure(vm.uuid) ||
+                            format_->names_missing_thing(result.error->message);
     if (is_lacking)
-        examinations_.rest(vm.uuid, format_->cause_in(result.error, wire::guard_why_bytes_max),
-                           now.now);
+        examinations_.rest(
+            vm.uuid, format_->cause_in(result.error->message, wire::guard_why_bytes_max), now.now);
     vm.apply(event::StartFailed{
-        fail(entry, is_lacking ? What::lacking : What::start_failed, result.error, now)});
+        fail(entry, is_lacking ? What::lacking : What::start_failed, result.error->message, now)});
 }
 
 void Reconciler::finish_move(Entry& entry, const ActionResult& result, const Clocks& now) {
     LocalVm& vm = entry.vm;
     const auto* migrating = vm.in<phase::Migrating>();
     if (migrating == nullptr) return;
-    const bool is_done = result.error.empty();
-    const std::string why = format_->cause_in(result.error, vm_failure_why_bytes_max);
+    const bool is_done = !result.error;
+    const ActionError error = result.error.value_or(ActionError{});
+    const std::string why = format_->cause_in(error.message, vm_failure_why_bytes_max);
     if (result.action == VmAction::move && is_done) return vm.apply(event::SeenMigrated{});
     // The fault of this node's hypervisor is no reason for a restart.
-    if (result.action == VmAction::move && result.unanswered)
+    if (result.action == VmAction::move && result.has_error(ErrorKind::unanswered))
         return vm.apply(event::MigrationUnanswered{{FailedMove::Cause::cancelled, why}});
     const bool is_over = result.action == VmAction::move ||
                          (is_done && migrating->is_abandoned && !vm.pending.has(VmAction::move));
@@ -223,7 +226,7 @@ void Reconciler::finish_move(Entry& entry, const ActionResult& result, const Clo
     if (migrating->is_of_old_move)
         vm.apply(event::MigrationEnded{});
     else
-        vm.apply(event::MigrationFailed{{result.cause, why}, now.now});
+        vm.apply(event::MigrationFailed{{error.cause, why}, now.now});
 }
 
 void Reconciler::done(const ActionResult& result, const Clocks& now) {
@@ -235,14 +238,15 @@ void Reconciler::done(const ActionResult& result, const Clocks& now) {
     if (changes_state(action)) vm.changed = now.now;
     if (vm.desired && !result.defined.empty()) entry.follower.written(vm, result.defined);
     if (may_have_run(result)) vm.writes.expect();
-    if (result.error.empty()) assume_done(vm, action);
+    if (!result.error) assume_done(vm, action);
     // A hypervisor that has refused is not asked again at once, and neither is one that aborts.
-    const bool is_retried_by_phase = action == VmAction::start && !result.unanswered;
+    const bool is_retried_by_phase =
+        action == VmAction::start && !result.has_error(ErrorKind::unanswered);
     const bool is_still_moving = action == VmAction::abort_move && vm.pending.has(VmAction::move);
-    if ((!result.error.empty() && !is_retried_by_phase) || is_still_moving) entry.refused = now.now;
+    if ((result.error && !is_retried_by_phase) || is_still_moving) entry.refused = now.now;
     if (action == VmAction::start) finish_start(entry, result, now);
     if (action == VmAction::move || action == VmAction::abort_move) finish_move(entry, result, now);
-    if (result.error.empty() && (action == VmAction::hand_back || action == VmAction::undefine)) {
+    if (!result.error && (action == VmAction::hand_back || action == VmAction::undefine)) {
         entry.handed_back = entry.handing_back;
         if (!vm.desired) entry.forgotten = now.now;
     }

@@ -10,6 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using vmguard::VmAction;
+using ErrorKind = vmguard::ActionError::Kind;
 using Is = vmguard::ListedVm::Is;
 using Operation = vmguard::HookQuestion::Operation;
 
@@ -53,9 +54,8 @@ void switch_image(Hypervisor::Domain& domain, const std::string& path) {
 void Hypervisor::take(vmguard::ActionRequest order, Moment now) {
     const bool is_slow = order.action == VmAction::shut_down || order.action == VmAction::move;
     const Duration takes = is_slow ? slow_order_time : order_time;
-    const vmguard::ActionResult outcome{.action = order.action, .uuid = order.uuid};
-    jobs_.push_back(
-        {.order = std::move(order), .ordered = now, .due = now + takes, .outcome = outcome});
+
+    jobs_.push_back({.order = std::move(order), .ordered = now, .due = now + takes});
 }
 
 void Hypervisor::lose_client() {
@@ -107,7 +107,11 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
     });
     for (auto job = jobs_.begin(); job != jobs_.end();) {
         const auto error = now < job->due ? std::nullopt : advance(*job, now, peers);
-        if (error && job->has_client) outcomes.emplace_back(job->outcome).error = *error;
+        if (error && job->has_client) {
+            outcomes.push_back(vmguard::result_of(job->order, *error, job->error_kind));
+            outcomes.back().defined = job->defined;
+            if (outcomes.back().error) outcomes.back().error->cause = job->cause;
+        }
         job = error ? jobs_.erase(job) : job + 1;
     }
     return outcomes;
@@ -120,14 +124,11 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
         (order.action == VmAction::start || order.action == VmAction::move)) {
         job.due = std::min(no_quorum_known_, no_quorum_until_);
         if (now < job.due) return std::nullopt;
-        job.outcome.unanswered = order.action == VmAction::start;
-        job.outcome.cause = FailedMove::Cause::cancelled;
+        if (order.action == VmAction::start) job.error_kind = ErrorKind::unanswered;
+        job.cause = FailedMove::Cause::cancelled;
         return no_quorum;
     }
-    if (order.action == VmAction::start) {
-        job.outcome = start(order, now);
-        return job.outcome.error;
-    }
+    if (order.action == VmAction::start) return start(job, now);
     if (order.action == VmAction::abort_move) return abort_move(job, now);
     const auto found = domains_.find(order.uuid);
     if (found == domains_.end()) return order.action == VmAction::destroy ? "" : "domain not found";
@@ -179,18 +180,19 @@ void Hypervisor::note_harm(const Job& job, const Domain& domain) {
 }
 
 /// As vmguard/libvirt/start.cpp: it overwrites no definition that the guard has not seen.
-vmguard::ActionResult Hypervisor::start(const vmguard::ActionRequest& order, Moment now) {
-    vmguard::ActionResult outcome{.action = order.action, .uuid = order.uuid};
-    if (const auto known = domains_.find(order.uuid); known != domains_.end()) {
-        if (is_active(known->second.seen.is)) return outcome;
-        outcome.unanswered = known->second.seen.defined != order.replaces;
+std::string Hypervisor::start(Job& job, Moment now) {
+    const vmguard::ActionRequest& request = job.order;
+    if (const auto known = domains_.find(request.uuid); known != domains_.end()) {
+        if (is_active(known->second.seen.is)) return "";
+        if (known->second.seen.defined != request.replaces) {
+            job.error_kind = ErrorKind::unanswered;
+            return "its definition has changed";
+        }
     }
     const auto find = [this](const domain::Source& source) { return identify(source.path); };
-    outcome.error = outcome.unanswered ? "its definition has changed" : wrong_disk(order, find);
-    if (!outcome.error.empty()) return outcome;
-    outcome.error = start(order.uuid, order.definition, now);
-    outcome.defined = order.definition;
-    return outcome;
+    if (std::string error = wrong_disk(request, find); !error.empty()) return error;
+    job.defined = request.definition;
+    return start(request.uuid, request.definition, now);
 }
 
 std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment now) {
@@ -234,10 +236,10 @@ std::optional<std::string> Hypervisor::migrate(Job& job, Domain& domain, Moment 
                                                Hypervisor* peer) {
     const VmUuid& uuid = job.order.uuid;
     if (peer == nullptr || peer->hangs(now)) {
-        if (!job.is_copying) job.outcome.cause = FailedMove::Cause::needs_restart;
+        if (!job.is_copying) job.cause = FailedMove::Cause::needs_restart;
         return "cannot connect to " + job.order.to;
     }
-    if (job.is_aborted) job.outcome.cause = FailedMove::Cause::cancelled;
+    if (job.is_aborted) job.cause = FailedMove::Cause::cancelled;
     if (job.is_aborted && !job.is_copying) return "operation aborted";
     if (!job.is_copying) {
         std::string error = why_busy(uuid);

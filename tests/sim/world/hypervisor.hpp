@@ -107,13 +107,15 @@ class Hypervisor {
         vmguard::ActionRequest order;
         Moment ordered;
         Moment due;
-        vmguard::ActionResult outcome;
+        vmguard::ActionError::Kind error_kind = vmguard::ActionError::Kind::failed;
+        FailedMove::Cause cause = FailedMove::Cause::error;
+        std::string defined{};
         bool is_copying = false;  ///< a migration has made its paused copy
         bool has_client = true;
         bool is_aborted = false;
     };
 
-    vmguard::ActionResult start(const vmguard::ActionRequest& order, Moment now);
+    std::string start(Job& job, Moment now);
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
     std::optional<std::string> abort_move(Job& job, Moment now);

@@ -25,7 +25,9 @@ struct Source : GuardWorld {
         settle();
     }
     void fail_move(Cause cause = Cause::error) {
-        reconciler.done({.action = VmAction::move, .uuid = web, .error = "refused", .cause = cause},
+        reconciler.done({.action = VmAction::move,
+                         .uuid = web,
+                         .error = ActionError{.message = "refused", .cause = cause}},
                         now());
         settle();
     }
@@ -118,8 +120,10 @@ TEST_CASE("moves: a migration whose answer is lost ends the move, and its pause 
     Source node;
     node.leave();
     node.is = Is::paused;
-    node.reconciler.done(
-        {.action = VmAction::move, .uuid = web, .error = "gone", .unanswered = true}, node.now());
+    node.reconciler.done({.action = VmAction::move,
+                          .uuid = web,
+                          .error = ActionError{ActionError::Kind::unanswered, "gone"}},
+                         node.now());
     node.holds = false;
     node.wait(1min);
     CHECK(node.done == Actions{VmAction::move, VmAction::abort_move, VmAction::resume});

@@ -419,9 +419,10 @@ TEST_CASE("a hypervisor that is away says nothing against the guest that was to 
     world.holds = true;
     world.say(Part::run, 4, 1h);
     world.settle();
-    world.reconciler.done(
-        {.action = VmAction::start, .uuid = web, .error = "it has gone", .unanswered = true},
-        world.now());
+    world.reconciler.done({.action = VmAction::start,
+                           .uuid = web,
+                           .error = ActionError{ActionError::Kind::unanswered, "it has gone"}},
+                          world.now());
     CHECK(world.reconciler.status(world.now()).failures.empty());
     world.step();
     CHECK(world.done == std::vector{VmAction::start});
@@ -571,8 +572,9 @@ TEST_CASE("a copy that comes in after the start was ordered is ended, unless it 
         world.settle();
         world.is = ListedVm::Is::paused;
         world.handover = Handover{.epoch = 3, .has_never_run = has_never_run};
-        world.reconciler.done({.uuid = web, .error = "a QEMU is there", .unanswered = true},
-                              world.now());
+        world.reconciler.done(
+            {.uuid = web, .error = ActionError{ActionError::Kind::unanswered, "a QEMU is there"}},
+            world.now());
         world.clock += 2s;
         world.say(Part::run, 4);
         world.show();

@@ -103,7 +103,7 @@ class GuardWorld {
             if (action == VmAction::secure || action == VmAction::start) marked = true;
             if (action == VmAction::unmark) marked = false;
         }
-        reconciler.done({action, web, error}, now());
+        reconciler.done(result_of({.action = action, .uuid = web}, error), now());
         if (!blind) show();
     }
 
