@@ -73,7 +73,7 @@ void DaemonConnection::receive() {
 void DaemonConnection::send(const wire::GuardReport& report) {
     if (!socket_ || (level_ < 1 && std::holds_alternative<wire::DefinitionProposal>(report)))
         return;
-    // Who does not read has a full socket; the next GuardStatus will say the same.
+    // A report is dropped if the socket is full; the next GuardStatus repeats it.
     outbox_.add(wire::encode(report, level_), level_, sender());
     flush_later();
 }

@@ -1,6 +1,5 @@
-// The guard's end of the line to inquestd (heartbeat/wire/local/guard_line.hpp): connects, and
-// again whenever inquestd has gone. Nothing is kept for it meanwhile: the next GuardStatus says
-// all.
+// The guard's connection to inquestd (heartbeat/wire/local/guard_line.hpp). It reconnects whenever
+// inquestd has gone, and queues nothing meanwhile: the next GuardStatus is complete.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
@@ -29,7 +28,7 @@ class DaemonConnection {
 
     DaemonConnection(boost::asio::io_context& io, std::filesystem::path path, Callbacks callbacks);
 
-    /// Lost where inquestd is not there.
+    /// Drops the report while inquestd is not connected.
     void send(const wire::GuardReport& report);
 
  private:

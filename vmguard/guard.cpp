@@ -189,7 +189,7 @@ void Guard::report(wire::Fitness fitness) {
     daemon_.send(fitness);
 }
 
-/// What has changed at once, and all of it each second.
+/// Reports each change at once, and the whole status each second.
 void Guard::report() {
     const Clocks now = read_clocks();
     wire::GuardStatus status = reconciler_.status(now);

@@ -1,5 +1,6 @@
-// The guard put together: whatever is heard or seen goes to the reconciler, and what it then wants
-// done goes to whom it concerns. One thread, on which nothing waits.
+// The guard's composition root. It passes messages, listings and results to the Reconciler, and
+// hands the Reconciler's tasks to the hypervisor, to storage and to inquestd. It runs on one
+// thread, which never waits for the hypervisor or for shared storage.
 #pragma once
 
 #include "vmguard/daemon_connection.hpp"
@@ -33,14 +34,14 @@ class Guard {
     Guard(boost::asio::io_context& io, const Settings& settings, const Format& format,
           const MakeHypervisor& make_hypervisor, Log log);
 
-    /// systemd stops the machine: every guest moves or ends.
+    /// systemd stops the machine: every VM moves or stops.
     void shut_down();
     bool has_handed_over() const;
-    /// The process ends next. Without guests it leaves the mark that lets inquestd disarm.
+    /// Call before the process exits. Without VMs it leaves the file that lets inquestd disarm.
     void leave();
 
  private:
-    /// `inquest vm guard` asks about a domain.
+    /// A question of `inquest vm guard` about one VM.
     struct Inquiry {
         std::uint32_t offset = 0;
         Instant asked;
@@ -52,7 +53,7 @@ class Guard {
     void ask_for(const wire::CandidateRequest& wanted);
     void take(const Candidate& candidate);
     void answer_inquiries();
-    /// Soon, once for all that has happened by then.
+    /// Schedules one step for all that has happened by then.
     void act_soon();
     void act();
     void carry_out(const Tasks& tasks);
@@ -79,7 +80,7 @@ class Guard {
     HookSocket hook_;
     boost::asio::steady_timer timer_;
     std::string silence_;  ///< why the hypervisor does not answer, as logged last
-    std::map<std::string, Inquiry> inquiries_;  ///< by the domain's name
+    std::map<std::string, Inquiry> inquiries_;  ///< by the VM's name
     std::optional<wire::GuardStatus> reported_;
     Instant reported_at_;
     Instant looked_at_;

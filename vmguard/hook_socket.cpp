@@ -47,7 +47,7 @@ void HookSocket::welcome(Descriptor fd) {
         receive(std::make_shared<asio::posix::stream_descriptor>(io_, fd.release()));
 }
 
-/// What is no question gets no answer: the hook then goes by the mark alone.
+/// An invalid question gets no answer: the hook then decides by the mark alone.
 void HookSocket::receive(const Asker& asker) {
     asker->async_wait(asio::posix::descriptor_base::wait_read,
                       [this, asker](boost::system::error_code error) {

@@ -1,5 +1,5 @@
-// Where libvirt's hook asks (hook_question.hpp). Answered at once, on the thread that decides and
-// never calls libvirt: libvirt waits for the hook, and our own starts wait for libvirt.
+// The socket for libvirt's hook (hook_question.hpp). The guard answers at once, on its main thread,
+// which never calls libvirt: libvirt waits for the hook, and the guard's starts wait for libvirt.
 #pragma once
 
 #include "heartbeat/service/acceptor.hpp"

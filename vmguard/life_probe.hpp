@@ -1,5 +1,5 @@
-// Does the guest answer somewhere, though it is about to be started here? Its addresses are asked a
-// few times within half a second; silence proves nothing, an answer is a veto.
+// Checks before a start whether the guest still answers elsewhere. It probes the guest's addresses
+// a few times within half a second. An answer vetoes the start; silence proves nothing.
 #pragma once
 
 #include <boost/asio/io_context.hpp>

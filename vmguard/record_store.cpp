@@ -16,7 +16,7 @@ RecordStore::RecordStore(const std::filesystem::path& folder)
     std::ifstream stream(file);
     const std::string text{std::istreambuf_iterator<char>(stream), {}};
     const auto records = parse_records(text);
-    // No guard writes the file before it has a note.
+    // No guard writes the file before it has a record.
     if (!stream || !records || records->empty())
         throw service::Failure(file.string() +
                                ": this record of stopped VMs is damaged: reboot this node, or "

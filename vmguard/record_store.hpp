@@ -1,7 +1,7 @@
-// The notes as a file of /run/inquest: they must outlive this process and no boot, with which all
-// guests end and every epoch of theirs is over.
+// Keeps the VM records in a file below /run/inquest. They must outlive this process, but not the
+// boot, which ends all VMs and their ownerships.
 //
-// Also the lock that lets only one guard act on this node.
+// Also holds the lock that lets only one guard act on this node.
 #pragma once
 
 #include "heartbeat/service/instance_lock.hpp"
@@ -20,7 +20,7 @@ class RecordStore {
     explicit RecordStore(const std::filesystem::path& folder);
 
     const VmRecords& found() const { return found_; }
-    /// All of them, or none. Result: why they are not written; empty: they are.
+    /// Atomic. Returns the error; empty: they are written.
     std::string write(const VmRecords& records) const;
     /// The same for the claims that libvirt's hook reads.
     std::string write(const domain::Claims& claims) const;

@@ -1,5 +1,6 @@
-// Would fencing work, as far as all members know? What this node sees of its devices, and what the
-// others tell of theirs, as one table; and of each node whether its plan would switch it off.
+// Would fencing work? Joins this node's probe results with those that other members report, and
+// derives for each node whether its fencing plan would succeed. The caller passes each report to
+// take() and each new state to follow(), and calls judge() for the changes.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -15,7 +16,7 @@ namespace inquest::fencing {
 
 class FenceView {
  public:
-    /// One device for one node, as another member has told of it.
+    /// Another member's probe result of one device for one target.
     struct RemoteProbe {
         MemberId by;
         MemberId target;
@@ -26,32 +27,32 @@ class FenceView {
         Instant since{};  ///< since when it is so
     };
 
-    /// What is worth a person's attention.
+    /// A change of a node's readiness.
     struct Change {
         std::string node;
         FenceReadiness from = FenceReadiness::unknown;
         FenceReadiness to = FenceReadiness::unknown;
-        std::string why;  ///< what the devices said that would not do; empty: all is well
+        std::string why;  ///< the errors of its devices; empty: none
     };
 
-    /// Of a device that the plans do not have that member ask nothing is kept.
+    /// Ignores a report about a device that the plans do not assign to that member.
     void take(MemberId by, const wire::FenceDeviceReport& report, const ClusterState& state,
               Instant now);
-    /// By these plans from now on.
+    /// Adopts the state's plans, and drops the results that they no longer cover.
     void follow(const ClusterState& state);
 
     const std::vector<RemoteProbe>& remote_probes() const { return remote_probes_; }
     FenceReadiness readiness(MemberId member) const;
 
-    /// What has changed since the last time. That something is not known yet is no news.
-    /// `only`: the one member to be judged.
+    /// Returns the changes since the last call; a readiness that is not known yet is no change.
+    /// `only` restricts it to one member.
     std::vector<Change> judge(const ClusterState& state, const std::vector<Fenceability>& own,
                               Instant now, MemberId only = nobody);
 
  private:
     std::vector<RemoteProbe> remote_probes_;
     std::map<MemberId, FenceReadiness> readiness_;  ///< of members that have a plan
-    std::map<MemberId, FenceReadiness> reported_;   ///< as told last
+    std::map<MemberId, FenceReadiness> reported_;   ///< as last returned by judge()
 };
 
 }  // namespace inquest::fencing

@@ -1,5 +1,6 @@
-// Decides when this node asks its fence devices for their status, so that a person learns on an
-// ordinary day what would fail on the bad one. A probe changes no device.
+// Decides when this node probes its fence devices, so that a broken device is found before fencing
+// needs it. A probe only asks for the status. The caller runs what due() returns, and passes each
+// result to take().
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"

@@ -17,7 +17,7 @@ namespace inquest::fencing {
 
 /// A cut that should stand, or should not, is checked this often.
 inline constexpr Duration check_interval = std::chrono::minutes(1);
-/// Before a failed order or an unanswered request is repeated.
+/// Before a failed command or an unanswered request is repeated.
 inline constexpr Duration retry_pause = std::chrono::seconds(5);
 
 struct Context {
@@ -33,7 +33,7 @@ struct Context {
 
 using CommandId = std::uint64_t;
 
-/// Exactly one CommandResult follows, unless the order is cancelled.
+/// Exactly one CommandResult follows, unless the command is cancelled.
 struct DeviceCommand {
     enum class Action : std::uint8_t {
         status,
@@ -51,8 +51,8 @@ struct CommandResult {
     enum class Outcome : std::uint8_t {
         failed,
         is_on,     ///< by its status
-        is_off,    ///< by its status; an order "off" had nothing to do
-        switched,  ///< an order "on" or "off" has succeeded
+        is_off,    ///< by its status; a command "off" had nothing to do
+        switched,  ///< a command "on" or "off" has succeeded
     };
     CommandId id = 0;
     Outcome outcome = Outcome::failed;
@@ -81,7 +81,7 @@ struct Steps {
     std::vector<LedgerRequest> requests;
 };
 
-/// Collects steps, and numbers orders and requests.
+/// Collects steps, and numbers commands and requests.
 class StepWriter {
  public:
     /// `seed` must differ in each run of the daemon.
@@ -89,7 +89,7 @@ class StepWriter {
 
     CommandId run(DeviceCommand::Action action, const FenceDevice& device,
                   const AgreedMember& target);
-    /// Does nothing where there is no order.
+    /// Does nothing if there is no command.
     void cancel(std::optional<CommandId>& command);
     RequestId ask(ClusterEntry::Body body, Duration within);
     void alert(CutAlert alert) { steps_.alerts.push_back(std::move(alert)); }

@@ -54,7 +54,7 @@ class Unfencing {
     };
     struct Device {
         FenceDevice settings;
-        std::string key;  ///< its order as text: nothing is known of a device with other options
+        std::string key;  ///< its command as text: other options make it another device
         Instant due{};
         std::optional<CommandId> query{};
         std::optional<CommandId> command{};
@@ -62,7 +62,7 @@ class Unfencing {
         std::uint64_t begun = 0;     ///< index of the UnfencingBegun of `command`; 0: below level 3
         bool is_checked = false;     ///< its status was asked since it became doubtful
         bool needs_alert = false;    ///< it has reported off
-        bool has_alerted = false;    ///< and the end of the alert is owed
+        bool has_alerted = false;    ///< and the alert has yet to be resolved
         std::uint32_t failures = 0;  ///< in a row
         std::string error{};
     };

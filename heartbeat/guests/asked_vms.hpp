@@ -1,4 +1,4 @@
-// What an administrator asks for about a guarded VM, as a sentence of the ledger.
+// Turns an administrator's request about a guarded VM into a ledger entry.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -17,7 +17,7 @@ namespace inquest::guests {
 
 struct ProposedEntry {
     ClusterEntry::Body body;
-    bool more = false;  ///< the same change must be asked for again: it takes several sentences
+    bool more = false;  ///< the change takes several entries: ask for it again
 };
 using VmAnswer = tl::expected<ProposedEntry, wire::Complaint>;
 

@@ -1,5 +1,5 @@
-// A question to the guard about one domain of this node's hypervisor, and the answer as it comes
-// in, piece by piece. Whoever asks looks again until it is whole.
+// Asks the guard about one VM of this node's hypervisor, and assembles the pieces of its answer.
+// The caller polls about() until the answer is complete.
 #pragma once
 
 #include "heartbeat/base/time.hpp"

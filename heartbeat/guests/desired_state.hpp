@@ -1,12 +1,11 @@
-// What the guard of this node is to see to, made of what is agreed on; and what of its reports the
-// others must agree on.
+// Derives the guard's desired state from the ledger, and ledger entries from the guard's reports.
 //
 //   the agreed VMs, this boot, its lease ──> DesiredState
 //   GuardStatus, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed
 //   GuardStatus, Fitness ──> HypervisorSeen
 //
-// Pure. Both are level-triggered: a DesiredState says everything each time, and what the guard
-// tells is asked for until the agreed state shows it.
+// Pure and level-triggered: each DesiredState is complete, and the caller proposes an entry again
+// until the ledger shows it.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -44,7 +43,7 @@ class DefinitionDigests {
     std::map<VmUuid, Known> known_;
 };
 
-/// The ownership that the guard speaks of; nullptr where it is none of this kernel's.
+/// The VM if this boot owns it under that epoch; otherwise nullptr.
 const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint64_t epoch,
                             const ThisBoot& here);
 
@@ -54,7 +53,7 @@ wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisB
 /// What becomes of it on this node when the lease ends.
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
 
-/// Lease, heard failures and heard news are the caller's.
+/// The caller fills in the lease, the acknowledged failures and the other nodes' disk reports.
 wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& here,
                                     DefinitionDigests& digests, const placement::Hosts& hosts = {});
 
@@ -64,21 +63,21 @@ placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId se
                                           const wire::Fitness* fitness, std::uint8_t guard_level,
                                           bool leased);
 
-/// Do guests run here, and may every one of them go on without a lease?
+/// True if VMs run here, and all of them may keep running without a lease.
 bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& presence,
                        const ThisBoot& here);
 
-/// The ownership that has ended by this report, if it was this machine's and stands still.
+/// The release that this report implies, if the ledger still has this boot's ownership.
 std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmStatus& seen,
                                      const ThisBoot& here);
 /// The move that has failed by this report; nothing where the ledger knows that already.
 std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
                                            const ThisBoot& here);
-/// A guard of release 0.3 is not told of a move that must not restart its VM, and reports no end
-/// of it. These are the ends that the daemon reports in its place, once the VM runs undisturbed.
+/// A guard of release 0.3 never receives a move that must not restart its VM, and reports no end of
+/// it. The daemon reports these ends in its place, once the VM runs undisturbed.
 std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
                                                   const wire::GuardStatus& presence);
-/// The same of a guest that did not start or did not last; nothing where that is agreed on already.
+/// The same for a failed start or an unexpected end; nothing if it is committed already.
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureReport& failure,
                                    const ThisBoot& here);
 

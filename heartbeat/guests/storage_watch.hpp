@@ -1,6 +1,5 @@
-// Which members have guests whose disks do not answer, as they say it of themselves. Such a node is
-// `degraded`, however well it is heard, and never anything worse for it: its guests are paused and
-// go on by themselves, and a fencing would mend no storage.
+// Finds the members that report VMs whose disks do not answer. Such a node is `degraded`, and is
+// never fenced for it: its VMs are paused and resume by themselves, and fencing repairs no storage.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -14,11 +13,11 @@
 
 namespace inquest::guests {
 
-/// "storage: ...", with what to do; empty: all disks there answer, as far as anybody knows.
+/// "storage: ...", with the remedy; empty: no disk there is known to fail.
 std::string storage_error(const ClusterState& state, const VmView& view, MemberId member,
                           Instant now);
 
-/// Has each change told once.
+/// Reports each change once.
 class StorageWatch {
  public:
     struct Change {
@@ -28,7 +27,7 @@ class StorageWatch {
     std::vector<Change> follow(const ClusterState& state, const VmView& view, Instant now);
 
  private:
-    std::set<MemberId> degraded_;  ///< as told last
+    std::set<MemberId> degraded_;  ///< as last reported
 };
 
 }  // namespace inquest::guests

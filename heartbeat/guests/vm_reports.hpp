@@ -1,5 +1,5 @@
-// What this node's guard has said, on its way to the others: each second to all members, for people
-// and for whoever looks for a place; and to the ledger what must be agreed on, until it is.
+// Forwards the guard's status: each second to all members, for display and placement; and as ledger
+// entries, which it proposes until they are committed.
 #pragma once
 
 #include "heartbeat/agreement/request.hpp"
@@ -35,7 +35,7 @@ class VmReports {
     /// While the machine shuts down, asks for another node for each of its VMs.
     void hand_over(const ClusterState& state, const placement::Hosts& hosts, Instant now);
 
-    /// What the other members are told.
+    /// The report for the other members.
     wire::HypervisorReport status(Level level) const;
     /// True if the guard knows its VMs, and has none that this boot does not own. A guard that
     /// goes by an older DesiredState still lists a lost VM, whether it runs or not.
@@ -64,7 +64,7 @@ class VmReports {
         std::uint32_t number = 0;
         RequestId request;
     };
-    std::optional<Failure> failing_;  ///< one after the other, so that none is told twice
+    std::optional<Failure> failing_;  ///< one at a time, so that none is committed twice
     std::uint32_t failures_heard_ = 0;
 };
 

@@ -1,5 +1,5 @@
-// How a guarded VM stands, in one word and one sentence, from what is agreed and what the members
-// say of their guests; and why, as a tree. Pure, and the same on every node.
+// Summarises a guarded VM as one state word and one reason, from the ledger and the members'
+// reports, and explains it as a tree. Pure, and the same on every node.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -19,7 +19,7 @@ namespace inquest::guests {
 inline constexpr const char* guard_absent = "inquest-guardd does not run";
 inline constexpr const char* guard_silent = "inquest-guardd does not answer";
 
-/// All that is known of guests at one instant.
+/// All that is known of the VMs at one instant.
 struct VmOverview {
     const ClusterState& state;
     const VmView& view;

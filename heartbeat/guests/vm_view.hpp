@@ -1,5 +1,5 @@
-// How the guarded VMs fare, and what room there is for more, as every member tells it of itself.
-// What a member has not said again for a few seconds is not known any more.
+// The state of the guarded VMs and the free resources, as each member reports its own. A report
+// expires after a few seconds.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -18,7 +18,7 @@ namespace inquest::guests {
 
 class VmView {
  public:
-    /// What one member's guard has said of its machine.
+    /// One member's report of its machine.
     struct Room {
         Incarnation incarnation;
         bool ready = false;
@@ -30,21 +30,21 @@ class VmView {
     };
 
     void take(MemberId by, const wire::HypervisorReport& status, Instant now);
-    /// True: it has a question or an answer that this node's guard has not heard yet.
+    /// True if it has a question or an answer that is new to this node's guard.
     bool take_disk_report(MemberId by, const wire::DiskReport& disks, Instant now);
-    /// Of who is no member any more nothing is kept.
+    /// Drops the reports of former members.
     void follow(const ClusterState& state);
 
-    /// Nothing where that member has not said anything lately.
+    /// Null if that member has no recent report.
     const Room* room(MemberId member, Instant now) const;
-    /// How that member says the VM fares there; nothing where it has said nothing of it lately.
+    /// That member's recent report of the VM, or null.
     const wire::VmStatus* vm(MemberId member, const VmUuid& uuid, Instant now) const;
     /// How long ago any member last reported the VM as running or paused; nothing: none has since
     /// this daemon started.
     std::optional<Duration> since_seen(const VmUuid& uuid, Instant now) const;
     /// Has that member lately named a disk that does not answer?
     bool names_silent_disk(MemberId member, Instant now) const;
-    /// Who says that the VM runs there though nobody gave it to that member; nobody: nobody does.
+    /// The member that reports the VM as running without owning it, or `nobody`.
     MemberId unowned_runner(const VmUuid& uuid, Instant now) const;
     /// Does a member other than `self` shut down, and still run a guest?
     bool is_another_stopping(MemberId self, Instant now) const;

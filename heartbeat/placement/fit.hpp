@@ -66,14 +66,14 @@ class Fit {
     bool fits(const GuardedVm& vm, MemberId member, Purpose purpose) const {
         return first_block(obstacles(vm, member), purpose) == nullptr;
     }
-    /// The best of these members: where a person wants the VM, where no start of it has failed,
-    /// where processors are free, where most memory is. Nobody if there are none.
+    /// Ranks by the requested node, then no failed start, then free processors, then free memory.
+    /// Returns `nobody` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
     /// The best node other than its owner's that fits; nobody: none does.
     MemberId best_target(const GuardedVm& vm) const;
     void reserve(const GuardedVm& vm, MemberId member);
 
-    /// The member that has the guest and does not own it; nobody: no ready one has.
+    /// The ready member that has a copy of the VM without owning it, or `nobody`.
     MemberId holder_of_copy(const GuardedVm& vm) const;
     /// Has that member examined the VM since it learned that the VM moves there?
     bool has_examined(const GuardedVm& vm, MemberId member) const;

@@ -1,5 +1,5 @@
-// What a host tells the other members so that they can place VMs on it: its room, and what it has
-// found by examining itself.
+// What a host reports so that other members can place VMs on it: its free resources, and the
+// findings of its examination.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -53,7 +53,7 @@ struct HypervisorSeen {
     friend bool operator==(const HypervisorSeen&, const HypervisorSeen&) = default;
 };
 
-/// A report names so many; the next ones follow when these have an owner or are gone.
+/// A report lists at most this many copies; the others follow when these have an owner or are gone.
 inline constexpr std::size_t copies_max = 16;
 
 /// The same for other members, without the findings. It fits one datagram.
@@ -72,7 +72,7 @@ struct HostRoom {
 
 HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorSeen& seen);
 
-/// An older report says nothing of now.
+/// An older report is stale.
 inline constexpr Duration report_age_max{std::chrono::seconds(5)};
 
 /// A member's newest report, as one node has it.

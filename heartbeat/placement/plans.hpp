@@ -17,19 +17,19 @@
 
 namespace inquest::placement {
 
-/// Why a VM that shall run has no owner that runs it, from the farthest to the nearest.
+/// Why a VM that should run has no owner that runs it, from the hardest blocker to the mildest.
 enum class VmBlocker : std::uint8_t {
     observing,      ///< the cluster is not armed
     not_proven,     ///< its owner may run it still
     given_up,       ///< it has failed too often, and waits for `inquest vm start`
     pausing,        ///< it has failed, and is tried again after a while
-    drifted,        ///< only the node that is missed reaches its disks as they are now
+    drifted,        ///< only the lost node reaches its current disks
     awaits_target,  ///< it has migrated, and its target is not ready for the moment
     no_node,        ///< no node can run it
     group,          ///< each of them runs another one of its group
     no_memory,      ///< none of them has so much
     starts_first,   ///< others start there now
-    next,           ///< it is being given
+    next,           ///< it is being assigned
 };
 
 constexpr std::string_view word(VmBlocker blocker) {
@@ -59,7 +59,7 @@ struct WaitingVm {
 
 struct VmPlan {
     std::optional<VmGiven> next;
-    std::vector<WaitingVm> waiting;  ///< as they have their turn
+    std::vector<WaitingVm> waiting;  ///< in start order
 };
 
 /// `wall_seconds`: since 1970, by the coordinator's clock.
@@ -68,7 +68,7 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
 /// "web waits: no node that may run it has 4096 MiB free". Pre: it is guarded.
 std::string describe(const ClusterState& state, const WaitingVm& waiting);
 
-/// How long a VM that has failed so often rests before it is given again.
+/// The back-off before a VM with that many failures is assigned again.
 Duration restart_pause(std::size_t failures);
 
 struct Move {
@@ -85,10 +85,10 @@ std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, Memb
 /// The way back for the VMs that have left that member for its maintenance.
 std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member);
 
-/// What would be without a home if that member were lost now.
+/// The VMs that would fit on no node if that member were lost now.
 struct Shortage {
     MemberId lost;
-    std::vector<VmUuid> homeless;  ///< as they would have had their turn
+    std::vector<VmUuid> homeless;  ///< in start order
 
     friend bool operator==(const Shortage&, const Shortage&) = default;
 };

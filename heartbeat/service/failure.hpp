@@ -1,4 +1,4 @@
-// A start that cannot go on: one line for a person, and the process ends.
+// A fatal error during start-up: the process prints one line and exits.
 #pragma once
 
 #include <stdexcept>

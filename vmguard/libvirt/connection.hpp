@@ -1,9 +1,8 @@
-// One connection to libvirtd with threads of its own, because every call to libvirt waits.
+// One connection to libvirtd with its own threads, because every libvirt call blocks.
 //
-// libvirtd may restart, hang, or be stopped, and its guests go on all the while. Keepalive messages
-// end a connection that nobody answers, and with it the calls that wait on it; the next job opens
-// a new one. A thread that waits for a libvirtd which is stopped altogether is waited for by
-// nobody: it comes back with libvirtd, or ends with this process.
+// libvirtd may restart, hang or be stopped while its domains keep running. Keepalive closes a dead
+// connection and fails the calls that wait on it; the next job reconnects. A thread that is blocked
+// on a stopped libvirtd is never joined: it returns with libvirtd, or ends with this process.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"

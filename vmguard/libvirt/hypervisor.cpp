@@ -33,7 +33,7 @@ std::string error_unless(bool done) { return done ? "" : libvirt_error(); }
 
 // ---- Actions ------------------------------------------------------------------------------------
 
-/// Who is off, or not there, is as it shall be.
+/// Succeeds if the domain is off or does not exist.
 std::string destroy(const Domain& domain) {
     if (!domain) return is_no_such_domain() ? "" : libvirt_error();
     if (virDomainDestroy(domain.get()) == 0) return "";
@@ -111,7 +111,7 @@ std::string carried_out(const Connection& connection, const ActionRequest& reque
     return "";
 }
 
-// ---- Who is to be guarded -----------------------------------------------------------------------
+// ---- Candidates ---------------------------------------------------------------------------------
 
 Candidate candidate(const Connection& connection, const std::string& name) {
     Candidate candidate{.name = name};
@@ -205,8 +205,8 @@ LibvirtHypervisor::~LibvirtHypervisor() {
     dispatcher_->is_open = false;
 }
 
-/// Whatever happens to a domain, it is looked at. No state is concluded from the event itself,
-/// since events are lost with the connection that carries them.
+/// Each event triggers a listing. No state is concluded from the event itself, since events are
+/// lost with their connection.
 void LibvirtHypervisor::follow_events(const Connection& connection,
                                       const std::shared_ptr<Dispatcher>& dispatcher,
                                       const std::shared_ptr<DomainLister>& lister) {

@@ -1,10 +1,9 @@
-// Guests of libvirt, through its C API.
+// The Hypervisor for libvirt, through its C API.
 //
-// Seven lines, so that nothing waits for what may take long: one sees what is there, one ends
-// guests, one asks a QEMU that may hang to pause, resume or shut down, one starts them and one
-// moves them, a few at a time; one aborts moves; one looks at what those would need that do not run
-// here, and at storage that may not answer. A start waits for libvirt's hook, and the hook waits
-// for the guard: its answer comes from a thread that never calls libvirt.
+// Each kind of call has its own connection, so a slow call delays no other kind: listing;
+// destroying; pausing, resuming and shutting down; starting; migrating; aborting; and examining. A
+// start waits for libvirt's hook, and the hook waits for the guard's main thread, which therefore
+// never calls libvirt.
 #pragma once
 
 #include "vmguard/libvirt/connection.hpp"
@@ -30,7 +29,7 @@ class LibvirtHypervisor : public Hypervisor {
         std::filesystem::path state;
     };
 
-    /// The hearers are called on the thread of `io`.
+    /// The callbacks run on the thread of `io`.
     LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Callbacks callbacks);
     ~LibvirtHypervisor() override;
 

@@ -1,5 +1,5 @@
-// The guard's starts that have passed their checks and are in libvirt's hands. Until then a start
-// that reaches the hook is somebody else's, from a definition that may be outdated.
+// The guard's starts that have passed their checks and were handed to libvirt. Any other start that
+// reaches the hook is not the guard's, and may use an outdated definition.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"

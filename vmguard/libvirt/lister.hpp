@@ -1,5 +1,5 @@
-// Which domains libvirt has, and how each of them is: one call for all of them, and a few for
-// the XML of each. No call of a listing waits for a guest: one hung QEMU would hide all others.
+// Lists libvirt's domains and their states: one call for all, and a few for the XML of each. No
+// call of a listing waits for a QEMU, since one that hangs would hide all others.
 #pragma once
 
 #include "vmguard/libvirt/connection.hpp"
@@ -20,7 +20,7 @@ class DomainLister : public std::enable_shared_from_this<DomainLister> {
         : migrations_(std::move(migrations)), asking_(uri, 2 + migrations_max) {}
 
     Listing take(const Connection& connection);
-    /// Something has happened to it: it is looked at anew.
+    /// Drops what is cached about the domain.
     void look_again_at(const VmUuid& uuid);
     /// A move of it has ended, so its progress is outdated.
     void forget_migration(const VmUuid& uuid);

@@ -1,5 +1,5 @@
-// The guard's moves from their order to their outcome, as the threads that move, abort and list
-// share them.
+// The guard's migrations from request to result, shared by the threads that migrate, abort and
+// list.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
@@ -28,7 +28,7 @@ class Migrations {
         const std::lock_guard lock(mutex_);
         if (--moves_[uuid].requests == 0) moves_.erase(uuid);
     }
-    /// Concerns only moves that are ordered by now.
+    /// Affects only the moves that have been requested so far.
     void abort(const VmUuid& uuid) {
         const std::lock_guard lock(mutex_);
         if (const auto found = moves_.find(uuid); found != moves_.end())

@@ -20,7 +20,7 @@ constexpr Duration job_asked_each = std::chrono::milliseconds(200);
 /// An aborted job lasts until libvirtd has given a lost target up, by default after 30 s.
 constexpr Duration abort_patience = std::chrono::seconds(90);
 
-/// On the running guest alone: with it the mark ends.
+/// Marks only the live domain, so the mark ends with its QEMU.
 bool set_handover(virDomainPtr domain, const std::optional<Handover>& handover) {
     const std::string element = handover ? to_text(*handover) : "";
     return virDomainSetMetadata(domain, VIR_DOMAIN_METADATA_ELEMENT,
@@ -61,7 +61,7 @@ ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const st
     virTypedParameterPtr parameters = nullptr;
     int count = 0;
     int room = 0;
-    // Its memory goes where the node is known to be, not to what its host name means here.
+    // Use the target's known address, not what its host name resolves to here.
     virTypedParamsAddString(&parameters, &count, &room, VIR_MIGRATE_PARAM_URI,
                             ("tcp://" + uri_host(request.to)).c_str());
     constexpr unsigned flags = VIR_MIGRATE_LIVE | VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PAUSED |
@@ -75,7 +75,7 @@ ActionResult migrate(virDomainPtr domain, const ActionRequest& request, const st
     return result;
 }
 
-/// The guest is gone here, so the copy there is all there is of it.
+/// The VM is gone here, so the target has the only copy.
 bool complete_handover(const Connection& there, const std::string& to,
                        const ActionRequest& request) {
     const Connection alive =
@@ -178,7 +178,7 @@ ActionResult libvirt_abort_move(const Connection& connection, const ActionReques
     bool is_inherited = false;
     for (; read_clocks().now < end; std::this_thread::sleep_for(job_asked_each)) {
         const bool is_own = migrations.launched().contains(request.uuid);
-        // The guard has ordered a new move since.
+        // The guard has requested a new move since.
         if (is_own && !migrations.is_aborted(request.uuid)) return {request.action, request.uuid};
         const OutgoingJob job = outgoing_job(domain.get());
         if (!job) return unanswered_move(request, job.error());

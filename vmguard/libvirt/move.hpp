@@ -1,10 +1,9 @@
-// Moves a guest to another node as it runs, so that at no instant two of it can run, whoever dies
-// and whichever answer is lost (docs/internals/safety.md).
+// Migrates a VM live so that it never runs on both nodes, whichever node dies and whichever reply
+// is lost (docs/internals/safety.md).
 //
-// libvirt would let the guest go on there by itself, and here too where it has lost the other
-// side's answer. So it comes in paused, and stays so until the ledger has another owner. What
-// stands on the copy says whether it is the last one: only this side can know, once its own is
-// gone.
+// By default libvirt resumes the VM on the target, and also on the source if the target's reply is
+// lost. So the copy arrives paused, and stays paused until the ledger names its new owner. The
+// source marks the copy as complete once its own QEMU is gone, which only the source can know.
 #pragma once
 
 #include "vmguard/libvirt/connection.hpp"
@@ -23,8 +22,8 @@ using OutgoingJob = tl::expected<std::optional<MigrationProgress>, std::string>;
 /// Waits for the domain's QEMU.
 OutgoingJob outgoing_job(virDomainPtr domain);
 
-/// `uri` leads to libvirt there, with {} for the address. After a failure no migration job runs,
-/// unless the outcome is `unanswered`.
+/// `uri`: the target's libvirt, with {} for its address. After a failure no migration job runs,
+/// unless the error is `unanswered`.
 ActionResult libvirt_move(const Connection& connection, const ActionRequest& request,
                           const std::string& uri, Migrations& migrations);
 

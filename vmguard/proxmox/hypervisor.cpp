@@ -34,7 +34,7 @@ std::string run_qmp(const std::string& id, const char* command) {
 std::string destroy(const std::string& id) {
     permits.clear(id);
     if (const auto qemu = Qemu::of(id)) return qemu->end() ? "" : "its QEMU does not end";
-    // The rules repeat this order while a start is under way, or a process exits.
+    // The rules repeat this request while a start is under way, or a process exits.
     std::this_thread::sleep_for(100ms);
     return "";
 }
@@ -50,7 +50,7 @@ std::string resume(const std::string& id) {
     return "";
 }
 
-/// The rules repeat a failed order after a second, and each qm takes as long.
+/// The rules repeat a failed request after a second, and each qm takes as long.
 std::string slowly(std::string error) {
     std::this_thread::sleep_for(error.empty() ? 500ms : 10s);
     return error;

@@ -1,5 +1,5 @@
-// Guests of Proxmox VE. Each job that may wait has a lane of its own, so a pmxcfs or a qm that
-// hangs never delays the end of a guest.
+// The Hypervisor for Proxmox VE. Each job that may block has its own lane, so a pmxcfs or a qm that
+// hangs never delays the end of a VM.
 #pragma once
 
 #include "vmguard/rules/hypervisor.hpp"
@@ -12,7 +12,7 @@
 
 namespace inquest::proxmox {
 
-/// The hearers are called on the thread of `io`, `log` on any.
+/// The callbacks run on the thread of `io`, `log` on any.
 std::unique_ptr<vmguard::Hypervisor> make_hypervisor(
     boost::asio::io_context& io, const vmguard::Hypervisor::Callbacks& callbacks,
     std::function<void(const std::string&)> log);

@@ -31,7 +31,7 @@ Decision power_cut(std::string why, std::string how) {
             .event = event::PowerCutRequested{std::move(how)}};
 }
 
-/// A start that is under way may be running by the time it is listed, so it is ended unseen.
+/// A pending start may succeed before it is listed, so the guard destroys the VM without waiting.
 Decision isolated(const LocalVm& vm) {
     const std::string why = "there is no lease";
     const bool runs = vm.is_active() || vm.pending.has(VmAction::start);
@@ -70,7 +70,7 @@ Decision foreign(const LocalVm& vm, const HostContext& host) {
     return power_cut(fmt::format("it runs here without a right: {} owns it", owner));
 }
 
-/// A guest that migrates in carries the mark of its hand-over. Any other was started here by hand.
+/// A VM that migrates in carries a Handover mark. Any other was started here by hand.
 Decision arriving(const LocalVm& vm, const HostContext& host) {
     if (!vm.is_active()) return no_action(vm, "");
     // The copy counts as running, so the watchdog would reset the host for it.
@@ -120,7 +120,7 @@ Decision released(const LocalVm& vm, const HostContext& host) {
 Decision by_part(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     const wire::DesiredVm& desired = *vm.desired;
     if (vm.is_draining()) return {.state = State::stopping, .why = vm.writes.reason()};
-    // Nothing follows from the owner that an old ledger names. The lease still ends what runs.
+    // Ignore the owner in a stale ledger. The end of the lease still stops a running VM.
     if (vm.is_desired_stale())
         return host.is_isolated() && vm.may_run()
                    ? isolated(vm)

@@ -1,8 +1,8 @@
-// The rule for one VM: its state for the ledger and for people, and the next step.
+// The rule for one VM: the state to report, and the next step.
 //
-// A decision follows from what shall be, what is, and the VM's phase. It changes nothing. So a step
-// that was lost or has failed is found missing again, and a new guard goes on where the last one
-// stopped. The caller must write `record` before it acts on a later decision that rests on it.
+// decide() reads the desired state, the actual state and the phase, and changes nothing. So it
+// finds a lost or failed step missing again, and a new guard continues where the last one stopped.
+// The caller must write `record` before it acts on a later decision that depends on it.
 #pragma once
 
 #include "vmguard/rules/format.hpp"
@@ -32,7 +32,7 @@ struct HostContext {
     bool condemned = false;
     bool is_responsive = false;  ///< the hypervisor answers
     bool is_silent = false;      ///< it has not for so long that its last listing proves nothing
-    std::string unwritten;       ///< why nothing can be noted; empty: it can
+    std::string unwritten;       ///< why records cannot be written; empty: they can
     Duration shutdown_grace = shutdown_grace_default;
     bool has_daemon =
         true;  ///< false: inquestd has gone since its last DesiredState, so nothing starts
@@ -51,19 +51,19 @@ struct HostContext {
 /// What other parts of the guard know of one VM.
 struct VmContext {
     std::string_view restart_reason{};  ///< why it cannot migrate live, by the last examination
-    bool awaits_ledger = false;  ///< the ledger has yet to hear of an end that may keep it off
+    bool awaits_ledger = false;  ///< an end that may keep it off is not committed yet
 };
 
 struct Decision {
     wire::VmState state = wire::VmState::absent;
     std::string why;
     std::optional<VmAction> action;
-    /// The phase follows this once the action is ordered, or at once where there is no action.
+    /// Applied to the phase once the action is requested, or at once if there is no action.
     std::optional<VmEvent> event;
-    std::optional<VmRecord> record;        ///< to be on the disk
+    std::optional<VmRecord> record;        ///< to be written
     std::optional<MoveError> move_failed;  ///< for the ledger
     std::string progress;                  ///< replaces `why`, but not in the log
-    bool fetch = false;                    ///< what it is started from is missing
+    bool fetch = false;                    ///< its definition is missing
     bool probe = false;         ///< are its addresses silent, and its RBD images unwatched?
     bool check_images = false;  ///< has Ceph shut it out?
     Instant again = never;      ///< the guard decides again then, even without an event
@@ -71,7 +71,7 @@ struct Decision {
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});
 
-/// From the power button to the power cut. Pre: the VM has a duty.
+/// From the power button to the power cut. Pre: the VM has a desired state.
 Duration shutdown_timeout(const LocalVm& vm, const HostContext& host);
 /// Since when the VM has had to leave a machine that shuts down; nothing: the machine stays up.
 std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host);

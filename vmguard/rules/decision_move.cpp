@@ -1,6 +1,6 @@
-// The rule for a VM that is to move to another node. It never costs more than was agreed: a guest
-// restarts only where its move allows that, and only towards a target that has just reported that
-// it is fit. Every other failure leaves the guest running here.
+// The rule for a VM that is to move to another node. The VM restarts only if its move allows that,
+// and only if the target has just reported that it is fit. After any other failure it keeps running
+// here.
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 
@@ -63,14 +63,14 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
     if (host.now >= after(migrating.began, desired.move.timeout))
         return MoveError{Cause::error, fmt::format("its migration to {} did not finish within {}",
                                                    desired.to_node, text(desired.move.timeout))};
-    // Only a DesiredState can tell of the target, so a daemon that is away aborts nothing.
+    // Only inquestd reports on the target, so its absence aborts nothing.
     if (desired.move.target == Target::silent && desired.move.report_age >= target_lost_after)
         return MoveError{Cause::cancelled,
                          desired.to_node + " stopped answering during the migration"};
     return std::nullopt;
 }
 
-/// A machine that shuts down cannot keep the guest.
+/// A machine that shuts down cannot keep the VM, and stops it.
 Decision give_up(const LocalVm& vm, const HostContext& host, MoveError error) {
     if (host.shutdown_began) return stop(vm, host, error.why);
     Decision decision = no_action(vm, "its move has failed: " + error.why);
@@ -86,7 +86,7 @@ Decision report(const LocalVm& vm, const HostContext& host, const MoveError& err
     return decision;
 }
 
-/// Nothing: the target is fit, and has said so at `since` or later.
+/// Nothing: the target has reported that it is fit, at `since` or later.
 std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
                                      Instant waiting_since, Instant since,
                                      const std::string& failure) {

@@ -1,4 +1,4 @@
-// The parts of the rule in decision.hpp, for its own source files. Each needs a VM with a duty.
+// The parts of decide(), for its own source files. Each needs a VM with a desired state.
 #pragma once
 
 #include "vmguard/rules/decision.hpp"
@@ -28,14 +28,15 @@ bool awaits_resume(const LocalVm& vm);
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error = "");
 /// Ends the ownership for good. Pre: the VM has no process.
 Decision release(const LocalVm& vm);
-/// The veto against a VM that has strayed; nothing: it has not, or a person has overridden that.
+/// The veto against a VM that migrated outside the cluster; nothing: it did not, or the veto is
+/// overridden.
 std::optional<Decision> outside_migration_veto(const LocalVm& vm);
 
 // decision_move.cpp
 Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context);
 /// For any part: a migration is watched until it has ended. Pre: the phase is Migrating.
 Decision watch_migration(const LocalVm& vm, const HostContext& host);
-/// The guard's own migration has taken the guest away.
+/// The guard's own migration has completed.
 bool has_migrated(const LocalVm& vm);
 
 }  // namespace inquest::vmguard::rule

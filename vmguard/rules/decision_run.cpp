@@ -19,14 +19,14 @@ bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
                                });
 }
 
-/// A copy that has migrated in goes on only on the word of its last owner: the mark on the copy, or
-/// the release in the ledger. Any other copy may be older than its disks.
+/// A copy that has migrated in resumes only if its last owner confirms it, by the mark on the copy
+/// or by the release in the ledger. Any other copy may be older than its disks.
 std::optional<Decision> take_over(const LocalVm& vm) {
     const wire::DesiredVm& desired = *vm.desired;
     const auto& handover = vm.actual->handover;
     if (!handover || vm.actual->is == Is::running) return std::nullopt;
     const bool is_new = !vm.record || vm.record->since < desired.since;
-    // The copy of a source that died may appear after this node has noted its own start.
+    // The copy of a source that died may appear after this node has recorded its own start.
     const bool came_late = handover->has_never_run && vm.is_recorded(RecordedState::begun);
     if (!is_new && !came_late) return std::nullopt;
     const bool is_released = desired.arrived != wire::Arrived::no;
@@ -42,7 +42,7 @@ std::optional<Decision> take_over(const LocalVm& vm) {
     return decision;
 }
 
-/// The end of a shutdown or a power cut that is no longer wanted, and has not come.
+/// Times out a withdrawn shutdown or power cut that the VM has survived.
 std::optional<VmEvent> outlived_request(const LocalVm& vm, const HostContext& host) {
     const auto* down = vm.in<phase::ShuttingDown>();
     const bool has_ignored_button =
@@ -143,7 +143,7 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
     if (resumes) decision.action = VmAction::resume;
     if (is == Is::stuck || vm.actual->interrupted) retry_storage(decision, vm, host);
     if (!decision.action) decision.event = outlived_request(vm, host);
-    // The notes `paused` and `arrived` stand until the VM runs.
+    // The records `paused` and `arrived` stay until the VM runs.
     const bool keeps_record =
         resumes || (is == Is::paused && vm.is_recorded(RecordedState::arrived));
     if (!keeps_record && !vm.is_recorded(RecordedState::begun))

@@ -79,7 +79,7 @@ std::optional<Decision> outside_migration_veto(const LocalVm& vm) {
     return Decision{.state = State::vetoed, .why = "it was migrated away by hand, past the guard"};
 }
 
-/// The state `gone` follows from the note, and only from that.
+/// Only the written record makes the state `gone`.
 Decision release(const LocalVm& vm) {
     if (auto veto = outside_migration_veto(vm)) return *veto;
     if (!vm.holds.release.empty()) return {.state = State::stopping, .why = vm.holds.release};

@@ -30,13 +30,13 @@ struct Definition {
     bool unagreed = false;    ///< `current` differs from what is agreed
     bool stray_edit = false;
     bool drifted = false;  ///< the ledger says so, and this record knows why
-    bool unsure = false;   ///< it may have gone on to other disks, and libvirt has no note of that
+    bool unsure = false;   ///< it may use other disks by now, and libvirt has no record of that
 
     friend bool operator==(const Definition&, const Definition&) = default;
 };
 using Definitions = std::map<VmUuid, Definition>;
 
-/// One look at a VM.
+/// One observation of a VM.
 struct Observation {
     const wire::DesiredVm& desired;
     const std::string& agreed;  ///< its XML

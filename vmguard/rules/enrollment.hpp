@@ -1,5 +1,4 @@
-// The answer to `inquest vm guard`: can this domain be guarded, and what do other nodes need for
-// it?
+// The answer to `inquest vm guard`: can this VM be guarded, and what do other nodes need for it?
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"

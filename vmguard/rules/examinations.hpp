@@ -21,7 +21,7 @@ Examined examined_form(const LocalVm& vm);
 
 class Examinations {
  public:
-    /// `vms`: all that have a duty. Sets `tasks.examination` and `tasks.fitness` when they are due.
+    /// `vms`: all that have a desired state. Sets `tasks.examination` and `tasks.fitness` when due.
     void step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     void take(std::uint64_t number, const ExaminedFaults& found, Instant now);
     /// The next step sets `tasks.fitness`.

@@ -38,7 +38,7 @@ class Follower {
     Follower() = default;
     explicit Follower(Definition before) : definition_(before), stored_(std::move(before)) {}
 
-    /// Sets the guest's `holds` too. Pre: it has a duty.
+    /// Also sets the VM's `holds`. Pre: it has a desired state.
     void step(LocalVm& vm, const Step& step);
     /// The VM is guarded no more.
     void forget(const VmUuid& uuid, Tasks& tasks);
@@ -54,7 +54,7 @@ class Follower {
     const Definition& definition() const { return definition_; }
 
  private:
-    /// The results of parsing, which is done again only when the duty or the domain has changed.
+    /// The results of parsing, cached until the desired or the actual state changes.
     struct Look {
         std::optional<wire::DesiredVm> desired;
         ListedVm actual;

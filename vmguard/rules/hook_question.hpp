@@ -19,9 +19,9 @@ namespace inquest::vmguard {
 inline constexpr const char* hook_socket = "/run/inquest/guard-hook.sock";
 inline constexpr std::size_t hook_message_bytes_max = 512;
 
-/// What was guarded when this node last knew, a uuid a line. inquestd writes it, and it outlives
-/// the boot: a domain without the mark is known by it while nobody can say whose it is. Whoever is
-/// missing in it has only its mark; whoever is in it wrongly is refused until inquestd speaks.
+/// The uuids of the guarded VMs, one a line. inquestd writes the list, and it outlives the boot. It
+/// identifies a guarded VM without the mark until the guard has a DesiredState. A VM that is
+/// missing from it has only its mark; one that is listed wrongly is refused until then.
 inline constexpr const char* guarded_list = "/var/lib/inquest/guarded";
 /// The disks of guarded VMs (vmguard/domain/claims.hpp): as the ledger has them, written by
 /// inquestd; and as this node finds them, written by the guard.
@@ -34,10 +34,10 @@ inline constexpr std::size_t guarded_list_bytes_max = std::size_t{16} * 1024 * 1
 /// The namespace of the mark in a domain's metadata. The hook looks for these very letters.
 inline constexpr const char* mark_uri = "urn:inquest:guarded";
 
-/// The namespace of what stands on a guest while it moves: `<handover epoch="4" complete="yes"/>`.
+/// The namespace of the mark on a migrating VM: `<handover epoch="4" complete="yes"/>`.
 inline constexpr const char* handover_uri = "urn:inquest:handover";
 
-/// The operations that could begin a second guest. libvirt would end a running one if a hook
+/// The operations that could start a second copy. libvirt would destroy a running VM if a hook
 /// refused `reconnect`, so every other operation passes, known or not.
 inline bool is_asked(std::string_view operation) {
     return operation == "prepare" || operation == "migrate" || operation == "restore";

@@ -1,8 +1,9 @@
-// What a hypervisor is to the guard: a list of what is there, and a few things that can be asked of
-// it. vmguard/libvirt and vmguard/proxmox; format.hpp is the pure half of a back end.
+// The guard's interface to a hypervisor: listings of its VMs, and actions on them. vmguard/libvirt
+// and vmguard/proxmox implement it; format.hpp is the pure half of a back end.
 //
-// No call here waits: each answer comes later, on the thread that owns the hearers. A hypervisor
-// that is silent or restarts is not a lost guest, so a Listing that fails says only that.
+// No call blocks: each answer comes later, through a callback on the guard's thread. A failed
+// Listing says only that the hypervisor is silent or restarts. The caller must not conclude that a
+// VM has ended.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -23,12 +24,12 @@
 
 namespace inquest::vmguard {
 
-/// What stands on a guest that moves from node to node as it runs. It comes in paused, and goes on
-/// only where its last owner has said that this very copy is the one.
+/// The mark on a VM that migrates live. The copy arrives paused, and resumes only after its last
+/// owner has marked this very copy as complete.
 struct Handover {
     std::uint64_t epoch = 0;  ///< that it was moved under
     bool complete = false;
-    bool is_known = true;        ///< false: the word of its last owner may not have arrived yet
+    bool is_known = true;        ///< false: the last owner's mark may not have arrived yet
     bool has_never_run = false;  ///< on this node; false where the hypervisor cannot tell
 
     friend constexpr bool operator==(const Handover&, const Handover&) = default;
@@ -45,14 +46,14 @@ struct MigrationProgress {
 struct ListedVm {
     enum class Is : std::uint8_t {
         off,
-        migrated,  ///< off here, because somebody moved it to where we know nothing of it
+        migrated,  ///< off here, because it has migrated away
         running,
         paused,   ///< by a person, or by us
         stuck,    ///< paused, because its storage did not answer
         crashed,  ///< and kept as it was: it runs no more, but holds its disks still
         asleep,   ///< its guest has suspended itself to RAM; `resume` wakes it
     };
-    /// How a domain that is off has ended.
+    /// How a VM that is off has ended.
     enum class End : std::uint8_t {
         unknown,    ///< it has crashed, or the hypervisor cannot tell
         shut_down,  ///< its own operating system has switched it off
@@ -94,7 +95,7 @@ struct HookState {
     std::string why{};  ///< of a failure, with the remedy
 };
 
-/// Everything that is there, at an instant after `asked`.
+/// All VMs of the hypervisor, at an instant after `asked`.
 struct Listing {
     Instant asked;
     std::string error;          ///< why there is no answer; empty: there is one
@@ -102,16 +103,16 @@ struct Listing {
     HostMemory memory{};
     std::uint16_t vcpus = 0;
     HookState hook{};
-    std::string hold{};  ///< why it starts nothing now, though it knows its guests
-    /// The reverts, reboots and undefines since the last listing, each told once.
+    std::string hold{};  ///< why it starts nothing now, though it can list its VMs
+    /// The reverts, reboots and undefines since the last listing, each reported once.
     std::vector<std::pair<VmUuid, VmFailure::What>> events{};
-    /// How transient domains have ended lately, which `vms` no longer has.
+    /// How transient VMs have ended lately; `vms` no longer has them.
     std::vector<std::pair<VmUuid, ListedVm::End>> vanished{};
 };
 
 enum class VmAction : std::uint8_t {
     start,
-    shut_down,  ///< asks the guest; it may take its time, or not listen
+    shut_down,  ///< presses the power button; the guest may delay or ignore it
     destroy,    ///< as if its power was cut
     pause,
     resume,
@@ -171,7 +172,7 @@ inline ActionResult result_of(const ActionRequest& request, std::string message,
     return {request.action, request.uuid, ActionError{kind, std::move(message)}};
 }
 
-/// A domain as somebody would have it guarded.
+/// A VM that `inquest vm guard` asks about.
 struct Candidate {
     std::string name;
     std::string error;       ///< why there is none; empty: there is
@@ -184,11 +185,11 @@ struct Candidate {
     std::vector<std::string> notes{};
 };
 
-/// A guarded VM of which is asked whether it could run here.
+/// A guarded VM, as input to an examination of this node.
 struct Examined {
     VmUuid uuid{};
     std::string definition;   ///< that it would be started from
-    bool is_defined = false;  ///< the hypervisor has a domain of it
+    bool is_defined = false;  ///< the hypervisor has a definition of it
     bool autostart = false;
     std::vector<AgreedDisk> disks{};  ///< as agreed
     std::string live{};               ///< its definition as it runs here; empty: it does not
@@ -196,7 +197,7 @@ struct Examined {
 /// Nothing: the hypervisor has not answered to the end.
 using ExaminedFaults = std::optional<wire::Fitness>;
 inline constexpr unsigned examinations_max = 16;
-/// The guard orders no more migrations at a time.
+/// The guard runs at most this many migrations at a time.
 inline constexpr unsigned migrations_max = 2;
 
 enum class Guarded : std::uint8_t { not_yet, already };

@@ -1,5 +1,5 @@
-// One guarded VM as this node knows it: what shall be (`desired`), what is (`actual`), what is on
-// the guard's disk (`record`), and its phase. decision.hpp has the rule that looks at them.
+// One guarded VM as this node knows it: its desired state, its actual state, its record and its
+// phase. The Reconciler keeps these current, and decide() reads them.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -23,7 +23,7 @@ inline constexpr Duration storage_settles = std::chrono::seconds(5);
 
 enum class ShutOut : std::uint8_t { no, yes };
 
-/// What a VM is started from, as far as it has come.
+/// The definition that a VM starts from, as far as its pieces have arrived.
 struct StartDefinition {
     std::uint64_t digest = 0;  ///< its digest
     std::vector<std::string> probes;
@@ -31,7 +31,7 @@ struct StartDefinition {
     bool complete = false;
 };
 
-/// What the rest of the guard knows against a step of the VM; an empty text: nothing.
+/// Reasons of other parts of the guard to delay a step of the VM; empty: none.
 struct Holds {
     std::string start;
     std::string release;  ///< holds a move too
@@ -48,7 +48,7 @@ struct StorageErrors {
     int shut_out = 0;  ///< checks in a row that have found it shut out by Ceph
 };
 
-/// The calls to the hypervisor that have not returned, with the time of their order.
+/// The calls to the hypervisor that have not returned, with their start times.
 class PendingActions {
  public:
     void begin(VmAction action, Instant now) { since_[static_cast<std::size_t>(action)] = now; }
@@ -73,7 +73,7 @@ struct LocalVm {
     std::string name;
 
     std::optional<wire::DesiredVm> desired;  ///< nothing: no DesiredState has named it
-    Instant owned_since;                     ///< when the guard first heard of this ownership
+    Instant owned_since;                     ///< when the guard first learned of this ownership
     Instant desired_since;                   ///< and of this part, or of this move
     Instant target_was_ready;  ///< the last DesiredState that said so of its move's target
     StartDefinition text;
@@ -81,13 +81,13 @@ struct LocalVm {
 
     std::optional<ListedVm> actual;  ///< nothing: the hypervisor has none of that uuid
     Instant listed;                  ///< when that listing was asked for
-    Instant changed;                 ///< a listing from before says nothing any more
+    Instant changed;                 ///< an earlier listing is stale
     bool has_crashed = false;        ///< the last listing of its process has shown that
     LastWrites writes;
     StorageErrors storage;
 
     std::optional<VmRecord> record;          ///< on this node's disk
-    std::optional<VmRecord> pending_record;  ///< on its way there
+    std::optional<VmRecord> pending_record;  ///< being written
 
     Phase phase;
     PendingActions pending;
@@ -98,9 +98,9 @@ struct LocalVm {
         return std::get_if<P>(&phase);
     }
 
-    /// All that it is started from is here.
+    /// Its agreed definition has arrived in full.
     bool has_text() const { return desired && text.complete && text.digest == desired->domain; }
-    /// The DesiredState comes from a ledger that lags: a newer ownership is noted here.
+    /// The desired state comes from a ledger that lags: the record names a newer ownership.
     bool is_desired_stale() const {
         return desired && record && desired->since > 0 && record->since > desired->since;
     }
@@ -116,11 +116,11 @@ struct LocalVm {
     /// Its process is gone, and its writes may not have ended.
     bool is_draining() const { return !may_have_process() && writes.may_land(); }
     bool may_run() const { return may_have_process() || is_draining(); }
-    /// Is that noted for the present ownership? Pre: it has a duty.
+    /// Is that recorded for the present ownership? Pre: it has a desired state.
     bool is_recorded(RecordedState what) const {
         return record && record->since == desired->since && record->what == what;
     }
-    /// Once it has been decided nothing takes it back, not even before it is on the disk.
+    /// The decision to end an ownership is final, even before it is written.
     bool is_ending(std::uint64_t since) const {
         return ends(pending_record, since) || has_ended(since);
     }
@@ -132,7 +132,7 @@ struct LocalVm {
     }
 };
 
-/// This boot owns it, whatever shall become of it.
+/// This boot owns the VM, whether it is to run, stop or move.
 constexpr bool is_ours(const wire::DesiredVm& desired) {
     return desired.part == wire::VmPart::run || desired.part == wire::VmPart::stop ||
            desired.part == wire::VmPart::leave;

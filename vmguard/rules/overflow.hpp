@@ -1,5 +1,5 @@
-// The line to inquestd carries a bounded number of findings. These choose which, so that what is
-// left out never looks like "nothing found".
+// A report to inquestd carries a bounded number of findings. These functions choose which, so that
+// a truncated list never looks like "nothing found".
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"

@@ -19,7 +19,7 @@ constexpr Duration ask_again = 1s;
 constexpr std::size_t fetched_ahead_at_once = 4;
 /// After this the last listing is no evidence that a VM runs.
 constexpr Duration listing_proves_for = 5s;
-/// Before a domain that the ledger names no more loses its mark.
+/// How long a VM that the ledger no longer lists keeps its mark.
 constexpr Duration mark_kept = 5s;
 
 /// The phase that an earlier guard has left the VM in, until a listing says more.
@@ -94,7 +94,7 @@ HostContext Reconciler::host_context(const Clocks& now) const {
             entries_, [](const auto& one) { return one.second.vm.pending.has(VmAction::move); }))};
 }
 
-// ---- What is heard ------------------------------------------------------------------------------
+// ---- Inputs -------------------------------------------------------------------------------------
 
 void Reconciler::receive(const wire::DesiredState& desired, const Clocks& now) {
     const bool is_first = !desired_;
@@ -131,12 +131,12 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
     LocalVm& vm = entry.vm;
     entry.forgotten.reset();
     const bool is_new = !vm.desired || vm.desired->since != desired.since;
-    // The first DesiredState of a restarted guard may name the ownership that its note is of.
+    // The first DesiredState of a restarted guard may name the ownership of its record.
     if (is_new && (!vm.record || vm.record->since < desired.since)) vm.apply(event::NewOwnership{});
     if (is_new) {
         vm.owned_since = now.now;
         entry.failures_in_a_row = 0;
-        // Its former owner has ended the hand-over before it gave the guest away: look again.
+        // The former owner completed the hand-over before it released the VM: list it again.
         const auto& handover = vm.actual ? vm.actual->handover : std::nullopt;
         // Proxmox VE sends no event, so the last listing may be older than the whole move.
         const bool was_awaited = vm.desired && vm.desired->part == wire::VmPart::arrive;
@@ -198,7 +198,7 @@ void Reconciler::checked_images(const VmUuid& uuid, ShutOut found, const Clocks&
     next_ = now.now;
 }
 
-// ---- What is done -------------------------------------------------------------------------------
+// ---- Steps --------------------------------------------------------------------------------------
 
 Decision Reconciler::decide_on(const Entry& entry, const HostContext& host) const {
     const LocalVm& vm = entry.vm;
@@ -243,7 +243,7 @@ Tasks Reconciler::step(const Clocks& now) {
 
 void Reconciler::log_state(Entry& entry, const Decision& decision, Tasks& tasks) {
     const LocalVm& vm = entry.vm;
-    // Before the first DesiredState the guard knows neither the name nor the ledger's word.
+    // Before the first DesiredState the guard knows neither the VM's name nor its owner.
     if (!desired_ || (entry.logged_state == decision.state && entry.why == decision.why)) return;
     const bool is_owned = vm.desired && is_ours(*vm.desired);
     const bool has_space = vm.name.find(' ') != std::string::npos;
@@ -264,8 +264,8 @@ void Reconciler::fetch(Entry& entry, const Clocks& now, Tasks& tasks) {
     entry.fetched = now.now;
 }
 
-/// A VM of another node is started sooner if its text is here, and can be examined before. Nobody
-/// waits for it, so few are asked for at a time.
+/// Prefetches the definitions of other nodes' VMs, for a faster failover and for examinations. This
+/// is not urgent, so only a few are requested at a time.
 void Reconciler::fetch_ahead(const Clocks& now, Tasks& tasks) {
     std::size_t room = fetched_ahead_at_once;
     for (auto& [uuid, entry] : entries_) {

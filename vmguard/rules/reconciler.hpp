@@ -1,6 +1,13 @@
-// Sees to it that the guarded VMs of this node are what they shall be: takes what is heard and
-// seen, and says what is to be done next. Pure: no clock, no socket, no libvirt; decision.hpp has
-// the rule for one VM.
+// Drives this node's guarded VMs towards their desired state. Pure: no clock, socket or hypervisor.
+// decision.hpp has the rule for one VM.
+//
+// The caller:
+//   1. passes in each message of inquestd, each listing, and the result of each task;
+//   2. calls step() after each of them and at next_step(), and carries out the Tasks;
+//   3. reports status() to inquestd, and passes the hook's questions to answer().
+//
+// A VM then starts only under a lease and after its record is written, and is reported as gone only
+// after its last write has ended.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -27,8 +34,8 @@ bool admits_vms(const wire::DesiredState& desired);
 
 class Reconciler {
  public:
-    /// `before`: what this node's guard had noted in this boot. `definitions`: in any boot.
-    /// `writers`: the VMs whose writes it had not seen end.
+    /// `before`: the records of an earlier guard in this boot. `definitions`: those of any boot.
+    /// `writers`: the VMs whose writes that guard had not seen end.
     Reconciler(const Format& format, const VmRecords& before,
                Duration shutdown_grace = shutdown_grace_default,
                const Definitions& definitions = {}, const std::vector<VmUuid>& writers = {});
@@ -38,7 +45,7 @@ class Reconciler {
     void receive(const wire::DefinitionPiece& piece, const Clocks& now);
     void receive_listing(const Listing& listing, const Clocks& now);
     void done(const ActionResult& result, const Clocks& now);
-    /// The notes of the last Tasks are on the disk; `error` says why they are not.
+    /// Tasks::records is on disk, unless `error` says why not.
     void records_written(const std::string& error, const Clocks& now);
     /// `life`: what answered at the guest's addresses, or Ceph's veto; empty: neither.
     void probed(const VmUuid& uuid, const std::string& life, const Clocks& now);
@@ -55,34 +62,33 @@ class Reconciler {
     /// The next step sets Tasks::fitness, if anything is known.
     void repeat_fitness() { examinations_.repeat(); }
 
-    /// The line to inquestd has closed: no guest starts before the next DesiredState.
+    /// The connection to inquestd has closed: no VM starts before the next DesiredState.
     void lose_daemon() { has_daemon_ = false; }
     /// Is it certain that no guarded VM runs here, and that none starts before the next
     /// DesiredState?
     bool is_idle() const;
     /// The opposite is certain. A guard that has just started is neither idle nor busy.
     bool is_busy() const;
-    /// By the ledger, or by its own mark.
+    /// True if the ledger lists the VM or its definition carries our mark.
     bool is_guarded(const VmUuid& uuid) const;
-    /// The ledger may guard this domain, as it runs, before a DesiredState says so.
+    /// The ledger may guard this running VM before a DesiredState lists it.
     void begin_enrollment(const Candidate& candidate, const Clocks& now);
-    /// systemd stops the machine: every guest moves or ends, and is released.
+    /// systemd stops the machine: every VM moves or stops, and is released.
     void shut_down(const Clocks& now);
     /// The machine shuts down, and the guard has nothing left to wait for.
     bool has_handed_over(const Clocks& now) const;
 
     Tasks step(const Clocks& now);
-    /// The VMs of the cluster, to be asked whether they could run here; nothing while the text of
-    /// one is missing.
+    /// The cluster's VMs, for an examination of this node; nothing while a definition is missing.
     std::optional<std::vector<Examined>> to_examine() const;
-    /// The domain as `inquest vm guard` would guard it; nothing before a step has followed a
-    /// listing that is newer than the question.
+    /// The VM as `inquest vm guard` would guard it; nothing until a step has followed a listing
+    /// that is newer than `asked`.
     std::optional<Enrollment> enrollment(Candidate candidate, Instant asked) const;
-    /// When to step though nothing is heard or seen.
+    /// The latest time for the next step.
     Instant next_step() const { return next_; }
 
     wire::GuardStatus status(const Clocks& now) const;
-    /// Why it is refused; empty: it may begin. What may begin counts as running from now on.
+    /// The reason for a refusal; empty: admitted. An admitted VM counts as running from now on.
     std::string answer(const HookQuestion& question, const Clocks& now);
 
  private:
@@ -93,11 +99,11 @@ class Reconciler {
         std::string why;
         std::uint32_t failures_in_a_row = 0;
         Instant failed;   ///< last
-        Instant refused;  ///< an order failed then, which was no guest's fault; not at once again
+        Instant refused;  ///< when an action last failed; delays the retry
         Instant fetched;  ///< when a piece was asked for last
         Permit permit;
-        std::optional<Instant> forgotten;  ///< since when the DesiredState names it no more
-        std::uint64_t handing_back = 0;    ///< HandBack::index of the order in hand
+        std::optional<Instant> forgotten;  ///< when the DesiredState stopped listing it
+        std::uint64_t handing_back = 0;    ///< HandBack::index of the pending request
         std::uint64_t handed_back = 0;     ///< and of the last one that has succeeded
     };
 
@@ -149,7 +155,7 @@ class Reconciler {
         false;  ///< the newest DesiredState does, and its lease has not been seen to end
     std::optional<Instant> shutdown_began_;
     std::map<std::string, Instant>
-        enrolling_;  ///< running domains that no DesiredState has named yet
+        enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
     std::optional<Instant> last_listed_;   ///< when the newest good listing was asked
@@ -158,7 +164,7 @@ class Reconciler {
     std::optional<VmRecords> writing_;
     Instant write_at_;  ///< not before
     std::string write_error_;
-    std::vector<wire::VmFailureReport> failures_;  ///< not heard yet
+    std::vector<wire::VmFailureReport> failures_;  ///< not acknowledged yet
     std::uint32_t last_failure_ = 0;
     Instant next_;
     Identities identities_;

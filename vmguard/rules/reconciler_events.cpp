@@ -65,7 +65,7 @@ bool is_saved_here(const LocalVm& vm, End end) {
            (end == End::saved || vm.desired->is_saved);
 }
 
-/// False where an orderly end may follow from an order of the guard before this one.
+/// False if an orderly end may result from a request of the previous guard.
 bool is_by_person(const LocalVm& vm) {
     const bool may_restart = vm.desired && vm.desired->part == wire::VmPart::leave &&
                              !vm.desired->move.agreed.is_live_only;
@@ -183,7 +183,7 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
         examinations_.forget_rests(vm.uuid);
         return vm.apply(event::Started{has_permit_left});
     }
-    // A hypervisor that is away says nothing against the VM; the next listing tells.
+    // An absent hypervisor is no failure of the VM; the next listing shows its state.
     const auto* starting = vm.in<phase::Starting>();
     const bool restores = starting != nullptr && starting->restores;
     if (result.has_error(ErrorKind::unanswered))
@@ -192,7 +192,7 @@ void Reconciler::finish_start(Entry& entry, const ActionResult& result, const Cl
     assume_done(vm, VmAction::destroy);
     // A start that the guard has ended itself is no failure of the VM.
     if (starting == nullptr) return;
-    // The holder of its disk may be the guest itself, elsewhere. So no other node would do better.
+    // The VM itself may hold its disk on another node, so a different node would not help.
     if (result.has_error(ErrorKind::locked)) {
         const std::string lead = "its disk is in use: ";
         const std::string why = lead + format_->cause_in(result.error->message,

@@ -11,7 +11,7 @@ bool is_awaited_migration(const HookQuestion& question, const wire::DesiredVm& d
            question.ticket != 0;
 }
 
-/// Why no start of the VM may pass here, whoever asks; empty: this node may run it.
+/// Why every start of the VM is refused here; empty: this node may run it.
 std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
     if (!vm.desired) return "this node's ledger does not know it";
     const wire::DesiredVm& desired = *vm.desired;
@@ -60,7 +60,7 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
     const auto found = entries_.find(question.uuid);
     if (std::string refusal = hand_back_refusal(question.uuid); !refusal.empty()) return refusal;
     const bool is_named = found != entries_.end() && found->second.vm.desired;
-    // What was known before counts until inquestd speaks.
+    // The list of guarded VMs counts until the first DesiredState.
     const bool is_guarded = question.marked || is_named || (question.listed && !desired_);
     if (!is_guarded) return "";
     switch (question.operation) {

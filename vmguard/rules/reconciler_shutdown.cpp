@@ -34,7 +34,7 @@ bool admits_vms(const wire::DesiredState& desired) {
     });
 }
 
-/// A silent hypervisor changes nothing: no guest begins without the answer to its hook.
+/// A silent hypervisor changes nothing: no VM starts without the answer to its hook.
 bool Reconciler::is_idle() const {
     if (!desired_ || !last_listed_ || !enrolling_.empty()) return false;
     if (has_daemon_ && admits_vms_) return false;

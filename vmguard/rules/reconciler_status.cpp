@@ -1,4 +1,4 @@
-// What the guard tells inquestd of its guests.
+// The guard's status report to inquestd.
 #include "vmguard/domain/back_end.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -7,7 +7,7 @@
 namespace inquest::vmguard {
 namespace {
 
-/// What a node owns, and what runs though it owns it not.
+/// The VMs that this node owns, and guarded VMs that run here without ownership.
 bool is_reportable(const LocalVm& vm) {
     const bool runs = vm.is_active() || vm.is_draining();
     return (vm.desired && is_ours(*vm.desired)) || (vm.is_guarded() && runs);
@@ -63,7 +63,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
         status.vms.push_back(vm_report(entry.vm, decision, now.now));
         if (auto end = move_end(entry.vm, decision)) status.moves.push_back(std::move(*end));
     }
-    // Before the first DesiredState nobody knows which domains are guarded.
+    // Before the first DesiredState the guard does not know which VMs are guarded.
     if (!host.is_responsive || !desired_) status.guests = RunningVms::unknown;
     status.has_offer = !enrolling_.empty();
     if (!host.is_responsive && status.error.empty()) status.error = domain::not_answered_yet;

@@ -1,4 +1,5 @@
-// The work that one step of the rules hands to the daemon around them.
+// The work that one step of the Reconciler hands to its caller. Each field names its recipient, or
+// the Reconciler's function that takes its result.
 #pragma once
 
 #include "heartbeat/wire/local/guard_line.hpp"

@@ -1,8 +1,8 @@
 // The state machine of one VM on this node. README.md has its table of transitions.
 //
-// A phase holds what the guard must remember between two steps, and nothing else: the desired state
-// comes from the newest DesiredState, and the actual state from the newest Listing. So a new guard
-// rebuilds its phase from its note and a listing. decision.hpp says what to do in each phase.
+// A phase holds only what the guard must remember between two steps. The desired state comes from
+// inquestd and the actual state from the newest Listing, so a new guard rebuilds the phase from its
+// record and a listing. decision.hpp says what to do in each phase.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -55,7 +55,7 @@ struct Starting {
 
 /// It has a process, which may be paused.
 struct Running {
-    bool is_confirmed = true;       ///< false: only the note of an earlier guard says so
+    bool is_confirmed = true;       ///< false: only an earlier guard's record says so
     bool has_skipped_hook = false;  ///< the hook did not ask about its start
 };
 
@@ -86,7 +86,7 @@ struct ShuttingDown {
     bool is_withdrawn = false;  ///< it is to run again, and may still obey the button
 };
 
-/// The guard has ordered its power cut.
+/// The guard has requested its power cut.
 struct PoweringOff {
     std::string how{};
 };
@@ -121,7 +121,7 @@ struct SeenSaved {};
 struct SeenMigrated {};
 struct SeenMigratedOutside {};
 
-// From the guard's own orders, their results, and the hook.
+// From the guard's own requests, their results, and the hook.
 struct StartRequested {};
 struct Started {
     bool has_skipped_hook = false;

@@ -1,10 +1,10 @@
-// What the guard has noted of each VM, before it acts or speaks: under which ownership its guest
-// was begun here, and under which it has ended for good. An ownership is known by the ledger's
-// entry.
+// The guard's record of each VM: the ownership under which it started here, or ended for good. An
+// ownership is identified by the index of its ledger entry. The guard writes the record before it
+// acts or reports.
 //
-// Two things rest on it. One that has ended is never started again, whatever an inquestd says
-// whose ledger lags (docs/internals/safety.md). And one that was begun is known to be newer than
-// what such an inquestd says, so that its guest is not taken for somebody else's.
+// This protects against an inquestd whose ledger lags (docs/internals/safety.md): an ownership that
+// has ended never starts again, and a VM that started under a newer ownership is not mistaken for
+// another node's.
 //
 // The file has one VM a line: `2f1c9d4e-0b6a-4c55-9a57-3f0d8f6b7a10 1204 begun`. A migration adds
 // its target, and `paused`.
@@ -25,8 +25,8 @@ namespace inquest::vmguard {
 enum class RecordedState : std::uint8_t {
     begun,    ///< it may run here
     paused,   ///< by us, because the lease had ended
-    ended,    ///< its guest is gone and its last write done
-    leaving,  ///< it is being moved: found migrated, it was ours to give away
+    ended,    ///< its process is gone and its last write done
+    leaving,  ///< the guard migrates it, so a listing of `migrated` is expected
     arrived,  ///< it has migrated in paused, and has not run since
 };
 
@@ -57,7 +57,7 @@ using wire::uuid_text;
 std::optional<VmUuid> parse_uuid(std::string_view text);
 
 std::string to_text(const VmRecords& records);
-/// Nothing where a line is none: a file that lies about one VM may lie about all.
+/// Nothing if any line is invalid: one damaged line makes the whole file suspect.
 std::optional<VmRecords> parse_records(std::string_view text);
 
 }  // namespace inquest::vmguard
