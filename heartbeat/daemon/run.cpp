@@ -1,10 +1,10 @@
 #include "heartbeat/daemon/run.hpp"
 
-#include "heartbeat/daemon/deciding.hpp"
+#include "heartbeat/daemon/daemon.hpp"
 #include "heartbeat/daemon/host/boot_file.hpp"
 #include "heartbeat/daemon/host/host_files.hpp"
 #include "heartbeat/daemon/host/privileges.hpp"
-#include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/daemon/membership/startup.hpp"
 #include "heartbeat/machine/folder.hpp"
 #include "heartbeat/machine/reading.hpp"
 #include "heartbeat/reboot_reason/boot_id.hpp"
@@ -51,7 +51,7 @@ int run(const Folders& folders, Descriptor supervisor) {
     const machine::Marks marks = machine::read_marks(folders.etc);
     auto files = read_host_files(folders.etc);
     if (!files) {
-        // A copy with addresses of its own would only be told that its addresses are wrong.
+        // A copy with addresses of its own would otherwise only see errors about its addresses.
         if (machine::read_tie(folders.state)) must(machine::tie_to(folders.state, marks));
         print(files.error());
         return 1;
@@ -63,7 +63,7 @@ int run(const Folders& folders, Descriptor supervisor) {
     const service::InstanceLock only_one(folders.run / "inquestd.lock", "inquestd");
     const std::string boot_id = must(reboot_reason::read_boot_id(folders.etc)).text;
     const MachineId machine = must(machine::belongs_here(folders.state, marks));
-    // A member's guests and its peers' leases must outlive a restart on a read-only disk.
+    // A member's VMs and its peers' leases must outlive a restart on a read-only disk.
     const std::filesystem::path spare = folders.run / "boot";
     const bool is_member = ::access((folders.state / "ledger.db").c_str(), F_OK) == 0;
     const BootCount count = must(count_boot(folders.state, boot_id, is_member ? spare : ""));
@@ -77,10 +77,11 @@ int run(const Folders& folders, Descriptor supervisor) {
                             .boot_tag = wire::boot_tag(boot_id),
                             .seed = std::random_device{}(),
                             .machine = machine.value};
-    Deciding deciding({gather(identity, folders.etc, folders.state, std::move(*files), scratch),
-                       identity, folders.etc, folders.run, journal, folders.state, boot_id,
-                       SupervisorLine(std::move(supervisor))});
-    return deciding.run();
+    Daemon inquestd(
+        {load_membership(identity, folders.etc, folders.state, std::move(*files), scratch),
+         identity, folders.etc, folders.run, journal, folders.state, boot_id,
+         SupervisorLine(std::move(supervisor))});
+    return inquestd.run();
 }
 
 }  // namespace inquest::daemon

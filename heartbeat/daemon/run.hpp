@@ -1,4 +1,4 @@
-// From a command line to a running daemon: the composition root.
+// Starts inquestd: reads the configuration and the state, then hands over to Daemon.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
@@ -13,8 +13,8 @@ struct Folders {
     std::filesystem::path run = "/run/inquest";
 };
 
-/// Reads the configuration, counts the boot and runs until told to stop. Everything is checked
-/// before anything is opened. `supervisor` is the line to the supervisor, closed where there is
+/// Reads the configuration, counts the boot and runs until it is stopped. Everything is checked
+/// before anything is opened. `supervisor` is the socket to inquest-keeper, closed if there is
 /// none. Throws Failure, or prints the complaints and returns 1; 0 when done.
 int run(const Folders& folders, Descriptor supervisor);
 

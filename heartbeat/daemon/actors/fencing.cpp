@@ -46,19 +46,20 @@ Fencing::Fencing(asio::io_context& io, std::filesystem::path socket, Journal& jo
     timer_.on_ring([this] { give_up_late_ones(); });
 }
 
-std::string Fencing::objection_to(const FenceDevice& device, MemberId target) const {
+std::optional<std::string> Fencing::objection_to(const FenceDevice& device, MemberId target) const {
     const auto objection = config::objection_to(device, target, state_);
-    return objection ? objection->line() : "";
+    return objection ? std::optional(objection->line()) : std::nullopt;
 }
 
 bool Fencing::connect() {
     if (line_) return true;
     Descriptor fd = service::connected_socket(socket_);
     if (fd.get() < 0) {
-        trouble_ = fmt::format("inquest-fenced is not listening on {}: start it", socket_.string());
+        connection_error_ =
+            fmt::format("inquest-fenced is not listening on {}: start it", socket_.string());
         return false;
     }
-    trouble_.clear();
+    connection_error_.reset();
     line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
     wait_for_answer();
     return true;
@@ -168,14 +169,13 @@ void Fencing::notify(const std::string& program, std::vector<FenceOption> enviro
 
 void Fencing::order(Waiting waiting, const std::function<wire::AgentJob(wire::AgentJobId)>& made) {
     const std::uint64_t number = ++last_number_;
-    std::string failure = waiting.objection;
+    auto failure = waiting.objection;
     waiting_[number] = std::move(waiting);
     const std::string text = wire::to_text(made(wire::AgentJobId(number)));
-    if (failure.empty() && (!connect() || !send_all(line_->native_handle(), text)))
-        failure = trouble_.empty() ? "inquest-fenced is not accepting requests" : trouble_;
+    if (!failure && (!connect() || !send_all(line_->native_handle(), text)))
+        failure = connection_error_.value_or("inquest-fenced is not accepting requests");
     // Not at once: the caller is in the middle of a step.
-    if (!failure.empty())
-        asio::post(io_, [this, number, failure] { settle(number, false, failure); });
+    if (failure) asio::post(io_, [this, number, why = *failure] { settle(number, false, why); });
     arm();
 }
 
@@ -220,7 +220,7 @@ void Fencing::hear() {
 /// Whatever it was about to do may have been done: another attempt looks first.
 void Fencing::lose(const std::string& why) {
     line_.reset();
-    trouble_ = why;
+    connection_error_ = why;
     journal_.log(Level::error, "fence: " + why);
     while (!waiting_.empty()) settle(waiting_.begin()->first, false, why);
 }

@@ -20,6 +20,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace inquest::daemon {
@@ -51,8 +52,6 @@ class Fencing {
     /// Runs a program that is told of an alert, for at most ten seconds, a few at a time: what is
     /// too much is in the log alone.
     void notify(const std::string& program, std::vector<FenceOption> environment);
-    /// Does inquest-fenced answer at all? Empty: as far as is known.
-    const std::string& trouble() const { return trouble_; }
 
  private:
     struct Waiting {
@@ -60,14 +59,14 @@ class Fencing {
         wire::AgentOutcome good = wire::AgentOutcome::off;  ///< the one answer that is good
         Instant gives_up{};
         std::string device;
-        std::string node;         ///< empty: a notice
-        Probed probed{};          ///< of all but a power-off
-        std::string objection{};  ///< not empty: the order fails with this, and is never sent
+        std::string node;                        ///< empty: a notice
+        Probed probed{};                         ///< of all but a power-off
+        std::optional<std::string> objection{};  ///< the order fails with this, and is never sent
     };
     using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
     void order(Waiting waiting, const std::function<wire::AgentJob(wire::AgentJobId)>& made);
-    std::string objection_to(const FenceDevice& device, MemberId target) const;
+    std::optional<std::string> objection_to(const FenceDevice& device, MemberId target) const;
     bool connect();
     void wait_for_answer();
     void hear();
@@ -86,7 +85,7 @@ class Fencing {
     Line line_;
     std::map<std::uint64_t, Waiting> waiting_;  ///< by the number that is told to inquest-fenced
     std::uint64_t last_number_ = 0;
-    std::string trouble_;
+    std::optional<std::string> connection_error_;
 };
 
 }  // namespace inquest::daemon

@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The guard says it each 10 s.
+/// The guard reports its fitness every 10 s.
 constexpr Duration fitness_counts_for = 30s;
 
 /// Short enough for the shortest lease.
@@ -22,8 +22,8 @@ constexpr Duration interval_without_ledger = 200ms;
 /// The source of a move follows the reports of its target at this pace.
 constexpr Duration interval_of_move = 200ms;
 
-/// A guard hears of a renewed lease well before the one that it knows of ends.
-Duration telling_interval(const ClusterState& state) {
+/// The guard must get a renewed lease well before its current one ends.
+Duration update_interval(const ClusterState& state) {
     return std::clamp<Duration>(state.timing.lease / 8, 100ms, 1s);
 }
 
@@ -38,58 +38,57 @@ GuardClient::GuardClient(boost::asio::io_context& io, std::filesystem::path sock
       silent_until_(read_clocks().now + lease_length),
       timer_(io),
       socket_(io, std::move(socket),
-              {.came = [this] { came(); },
-               .said = [this](const wire::GuardReport& report) { heard(report); },
-               .left = [this](const std::string& why) { left(why); },
-               .refused =
+              {.on_connect = [this] { on_connect(); },
+               .on_report = [this](const wire::GuardReport& report) { on_report(report); },
+               .on_disconnect = [this](const std::string& why) { on_disconnect(why); },
+               .on_reject =
                    [this](const std::string& why) {
                        journal_.log(Level::warning, "guard: connection rejected: " + why);
                    }}) {
     timer_.on_ring([this] { send_desired_state(); });
 }
 
-void GuardClient::came() {
+void GuardClient::on_connect() {
     journal_.log(Level::notice, "guard: inquest-guardd connected");
     heard_at_ = read_clocks().now;
     timer_.set(read_clocks().now + 1s);
 }
 
-void GuardClient::left(const std::string& why) {
-    if (presence_ && presence_->guests == RunningVms::none)
+void GuardClient::on_disconnect(const std::string& why) {
+    if (status_ && status_->guests == RunningVms::none)
         journal_.log(Level::notice, fmt::format("guard: {}, and had no guests", why));
     else
         journal_.log(Level::error,
                      fmt::format("guard: {}: the state of this node's VMs is unknown", why));
-    presence_.reset();
+    status_.reset();
     fitness_.reset();
     timer_.set(never);
-    callbacks_.said(presence_);
+    static_cast<void>(callbacks_.on_status(status_));
 }
 
-void GuardClient::heard(const wire::GuardReport& report) {
+void GuardClient::on_report(const wire::GuardReport& report) {
     heard_at_ = read_clocks().now;
-    std::visit([this](const auto& said) { take(said); }, report);
+    std::visit([this](const auto& message) { take(message); }, report);
 }
 
-void GuardClient::take(const wire::GuardStatus& presence) {
-    const std::string before = presence_ ? presence_->error : "";
+void GuardClient::take(const wire::GuardStatus& status) {
+    const std::string before = status_ ? status_->error : "";
     // Each start of the guard reports a hypervisor and a hook that have not answered yet.
-    const bool is_starting = !presence_ || presence.error == wire::hook_unproven;
-    if (presence.error != before)
-        journal_.log(
-            presence.error.empty() || is_starting ? Level::notice : Level::error,
-            "guard: " + (presence.error.empty() ? "the hypervisor is ready" : presence.error));
-    const bool is_first = !presence_;
-    const std::string doubt = callbacks_.said(presence);
-    if (doubt != doubt_ && !doubt.empty())
-        journal_.log(Level::error, "guard: not trusted, starting no VMs: " + doubt);
-    doubt_ = doubt;
-    presence_ = doubt.empty() ? std::optional(presence) : std::nullopt;
-    if (is_first && presence_) send_desired_state();
+    const bool is_starting = !status_ || status.error == wire::hook_unproven;
+    if (status.error != before)
+        journal_.log(status.error.empty() || is_starting ? Level::notice : Level::error,
+                     "guard: " + (status.error.empty() ? "the hypervisor is ready" : status.error));
+    const bool is_first = !status_;
+    const auto trusted = callbacks_.on_status(status);
+    if (!trusted && trusted.error() != distrust_)
+        journal_.log(Level::error, "guard: not trusted, starting no VMs: " + trusted.error());
+    distrust_ = trusted ? std::nullopt : std::optional(trusted.error());
+    status_ = trusted ? std::optional(status) : std::nullopt;
+    if (is_first && status_) send_desired_state();
 }
 
 void GuardClient::take(const wire::PieceRequest& wanted) {
-    const ClusterState* state = callbacks_.agreed();
+    const ClusterState* state = callbacks_.state();
     const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(wanted.uuid);
     if (vm != nullptr) socket_.send(wire::piece_of(*vm, wanted.offset));
 }
@@ -100,10 +99,10 @@ void GuardClient::take(const wire::CandidateFound& found) {
 }
 
 void GuardClient::take(const wire::Fitness& fitness) {
-    const bool is_news = fitness_ != fitness;
+    const bool has_changed = fitness_ != fitness;
     fitness_ = fitness;
     fitness_heard_ = read_clocks().now;
-    if (is_news && presence_) callbacks_.examined();
+    if (has_changed && status_) callbacks_.on_fitness();
 }
 
 const wire::Fitness* GuardClient::fitness() const {
@@ -118,9 +117,8 @@ const wire::CandidateFound* GuardClient::find(const std::string& name) {
     return found;
 }
 
-/// A lease that a run of inquestd before this one has told the guard of holds still, and this run
-/// has none before its beats were granted: until then it says nothing, rather than that there is
-/// none.
+/// A restarted daemon has no lease until its heartbeats are granted, but the guard may still hold
+/// one from the previous run. Until that has expired, the daemon does not report "no lease".
 bool GuardClient::may_send(const wire::LeaseUpdate& lease) {
     if (lease.left > Duration::zero()) silent_until_ = {};
     return lease.read.now >= silent_until_;
@@ -135,29 +133,30 @@ void GuardClient::send_lease() {
     if (is_known && socket_.level() >= 2) socket_.send(lease);
 }
 
-/// Nothing before the guard has spoken: from then on it is known that guests may run here.
+/// Sends nothing before the guard's first status, which records that VMs may run in this boot.
 void GuardClient::send_desired_state() {
     if (!socket_.has_guard()) return;
-    const ClusterState* state = callbacks_.agreed();
+    const ClusterState* state = callbacks_.state();
     const Instant now = read_clocks().now;
-    timer_.set(now + (state == nullptr ? interval_without_ledger : telling_interval(*state)));
+    timer_.set(now + (state == nullptr ? interval_without_ledger : update_interval(*state)));
     if (const auto wanted = inquiry_.due(now)) socket_.send(*wanted);
     const wire::LeaseUpdate lease = callbacks_.lease();
-    if (!presence_) return;
+    if (!status_) return;
     if (state == nullptr || !may_send(lease)) return send_lease();
-    wire::DesiredState duty = guests::desired_state_of(*state, here_, digests_, callbacks_.hosts());
-    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
-        timer_.set(now + std::min(interval_of_move, telling_interval(*state)));
-    duty.lease = lease;
-    duty.peer_report = callbacks_.heard();
-    duty.vote_needed = callbacks_.vote_needed();
-    duty.failures_acked = callbacks_.failures_acked();
-    for (wire::DesiredVm& vm : duty.vms) {
+    wire::DesiredState desired =
+        guests::desired_state_of(*state, here_, digests_, callbacks_.hosts());
+    if (std::ranges::count(desired.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
+        timer_.set(now + std::min(interval_of_move, update_interval(*state)));
+    desired.lease = lease;
+    desired.peer_report = callbacks_.peer_report();
+    desired.vote_needed = callbacks_.vote_needed();
+    desired.failures_acked = callbacks_.failures_acked();
+    for (wire::DesiredVm& vm : desired.vms) {
         const auto word = overridden_.find(vm.uuid);
         if (word != overridden_.end() && word->second == vm.epoch)
             vm.vetoes = wire::Vetoes::overridden;
     }
-    socket_.send(duty);
+    socket_.send(desired);
 }
 
 }  // namespace inquest::daemon

@@ -1,9 +1,10 @@
-// inquestd's end of the line to inquest-guardd: what shall be goes down, again and again; what is
-// comes up. The guard acts by itself, and knows when this node's lease ends; nothing here waits for
-// it.
+// inquestd's end of the connection to inquest-guardd.
 //
-//   what is agreed, this boot, its lease ──> DesiredState ──> guard
-//   guard ──> GuardStatus ──> the watchdog, and the others (vm_reports.hpp)
+//     committed state, this boot, its lease ──> DesiredState ──> guard
+//     guard ──> GuardStatus ──> Callbacks::on_status
+//
+// The whole desired state is sent at each change and at least once a second, so a lost message does
+// no harm. The guard acts on its own and knows when the lease ends. No call here waits for it.
 #pragma once
 
 #include "heartbeat/core/node/running_vms.hpp"
@@ -15,6 +16,7 @@
 #include "heartbeat/wire/local/guard_line.hpp"
 
 #include <boost/asio/io_context.hpp>
+#include <tl/expected.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -29,68 +31,69 @@ namespace inquest::daemon {
 class GuardClient {
  public:
     struct Callbacks {
-        /// What is agreed; nullptr where there is no ledger, or it is behind what it has known.
-        std::function<const ClusterState*()> agreed;
-        /// This node's right to run guests; zero where it has none, or does not enforce.
+        /// The committed state; nullptr if there is no ledger, or it has not caught up.
+        std::function<const ClusterState*()> state;
+        /// This node's right to run VMs; zero if it has none.
         std::function<wire::LeaseUpdate()> lease;
         /// The lease alone: it keeps running VMs alive while no DesiredState can be sent.
         std::function<wire::LeaseUpdate()> bare_lease;
-        /// The highest number of a failure that is dealt with.
+        /// The highest number of a VM failure that has been handled.
         std::function<std::uint32_t()> failures_acked;
-        /// The guard says what is; nothing: it has gone. Result: why it is not relied on, and told
-        /// nothing; empty: it is.
-        std::function<std::string(const std::optional<wire::GuardStatus>&)> said;
+        /// The guard has sent its status, or has disconnected (nothing). After an error the guard
+        /// is not trusted, and gets no desired state.
+        std::function<tl::expected<void, std::string>(const std::optional<wire::GuardStatus>&)>
+            on_status;
         /// newest_fitness() has changed.
-        std::function<void()> examined;
-        /// The members' reports, which tell a move whether its target is ready.
+        std::function<void()> on_fitness;
+        /// The members' reports, which show whether a migration's target is ready.
         std::function<placement::Hosts()> hosts;
-        std::function<void(const wire::DefinitionProposal&)> proposed;
+        std::function<void(const wire::DefinitionProposal&)> on_proposal;
         /// The questions and answers of the other nodes' guards.
-        std::function<wire::DiskReport()> heard;
+        std::function<wire::DiskReport()> peer_report;
         std::function<bool()> vote_needed;
     };
 
-    /// Throws Failure where the socket cannot be made. `lease_length` is that of the longest lease
-    /// that a run of inquestd before this one may have told the guard of.
+    /// Throws Failure if the socket cannot be created. `lease_length` is the longest lease that an
+    /// earlier run of inquestd may have given the guard.
     GuardClient(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
                 guests::ThisBoot here, Duration lease_length, Callbacks callbacks);
 
-    /// What is agreed has changed: the guard learns of it at once.
-    void agreed() { send_desired_state(); }
-    /// Everything that the guard has said so far: before a watchdog is fed by it.
-    void hear() { socket_.hear(); }
+    /// Call it whenever the committed state changes. A timer calls it too.
+    void send_desired_state();
+    /// Handles the guard's waiting messages. Call it before each decision to feed the watchdog.
+    void receive() { socket_.receive(); }
 
-    /// What a VM of this node's hypervisor would be guarded with; nullptr while the guard is asked.
+    /// Asks the guard to describe a local VM. Returns nullptr until the answer is complete.
     const wire::CandidateFound* find(const std::string& name);
-    /// The same as it was told last.
+    /// The last such answer, without asking again.
     const wire::CandidateFound* found(const std::string& name) const {
         return inquiry_.known(name);
     }
-    /// A person has seen that this VM runs nowhere else: no sign of life keeps this ownership of it
-    /// from being started.
+    /// An administrator has confirmed that the VM runs nowhere else. Signs of activity no longer
+    /// block its start in this epoch.
     void override_veto(const VmUuid& uuid, std::uint64_t epoch) { overridden_[uuid] = epoch; }
     bool has_guard() const { return socket_.has_guard(); }
     std::uint8_t guard_level() const { return socket_.level(); }
-    /// For how long it has not said anything, though it does so each second; zero: there is none.
-    Duration owes(Instant now) const {
+    /// The time since the guard's last message, which is due each second; zero without a guard.
+    Duration silent_for(Instant now) const {
         return has_guard() ? std::max(now - heard_at_, Duration::zero()) : Duration::zero();
     }
-    const std::optional<wire::GuardStatus>& presence() const { return presence_; }
-    /// What would hinder or harm VMs here; nullptr where the hypervisor has not said it lately.
+    /// Nothing unless a trusted guard is connected.
+    const std::optional<wire::GuardStatus>& status() const { return status_; }
+    /// What would hinder or harm VMs here; nullptr if the guard has not reported it lately.
     const wire::Fitness* fitness() const;
-    /// The same of any age; nullptr: this guard has sent none.
+    /// The same at any age; nullptr if this guard has sent none.
     const wire::Fitness* newest_fitness() const { return fitness_ ? &*fitness_ : nullptr; }
 
  private:
-    void came();
-    void heard(const wire::GuardReport& report);
-    void left(const std::string& why);
-    void take(const wire::GuardStatus& presence);
+    void on_connect();
+    void on_report(const wire::GuardReport& report);
+    void on_disconnect(const std::string& why);
+    void take(const wire::GuardStatus& status);
     void take(const wire::PieceRequest& wanted);
     void take(const wire::CandidateFound& found);
     void take(const wire::Fitness& fitness);
-    void take(const wire::DefinitionProposal& proposal) { callbacks_.proposed(proposal); }
-    void send_desired_state();
+    void take(const wire::DefinitionProposal& proposal) { callbacks_.on_proposal(proposal); }
     void send_lease();
     bool may_send(const wire::LeaseUpdate& lease);
 
@@ -98,14 +101,14 @@ class GuardClient {
     guests::ThisBoot here_;
     Callbacks callbacks_;
     guests::DefinitionDigests digests_;
-    std::map<VmUuid, std::uint64_t> overridden_;  ///< the epochs for which a veto is void
+    std::map<VmUuid, std::uint64_t> overridden_;  ///< the epochs in which a veto is overridden
     guests::CandidateInquiry inquiry_;
-    Instant heard_at_{};                         ///< by the guard that is there
-    std::optional<wire::GuardStatus> presence_;  ///< of a guard that is relied on
+    Instant heard_at_{};
+    std::optional<wire::GuardStatus> status_;
     std::optional<wire::Fitness> fitness_;
     Instant fitness_heard_{};
-    std::string doubt_;     ///< why it is not relied on, as told last
-    Instant silent_until_;  ///< unless a lease is held before
+    std::optional<std::string> distrust_;  ///< why the guard is not trusted, as logged last
+    Instant silent_until_;                 ///< see may_send()
     BootTimer timer_;
     GuardSocket socket_;
 };

@@ -19,19 +19,19 @@ constexpr int send_buffer_bytes = 2 * wire::guard_packet_bytes_max;
 
 }  // namespace
 
-GuardSocket::GuardSocket(asio::io_context& io, std::filesystem::path path, Listener listener)
+GuardSocket::GuardSocket(asio::io_context& io, std::filesystem::path path, Callbacks callbacks)
     : io_(io),
-      listener_(std::move(listener)),
-      acceptor_(io, std::move(path), "inquestd", [this](Descriptor fd) { welcome(std::move(fd)); }),
+      callbacks_(std::move(callbacks)),
+      acceptor_(io, std::move(path), "inquestd", [this](Descriptor fd) { accept(std::move(fd)); }),
       buffer_(wire::guard_packet_bytes_max) {}
 
-void GuardSocket::welcome(Descriptor fd) {
+void GuardSocket::accept(Descriptor fd) {
     // The one before may have ended, and this be its successor.
-    hear();
+    receive();
     if (line_ != nullptr || !service::is_trusted(fd.get())) {
-        return listener_.refused(line_ != nullptr
-                                     ? "another inquest-guardd is connected: stop that one first"
-                                     : "it does not run as root");
+        return callbacks_.on_reject(line_ != nullptr
+                                        ? "another inquest-guardd is connected: stop that one first"
+                                        : "it does not run as root");
     }
     service::enlarge_send_buffer(fd.get(), send_buffer_bytes);
     line_ = std::make_shared<asio::posix::stream_descriptor>(io_, fd.release());
@@ -40,37 +40,37 @@ void GuardSocket::welcome(Descriptor fd) {
     outbox_ = {};
     awaits_room_ = false;
     wait();
-    listener_.came();
+    callbacks_.on_connect();
 }
 
 void GuardSocket::wait() {
     line_->async_wait(asio::posix::descriptor_base::wait_read,
                       [this, line = line_](boost::system::error_code error) {
                           if (error || line != line_) return;
-                          hear();
+                          receive();
                           if (line == line_) wait();
                       });
 }
 
-void GuardSocket::hear() {
+void GuardSocket::receive() {
     const Line line = line_;
     while (line != nullptr && line == line_) {
         std::size_t length = 0;
         const service::Received received = service::receive(line->native_handle(), buffer_, length);
         if (received == service::Received::nothing_yet) return;
-        if (received == service::Received::end) return lose("it has ended");
+        if (received == service::Received::end) return disconnect("it has ended");
         const auto message = inbox_.take({buffer_.data(), length});
         if (!message) continue;
         const auto report = wire::decode_guard_report(*message);
         if (!report)
-            return lose(
+            return disconnect(
                 "it sent an invalid message: install the same version of inquestd and "
                 "inquest-guardd");
         const auto* hello = std::get_if<wire::PieceRequest>(&*report);
         if (hello != nullptr && hello->uuid == wire::guard_hello.uuid)
             level_ = static_cast<std::uint8_t>(std::min(hello->domain, wire::guard_hello.domain));
         else
-            listener_.said(*report);
+            callbacks_.on_report(*report);
     }
 }
 
@@ -87,7 +87,8 @@ void GuardSocket::write(const std::function<void(const wire::GuardOutbox::Send&)
         return sent == service::Sent::all;
     });
     if (failure != 0)
-        return lose(fmt::format("it no longer accepts messages ({})", std::strerror(failure)));
+        return disconnect(
+            fmt::format("it no longer accepts messages ({})", std::strerror(failure)));
     if (outbox_.is_empty() || std::exchange(awaits_room_, true)) return;
     line_->async_wait(asio::posix::descriptor_base::wait_write,
                       [this, line = line_](boost::system::error_code error) {
@@ -97,11 +98,11 @@ void GuardSocket::write(const std::function<void(const wire::GuardOutbox::Send&)
                       });
 }
 
-void GuardSocket::lose(const std::string& why) {
+void GuardSocket::disconnect(const std::string& why) {
     boost::system::error_code ignored;
     line_->close(ignored);
     line_.reset();
-    listener_.left(why);
+    callbacks_.on_disconnect(why);
 }
 
 }  // namespace inquest::daemon

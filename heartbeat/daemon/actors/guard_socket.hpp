@@ -21,23 +21,23 @@ namespace inquest::daemon {
 
 class GuardSocket {
  public:
-    struct Listener {
-        std::function<void()> came;
-        std::function<void(const wire::GuardReport&)> said;
+    struct Callbacks {
+        std::function<void()> on_connect;
+        std::function<void(const wire::GuardReport&)> on_report;
         /// It has ended, or was not understood; the text says which.
-        std::function<void(const std::string&)> left;
+        std::function<void(const std::string&)> on_disconnect;
         /// Somebody was turned away; the text says why.
-        std::function<void(const std::string&)> refused;
+        std::function<void(const std::string&)> on_reject;
     };
 
     /// Throws Failure where the socket cannot be made. The caller holds the instance lock, so a
     /// socket that is already there belongs to nobody.
-    GuardSocket(boost::asio::io_context& io, std::filesystem::path path, Listener listener);
+    GuardSocket(boost::asio::io_context& io, std::filesystem::path path, Callbacks callbacks);
     GuardSocket(const GuardSocket&) = delete;
     GuardSocket& operator=(const GuardSocket&) = delete;
 
     /// Everything that the guard has said so far.
-    void hear();
+    void receive();
     void send(const wire::GuardOrder& order);
     bool has_guard() const { return line_ != nullptr; }
     std::uint8_t level() const { return level_; }
@@ -45,14 +45,14 @@ class GuardSocket {
  private:
     using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
-    void welcome(Descriptor fd);
+    void accept(Descriptor fd);
     void wait();
     /// Lets `work` send from the outbox, and sees to the rest.
     void write(const std::function<void(const wire::GuardOutbox::Send&)>& work);
-    void lose(const std::string& why);
+    void disconnect(const std::string& why);
 
     boost::asio::io_context& io_;
-    Listener listener_;
+    Callbacks callbacks_;
     service::Acceptor acceptor_;
     Line line_;
     std::uint8_t level_ = 0;  ///< that the guard reads

@@ -144,9 +144,9 @@ void Control::page(Reader reader, Page page) {
     const Handle client = *found;
     client->rest = page.rest;
     for (std::string& event : page.events) client->outbox.push_back(std::move(event));
-    if (!page.trouble.empty()) {
+    if (page.error) {
         client->outbox.push_back(wire::to_text(wire::ErrorReply{
-            {"not all events can be read", page.trouble, "ask again"}, wire::Exit::failed}));
+            {"not all events can be read", *page.error, "ask again"}, wire::Exit::failed}));
     }
     if (!page.rest) return end_reading(client);
     if (!client->writing) flush(client);

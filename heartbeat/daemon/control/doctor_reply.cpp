@@ -152,8 +152,8 @@ ordered_json check_supervisor(const ReplyContext& k) {
 /// here.
 void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered_json& checks) {
     const WatchdogControl& watchdog = k.watchdog;
-    if (!watchdog.trouble().empty()) {
-        checks.push_back(check("watchdog", "warning", watchdog.trouble(),
+    if (watchdog.error()) {
+        checks.push_back(check("watchdog", "warning", *watchdog.error(),
                                "no guarded VM runs on this node until it is open"));
         return;
     }
@@ -165,9 +165,9 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered
                                ""));
         return;
     }
-    if (!watchdog.holder_trouble().empty())
+    if (watchdog.holder_error())
         checks.push_back(
-            check("holder", "failed", watchdog.holder_trouble(),
+            check("holder", "failed", *watchdog.holder_error(),
                   "see `journalctl -u inquestd`; run `inquest maintenance on` before a restart"));
     if (!report.fed) {
         checks.push_back(
@@ -177,21 +177,21 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered
                   "see `inquest explain self`"));
         return;
     }
-    if (const std::string error = watchdog.feed_failure(); !error.empty()) {
+    if (const auto error = watchdog.feed_failure()) {
         checks.push_back(
             check("watchdog", "failed",
-                  fmt::format("it cannot be fed ({}), so this machine may be reset", error),
+                  fmt::format("it cannot be fed ({}), so this machine may be reset", *error),
                   "move the VMs away, then check the device or watchdog-mux"));
         return;
     }
     const bool is_trusted = !watchdog.watchdog() || watchdog.watchdog()->trusted == Trusted::yes;
-    checks.push_back(check("watchdog", is_trusted ? "ok" : "warning",
-                           fmt::format("{}: resets this machine within {} of its last lease{}",
-                                       watchdog.device(), phrase(report.reset_within),
-                                       watchdog.doubt().empty() ? "" : "; " + watchdog.doubt()),
-                           is_trusted ? ""
-                                      : "configure a hardware watchdog, or state why this one is "
-                                        "reliable in `trusted_because` in node.toml"));
+    checks.push_back(check(
+        "watchdog", is_trusted ? "ok" : "warning",
+        fmt::format("{}: resets this machine within {} of its last lease{}", watchdog.device(),
+                    phrase(report.reset_within), watchdog.doubt() ? "; " + *watchdog.doubt() : ""),
+        is_trusted ? ""
+                   : "configure a hardware watchdog, or state why this one is "
+                     "reliable in `trusted_because` in node.toml"));
 }
 
 /// New rules wait for members that do not know them; only the coordinator is told who that is.
@@ -250,12 +250,12 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
 ordered_json check_events(const EventLog::Health& event_log) {
     const std::string lost =
         event_log.lost == 0 ? "" : fmt::format("; {} are lost since the start", event_log.lost);
-    if (event_log.trouble.empty()) {
+    if (!event_log.error) {
         return check("events", event_log.lost == 0 ? "ok" : "warning",
                      "written to events.db" + lost,
                      event_log.lost == 0 ? "" : "check whether the disk is full or slow");
     }
-    return check("events", "warning", event_log.trouble,
+    return check("events", "warning", *event_log.error,
                  fmt::format("{} are kept in memory meanwhile{}", event_log.unsaved, lost));
 }
 
@@ -263,9 +263,9 @@ void check_state_disks(const ReplyContext& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr) return;
     for (const MemberConfig& member : k.config.cluster.members) {
-        const std::string trouble = disk_trouble(runner->disk_of(member.id));
-        if (trouble.empty()) continue;
-        checks.push_back(check("state disk of " + member.name, "failed", trouble,
+        const auto error = disk_error(runner->disk_of(member.id));
+        if (!error) continue;
+        checks.push_back(check("state disk of " + member.name, "failed", *error,
                                "its VMs keep running, but cannot be moved or stopped meanwhile"));
     }
 }
@@ -299,7 +299,7 @@ std::string doctor_reply(const ReplyContext& k) {
                                privilege.remedy));
     }
     if (k.membership.removed()) {
-        checks.push_back(check("member", "failed", k.membership.word(),
+        checks.push_back(check("member", "failed", k.membership.exclusion().value_or(""),
                                "run `inquest reset-node`, then invite this node again"));
         return dump({{"checks", std::move(checks)}, {"refused", ordered_json::object()}});
     }

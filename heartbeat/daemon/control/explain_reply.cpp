@@ -135,10 +135,10 @@ std::string no_such_node(const std::string& name, const ReplyContext& k) {
 
 std::string explain_reply(const ReplyContext& k, const std::string& node) {
     if (k.membership.removed())
-        return wire::to_text(
-            wire::ErrorReply{{"this node does not monitor any peers", k.membership.word(),
-                              "run `inquest reset-node` to clear its state"},
-                             wire::Exit::failed});
+        return wire::to_text(wire::ErrorReply{
+            {"this node does not monitor any peers", k.membership.exclusion().value_or(""),
+             "run `inquest reset-node` to clear its state"},
+            wire::Exit::failed});
     const NodeReport report = k.node.report(k.clocks.now);
     const std::string& name = node == "self" ? report.name : node;
     auto explanation = k.node.explain(name, k.clocks.now);
@@ -158,9 +158,9 @@ std::string explain_reply(const ReplyContext& k, const std::string& node) {
     const MemberId id = k.node.roster().id(k.node.roster().place(name).value_or(0));
     const ReportedVerdict reported = reported_verdict(verdict, "", id, k);
     if (!reported.storage.empty()) explanation = with_storage(*explanation, name, reported.storage);
-    if (const std::string disk = disk_trouble(disk_of(id, k));
-        !disk.empty() && reported.verdict == word(Verdict::degraded))
-        explanation = with_state_disk(*explanation, name, disk);
+    if (const auto disk = disk_error(disk_of(id, k));
+        disk && reported.verdict == word(Verdict::degraded))
+        explanation = with_state_disk(*explanation, name, *disk);
     ordered_json json{{"node", name}, {"verdict", reported.verdict}, {"observer", report.name}};
     json.update(tree(*explanation, k));
     return dump(json);

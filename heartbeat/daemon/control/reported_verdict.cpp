@@ -19,7 +19,7 @@ ReportedVerdict reported_verdict(Verdict heard, const std::string& reason, Membe
     if (!is_heard || runner == nullptr) return {word(heard), reason, ""};
     const std::string storage =
         guests::storage_error(runner->agreement().state(), runner->vm_view(), id, k.clocks.now);
-    std::vector<std::string> reasons{disk_trouble(runner->disk_of(id)), storage};
+    std::vector<std::string> reasons{disk_error(runner->disk_of(id)).value_or(""), storage};
     std::erase(reasons, "");
     if (reasons.empty()) return {word(heard), reason, ""};
     if (!reason.empty()) reasons.push_back(reason);

@@ -162,9 +162,9 @@ ordered_json recovered(const ReplyContext& k) {
             {"left_out", std::move(left_out)}};
 }
 
-std::string trouble(const ReplyContext& k) {
-    if (!k.membership.word().empty()) return k.membership.word();
-    return k.membership.follows_ledger() ? k.membership.runner()->trouble() : "";
+std::string membership_error(const ReplyContext& k) {
+    if (auto why = k.membership.exclusion()) return *why;
+    return k.membership.follows_ledger() ? k.membership.runner()->error().value_or("") : "";
 }
 
 ordered_json lease(const LeaseReport& report) {
@@ -177,16 +177,16 @@ ordered_json lease(const LeaseReport& report) {
 }
 
 ordered_json watchdog(const WatchdogReport& report, const ReplyContext& k) {
-    const std::string feed_error = k.watchdog.feed_failure();
+    const auto feed_error = k.watchdog.feed_failure();
     return {{"open", report.open},
             {"device", k.watchdog.device()},
-            {"fed", report.fed && feed_error.empty()},
+            {"fed", report.fed && !feed_error},
             {"starved_for_ms", ms(report.starved_for)},
             {"reset_within_ms", report.open ? ms(report.reset_within) : ordered_json(nullptr)},
-            {"trouble", k.watchdog.trouble()},
-            {"feed_error", feed_error},
+            {"trouble", k.watchdog.error().value_or("")},
+            {"feed_error", feed_error.value_or("")},
             {"enforces_lease", k.watchdog.lease_file().is_enforced()},
-            {"holder_error", k.watchdog.holder_trouble()}};
+            {"holder_error", k.watchdog.holder_error().value_or("")}};
 }
 
 /// Without the lists that grow with the square of the members, or with the VMs.
@@ -212,7 +212,7 @@ ordered_json brief_status(const NodeReport& report, const ReplyContext& k) {
             {"ledger", k.membership.follows_ledger()},
             {"removed", k.membership.removed()},
             {"recovered", recovered(k)},
-            {"trouble", trouble(k)},
+            {"trouble", membership_error(k)},
             {"state_disk", word(disk_of(k.node.roster().id(k.node.roster().self()), k).state)},
             {"isolated", report.isolated},
             {"cannot_testify", cannot_testify(report)},

@@ -38,14 +38,14 @@ void EventLog::save() {
         if (store_->next() != before) unsaved_.erase(unsaved_.begin(), end);
         if (!done) return failed(done.error());
     }
-    trouble_.clear();
+    error_.reset();
 }
 
 bool EventLog::open() {
     if (store_) return true;
     auto opened = store::EventsDatabase::open(options_.file, options_.store);
     if (!opened) {
-        trouble_ = opened.error().line;
+        error_ = opened.error().line;
         return false;
     }
     if (opened->set_aside) set_aside_ = *opened->set_aside;
@@ -55,8 +55,8 @@ bool EventLog::open() {
 }
 
 void EventLog::failed(const std::error_code& error) {
-    trouble_ = options_.file.string() + ": cannot be written (" + error.message() +
-               "): free space or fix the disk";
+    error_ = options_.file.string() + ": cannot be written (" + error.message() +
+             "): free space or fix the disk";
     // Opening it anew sets it aside.
     if (store::is_damage(error)) store_.reset();
 }
@@ -66,7 +66,9 @@ void EventLog::close() {
     store_.reset();
 }
 
-std::string EventLog::take_set_aside() { return std::exchange(set_aside_, {}); }
+std::optional<std::string> EventLog::take_set_aside() {
+    return std::exchange(set_aside_, std::nullopt);
+}
 
 // ---- Reading -----------------------------------------------------------------------------------
 
@@ -93,12 +95,12 @@ Bookmark EventLog::begin(std::optional<reboot_reason::Wall> since) {
 Page EventLog::read(Bookmark bookmark) {
     Page page;
     if (bookmark.opening != opening_) {
-        page.trouble = "the event store was reopened: try again";
+        page.error = "the event store was reopened: try again";
         return page;
     }
     catch_up(bookmark);
     if (bookmark.next < next_number()) stored(bookmark, page);
-    if (!page.trouble.empty()) return page;
+    if (page.error) return page;
     if (bookmark.next < std::min(next_number(), bookmark.end)) {
         page.rest = bookmark;
         return page;
@@ -137,7 +139,7 @@ void EventLog::stored(Bookmark& bookmark, Page& page) {
     });
     bookmark.next = last;
     if (!done) {
-        page.trouble = options_.file.string() + ": cannot be read (" + done.error().message() + ")";
+        page.error = options_.file.string() + ": cannot be read (" + done.error().message() + ")";
     }
 }
 

@@ -32,7 +32,7 @@ struct Bookmark {
 struct Page {
     std::vector<std::string> events;
     std::optional<Bookmark> rest;
-    std::string trouble;  ///< not empty: reading ends here, and this is why
+    std::optional<std::string> error{};  ///< why reading ends here
 };
 
 class EventLog {
@@ -44,7 +44,7 @@ class EventLog {
         std::size_t page_max = 256;      ///< events of one page that come from the file, > 0
     };
     struct Health {
-        std::string trouble;  ///< empty: what happens is written
+        std::optional<std::string> error{};  ///< why events cannot be written
         std::uint64_t unsaved = 0;
         std::uint64_t lost = 0;
 
@@ -64,9 +64,9 @@ class EventLog {
     Page read(Bookmark bookmark);
 
     std::size_t unsaved() const { return unsaved_.size(); }
-    Health health() const { return {trouble_, unsaved_.size(), lost_}; }
+    Health health() const { return {error_, unsaved_.size(), lost_}; }
     /// What was set aside since the last call, as a line for the log; empty where nothing was.
-    std::string take_set_aside();
+    std::optional<std::string> take_set_aside();
 
  private:
     bool open();
@@ -78,8 +78,8 @@ class EventLog {
     Options options_;
     std::optional<store::EventsDatabase> store_;
     std::deque<store::StoredEvent> unsaved_;
-    std::string trouble_;
-    std::string set_aside_;
+    std::optional<std::string> error_;
+    std::optional<std::string> set_aside_;
     std::uint64_t lost_ = 0;
     std::uint64_t opening_ = 0;
 };

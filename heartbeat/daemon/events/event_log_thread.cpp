@@ -75,9 +75,9 @@ bool EventLogThread::ask(const Question& question) {
 
 void EventLogThread::leave(int signal) { put({.kind = Note::Kind::leaving, .signal = signal}); }
 
-std::string EventLogThread::record_error() const {
+std::optional<std::string> EventLogThread::record_error() const {
     const int error = record_errno_;
-    if (error == 0) return "";
+    if (error == 0) return std::nullopt;
     return fmt::format("{}: cannot be written ({})", (state_ / "run").string(),
                        std::strerror(error));
 }
@@ -99,7 +99,7 @@ void EventLogThread::run() {
         const bool last = ending_;
         take_notes();
         const Moment now = steady_clock::now();
-        const bool many = reported_health_.trouble.empty() && event_log_.unsaved() >= batch_size;
+        const bool many = !reported_health_.error && event_log_.unsaved() >= batch_size;
         if (last || many || now >= save_at_) save(now);
         if (last) break;
         if (now >= alive_at_.load()) note_alive();
@@ -162,8 +162,8 @@ void EventLogThread::answer(const Question& question) {
 void EventLogThread::save(Moment now) {
     event_log_.save();
     save_at_ = event_log_.unsaved() == 0 ? Moment::max() : now + retry_time;
-    if (const std::string line = event_log_.take_set_aside(); !line.empty()) {
-        sink_(Remark{Level::warning, line});
+    if (const auto line = event_log_.take_set_aside()) {
+        sink_(Remark{Level::warning, *line});
     }
     report_health();
 }
@@ -173,11 +173,11 @@ void EventLogThread::report_health() {
     EventLog::Health health = event_log_.health();
     health.lost += overflow_.load(std::memory_order_relaxed);
     if (health == reported_health_) return;
-    if (!health.trouble.empty() && reported_health_.trouble.empty()) {
+    if (health.error && !reported_health_.error) {
         sink_(Remark{Level::warning,
-                     fmt::format("{}; events are kept in memory meanwhile", health.trouble)});
+                     fmt::format("{}; events are kept in memory meanwhile", *health.error)});
     }
-    if (health.trouble.empty() && !reported_health_.trouble.empty()) {
+    if (!health.error && reported_health_.error) {
         sink_(Remark{Level::notice, "writing events to disk again"});
     }
     if (health.lost != reported_health_.lost) {

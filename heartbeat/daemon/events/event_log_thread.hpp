@@ -70,7 +70,7 @@ class EventLogThread {
     void leave(int signal);
     /// The run record is written every alive_interval, which tests the disk on a quiet day too.
     /// Why its last write failed; empty: it succeeded.
-    std::string record_error() const;
+    std::optional<std::string> record_error() const;
     /// True while that write is due and has not returned.
     bool is_record_overdue() const { return std::chrono::steady_clock::now() > alive_at_.load(); }
 

@@ -59,8 +59,8 @@ struct LedgerStart {
     /// For a person: why the ledger is lost, or since when it is removed; of mode `ledger`, what
     /// has become of a recovery.
     std::string word;
-    bool generation_began = false;  ///< at this start: a recovery, or a restored backup
-    std::string write_error{};  ///< not empty: `opened` is a copy of the ledger, for this reason
+    bool generation_began = false;             ///< at this start: a recovery, or a restored backup
+    std::optional<std::string> write_error{};  ///< why `opened` is only a copy of the ledger
 };
 
 /// Looks, and begins what is to be begun. Error: one line for a person; nothing may start.

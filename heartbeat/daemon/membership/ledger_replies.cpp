@@ -233,7 +233,7 @@ std::string ledger_reply(const ReplyContext& k) {
     const ClusterState& state = agreement.state();
     const AgreedMember* coordinator = state.member(agreement.coordinator());
     const Votes count = votes(k);
-    reply["trouble"] = k.runner->trouble();
+    reply["trouble"] = k.runner->error().value_or("");
     reply["refused_by_cluster"] = word(k.runner->refused_invitation());
     reply["cluster"] = state.name;
     reply["uuid"] = wire::hex(state.uuid);

@@ -13,14 +13,14 @@ constexpr Duration disk_report_lasts = std::chrono::seconds(5);
 
 }  // namespace
 
-/// The first reason stands for as long as the fault lasts, so that people get one alert.
+/// The first reason stands for as long as the fault lasts, so that it causes one alert.
 void OwnDisk::follow(const DiskEvidence& evidence, Instant now) {
     using wire::StateDisk;
     pending_for_ = evidence.is_pending && pending_at_
                        ? pending_for_ + std::min(now - *pending_at_, disk_look_gap_max)
                        : Duration::zero();
     pending_at_ = evidence.is_pending ? std::optional(now) : std::nullopt;
-    const bool fails = !evidence.error.empty() && !evidence.is_full;
+    const bool fails = evidence.error && !evidence.is_full;
     const bool hangs = pending_for_ >= disk_hangs_after;
     const bool was_broken =
         report_.state == StateDisk::failing || report_.state == StateDisk::hanging;
@@ -30,7 +30,7 @@ void OwnDisk::follow(const DiskEvidence& evidence, Instant now) {
     if (report_.state == StateDisk::full && fails && now < full_until_) return;
     if (evidence.is_full) full_until_ = now + 2 * disk_trusted_after;
     if (fails)
-        report_ = {StateDisk::failing, evidence.error};
+        report_ = {StateDisk::failing, *evidence.error};
     else if (hangs)
         report_ = {StateDisk::hanging};
     else
@@ -58,7 +58,7 @@ wire::StateDiskReport PeerDisks::report(MemberId member) const {
     return known == bad_.end() ? wire::StateDiskReport{} : known->second.report;
 }
 
-std::string disk_trouble(const wire::StateDiskReport& report) {
+std::optional<std::string> disk_error(const wire::StateDiskReport& report) {
     switch (report.state) {
         case wire::StateDisk::ok: break;
         case wire::StateDisk::full:
@@ -73,7 +73,7 @@ std::string disk_trouble(const wire::StateDiskReport& report) {
             return "not voting, because the state disk does not answer; see `dmesg` on that node, "
                    "and fix the disk";
     }
-    return "";
+    return std::nullopt;
 }
 
 }  // namespace inquest::daemon

@@ -21,8 +21,8 @@ inline constexpr Duration disk_trusted_after{std::chrono::seconds(10)};
 
 struct DiskEvidence {
     bool is_full = false;
-    std::string error{};      ///< of the last write; empty: it succeeded
-    bool is_pending = false;  ///< a write has not returned in time
+    std::optional<std::string> error{};  ///< of the last write
+    bool is_pending = false;             ///< a write has not returned in time
 };
 
 class OwnDisk {
@@ -58,7 +58,7 @@ class PeerDisks {
     std::map<MemberId, Received> bad_;
 };
 
-/// Fact, cause and remedy for people; empty for a disk that works.
-std::string disk_trouble(const wire::StateDiskReport& report);
+/// Fact, cause and remedy; nothing for a disk that works.
+std::optional<std::string> disk_error(const wire::StateDiskReport& report);
 
 }  // namespace inquest::daemon

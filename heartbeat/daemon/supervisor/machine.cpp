@@ -17,7 +17,7 @@ std::string unknown_whether(const char* risk, const std::filesystem::path& file,
                        error.message(), risk);
 }
 
-std::string why_pausable(const std::filesystem::path& root) {
+std::optional<std::string> why_pausable(const std::filesystem::path& root) {
     constexpr const char* risk = "a virtual machine";
     constexpr const char* is_virtual = "this node is a virtual machine, which can be paused";
     const std::filesystem::path cpuinfo = root / "proc/cpuinfo";
@@ -27,7 +27,8 @@ std::string why_pausable(const std::filesystem::path& root) {
     const std::filesystem::path hypervisor = root / "sys/hypervisor/type";
     std::error_code error;
     if (std::filesystem::exists(hypervisor, error)) return is_virtual;
-    return error ? unknown_whether(risk, hypervisor, error) : "";
+    if (error) return unknown_whether(risk, hypervisor, error);
+    return std::nullopt;
 }
 
 /// `systemctl mask sleep.target` makes a link to /dev/null.
@@ -37,22 +38,22 @@ bool is_kept_from_sleep(const std::filesystem::path& root) {
            "/dev/null";
 }
 
-std::string why_suspendable(const std::filesystem::path& root) {
-    if (is_kept_from_sleep(root)) return "";
+std::optional<std::string> why_suspendable(const std::filesystem::path& root) {
+    if (is_kept_from_sleep(root)) return std::nullopt;
     const std::filesystem::path file = root / "sys/power/state";
     const auto states = files::read_start(file);
     // A kernel without power management has no such file.
-    if (!states && states.error() == std::errc::no_such_file_or_directory) return "";
+    if (!states && states.error() == std::errc::no_such_file_or_directory) return std::nullopt;
     if (!states) return unknown_whether("suspended", file, states.error());
-    if (states->empty()) return "";
+    if (states->empty()) return std::nullopt;
     return "this machine can be suspended (`systemctl mask sleep.target` forbids it)";
 }
 
 }  // namespace
 
-std::string why_no_reset_is_certain(const std::filesystem::path& root) {
-    const std::string pausable = why_pausable(root);
-    return pausable.empty() ? why_suspendable(root) : pausable;
+std::optional<std::string> why_no_reset_is_certain(const std::filesystem::path& root) {
+    if (auto pausable = why_pausable(root)) return pausable;
+    return why_suspendable(root);
 }
 
 }  // namespace inquest::daemon

@@ -15,6 +15,7 @@
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
 #include <fmt/format.h>
+#include <tl/expected.hpp>
 
 #include <algorithm>
 #include <array>
@@ -73,8 +74,8 @@ class Supervisor {
     void take(wire::BeatHandoverMessage& last_will);
     wire::WatchdogReply open_watchdog(const wire::OpenWatchdog& order);
     void replace_holder(const wire::HoldWatchdog& order, std::vector<Descriptor>& handed);
-    std::string start_holder(watchdog::WatchdogDevice& device, const BootMark& mark,
-                             Descriptor& daemon);
+    tl::expected<void, std::string> start_holder(watchdog::WatchdogDevice& device,
+                                                 const BootMark& mark, Descriptor& daemon);
     void speak();
     void send(const Beat& beat);
     void log(const std::string& text) const;
@@ -219,12 +220,13 @@ wire::WatchdogReply Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
     if (const auto problem = mark.set()) return wire::WatchdogRefused{*problem};
     auto opened = watchdog::open_watchdog(order);
     Descriptor no_daemon;
-    const std::string problem = opened ? start_holder(*opened, mark, no_daemon) : opened.error();
-    if (problem.empty()) return opened->told;
+    const auto started =
+        opened ? start_holder(*opened, mark, no_daemon) : tl::unexpected(opened.error());
+    if (started) return opened->told;
     if (opened) watchdog::close_watchdog(opened->fd);
     ::unlink((run_ / holder_socket).c_str());
     mark.clear();
-    return wire::WatchdogRefused{problem};
+    return wire::WatchdogRefused{started.error()};
 }
 
 /// The device stays open throughout, so this is no feed. The new holder begins connected to the
@@ -232,24 +234,25 @@ wire::WatchdogReply Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
 void Supervisor::replace_holder(const wire::HoldWatchdog& order, std::vector<Descriptor>& handed) {
     if (handed.size() != 2) return log("cannot replace inquest-holder: too many files are open");
     watchdog::WatchdogDevice device{std::move(handed[0]), order.open};
-    const std::string problem = start_holder(device, {order.mark, order.boot_id}, handed[1]);
-    if (problem.empty())
+    const auto started = start_holder(device, {order.mark, order.boot_id}, handed[1]);
+    if (started)
         service::send(handed[1].get(), wire::encode(wire::WatchdogReply(order.open)));
     else
-        log("cannot replace inquest-holder: " + problem);
+        log("cannot replace inquest-holder: " + started.error());
 }
 
-/// Returns the error, if any. The holder keeps nothing of the supervisor but its blocked signals.
-std::string Supervisor::start_holder(watchdog::WatchdogDevice& device, const BootMark& mark,
-                                     Descriptor& daemon) {
+/// The holder keeps nothing of the supervisor but its blocked signals.
+tl::expected<void, std::string> Supervisor::start_holder(watchdog::WatchdogDevice& device,
+                                                         const BootMark& mark, Descriptor& daemon) {
     Descriptor listening;
     try {
         listening = service::listening_socket(run_ / holder_socket, daemon_name);
     } catch (const service::Failure& failure) {
-        return failure.what();
+        return tl::unexpected(failure.what());
     }
     const pid_t holder = ::fork();
-    if (holder != 0) return holder > 0 ? "" : fmt::format("fork: {}", std::strerror(errno));
+    if (holder < 0) return tl::unexpected(fmt::format("fork: {}", std::strerror(errno)));
+    if (holder > 0) return {};
     ::setsid();
     ::prctl(PR_SET_NAME, holder_name);
     line_.close();

@@ -61,19 +61,19 @@ void WatchdogControl::consider(const Node& node, const config::HostConfig& confi
     if (watchdog_ && now >= holder_due_) watch_holder(now);
     if (holder_.is_there()) return;
     const bool is_wanted = config.watchdog && armed == Armed::yes && !watchdog_ && !leaving_;
-    if (!is_wanted && !watchdog_) trouble_.clear();
+    if (!is_wanted && !watchdog_) error_.reset();
     if (!is_wanted || now < ask_at_ || disk_hangs_) return;
     // It must reset nobody who has not got so far that it may be fed.
     if (node.lease().remaining(node.latest_reading()) <= Duration::zero()) return;
     ask_at_ = now + ask_again;
     if (!supervisor_.is_there()) {
-        trouble_ = "there is no keeper to hold it: start inquestd without --no-keeper";
+        error_ = "there is no keeper to hold it: start inquestd without --no-keeper";
         return;
     }
     wire::OpenWatchdog order = watchdog::order_for(*config.watchdog, config.cluster.timing);
     order.mark = watchdog_mark_.file().string();
     order.boot_id = watchdog_mark_.boot_id();
-    if (!supervisor_.ask(order)) trouble_ = "the keeper does not answer";
+    if (!supervisor_.ask(order)) error_ = "the keeper does not answer";
 }
 
 void WatchdogControl::call_holder() {
@@ -83,7 +83,7 @@ void WatchdogControl::call_holder() {
 void WatchdogControl::watch_holder(Instant now) {
     if (holder_died_at_ && holder_.take()) {
         holder_died_at_.reset();
-        holder_trouble_.clear();
+        holder_error_.reset();
         journal_.log(Level::notice, "a new inquest-holder keeps the watchdog open");
     }
     if (holder_.has_ended()) {
@@ -95,7 +95,7 @@ void WatchdogControl::watch_holder(Instant now) {
     }
     const bool is_overdue = holder_died_at_ && now - *holder_died_at_ >= holder_patience;
     if (is_overdue)
-        holder_trouble_ =
+        holder_error_ =
             "inquest-holder has died, and inquest-keeper has not replaced it, so a restart of "
             "inquestd would reset this machine";
     holder_due_ = now + (is_overdue ? holder_patience : Duration(1s));
@@ -114,31 +114,31 @@ void WatchdogControl::replace_holder() {
         holder_ = SupervisorLine(std::move(own_end));
 }
 
-void WatchdogControl::hear_supervisor() {
-    while (const auto news = supervisor_.take()) {
-        const auto* refused = std::get_if<wire::WatchdogRefused>(&news->told);
+void WatchdogControl::receive_from_keeper() {
+    while (const auto reply = supervisor_.take()) {
+        const auto* refused = std::get_if<wire::WatchdogRefused>(&reply->told);
         if (refused == nullptr) {
             // The holder of a daemon that has left disarms by itself.
             if (!leaving_) call_holder();
-        } else if (std::exchange(trouble_, refused->why) != refused->why) {
+        } else if (std::exchange(error_, refused->why) != refused->why) {
             journal_.log(Level::error, "no watchdog, so no guarded VM: " + refused->why);
         }
     }
 }
 
-std::optional<WatchdogOpened> WatchdogControl::take_news() {
+std::optional<WatchdogOpened> WatchdogControl::take_opened() {
     if (watchdog_ || !holder_.is_there()) return std::nullopt;
-    auto news = holder_.take();
-    if (!news && holder_.has_ended()) holder_ = SupervisorLine(Descriptor());
-    if (!news) return std::nullopt;
-    if (!news->fd.is_open()) {
-        trouble_ = "the holder could not hand it over: too many files are open";
+    auto reply = holder_.take();
+    if (!reply && holder_.has_ended()) holder_ = SupervisorLine(Descriptor());
+    if (!reply) return std::nullopt;
+    if (!reply->fd.is_open()) {
+        error_ = "the holder could not hand it over: too many files are open";
         return std::nullopt;
     }
-    fd_ = std::move(news->fd);
+    fd_ = std::move(reply->fd);
     // A daemon between must not make this thread wait.
     ::fcntl(fd_.get(), F_SETFL, ::fcntl(fd_.get(), F_GETFL) | O_NONBLOCK);
-    accept(std::get<wire::WatchdogIsOpen>(news->told));
+    accept(std::get<wire::WatchdogIsOpen>(reply->told));
     return WatchdogOpened{feed_interval(opened_.timeout), watchdog_->reset_within};
 }
 
@@ -151,22 +151,22 @@ void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
                  ? "softdog depends on the kernel that it must reset"
              : shared ? "watchdog-mux times its clients by the wall clock"
                       : why_no_reset_is_certain();
-    const bool is_trusted = doubt_.empty() || !open.trusted_because.empty();
+    const bool is_trusted = !doubt_ || !open.trusted_because.empty();
     watchdog_ = Watchdog{.kind = open.kind,
                          .trusted = is_trusted ? Trusted::yes : Trusted::no,
                          .reset_within = watchdog::promised_reset(open)};
     device_ = fmt::format("{}, {}", open.identity, text(open.timeout));
-    trouble_.clear();
+    error_.reset();
     journal_.log(Level::notice,
                  fmt::format("the watchdog is open ({}): without a lease this machine "
                              "is reset within {}",
                              device_, text(watchdog_->reset_within)));
-    if (!doubt_.empty())
+    if (doubt_)
         journal_.log(Level::warning,
-                     fmt::format("{}: {}", doubt_,
+                     fmt::format("{}: {}", *doubt_,
                                  is_trusted ? "trusted because: " + open.trusted_because
                                             : "its reset does not count as fencing"));
-    if (!doubt_.empty() && is_trusted) doubt_ += "; trusted because: " + open.trusted_because;
+    if (doubt_ && is_trusted) *doubt_ += "; trusted because: " + open.trusted_because;
 }
 
 void WatchdogControl::start_feeder() {
@@ -198,13 +198,14 @@ void WatchdogControl::feed() {
     feed_errno_ = error;
 }
 
-std::string WatchdogControl::feed_failure() const {
-    return watchdog_ && feed_errno_ != 0 ? std::strerror(feed_errno_) : "";
+std::optional<std::string> WatchdogControl::feed_failure() const {
+    if (!watchdog_ || feed_errno_ == 0) return std::nullopt;
+    return std::strerror(feed_errno_);
 }
 
 /// The mark is there before anybody relies on this guard: the first word of a boot waits for a
 /// disk.
-std::optional<std::string> WatchdogControl::take_guard_report(RunningVms guests) {
+tl::expected<void, std::string> WatchdogControl::take_guard_report(RunningVms guests) {
     if (guests == RunningVms::some && guests_ != guests)
         files::remove_own_file(run_ / wire::guard_idle_file);
     if (!guard_was_here_) {
@@ -214,14 +215,14 @@ std::optional<std::string> WatchdogControl::take_guard_report(RunningVms guests)
             const bool is_idle = guests == RunningVms::none ||
                                  (guests == RunningVms::unknown && is_marked_idle(run_));
             guests_ = is_idle ? RunningVms::none : RunningVms::unknown;
-            return problem;
+            return tl::unexpected(*problem);
         }
         // A guard of release 0.1 does not know the file.
         files::remove_own_file(run_ / wire::guard_idle_file);
         guard_was_here_ = true;
     }
     guests_ = guests == RunningVms::unknown ? unreported() : guests;
-    return std::nullopt;
+    return {};
 }
 
 RunningVms WatchdogControl::unreported() const {
@@ -269,7 +270,7 @@ void WatchdogControl::close() {
     fd_.close();
     watchdog_.reset();
     device_.clear();
-    holder_trouble_.clear();
+    holder_error_.reset();
 }
 
 }  // namespace inquest::daemon

@@ -18,6 +18,8 @@
 #include "heartbeat/daemon/supervisor/supervisor_line.hpp"
 #include "heartbeat/watchdog/feeder.hpp"
 
+#include <tl/expected.hpp>
+
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -39,14 +41,14 @@ class WatchdogControl {
     /// Asks for the watchdog as soon as it is wanted and may be fed.
     void consider(const Node& node, const config::HostConfig& config, Armed armed, Instant now);
     /// Reads the supervisor's answers.
-    void hear_supervisor();
+    void receive_from_keeper();
     /// The event for the core, once the holder has handed the watchdog over.
-    std::optional<WatchdogOpened> take_news();
+    std::optional<WatchdogOpened> take_opened();
     void feed();
     const LeaseFile& lease_file() const { return lease_file_; }
     LeaseFile& lease_file() { return lease_file_; }
     /// A guard says what runs, or has gone. Error: why that cannot be noted; then it is not known.
-    std::optional<std::string> take_guard_report(RunningVms guests);
+    tl::expected<void, std::string> take_guard_report(RunningVms guests);
     void guard_left() { guests_ = unreported(); }
     /// The daemon leaves, or takes no part any more: a watchdog that nobody needs is switched off.
     /// `may_start`: a guard may have been told to start a VM, whatever it has reported.
@@ -63,13 +65,13 @@ class WatchdogControl {
     /// "iTCO_wdt, 4 s"; empty while none is open.
     const std::string& device() const { return device_; }
     /// Why there is none, for a person; empty where nothing is wrong.
-    const std::string& trouble() const { return trouble_; }
+    const std::optional<std::string>& error() const { return error_; }
     /// Why its reset is in doubt, with a person's reason to trust it; empty where it is not.
-    const std::string& doubt() const { return doubt_; }
+    const std::optional<std::string>& doubt() const { return doubt_; }
     /// Why the last feed of the open watchdog failed; empty if it succeeded.
-    std::string feed_failure() const;
+    std::optional<std::string> feed_failure() const;
     /// Why a restart of this daemon would reset the machine; empty: a holder keeps the watchdog.
-    const std::string& holder_trouble() const { return holder_trouble_; }
+    const std::optional<std::string>& holder_error() const { return holder_error_; }
 
  private:
     void accept(const wire::WatchdogIsOpen& open);
@@ -96,10 +98,10 @@ class WatchdogControl {
     wire::WatchdogIsOpen opened_;  ///< as the holder handed it over
     std::optional<Instant> holder_died_at_;
     Instant holder_due_{};  ///< the next look at the holder
-    std::string holder_trouble_;
+    std::optional<std::string> holder_error_;
     std::string device_;
-    std::string trouble_;
-    std::string doubt_;
+    std::optional<std::string> error_;
+    std::optional<std::string> doubt_;
     Instant ask_at_{};    ///< not before
     int feed_errno_ = 0;  ///< of the last feed
     bool has_called_ = false;

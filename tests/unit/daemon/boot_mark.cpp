@@ -20,19 +20,19 @@ TEST_SUITE("boot mark") {
         WatchdogControl watchdog({supervisor, journal, folder.path(), "boot-1", folder.path(), {}});
         watchdog.set_disk_hangs(true);
         for (const RunningVms reported : {RunningVms::unknown, RunningVms::none}) {
-            CHECK(watchdog.take_guard_report(reported).has_value());
+            CHECK_FALSE(watchdog.take_guard_report(reported).has_value());
             CHECK((watchdog.guests() == RunningVms::none));
             CHECK(is_marked_idle(folder.path()));
         }
         SUBCASE("until the guard reports a VM") {
             for (const RunningVms reported : {RunningVms::some, RunningVms::unknown}) {
-                CHECK(watchdog.take_guard_report(reported).has_value());
+                CHECK_FALSE(watchdog.take_guard_report(reported).has_value());
                 CHECK((watchdog.guests() == RunningVms::unknown));
             }
         }
         SUBCASE("or may be given one") {
             watchdog.set_disk_hangs(false);
-            CHECK(!watchdog.take_guard_report(RunningVms::none));
+            CHECK(watchdog.take_guard_report(RunningVms::none).has_value());
         }
         CHECK(!is_marked_idle(folder.path()));
     }

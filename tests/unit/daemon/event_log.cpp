@@ -41,7 +41,7 @@ Words read(EventLog& event_log, std::optional<reboot_reason::Wall> since, Betwee
     std::optional<Bookmark> bookmark = event_log.begin(since);
     while (bookmark) {
         Page page = event_log.read(*bookmark);
-        CHECK(page.trouble.empty());
+        CHECK(!page.error);
         all.insert(all.end(), page.events.begin(), page.events.end());
         bookmark = page.rest;
         if (bookmark) between();
@@ -116,13 +116,14 @@ TEST_SUITE("diary") {
         EventLog event_log = event_log_in(folder, 10);
         add(event_log, 1, 14);
         event_log.save();
-        CHECK(event_log.health().trouble.find("not an ordinary file") != std::string::npos);
+        CHECK(event_log.health().error.value_or("").find("not an ordinary file") !=
+              std::string::npos);
         CHECK(event_log.health().unsaved == 10);
         CHECK(event_log.health().lost == 4);
         CHECK(read(event_log) == words(5, 14));
         std::filesystem::remove(folder.path() / "events.db");
         event_log.save();
-        CHECK(event_log.health() == EventLog::Health{.trouble = "", .unsaved = 0, .lost = 4});
+        CHECK(event_log.health() == EventLog::Health{.unsaved = 0, .lost = 4});
         CHECK(read(event_log) == words(5, 14));
     }
 
@@ -155,8 +156,9 @@ TEST_SUITE("diary") {
         EventLog event_log = event_log_in(folder);
         add(event_log, 301, 302);
         event_log.save();
-        CHECK(event_log.take_set_aside().find("events.db.damaged") != std::string::npos);
-        CHECK(event_log.take_set_aside().empty());
+        CHECK(event_log.take_set_aside().value_or("").find("events.db.damaged") !=
+              std::string::npos);
+        CHECK(!event_log.take_set_aside());
         CHECK(event_log.health() == EventLog::Health{});
         CHECK(read(event_log) == words(301, 302));
     }
@@ -170,7 +172,7 @@ TEST_SUITE("diary") {
         REQUIRE(first.rest.has_value());
         event_log.close();
         event_log.save();
-        CHECK_FALSE(event_log.read(*first.rest).trouble.empty());
+        CHECK(event_log.read(*first.rest).error.has_value());
     }
 }
 

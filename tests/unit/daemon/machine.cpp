@@ -25,7 +25,7 @@ struct Root {
     void link(const char* name, const char* target) const {
         std::filesystem::create_symlink(target, folder.path() / name);
     }
-    std::string doubt() const { return why_no_reset_is_certain(folder.path()); }
+    std::string doubt() const { return why_no_reset_is_certain(folder.path()).value_or(""); }
     bool doubts(const char* words) const { return doubt().find(words) != std::string::npos; }
 
     reboot_reason::Folder folder;

@@ -25,12 +25,13 @@ struct Scene {
 TEST_CASE("state disk: one that fails now and then has one lasting state") {
     Scene scene;
     CHECK(scene.after(1, fails) == "failing");
-    CHECK(disk_trouble(scene.disk.report()).find(fails.error) != std::string::npos);
+    CHECK(disk_error(scene.disk.report()).value_or("").find(fails.error.value_or("?")) !=
+          std::string::npos);
     CHECK(scene.after(9, works) == "failing");
     CHECK(scene.after(1, fails) == "failing");
     CHECK(scene.after(9, works) == "failing");
     CHECK(scene.after(1, works) == "ok");
-    CHECK(disk_trouble(scene.disk.report()).empty());
+    CHECK(!disk_error(scene.disk.report()));
 }
 
 TEST_CASE("state disk: it hangs after ten seconds in which the process itself ran") {

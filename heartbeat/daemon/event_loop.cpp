@@ -1,0 +1,151 @@
+#include "heartbeat/daemon/event_loop.hpp"
+
+#include <boost/asio/post.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <variant>
+
+namespace inquest::daemon {
+namespace {
+
+/// A reply takes less than this in a cluster of 32 nodes.
+constexpr Duration answer_time = std::chrono::milliseconds(3);
+
+}  // namespace
+
+EventLoop::EventLoop(const Parts& parts)
+    : io_(parts.io),
+      config_(parts.config),
+      journal_(parts.journal),
+      core_(parts.core),
+      traffic_(parts.traffic),
+      links_(parts.links),
+      control_(parts.control),
+      membership_(parts.membership),
+      lease_(parts.lease),
+      guard_(parts.guard),
+      keeper_(parts.keeper),
+      events_(parts.events),
+      health_(parts.health),
+      systemd_(parts.systemd) {}
+
+void EventLoop::wake() {
+    if (is_silent_) return;
+
+    // 1. Give the core its inputs. A VM that has just started must count before the next feed.
+    lease_.accept_watchdog();
+    lease_.follow_adoptions();
+    if (lease_.follow_arming(guard_.has_old_guard())) guard_.client().send_desired_state();
+    const Clocks clocks = read_clocks();
+    receive_heartbeats(clocks);
+    guard_.client().receive();
+
+    // 2. Decide, and save the lease before a heartbeat can announce it.
+    core_.step(clocks.now, Wake{clocks.raw});
+    lease_.save_lease_if_needed();
+
+    // 3. Act, and set the next deadline.
+    carry_out(clocks);
+    membership_.follow(core_.node().contacts());
+    publish_pulse(clocks.now);
+    events_.report_last_words(clocks);
+    lease_.tend_watchdog(clocks.now);
+    core_.arm_timer();
+
+    // 4. Do the work that must not delay a heartbeat.
+    health_.check(clocks);
+    events_.tend(clocks);
+    systemd_.update(lease_.armed(), clocks.now);
+    control_.serve_waiting();
+    if (const auto notice = traffic_.take_dismissal())
+        membership_.take_removal_notice(notice->sender, notice->index);
+    if (is_shutting_down_ && clocks.now >= stops_at_) io_.stop();
+}
+
+void EventLoop::receive_heartbeats(const Clocks& clocks) {
+    Node& node = core_.node();
+    Actions& actions = core_.actions();
+    links_.tend(clocks.now);
+    traffic_.reopen(clocks.now, node, actions);
+    traffic_.drain(clocks, node, actions);
+    if (const auto pill = traffic_.take_warning(); pill && membership_.is_ahead_of_ledger(*pill))
+        core_.step(clocks.now, PoisonPillSeen{pill->index});
+    for (const auto& change : traffic_.watch_devices(clocks.now, node, actions))
+        events_.report_local_half(change.path, change.good, change.reason);
+}
+
+void EventLoop::carry_out(const Clocks& clocks) {
+    Actions& actions = core_.actions();
+    // Heartbeats go first: neither a slow watchdog device nor an event may delay them.
+    for (const Action& action : actions) traffic_.send(action, clocks.now);
+    for (const Action& action : actions) {
+        if (std::holds_alternative<FeedWatchdog>(action)) lease_.feed_watchdog();
+    }
+    for (const Action& action : actions) {
+        if (const auto* transition = std::get_if<Transition>(&action))
+            events_.report(*transition, clocks);
+    }
+    const auto found = std::find_if(actions.begin(), actions.end(), [](const Action& action) {
+        return std::holds_alternative<Proposals>(action);
+    });
+    if (found == actions.end()) return actions.clear();
+    // The ledger may step the core again, which queues new actions.
+    const Proposals proposals = std::get<Proposals>(*found);
+    actions.clear();
+    membership_.submit(proposals);
+}
+
+/// The pulse shows peers that this loop runs, and how long it has waited for the disk and the
+/// guard.
+void EventLoop::publish_pulse(Instant now) {
+    const Identity& own = core_.identity();
+    const AgreementRunner* const runner = membership_.runner();
+    const Duration disk = runner == nullptr ? Duration::zero() : runner->disk_pending_for(now);
+    traffic_.show_pulse({.member = own.self,
+                         .incarnation = own.incarnation,
+                         .session = own.session,
+                         .boot_tag = own.boot_tag,
+                         .turns = ++wakes_,
+                         .at = now,
+                         .waits = {disk, guard_.client().silent_for(now)}});
+}
+
+void EventLoop::read_links() {
+    const Clocks clocks = read_clocks();
+    for (const netmon::Change& change : links_.read(clocks.now)) {
+        traffic_.link_changed(change, clocks.now, core_.node(), core_.actions());
+        events_.report_local_half(change.path.value, change.good, change.reason);
+    }
+    carry_out(clocks);
+}
+
+void EventLoop::shut_down() {
+    is_shutting_down_ = true;
+    guard_.begin_shutdown();
+    if (is_silent_) return io_.stop();
+    const Clocks clocks = read_clocks();
+    stops_at_ = clocks.now + 2 * config_.cluster.timing.beat_interval;
+    journal_.log(Level::notice, "shutting down, notifying peers");
+    core_.step(clocks.now, Leave{});
+    keeper_.update();
+    carry_out(clocks);
+}
+
+void EventLoop::stop_heartbeats() {
+    is_silent_ = true;
+    systemd_.show_removed();
+    keeper_.withdraw();
+    lease_.release_watchdog(is_silent_, guard_.client().has_guard());
+    // No wake follows that would serve the clients which wait for one.
+    boost::asio::post(io_, [this] {
+        while (control_.serve_waiting()) continue;
+    });
+}
+
+bool EventLoop::has_time() const {
+    if (is_silent_) return true;
+    return core_.node().next_deadline() - read_clocks().now > answer_time;
+}
+
+}  // namespace inquest::daemon

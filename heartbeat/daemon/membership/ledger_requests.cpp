@@ -1,0 +1,125 @@
+#include "heartbeat/daemon/membership/ledger_requests.hpp"
+
+#include "heartbeat/daemon/host/wall_time.hpp"
+#include "heartbeat/daemon/membership/asked_changes.hpp"
+#include "heartbeat/daemon/membership/lost_majority.hpp"
+#include "heartbeat/daemon/membership/recovering.hpp"
+#include "heartbeat/files/own_file.hpp"
+#include "heartbeat/reboot_reason/wall.hpp"
+#include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/bytes/binary_text.hpp"
+#include "vmguard/domain/back_end.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <string_view>
+#include <variant>
+
+namespace inquest::daemon {
+namespace {
+
+/// How long the ledger tries to commit a change, unless the request names another time.
+constexpr Duration request_time = std::chrono::seconds(60);
+constexpr std::chrono::seconds token_life = std::chrono::hours(1);
+
+reboot_reason::Wall read_wall() { return reboot_reason::Wall(read_clock(CLOCK_REALTIME)); }
+
+void describe_keeper(const VmUnguarded& unguarded, const ClusterState& state,
+                     nlohmann::ordered_json& reply) {
+    const std::string_view definition = state.vms.vm(unguarded.uuid)->settings.definition.text();
+    if (const AgreedMember* keeper = state.member(unguarded.keeper))
+        reply["keeper"] = keeper->name;
+    else
+        reply["leaves_copies"] = domain::back_end_of(definition).defines_on_each_node;
+}
+
+}  // namespace
+
+Reply LedgerRequests::reply(const wire::Request& request, const LedgerContext& known,
+                            AgreementRunner* runner) {
+    if (request.verb == wire::Verb::ledger) return ledger_reply(known);
+    if (known.runner == nullptr) return no_ledger_reply(known);
+    if (request.verb == wire::Verb::ask) return ask(request, *runner);
+    if (request.verb == wire::Verb::handling) return handling_reply(known, request.request);
+    if (request.verb == wire::Verb::token)
+        return token_reply(known, request.node, *request.secret,
+                           wall_seconds() + token_life.count());
+    if (request.verb == wire::Verb::state_text) return state_text_reply(known);
+    if (request.verb == wire::Verb::recover) return recover(*request.recovery, known);
+    return backup_reply(known, reboot_reason::wall_phrase(read_wall()));
+}
+
+/// The next start carries out the recovery, from what is on the disk and nothing else. So this run
+/// exits at once, before it can vote or accept another entry.
+std::string LedgerRequests::recover(const wire::RecoveryOrder& order, const LedgerContext& known) {
+    constexpr const char* what = "cannot start a new generation";
+    const auto refused = [&](std::string why, std::string remedy) {
+        return wire::to_text(
+            wire::ErrorReply{{what, std::move(why), std::move(remedy)}, wire::Exit::failed});
+    };
+    if (const auto obstacle = obstacle_to(order, known))
+        return refused(obstacle->why, obstacle->remedy);
+    const ledger::Ledger& ledger = known.runner->agreement().ledger();
+    const ConfirmedRecovery confirmed{.generation = order.generation + 1,
+                                      .term = ledger.term(),
+                                      .vote = ledger.vote(),
+                                      .last = ledger.log().last(),
+                                      .incarnation = identity_.incarnation,
+                                      .boot_tag = identity_.boot_tag,
+                                      .wall_seconds = wall_seconds(),
+                                      .person = order.person};
+    if (const auto problem = files::write_own_file(recover_file(state_), recovery_text(confirmed),
+                                                   files::Readers::owner))
+        return refused(*problem, "wait, then run the command again");
+    journal_.log(
+        Level::error,
+        fmt::format(
+            "{} declared the quorum of generation {} lost: restarting to begin generation {}",
+            order.person, order.generation, confirmed.generation));
+    exit_soon_();
+    return nlohmann::ordered_json{{"generation", confirmed.generation}}.dump();
+}
+
+/// Only a node that has joined by its own ledger knows the state that a change refers to.
+std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& runner) {
+    const ClusterState& state = runner.agreement().state();
+    const AgreedMember* self = state.member(identity_.self);
+    if (self == nullptr || self->standing != AgreedMember::Standing::joined)
+        return wire::to_text(wire::ErrorReply{
+            {"cannot submit the change", "this node has not joined its cluster yet",
+             "run it on a member; `inquest join` here shows what is missing"},
+            wire::Exit::failed});
+    const auto* guarded = std::get_if<wire::VmGuardChange>(&*request.change);
+    const AskedHere here{
+        {identity_.self, identity_.incarnation, identity_.boot_tag},
+        guarded == nullptr || guarded->keeps_definition ? nullptr : find_domain_(guarded->vm)};
+    // This node would own the running VM at once, which needs storage access first.
+    if (here.found != nullptr && here.found->running && runner.awaits_storage())
+        return wire::to_text(
+            wire::ErrorReply{{guarded->vm + " is not guarded",
+                              "it is running, and this node's storage may still be cut off",
+                              "see `inquest doctor` for the cause, or shut the VM down first"},
+                             wire::Exit::failed});
+    auto entry = sentence_of(*request.change, state, here);
+    if (!entry) return wire::to_text(wire::ErrorReply{entry.error(), wire::Exit::failed});
+    if (auto* lifted = std::get_if<HoldLifted>(&entry->body); lifted != nullptr && state.level >= 1)
+        lifted->last_fence_age = Duration::zero();  // an administrator's request skips the delay
+    nlohmann::ordered_json reply;
+    if (const auto* invited = std::get_if<Invited>(&entry->body))
+        reply["id"] = invited->member.id.value;
+    if (const auto* again = std::get_if<InvitedAnew>(&entry->body)) {
+        reply["id"] = again->member.value;
+        reply["anew"] = true;
+    }
+    if (const auto* unguarded = std::get_if<VmUnguarded>(&entry->body))
+        describe_keeper(*unguarded, state, reply);
+    if (entry->secret) reply["secret"] = wire::hex(*entry->secret);
+    if (entry->more) reply["more"] = true;
+    const Duration time = request.within.value_or(request_time);
+    reply["request"] = wire::to_text(runner.ask(std::move(entry->body), time));
+    return reply.dump();
+}
+
+}  // namespace inquest::daemon

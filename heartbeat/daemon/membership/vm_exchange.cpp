@@ -1,0 +1,92 @@
+#include "heartbeat/daemon/membership/vm_exchange.hpp"
+
+#include "heartbeat/core/cluster/vm_rules.hpp"
+#include "heartbeat/guests/vm_summary.hpp"
+#include "heartbeat/service/clocks.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <variant>
+
+namespace inquest::daemon {
+
+VmExchange::VmExchange(LedgerPort& port)
+    : port_(port),
+      reports_(
+          {port.identity().self, port.identity().incarnation, port.identity().boot_tag},
+          {.ask =
+               [this](ClusterEntry::Body body) {
+                   return port_.ask(std::move(body), own_request_time);
+               },
+           .handling = [this](RequestId request) { return port_.agreement().handling(request); }}) {
+}
+
+void VmExchange::take(GuardReports guard) {
+    std::optional<wire::GuardStatus>& status = guard.status;
+    guard_heard_at_ = read_clocks().now;
+    port_.step(guests::hypervisor_seen(port_.state(), port_.identity().self, status, guard.fitness,
+                                       guard.guard_level, guard.is_leased));
+    if (status && guard.guard_level < 2)
+        status->moves = guests::move_ends_of_old_guard(port_.state().vms, *status);
+    reports_.take(status);
+    reports_.press(port_.state());
+    reports_.hand_over(port_.state(), port_.agreement().vm_hosts(), read_clocks().now);
+    publish(status ? status->disk_report : wire::DiskReport());
+}
+
+/// A lost report is not sent again: the guard's next status replaces it a second later.
+void VmExchange::publish(const wire::DiskReport& disks) {
+    const wire::HypervisorReport report = reports_.status(port_.state().level);
+    vm_view_.take(port_.identity().self, report, read_clocks().now);
+    vm_view_.take_disk_report(port_.identity().self, disks, read_clocks().now);
+    std::vector<wire::Bytes> bodies = wire::encode(report);
+    for (wire::Bytes& body : wire::encode(disks)) bodies.push_back(std::move(body));
+    for (const wire::Bytes& body : bodies) {
+        port_.broadcast(bus::Kind::guests, body);
+    }
+}
+
+bool VmExchange::take(const bus::Message& message) {
+    const auto report = wire::decode_hypervisor_report(message.body);
+    if (report) vm_view_.take(message.sender, *report, read_clocks().now);
+    const auto disks = wire::decode_disk_report(message.body);
+    return disks && vm_view_.take_disk_report(message.sender, *disks, read_clocks().now);
+}
+
+void VmExchange::propose(const wire::DefinitionProposal& proposal) {
+    reports_.propose(proposal);
+    reports_.press(port_.state());
+}
+
+/// A guard reports each second. An owner without one says so, and `vm list` can name the cause.
+void VmExchange::report_missing_guard() {
+    const Instant now = read_clocks().now;
+    if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
+    if (!owns_any(port_.state(), port_.identity().self)) return;
+    const bool is_absent = reports_.status(port_.state().level).error == guests::guard_absent;
+    const wire::HypervisorReport report{
+        .incarnation = port_.identity().incarnation,
+        .error = is_absent ? guests::guard_absent : guests::guard_silent};
+    vm_view_.take(port_.identity().self, report, now);
+    const wire::Bytes body = wire::encode(report).front();
+    port_.broadcast(bus::Kind::guests, body);
+}
+
+void VmExchange::track_adoption(RequestId request, const ClusterEntry::Body& body) {
+    const auto* guarded = std::get_if<VmGuarded>(&body);
+    if (guarded == nullptr || !guarded->running) return;
+    if (!may_adopt()) adoptions_.clear();
+    adoptions_.push_back(request);
+}
+
+bool VmExchange::may_adopt() const {
+    using Stage = agreement::Handling::Stage;
+    return std::any_of(adoptions_.begin(), adoptions_.end(), [&](RequestId request) {
+        const auto handling = port_.agreement().handling(request);
+        return handling && (handling->stage == Stage::waiting ||
+                            (handling->stage == Stage::expired && handling->handed));
+    });
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,99 @@
+#include "heartbeat/daemon/node/event_reporter.hpp"
+
+#include "heartbeat/daemon/events/alert.hpp"
+#include "heartbeat/daemon/events/logged_event.hpp"
+#include "heartbeat/daemon/host/wall_time.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <utility>
+
+namespace inquest::daemon {
+namespace {
+
+Level level_of(const Transition& transition) {
+    if (transition.kind == Transition::Kind::would_have_failed_over ||
+        transition.kind == Transition::Kind::calls_for_condemnation)
+        return Level::warning;
+    if (transition.kind == Transition::Kind::fencing)
+        return transition.to == "unfenceable" || transition.to == "cut-off" ? Level::error
+               : transition.to == "later-level"                             ? Level::warning
+                                                                            : Level::notice;
+    if (transition.kind == Transition::Kind::space && transition.to != "enough")
+        return Level::error;
+    if (transition.kind == Transition::Kind::vm && transition.to == "down") return Level::error;
+    if (transition.kind == Transition::Kind::leg)
+        return transition.to == "good" || transition.to == "in-use" ? Level::notice
+                                                                    : Level::warning;
+    if (transition.kind == Transition::Kind::watchdog &&
+        (transition.to == "starved" || transition.to == "no-holder"))
+        return Level::error;
+    if (transition.to == "lost" || transition.to == "hung" || transition.to == "partitioned" ||
+        transition.to == "isolated" || transition.to == "held" || transition.to == "refused") {
+        return Level::warning;
+    }
+    return transition.kind == Transition::Kind::path ? Level::info : Level::notice;
+}
+
+}  // namespace
+
+EventReporter::EventReporter(const Parts& parts)
+    : config_(parts.config),
+      core_(parts.core),
+      journal_(parts.journal),
+      control_(parts.control),
+      membership_(parts.membership),
+      event_log_(parts.event_log),
+      traffic_(parts.traffic),
+      history_(config_.cluster, core_.name()) {}
+
+void EventReporter::report(const Transition& transition, const Clocks& clocks) {
+    const auto flaps = history_.heed(transition, clocks);
+    journal_.log(level_of(transition), transition);
+    LoggedEvent event{transition, wall_of(transition.when, clocks)};
+    if (control_.has_followers()) control_.report(event_message(event));
+    if (!config_.notify.empty() && is_alert(transition) && !history_.holds_back(transition))
+        membership_.notify(config_.notify,
+                           alert_environment(transition, wall_time(transition.when, clocks)));
+    event_log_.note(std::move(event));
+    if (flaps) report(*flaps, clocks);
+    if (transition.kind == Transition::Kind::last_words) return;
+    traffic_.write_down(
+        fmt::format("{} {}", wall_time(transition.when, clocks), log_line(transition)));
+    const auto peer = core_.node().roster().place(transition.peer);
+    if (transition.kind == Transition::Kind::verdict && transition.to == "hung" && peer)
+        traffic_.want_last_words(core_.node().roster().id(*peer));
+}
+
+void EventReporter::report_local_half(std::size_t path, bool good, const std::string& reason) {
+    journal_.log(
+        good ? Level::notice : Level::warning,
+        fmt::format("path={} local-half={}{}", config_.cluster.paths[path].name,
+                    good ? "good" : "broken", good ? "" : fmt::format(" reason=\"{}\"", reason)));
+    const Clocks clocks = read_clocks();
+    const PathId id(static_cast<std::uint8_t>(path));
+    if (const auto flaps = history_.own_half(id, good ? Way::up : Way::down, clocks))
+        report(*flaps, clocks);
+}
+
+void EventReporter::report_last_words(const Clocks& clocks) {
+    for (const auto& [member, lines] : traffic_.take_last_words()) {
+        const auto peer = core_.node().roster().place(member);
+        if (!peer) continue;
+        last_words_[core_.node().roster().name(*peer)] = {clocks.now, lines};
+        for (const std::string& line : lines)
+            report({.kind = Transition::Kind::last_words,
+                    .when = clocks.now,
+                    .observer = core_.name(),
+                    .peer = core_.node().roster().name(*peer),
+                    .reason = line},
+                   clocks);
+    }
+}
+
+void EventReporter::tend(const Clocks& clocks) {
+    for (const Transition& calm : history_.tend(clocks)) report(calm, clocks);
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,61 @@
+// Delivers each event to the journal, to `inquest events --follow`, to the alert program, to the
+// event log, and to the memory that peers read over RDMA if this node hangs.
+//
+// No call blocks. The caller must call tend() once in each wake, so that flapping paths calm down.
+#pragma once
+
+#include "heartbeat/config/host_config.hpp"
+#include "heartbeat/core/node/transition.hpp"
+#include "heartbeat/daemon/control/control.hpp"
+#include "heartbeat/daemon/control/reply_context.hpp"
+#include "heartbeat/daemon/events/event_log_thread.hpp"
+#include "heartbeat/daemon/host/journal.hpp"
+#include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/daemon/network/path_history.hpp"
+#include "heartbeat/daemon/network/traffic.hpp"
+#include "heartbeat/daemon/node/core_driver.hpp"
+#include "heartbeat/service/clocks.hpp"
+
+#include <cstddef>
+#include <map>
+#include <string>
+
+namespace inquest::daemon {
+
+class EventReporter {
+ public:
+    struct Parts {
+        const config::HostConfig& config;
+        const CoreDriver& core;
+        Journal& journal;
+        Control& control;
+        Membership& membership;
+        EventLogThread& event_log;
+        Traffic& traffic;
+    };
+
+    explicit EventReporter(const Parts& parts);
+
+    void report(const Transition& transition, const Clocks& clocks);
+    /// This node's end of a path has failed or recovered.
+    void report_local_half(std::size_t path, bool good, const std::string& reason);
+    /// Reports the events that have been read from hung peers since the last call.
+    void report_last_words(const Clocks& clocks);
+    void tend(const Clocks& clocks);
+
+    const PathHistory& history() const { return history_; }
+    const std::map<std::string, LastWords>& last_words() const { return last_words_; }
+
+ private:
+    const config::HostConfig& config_;
+    const CoreDriver& core_;
+    Journal& journal_;
+    Control& control_;
+    Membership& membership_;
+    EventLogThread& event_log_;
+    Traffic& traffic_;
+    PathHistory history_;
+    std::map<std::string, LastWords> last_words_;  ///< the newest, by the peer's name
+};
+
+}  // namespace inquest::daemon

@@ -1,0 +1,62 @@
+#include "heartbeat/daemon/node/guard_link.hpp"
+
+#include "heartbeat/service/clocks.hpp"
+
+namespace inquest::daemon {
+
+GuardLink::GuardLink(const Parts& parts)
+    : self_(parts.core.identity().self),
+      membership_(parts.membership),
+      lease_(parts.lease),
+      client_(parts.io, parts.socket, parts.journal,
+              {self_, parts.core.identity().incarnation, parts.core.identity().boot_tag},
+              parts.lease_length, callbacks()) {}
+
+/// The client calls those that use runner() unchecked only while current_state() is not null.
+GuardClient::Callbacks GuardLink::callbacks() {
+    return {.state = [this] { return current_state(); },
+            .lease = [this] { return lease_.vm_lease(); },
+            .bare_lease = [this] { return lease_.bare_lease(); },
+            .failures_acked =
+                [this] {
+                    const AgreementRunner* runner = membership_.runner();
+                    return runner == nullptr ? 0 : runner->failures_acked();
+                },
+            .on_status = [this](const auto& status) { return take_status(status); },
+            .on_fitness = [this] { report_hypervisor(client_.status()); },
+            .hosts = [this] { return membership_.runner()->agreement().vm_hosts(); },
+            .on_proposal = [this](const auto& proposal) { membership_.propose(proposal); },
+            .peer_report =
+                [this] {
+                    return membership_.runner()->vm_view().disk_report_for(self_,
+                                                                           read_clocks().now);
+                },
+            .vote_needed =
+                [this] {
+                    return membership_.runner()->vm_view().is_another_stopping(self_,
+                                                                               read_clocks().now);
+                }};
+}
+
+const ClusterState* GuardLink::current_state() const {
+    if (!membership_.follows_ledger() || membership_.removed()) return nullptr;
+    const agreement::Agreement& agreement = membership_.runner()->agreement();
+    return agreement.is_caught_up() ? &agreement.state() : nullptr;
+}
+
+tl::expected<void, std::string> GuardLink::take_status(
+    const std::optional<wire::GuardStatus>& status) {
+    auto trusted = lease_.take_guard_status(status);
+    report_hypervisor(trusted ? status : std::nullopt);
+    return trusted;
+}
+
+void GuardLink::report_hypervisor(const std::optional<wire::GuardStatus>& status) {
+    membership_.take(
+        {.status = status,
+         .fitness = client_.newest_fitness(),
+         .guard_level = client_.guard_level(),
+         .is_leased = !is_shutting_down_ && lease_.vm_lease().left > Duration::zero()});
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,107 @@
+#include "heartbeat/daemon/node/health_monitor.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+namespace inquest::daemon {
+
+void HealthMonitor::check(const Clocks& clocks) {
+    report_storage(clocks);
+    if (clocks.now < health_due_) return;
+    health_due_ = clocks.now + std::chrono::seconds(1);
+    membership_.tend(
+        {.error = event_log_.record_error(), .is_pending = event_log_.is_record_overdue()});
+    watchdog_.set_disk_hangs(is_disk_hanging());
+    report_holder(clocks);
+    if (const AgreementRunner* runner = membership_.runner()) report_outages(*runner, clocks);
+}
+
+bool HealthMonitor::is_disk_hanging() const {
+    const AgreementRunner* runner = membership_.runner();
+    return runner != nullptr && event_log_.is_record_overdue() &&
+           runner->disk_of(core_.identity().self).state == wire::StateDisk::hanging;
+}
+
+/// A node whose VM storage does not respond is degraded, however good its heartbeats are.
+void HealthMonitor::report_storage(const Clocks& clocks) {
+    const AgreementRunner* runner = membership_.runner();
+    if (runner == nullptr || clocks.now < storage_due_) return;
+    storage_due_ = clocks.now + std::chrono::seconds(1);
+    report_findings(*runner, clocks);
+    const auto changes =
+        storage_.follow(runner->agreement().state(), runner->vm_view(), clocks.now);
+    for (const guests::StorageWatch::Change& change : changes) {
+        const auto place = core_.node().roster().place(change.node);
+        const Verdict heard = place ? core_.node().pronounced(*place) : Verdict::unknown;
+        if (heard != Verdict::alive && heard != Verdict::degraded) continue;
+        const bool over = change.error.empty();
+        events_.report({.kind = Transition::Kind::verdict,
+                        .when = clocks.now,
+                        .observer = core_.name(),
+                        .peer = change.node,
+                        .path = "",
+                        .from = std::string(word(over ? Verdict::degraded : heard)),
+                        .to = std::string(word(over ? heard : Verdict::degraded)),
+                        .facts = over ? "storage=answers" : "storage=silent",
+                        .reason = over ? "VM storage is responding again" : change.error},
+                       clocks);
+    }
+}
+
+void HealthMonitor::report_findings(const AgreementRunner& runner, const Clocks& clocks) {
+    for (const guests::FindingWatch::Change& change :
+         findings_.follow(runner.agreement().state(), runner.vm_view(), clocks.now)) {
+        const bool over = change.text.empty();
+        events_.report(
+            {.kind = Transition::Kind::vm,
+             .when = clocks.now,
+             .observer = core_.name(),
+             .peer = change.node,
+             .from = std::string(over ? change.kind : "none"),
+             .to = std::string(over ? "none" : change.kind),
+             .facts = guests::vm_fact(change.vm),
+             .reason = over ? fmt::format("{}: the finding {} has cleared", change.vm, change.kind)
+                            : change.text},
+            clocks);
+    }
+}
+
+void HealthMonitor::report_holder(const Clocks& clocks) {
+    const auto& error = watchdog_.holder_error();
+    const bool is_missing = error.has_value();
+    if (std::exchange(is_holder_missing_, is_missing) == is_missing) return;
+    const std::string& self = core_.name();
+    events_.report({.kind = Transition::Kind::watchdog,
+                    .when = clocks.now,
+                    .observer = self,
+                    .peer = self,
+                    .from = is_missing ? "holder" : "no-holder",
+                    .to = is_missing ? "no-holder" : "holder",
+                    .reason = error.value_or("a new inquest-holder keeps the watchdog open")},
+                   clocks);
+}
+
+void HealthMonitor::report_outages(const AgreementRunner& runner, const Clocks& clocks) {
+    const agreement::Agreement& agreement = runner.agreement();
+    const auto changes = outages_.follow(agreement.state(), runner.vm_view(), agreement.vm_hosts(),
+                                         clocks.now, clocks.realtime / std::chrono::seconds(1),
+                                         agreement.coordinator() != nobody && core_.has_lease());
+    const std::string& self = core_.name();
+    for (const guests::OutageWatch::Change& change : changes) {
+        const bool is_down = change.kind == guests::OutageWatch::Change::Kind::down;
+        events_.report({.kind = Transition::Kind::vm,
+                        .when = clocks.now,
+                        .observer = self,
+                        .peer = change.node.empty() ? self : change.node,
+                        .from = is_down ? "none" : "down",
+                        .to = is_down ? "down" : "none",
+                        .facts = guests::vm_fact(change.vm),
+                        .reason = change.text},
+                       clocks);
+    }
+}
+
+}  // namespace inquest::daemon

@@ -1,0 +1,53 @@
+// The checks that run once a second: VM storage, findings about VMs, the state disk,
+// inquest-holder, and VMs that stay down.
+//
+// The caller calls check() in each wake, after the heartbeats have left. Each fault is reported as
+// one event when it begins, and one when it ends.
+#pragma once
+
+#include "heartbeat/daemon/events/event_log_thread.hpp"
+#include "heartbeat/daemon/membership/membership.hpp"
+#include "heartbeat/daemon/node/core_driver.hpp"
+#include "heartbeat/daemon/node/event_reporter.hpp"
+#include "heartbeat/daemon/supervisor/watchdog_control.hpp"
+#include "heartbeat/guests/outage_watch.hpp"
+#include "heartbeat/guests/storage_watch.hpp"
+#include "heartbeat/guests/vm_findings.hpp"
+#include "heartbeat/service/clocks.hpp"
+
+namespace inquest::daemon {
+
+class HealthMonitor {
+ public:
+    HealthMonitor(const CoreDriver& core, Membership& membership, WatchdogControl& watchdog,
+                  const EventLogThread& event_log, EventReporter& events)
+        : core_(core),
+          membership_(membership),
+          watchdog_(watchdog),
+          event_log_(event_log),
+          events_(events) {}
+
+    void check(const Clocks& clocks);
+    bool is_disk_hanging() const;
+    const guests::OutageWatch& outages() const { return outages_; }
+
+ private:
+    void report_storage(const Clocks& clocks);
+    void report_findings(const AgreementRunner& runner, const Clocks& clocks);
+    void report_holder(const Clocks& clocks);
+    void report_outages(const AgreementRunner& runner, const Clocks& clocks);
+
+    const CoreDriver& core_;
+    Membership& membership_;
+    WatchdogControl& watchdog_;
+    const EventLogThread& event_log_;
+    EventReporter& events_;
+    guests::FindingWatch findings_;
+    guests::OutageWatch outages_;
+    guests::StorageWatch storage_;
+    Instant health_due_{};
+    Instant storage_due_{};
+    bool is_holder_missing_ = false;  ///< as reported last
+};
+
+}  // namespace inquest::daemon
