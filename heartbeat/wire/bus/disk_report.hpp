@@ -81,11 +81,10 @@ void fields(Pack& pack, typename Pack::template Of<DiskReport>& all) {
 
 template <typename Pack>
 void disks(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all, std::size_t most) {
-    constexpr std::size_t yes_or_no = 2;
     pack.list(all, most, [&](auto& disk) {
         pack.number(disk.disk);
         pack.number(disk.storage);
-        pack.word(disk.shareable, yes_or_no);
+        pack.word(disk.shareable, truth_values);
     });
 }
 

@@ -15,8 +15,6 @@
 
 namespace inquest::wire {
 
-inline constexpr std::size_t two = 2;  ///< enumerators of a yes or no
-
 // ---- The state's parts --------------------------------------------------------------------------
 
 /// A length or an offset in a definition: two bytes below level 3.
@@ -142,7 +140,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         pack.number(failure.epoch);
         pack.number(failure.wall_seconds);
         if (pack.level() >= 1) pack.text(failure.why, vm_failure_why_bytes_max);
-        if (pack.level() >= 3) pack.word(failure.uses_restart, two);
+        if (pack.level() >= 3) pack.word(failure.uses_restart, truth_values);
     });
     if (pack.level() < 1) return;
     pack.word(vm.drift.what, vm_drifts);
@@ -154,11 +152,11 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         pack.text(option.name, vm_option_name_bytes_max);
         pack.text(option.value, vm_option_value_bytes_max);
     });
-    pack.word(vm.is_released, two);
-    pack.word(vm.is_started_by_hand, two);
+    pack.word(vm.is_released, truth_values);
+    pack.word(vm.is_started_by_hand, truth_values);
     pack.number(vm.move.index);
-    pack.word(vm.move.is_live_only, two);
-    pack.word(vm.move.is_cancelled, two);
+    pack.word(vm.move.is_live_only, truth_values);
+    pack.word(vm.move.is_cancelled, truth_values);
     pack.optional(vm.failed_move, [&](auto& failed) {
         pack.number(failed.to);
         pack.word(failed.cause, word_count<FailedMove::Cause>());
@@ -167,7 +165,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
     pack.optional(vm.arrival, [&](auto& arrival) {
         pack.number(arrival.member);
         pack.number(arrival.epoch);
-        pack.word(arrival.is_paused, two);
+        pack.word(arrival.is_paused, truth_values);
     });
 }
 
@@ -213,7 +211,7 @@ void fields(Pack& pack, typename Pack::template Of<VmGuarded>& guarded) {
         pack.number(running.incarnation);
     });
     // Only a VM that this node's guard has shown can be running.
-    if (pack.level() >= 3 && !guarded.running) pack.word(guarded.keeps_definition, two);
+    if (pack.level() >= 3 && !guarded.running) pack.word(guarded.keeps_definition, truth_values);
 }
 
 template <typename Pack>
@@ -235,10 +233,10 @@ void fields(Pack& pack, typename Pack::template Of<VmWanted>& wanted) {
     pack.fixed(wanted.uuid);
     pack.word(wanted.wanted, word_count<Wanted>());
     pack.number(wanted.at);
-    if (pack.level() >= 1) pack.word(wanted.from_agreed, two);
+    if (pack.level() >= 1) pack.word(wanted.from_agreed, truth_values);
     if (pack.level() < 3) return;
     pack.number(wanted.from);
-    pack.word(wanted.is_live_only, two);
+    pack.word(wanted.is_live_only, truth_values);
 }
 
 template <typename Pack>
@@ -247,7 +245,7 @@ void fields(Pack& pack, typename Pack::template Of<VmGiven>& given) {
     pack.number(given.member);
     pack.number(given.incarnation);
     pack.number(given.epoch);
-    if (pack.level() >= 3) pack.word(given.has_copy, two);
+    if (pack.level() >= 3) pack.word(given.has_copy, truth_values);
 }
 
 template <typename Pack>
@@ -259,7 +257,7 @@ void fields(Pack& pack, typename Pack::template Of<VmReleased>& released) {
     if (pack.level() >= 1) pack.text(released.how, last_stop_bytes_max);
     if (pack.level() < 3) return;
     pack.number(released.migrated_to);
-    pack.word(released.is_paused, two);
+    pack.word(released.is_paused, truth_values);
 }
 
 template <typename Pack>

@@ -1,312 +1,275 @@
 #include "heartbeat/wire/local/change.hpp"
 
 #include "heartbeat/core/cluster/host_memory.hpp"
-#include "heartbeat/wire/local/change_fields.hpp"
+#include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/wire/local/change_json.hpp"
+#include "heartbeat/wire/local/json_forms.hpp"
 
-#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
-#include <type_traits>
-#include <utility>
 
 namespace inquest::wire {
 namespace {
 
-using Json = nlohmann::json;
+/// In the order of Change's alternatives.
+constexpr std::array<std::string_view, std::variant_size_v<Change>> change_kinds{
+    "invite",
+    "remove",
+    "arm",
+    "maintenance",
+    "rekey",
+    "timing",
+    "path",
+    "confirm-off",
+    "release",
+    "fence-device",
+    "fence-device-drop",
+    "fence-plan",
+    "storm-guard",
+    "withdraw-word",
+    "switch-off",
+    "vm-guard",
+    "vm-unguard",
+    "vm-want",
+    "address",
+    "barrier",
+    "overcommit"};
+static_assert(!change_kinds.back().empty());
 
-std::uint64_t ns(Duration length) { return static_cast<std::uint64_t>(length.count()); }
-
-// ---- Writing ------------------------------------------------------------------------------------
-
-Json written(const InviteChange& change) {
-    return {{"kind", "invite"},
-            {"name", change.name},
-            {"role", word(change.role)},
-            {"vote", change.vote == Vote::yes},
-            {"addresses", change.addresses}};
-}
-Json written(const RemoveChange& change) { return {{"kind", "remove"}, {"node", change.node}}; }
-Json written(const ArmChange& change) {
-    return {{"kind", "arm"}, {"armed", change.armed == Armed::yes}};
-}
-Json written(const MaintenanceChange& change) {
-    Json fields = {{"kind", "maintenance"},
-                   {"node", change.node},
-                   {"on", change.maintenance == Maintenance::on}};
-    if (change.keeps_vms) fields["keeps_vms"] = true;
-    return fields;
-}
-Json written(const RekeyChange&) { return {{"kind", "rekey"}}; }
-Json written(const TimingChange& change) {
-    return {{"kind", "timing"},
-            {"beat_interval_ns", ns(change.timing.beat_interval)},
-            {"path_limit_ns", ns(change.timing.path_limit)},
-            {"condemn_after_ns", ns(change.timing.condemn_after)},
-            {"boot_grace_ns", ns(change.timing.boot_grace)},
-            {"lease_ns", ns(change.timing.lease)},
-            {"restart_grace_ns", ns(change.timing.restart_grace)},
-            {"watchdog_ns", ns(change.timing.watchdog)},
-            {"margin_ns", ns(change.timing.margin)},
-            {"pulse_limit_ns", ns(change.timing.pulse_limit)}};
-}
-Json written(const PathChange& change) {
-    return {{"kind", "path"},
-            {"place", change.path.value},
-            {"name", change.settings.name},
-            {"path_kind", word(change.settings.kind)},
-            {"fate", change.settings.fate},
-            {"port", change.settings.port},
-            {"off", change.settings.admin == Switched::off}};
-}
-Json written(const ConfirmOffChange& change) {
-    return {{"kind", "confirm-off"}, {"node", change.node}, {"person", change.person}};
-}
-Json written(const WithdrawWordChange& change) {
-    return {{"kind", "withdraw-word"}, {"node", change.node}, {"person", change.person}};
-}
-Json written(const SwitchOffChange& change) {
-    return {{"kind", "switch-off"}, {"node", change.node}, {"person", change.person}};
-}
-Json written(const ReleaseChange& change) { return {{"kind", "release"}, {"node", change.node}}; }
-Json written(const FenceDeviceChange& change) {
-    Json fields = {{"kind", "fence-device"},          {"name", change.name},
-                   {"agent", change.agent},           {"proves", word(change.proves)},
-                   {"options", change.options},       {"plugs", change.plugs},
-                   {"secrets", change.secrets},       {"run_by", change.run_by},
-                   {"timeout_ns", ns(change.timeout)}};
-    if (!change.covers.empty()) fields["covers"] = change.covers;
-    return fields;
-}
-Json written(const FenceDeviceDropChange& change) {
-    return {{"kind", "fence-device-drop"}, {"name", change.name}};
-}
-Json written(const FencePlanChange& change) {
-    Json fields = {{"kind", "fence-plan"},        {"node", change.node},
-                   {"levels", change.levels},     {"delay_ns", ns(change.delay)},
-                   {"priority", change.priority}, {"fate", change.fate}};
-    if (change.any_outlet_suffices) fields["any_outlet_suffices"] = true;
-    return fields;
-}
-Json written(const StormGuardChange& change) {
-    return {{"kind", "storm-guard"},
-            {"limit", change.storm.limit},
-            {"window_ns", ns(change.storm.window)}};
-}
-
-Json written(const VmGuardChange& change) {
-    Json fields = {{"kind", "vm-guard"},
-                   {"vm", change.vm},
-                   {"priority", change.priority},
-                   {"group", change.group},
-                   {"nodes", change.nodes},
-                   {"on_isolation", word(change.on_isolation)},
-                   {"restarts", change.restarts.most},
-                   {"window_ns", ns(change.restarts.window)},
-                   {"probes", change.probes}};
-    if (change.shutdown_timeout != Duration::zero())
-        fields["shutdown_timeout_ns"] = ns(change.shutdown_timeout);
-    if (change.on_shutdown) fields["on_shutdown"] = word(*change.on_shutdown);
-    if (change.migration_timeout) fields["migration_timeout_ns"] = ns(*change.migration_timeout);
-    if (change.keeps_definition) fields["keeps_definition"] = true;
-    return fields;
-}
-Json written(const AddressChange& change) {
-    return {{"kind", "address"},
-            {"node", change.node},
-            {"path", change.path},
-            {"address", change.address}};
-}
-Json written(const BarrierChange&) { return {{"kind", "barrier"}}; }
-Json written(const VmUnguardChange& change) {
-    Json fields = {{"kind", "vm-unguard"}, {"vm", change.vm}};
-    if (!change.keeper.empty()) fields["keeper"] = change.keeper;
-    return fields;
-}
-Json written(const VmWantChange& change) {
-    Json fields = {{"kind", "vm-want"},
-                   {"vm", change.vm},
-                   {"running", change.wanted == Wanted::running},
-                   {"node", change.node}};
-    if (change.from_agreed) fields["from_agreed"] = true;
-    if (!change.from.empty()) fields["from"] = change.from;
-    if (change.is_live_only) fields["live_only"] = true;
-    return fields;
-}
-Json written(const OvercommitChange& change) {
-    return {{"kind", "overcommit"}, {"percent", change.percent}};
-}
-
-// ---- Reading ------------------------------------------------------------------------------------
-
-constexpr std::array<std::string_view, 21> kinds{"invite",
-                                                 "remove",
-                                                 "arm",
-                                                 "maintenance",
-                                                 "rekey",
-                                                 "timing",
-                                                 "path",
-                                                 "confirm-off",
-                                                 "release",
-                                                 "fence-device",
-                                                 "fence-device-drop",
-                                                 "fence-plan",
-                                                 "storm-guard",
-                                                 "withdraw-word",
-                                                 "switch-off",
-                                                 "vm-guard",
-                                                 "vm-unguard",
-                                                 "vm-want",
-                                                 "address",
-                                                 "barrier",
-                                                 "overcommit"};
 /// "bmc-n3+pdu-a+pdu-b+self".
 constexpr std::size_t level_bytes_max = fence_parts_max * (fence_name_bytes_max + 1);
+/// Far above what the rules accept, and low enough that no sum of durations overflows.
+constexpr std::uint64_t length_ns_max =
+    std::chrono::nanoseconds(std::chrono::hours(24 * 366)).count();
 
-// Each reads into a change of its kind; one field a statement, for the first mistake is told.
+constexpr form::Token name_form{name_bytes_max};
+constexpr form::Token device_name_form{fence_name_bytes_max};
+constexpr form::Token address_form{address_bytes_max};
 
-void read(Fields& fields, InviteChange& change) {
-    change.name = fields.text("name", name_bytes_max);
-    change.role = fields.choice<Role>("role");
-    change.vote = fields.flag("vote") ? Vote::yes : Vote::no;
-    change.addresses = fields.addresses("addresses");
-}
-void read(Fields& fields, RemoveChange& change) {
-    change.node = fields.text("node", name_bytes_max);
-}
-void read(Fields& fields, ArmChange& change) {
-    change.armed = fields.flag("armed") ? Armed::yes : Armed::no;
-}
-void read(Fields& fields, MaintenanceChange& change) {
-    change.node = fields.text("node", name_bytes_max);
-    change.maintenance = fields.flag("on") ? Maintenance::on : Maintenance::off;
-    change.keeps_vms = fields.flag_if_any("keeps_vms");
-}
-void read(Fields&, RekeyChange&) {}
-void read(Fields& fields, TimingChange& change) {
-    change.timing.beat_interval = fields.length("beat_interval_ns");
-    change.timing.path_limit = fields.length("path_limit_ns");
-    change.timing.condemn_after = fields.length("condemn_after_ns");
-    change.timing.boot_grace = fields.length("boot_grace_ns");
-    change.timing.lease = fields.length("lease_ns");
-    change.timing.restart_grace = fields.length("restart_grace_ns");
-    change.timing.watchdog = fields.length("watchdog_ns");
-    change.timing.margin = fields.length("margin_ns");
-    change.timing.pulse_limit = fields.length("pulse_limit_ns");
-}
-void read(Fields& fields, PathChange& change) {
-    change.path = PathId(static_cast<std::uint8_t>(fields.number("place", 0, paths_max - 1)));
-    change.settings.name = fields.text("name", name_bytes_max);
-    change.settings.kind = fields.choice<PathKind>("path_kind");
-    change.settings.fate = fields.text("fate", name_bytes_max);
-    change.settings.port = static_cast<std::uint16_t>(fields.number("port", 1, 65535));
-    change.settings.admin = fields.flag("off") ? Switched::off : Switched::on;
+struct Nanoseconds {
+    nlohmann::json write(Duration value) const { return static_cast<std::uint64_t>(value.count()); }
+    JsonResult read(const JsonField& field, Duration& value) const {
+        Duration::rep count = 0;
+        JsonResult result = form::Number{0, length_ns_max}.read(field, count);
+        value = Duration(count);
+        return result;
+    }
+};
+
+/// form::Choice or form::OneOf, with the error of a name for a value that is not even a name.
+template <typename Words = form::Choice>
+struct Keyword : Words {
+    template <typename Value>
+    JsonResult read(const JsonField& field, Value& value) const {
+        std::string text;
+        if (JsonResult result = name_form.read(field, text); !result) return result;
+        return Words::read(field, value);
+    }
+};
+
+/// May be empty or have spaces.
+form::Reworded<form::Line> free_text(std::size_t most) {
+    return {{0, most}, "is not a text of at most " + std::to_string(most) + " bytes on one line"};
 }
 
-void read(Fields& fields, ConfirmOffChange& change) {
-    change.node = fields.text("node", name_bytes_max);
-    change.person = fields.text("person", name_bytes_max);
-}
-void read(Fields& fields, WithdrawWordChange& change) {
-    change.node = fields.text("node", name_bytes_max);
-    change.person = fields.text("person", name_bytes_max);
-}
-void read(Fields& fields, SwitchOffChange& change) {
-    change.node = fields.text("node", name_bytes_max);
-    change.person = fields.text("person", name_bytes_max);
-}
-void read(Fields& fields, ReleaseChange& change) {
-    change.node = fields.text("node", name_bytes_max);
+struct VmNameForm {
+    nlohmann::json write(const std::string& name) const { return name; }
+    JsonResult read(const JsonField& field, std::string& name) const {
+        JsonResult result = free_text(vm_name_bytes_max).read(field, name);
+        return result && name.empty() ? field.is_not("the name of a VM") : result;
+    }
+};
+
+form::Reworded<form::List<form::Token>> token_list(std::size_t count_max, std::size_t most) {
+    return {{count_max, {most}}, "is not a list of texts"};
 }
 
-void read(Fields& fields, FenceDeviceChange& change) {
-    change.name = fields.text("name", fence_name_bytes_max);
-    change.agent = fields.text("agent", fence_name_bytes_max);
-    change.proves = fields.choice<FenceProof>("proves");
-    change.options = fields.texts("options", fence_options_max, fence_word_bytes_max);
-    change.plugs = fields.texts("plugs", members_max, fence_word_bytes_max);
-    change.secrets = fields.line("secrets", name_bytes_max);
-    change.run_by = fields.list("run_by", members_max, name_bytes_max);
-    change.timeout = fields.length("timeout_ns");
-    change.covers = fields.list_if_any("covers", fence_covers_max, fence_word_bytes_max);
-}
-void read(Fields& fields, FenceDeviceDropChange& change) {
-    change.name = fields.text("name", fence_name_bytes_max);
-}
-void read(Fields& fields, FencePlanChange& change) {
-    change.node = fields.text("node", name_bytes_max);
-    change.levels = fields.list("levels", fence_levels_max, level_bytes_max);
-    change.delay = fields.length("delay_ns");
-    change.priority = static_cast<std::uint8_t>(fields.number("priority", 0, 255));
-    change.fate = fields.line("fate", name_bytes_max);
-    change.any_outlet_suffices = fields.flag_if_any("any_outlet_suffices");
-}
-void read(Fields& fields, StormGuardChange& change) {
-    change.storm.limit = static_cast<std::uint8_t>(fields.number("limit", 1, 255));
-    change.storm.window = fields.length("window_ns");
+form::Reworded<form::Map<form::Token, form::Line>> device_settings(std::size_t count_max) {
+    return {{count_max, {fence_word_bytes_max}, {0, fence_word_bytes_max}},
+            "is not an object of texts"};
 }
 
-void read(Fields& fields, VmGuardChange& change) {
-    change.vm = fields.vm_name("vm");
-    change.priority = static_cast<std::uint16_t>(fields.number("priority", 0, 65535));
-    change.group = fields.line("group", name_bytes_max);
-    change.nodes = fields.list("nodes", members_max, name_bytes_max);
-    change.on_isolation = fields.choice<OnIsolation>("on_isolation");
-    change.restarts.most = static_cast<std::uint8_t>(fields.number("restarts", 0, vm_failures_max));
-    change.restarts.window = fields.length("window_ns");
-    change.probes = fields.list("probes", probe_addresses_max, address_bytes_max);
-    change.shutdown_timeout = fields.length_if_any("shutdown_timeout_ns");
-    if (fields.has("on_shutdown")) change.on_shutdown = fields.choice<OnShutdown>("on_shutdown");
-    if (fields.has("migration_timeout_ns"))
-        change.migration_timeout = fields.length("migration_timeout_ns");
-    change.keeps_definition = fields.flag_if_any("keeps_definition");
-}
-void read(Fields& fields, AddressChange& change) {
-    change.node = fields.text("node", name_bytes_max);
-    change.path = fields.text("path", name_bytes_max);
-    change.address = fields.text("address", address_bytes_max);
-}
-void read(Fields&, BarrierChange&) {}
-void read(Fields& fields, VmUnguardChange& change) {
-    change.vm = fields.vm_name("vm");
-    change.keeper = fields.text_if_any("keeper", name_bytes_max);
-}
-void read(Fields& fields, VmWantChange& change) {
-    change.vm = fields.vm_name("vm");
-    change.wanted = fields.flag("running") ? Wanted::running : Wanted::stopped;
-    change.node = fields.line("node", name_bytes_max);
-    change.from_agreed = fields.flag_if_any("from_agreed");
-    change.from = fields.text_if_any("from", name_bytes_max);
-    change.is_live_only = fields.flag_if_any("live_only");
-}
-void read(Fields& fields, OvercommitChange& change) {
-    change.percent =
-        static_cast<std::uint16_t>(fields.number("percent", 0, overcommit_percent_max));
+form::Reworded<form::Map<form::Token, form::Token>> address_by_path() {
+    return {{paths_max, name_form, address_form}, "is not an object with an address for each path"};
 }
 
-/// The change of this kind, at its defaults.
-template <std::size_t... Number>
-Change blank(std::size_t number, std::index_sequence<Number...>) {
-    Change change;
-    ((Number == number ? static_cast<void>(change.emplace<Number>()) : void()), ...);
-    return change;
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<InviteChange>& change) {
+    pack.field("name", change.name, name_form);
+    pack.field("role", change.role, Keyword<>{});
+    pack.field("vote", change.vote, form::Flag<Vote::yes, Vote::no>{});
+    pack.field("addresses", change.addresses, address_by_path());
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<RemoveChange>& change) {
+    pack.field("node", change.node, name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<ArmChange>& change) {
+    pack.field("armed", change.armed, form::Flag<Armed::yes, Armed::no>{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<MaintenanceChange>& change) {
+    pack.field("node", change.node, name_form);
+    pack.field("on", change.maintenance, form::Flag<Maintenance::on, Maintenance::off>{});
+    pack.optional("keeps_vms", change.keeps_vms, form::Flag<>{});
+}
+
+template <typename Pack>
+void change_fields(Pack&, typename Pack::template Of<RekeyChange>&) {}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<TimingChange>& change) {
+    pack.field("beat_interval_ns", change.timing.beat_interval, Nanoseconds{});
+    pack.field("path_limit_ns", change.timing.path_limit, Nanoseconds{});
+    pack.field("condemn_after_ns", change.timing.condemn_after, Nanoseconds{});
+    pack.field("boot_grace_ns", change.timing.boot_grace, Nanoseconds{});
+    pack.field("lease_ns", change.timing.lease, Nanoseconds{});
+    pack.field("restart_grace_ns", change.timing.restart_grace, Nanoseconds{});
+    pack.field("watchdog_ns", change.timing.watchdog, Nanoseconds{});
+    pack.field("margin_ns", change.timing.margin, Nanoseconds{});
+    pack.field("pulse_limit_ns", change.timing.pulse_limit, Nanoseconds{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<PathChange>& change) {
+    pack.field("place", change.path, form::Number{0, paths_max - 1});
+    pack.field("name", change.settings.name, name_form);
+    pack.field("path_kind", change.settings.kind, Keyword<>{});
+    pack.field("fate", change.settings.fate, name_form);
+    pack.field("port", change.settings.port, form::Number{1, 65535});
+    pack.field("off", change.settings.admin, form::Flag<Switched::off, Switched::on>{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<ConfirmOffChange>& change) {
+    pack.field("node", change.node, name_form);
+    pack.field("person", change.person, name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<WithdrawWordChange>& change) {
+    pack.field("node", change.node, name_form);
+    pack.field("person", change.person, name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<SwitchOffChange>& change) {
+    pack.field("node", change.node, name_form);
+    pack.field("person", change.person, name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<ReleaseChange>& change) {
+    pack.field("node", change.node, name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<FenceDeviceChange>& change) {
+    pack.field("name", change.name, device_name_form);
+    pack.field("agent", change.agent, device_name_form);
+    pack.field("proves", change.proves, Keyword<>{});
+    pack.field("options", change.options, device_settings(fence_options_max));
+    pack.field("plugs", change.plugs, device_settings(members_max));
+    pack.field("secrets", change.secrets, free_text(name_bytes_max));
+    pack.field("run_by", change.run_by, token_list(members_max, name_bytes_max));
+    pack.field("timeout_ns", change.timeout, Nanoseconds{});
+    pack.optional("covers", change.covers, token_list(fence_covers_max, fence_word_bytes_max));
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<FenceDeviceDropChange>& change) {
+    pack.field("name", change.name, device_name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<FencePlanChange>& change) {
+    pack.field("node", change.node, name_form);
+    pack.field("levels", change.levels, token_list(fence_levels_max, level_bytes_max));
+    pack.field("delay_ns", change.delay, Nanoseconds{});
+    pack.field("priority", change.priority, form::Number{0, 255});
+    pack.field("fate", change.fate, free_text(name_bytes_max));
+    pack.optional("any_outlet_suffices", change.any_outlet_suffices, form::Flag<>{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<StormGuardChange>& change) {
+    pack.field("limit", change.storm.limit, form::Number{1, 255});
+    pack.field("window_ns", change.storm.window, Nanoseconds{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<VmGuardChange>& change) {
+    pack.field("vm", change.vm, VmNameForm{});
+    pack.field("priority", change.priority, form::Number{0, 65535});
+    pack.field("group", change.group, free_text(name_bytes_max));
+    pack.field("nodes", change.nodes, token_list(members_max, name_bytes_max));
+    pack.field("on_isolation", change.on_isolation, Keyword<>{});
+    pack.field("restarts", change.restarts.most, form::Number{0, vm_failures_max});
+    pack.field("window_ns", change.restarts.window, Nanoseconds{});
+    pack.field("probes", change.probes, token_list(probe_addresses_max, address_bytes_max));
+    pack.optional("shutdown_timeout_ns", change.shutdown_timeout, Nanoseconds{});
+    pack.optional("on_shutdown", change.on_shutdown, Keyword<>{});
+    pack.optional("migration_timeout_ns", change.migration_timeout, Nanoseconds{});
+    pack.optional("keeps_definition", change.keeps_definition, form::Flag<>{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<AddressChange>& change) {
+    pack.field("node", change.node, name_form);
+    pack.field("path", change.path, name_form);
+    pack.field("address", change.address, address_form);
+}
+
+template <typename Pack>
+void change_fields(Pack&, typename Pack::template Of<BarrierChange>&) {}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<VmUnguardChange>& change) {
+    pack.field("vm", change.vm, VmNameForm{});
+    pack.optional("keeper", change.keeper, name_form);
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<VmWantChange>& change) {
+    pack.field("vm", change.vm, VmNameForm{});
+    pack.field("running", change.wanted, form::Flag<Wanted::running, Wanted::stopped>{});
+    pack.field("node", change.node, free_text(name_bytes_max));
+    pack.optional("from_agreed", change.from_agreed, form::Flag<>{});
+    pack.optional("from", change.from, name_form);
+    pack.optional("live_only", change.is_live_only, form::Flag<>{});
+}
+
+template <typename Pack>
+void change_fields(Pack& pack, typename Pack::template Of<OvercommitChange>& change) {
+    pack.field("percent", change.percent, form::Number{0, overcommit_percent_max});
+}
+
+template <typename Pack>
+void kind_and_fields(Pack& pack, typename Pack::template Of<Change>& change) {
+    pack.alternative("kind", change, Keyword<form::OneOf>{{change_kinds}});
+    std::visit([&](auto& body) { change_fields(pack, body); }, change);
 }
 
 }  // namespace
 
-Json to_json(const Change& change) {
-    return std::visit([](const auto& one) { return written(one); }, change);
+nlohmann::json to_json(const Change& change) {
+    JsonWriter writer;
+    kind_and_fields(writer, change);
+    return writer.finish();
 }
 
-tl::expected<Change, std::string> change_of(const Json& json) {
-    static_assert(kinds.size() == std::variant_size_v<Change>);
+tl::expected<Change, std::string> change_of(const nlohmann::json& json) {
     if (!json.is_object()) return tl::unexpected<std::string>("it is not an object");
-    Fields fields(json);
-    Change change = blank(fields.choice("kind", kinds), std::make_index_sequence<kinds.size()>());
-    std::visit([&](auto& one) { read(fields, one); }, change);
-    if (std::string mistake = fields.mistake(); !mistake.empty())
-        return tl::unexpected(std::move(mistake));
+    JsonReader reader(json);
+    Change change;
+    kind_and_fields(reader, change);
+    const JsonResult result = reader.finish("it has a field that does not go with its `kind`");
+    if (!result) return tl::unexpected(result.error());
     return change;
 }
 

@@ -2,37 +2,141 @@
 
 #include "heartbeat/wire/bytes/binary_text.hpp"
 #include "heartbeat/wire/local/change_json.hpp"
+#include "heartbeat/wire/local/json_forms.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <utility>
+#include <vector>
 
 namespace inquest::wire {
+namespace {
+
+constexpr const char* versions_remedy = "use an `inquest` of the same version as inquestd";
+constexpr form::Token request_name_form{request_name_bytes_max};
+
+}  // namespace
+
+template <typename Pack>
+void json_fields(Pack& pack, typename Pack::template Of<RecoveryOrder>& order) {
+    pack.field("cluster", order.cluster, request_name_form);
+    pack.field("generation", order.generation,
+               form::Number{0, std::numeric_limits<std::uint32_t>::max()});
+    pack.field("entry", order.entry, form::Number{0, std::numeric_limits<std::uint64_t>::max()});
+    pack.field("person", order.person, request_name_form);
+}
 
 namespace {
 
 using Json = nlohmann::json;
+using Checked = tl::expected<void, Complaint>;
 
-constexpr std::string_view versions_remedy = "use an `inquest` of the same version as inquestd";
+// ---- The fields of a request --------------------------------------------------------------------
 
-/// Invalid UTF-8 is replaced: a reply must never fail to be written.
-std::string local_line(const Json& json) {
-    return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+template <typename Array>
+std::optional<Array> hex_of(const Json& value) {
+    if (!value.is_string()) return std::nullopt;
+    return from_hex<Array>(value.get_ref<const std::string&>());
 }
 
-/// Nothing where the text is not JSON.
-Json parsed(std::string_view text) {
-    constexpr bool exceptions = false;
-    return Json::parse(text.begin(), text.end(), nullptr, exceptions);
+struct RequestIdForm {
+    Json write(RequestId id) const { return to_text(id); }
+    JsonResult read(const JsonField& field, RequestId& id) const {
+        using Digits = std::array<std::byte, sizeof(RequestId)>;
+        std::uint64_t number = 0;
+        for (const std::byte byte : hex_of<Digits>(field.value).value_or(Digits{}))
+            number = number << 8 | std::to_integer<std::uint64_t>(byte);
+        if (number == 0) return field.is_not("the number of a request");
+        id = RequestId(number);
+        return {};
+    }
+};
+
+struct SecretForm {
+    Json write(const Secret& secret) const { return hex(secret); }
+    JsonResult read(const JsonField& field, Secret& secret) const {
+        const std::optional<Secret> bytes = hex_of<Secret>(field.value);
+        if (!bytes) return field.is_not("32 hexadecimal digits");
+        secret = *bytes;
+        return {};
+    }
+};
+
+struct ChangeForm {
+    Json write(const Change& change) const { return to_json(change); }
+    JsonResult read(const JsonField& field, Change& change) const {
+        auto parsed = change_of(field.value);
+        if (!parsed) return field.is_not("understood: " + parsed.error());
+        change = std::move(*parsed);
+        return {};
+    }
+};
+
+struct RecoveryForm {
+    Json write(const RecoveryOrder& order) const { return write_object(order); }
+    JsonResult read(const JsonField& field, RecoveryOrder& order) const {
+        if (read_object(field.value, order)) return {};
+        return field.is_not("what `inquest recover-quorum` sends");
+    }
+};
+
+struct FieldRule {
+    const char* name;
+    std::vector<Verb> verbs;           ///< that take the field
+    const char* if_invalid;            ///< the remedy
+    const char* if_missing = nullptr;  ///< the remedy; null: the field is optional
+};
+
+constexpr const char* not_a_node = "is not the name of a node";
+constexpr const char* node_remedy = "give the name as cluster.toml has it";
+
+/// Calls visit(rule, member, form) for each field but the verb.
+template <typename AnyRequest, typename Visit>
+void each_field(AnyRequest& request, const Visit& visit) {
+    using form::Reworded;
+    constexpr form::Line vm_name_form{1, vm_name_bytes_max};
+    constexpr const char* length_remedy = "give a length in milliseconds";
+    // `explain` also takes the name of a VM here; check_against_verb() checks the other verbs.
+    visit({"node",
+           {Verb::explain, Verb::token, Verb::fit, Verb::drain},
+           node_remedy,
+           "say which node is meant"},
+          request.node, Reworded(vm_name_form, not_a_node));
+    visit({"since_ms", {Verb::events}, length_remedy}, request.since,
+          form::Milliseconds{Duration::zero(), since_max});
+    visit({"within_ms", {Verb::ask}, length_remedy}, request.within,
+          form::Milliseconds{Duration::zero(), within_max});
+    visit({"follow", {Verb::events}, "use true or false"}, request.follow,
+          Reworded(form::Flag<Follow::yes, Follow::no>{}, "is not a boolean"));
+    visit({"change", {Verb::ask}, versions_remedy, "say what is to be changed"}, request.change,
+          ChangeForm{});
+    visit({"request",
+           {Verb::handling},
+           "give the 16 hexadecimal digits that the answer to `ask` had",
+           "say which request is meant"},
+          request.request, RequestIdForm{});
+    visit({"secret",
+           {Verb::token},
+           "give the secret that the answer to `ask` had",
+           "show the secret of the invitation"},
+          request.secret, SecretForm{});
+    visit({"recovery", {Verb::recover}, versions_remedy, "say what is to be given up"},
+          request.recovery, RecoveryForm{});
+    visit({"vm",
+           {Verb::domain, Verb::override_veto, Verb::fit},
+           "give the name as the hypervisor lists it",
+           "say which VM is meant"},
+          request.vm, Reworded(vm_name_form, "is not the name of a VM"));
+    visit({"person", {Verb::override_veto}, "say whose word it is", "say whose word it is"},
+          request.person, Reworded(request_name_form, "is nobody's name"));
 }
 
-bool is_text(const Json& object, const char* name) {
-    return object.is_object() && object.contains(name) && object[name].is_string();
-}
+// ---- Reading a request --------------------------------------------------------------------------
 
-/// Text that came from outside, made fit to stand in a message.
+/// Quotes text from outside, cut to fit a message.
 std::string in_quotes(const std::string& text) {
     constexpr std::size_t shown_max = 40;
     return "`" + (text.size() <= shown_max ? text : text.substr(0, shown_max) + "...") + "`";
@@ -42,237 +146,75 @@ tl::unexpected<Complaint> refused(std::string why, std::string remedy) {
     return tl::unexpected(Complaint{"request refused", std::move(why), std::move(remedy)});
 }
 
-std::string all_verbs() {
+std::string verbs_remedy() {
+    std::string remedy = "use one of";
+    for (const Verb verb : values_of<Verb>()) remedy.append(" ").append(word(verb));
+    return remedy;
+}
+
+/// "domain, override-veto and fit".
+std::string listed(const std::vector<Verb>& all) {
     std::string list;
-    for (const Verb verb : values_of<Verb>()) {
-        if (!list.empty()) list += ' ';
+    for (const Verb verb : all) {
+        if (!list.empty()) list += verb == all.back() ? " and " : ", ";
         list += word(verb);
     }
     return list;
 }
 
-/// A name that can stand in a log line and on a terminal: not empty, no control character.
-bool is_printable_name(const std::string& name) {
-    if (name.empty() || name.size() > request_name_bytes_max) return false;
-    for (const char character : name) {
-        const auto byte = static_cast<unsigned char>(character);
-        if (byte <= 0x20 || byte == 0x7f) return false;
-    }
-    return true;
-}
-
-/// The same of a VM, whose name is longer and may have spaces.
-bool is_vm_name(const Json& value) {
-    if (!value.is_string()) return false;
-    const auto& name = value.get_ref<const std::string&>();
-    const auto is_control = [](unsigned char byte) { return byte < 0x20 || byte == 0x7f; };
-    return !name.empty() && name.size() <= vm_name_bytes_max &&
-           std::none_of(name.begin(), name.end(), is_control);
-}
-
-using Read = tl::expected<void, Complaint>;
-
-Read read_verb(const Json& value, Request& request) {
-    if (!value.is_string()) return refused("`verb` is not a string", "use one of " + all_verbs());
-    const std::optional<Verb> verb = from_word<Verb>(value.get_ref<const std::string&>());
-    if (!verb) {
-        return refused("unknown verb " + in_quotes(value.get_ref<const std::string&>()),
-                       "use one of " + all_verbs());
-    }
+Checked read_verb(const Json& value, Request& request) {
+    if (!value.is_string()) return refused("`verb` is not a string", verbs_remedy());
+    const auto& text = value.get_ref<const std::string&>();
+    const std::optional<Verb> verb = from_word<Verb>(text);
+    if (!verb) return refused("unknown verb " + in_quotes(text), verbs_remedy());
     request.verb = *verb;
     return {};
 }
 
-tl::unexpected<Complaint> no_node_name() {
-    return refused("`node` is not the name of a node", "give the name as cluster.toml has it");
+template <typename Value>
+Value& storage_of(Value& member) {
+    return member;
+}
+template <typename Value>
+Value& storage_of(std::optional<Value>& member) {
+    return member.emplace();
 }
 
-/// `explain` takes the name of a VM here; fields_fit() checks the other verbs.
-Read read_node(const Json& value, Request& request) {
-    if (!is_vm_name(value)) return no_node_name();
-    request.node = value.get<std::string>();
-    return {};
-}
-
-std::int64_t whole_ms(Duration length) {
-    return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
-}
-
-/// A length of 0 to `longest`, in whole milliseconds.
-Read read_length(const Json& value, std::string_view name, Duration longest,
-                 std::optional<Duration>& length) {
-    const std::int64_t most = whole_ms(longest);
-    const bool in_range = value.is_number_unsigned() &&
-                          value.get<std::uint64_t>() <= static_cast<std::uint64_t>(most);
-    if (!in_range) {
-        return refused(
-            "`" + std::string(name) + "` is not a whole number from 0 to " + std::to_string(most),
-            "give a length in milliseconds");
-    }
-    length = std::chrono::milliseconds(value.get<std::int64_t>());
-    return {};
-}
-
-Read read_since(const Json& value, Request& request) {
-    return read_length(value, "since_ms", since_max, request.since);
-}
-
-Read read_within(const Json& value, Request& request) {
-    return read_length(value, "within_ms", within_max, request.within);
-}
-
-Read read_follow(const Json& value, Request& request) {
-    if (!value.is_boolean()) return refused("`follow` is not a boolean", "use true or false");
-    request.follow = value.get<bool>() ? Follow::yes : Follow::no;
-    return {};
-}
-
-Read read_change(const Json& value, Request& request) {
-    auto change = change_of(value);
-    if (!change) {
-        return refused("`change` is not understood: " + change.error(),
-                       std::string(versions_remedy));
-    }
-    request.change = std::move(*change);
-    return {};
-}
-
-Read read_request(const Json& value, Request& request) {
-    const auto bytes = value.is_string() ? from_hex<std::array<std::byte, sizeof(RequestId)>>(
-                                               value.get_ref<const std::string&>())
-                                         : std::nullopt;
-    std::uint64_t number = 0;
-    for (const std::byte byte : bytes.value_or(std::array<std::byte, sizeof(RequestId)>{}))
-        number = number << 8 | std::to_integer<std::uint64_t>(byte);
-    if (number == 0) {
-        return refused("`request` is not the number of a request",
-                       "give the 16 hexadecimal digits that the answer to `ask` had");
-    }
-    request.request = RequestId(number);
-    return {};
-}
-
-Read read_secret(const Json& value, Request& request) {
-    if (value.is_string()) request.secret = from_hex<Secret>(value.get_ref<const std::string&>());
-    if (request.secret) return {};
-    return refused("`secret` is not 32 hexadecimal digits",
-                   "give the secret that the answer to `ask` had");
-}
-
-bool is_name(const Json& object, const char* name) {
-    return is_text(object, name) && is_printable_name(object[name].get_ref<const std::string&>());
-}
-
-bool is_number(const Json& object, const char* name, std::uint64_t most) {
-    return object.contains(name) && object[name].is_number_unsigned() &&
-           object[name].get<std::uint64_t>() <= most;
-}
-
-Read read_recovery(const Json& value, Request& request) {
-    constexpr std::size_t fields = 4;
-    constexpr auto any = std::numeric_limits<std::uint64_t>::max();
-    const bool sound = is_name(value, "cluster") && is_name(value, "person") &&
-                       is_number(value, "generation", std::numeric_limits<std::uint32_t>::max()) &&
-                       is_number(value, "entry", any) && value.size() == fields;
-    if (!sound)
-        return refused("`recovery` is not what `inquest recover-quorum` sends",
-                       std::string(versions_remedy));
-    request.recovery = RecoveryOrder{.cluster = value["cluster"],
-                                     .generation = value["generation"],
-                                     .entry = value["entry"],
-                                     .person = value["person"]};
-    return {};
-}
-
-Read read_vm(const Json& value, Request& request) {
-    if (!is_vm_name(value))
-        return refused("`vm` is not the name of a VM", "give the name as the hypervisor lists it");
-    request.vm = value.get<std::string>();
-    return {};
-}
-
-Read read_person(const Json& value, Request& request) {
-    if (!value.is_string() || !is_printable_name(value.get_ref<const std::string&>()))
-        return refused("`person` is nobody's name", "say whose word it is");
-    request.person = value.get<std::string>();
-    return {};
-}
-
-/// A field of a request, and the verbs that it goes with.
-struct FieldRule {
-    std::string_view name;
-    Read (*read)(const Json&, Request&);
-    std::array<std::optional<Verb>, 4> verbs;
-    std::string_view called;  ///< those verbs, for people
-    enum class Must : std::uint8_t { no, yes } must;
-    std::string_view remedy;  ///< where it is missing
-};
-
-using Must = FieldRule::Must;
-
-constexpr std::array<FieldRule, 10> field_rules{{
-    {"node",
-     read_node,
-     {Verb::explain, Verb::token, Verb::fit, Verb::drain},
-     "explain, token, fit and drain",
-     Must::yes,
-     "say which node is meant"},
-    {"since_ms", read_since, {Verb::events}, "events", Must::no, ""},
-    {"within_ms", read_within, {Verb::ask}, "ask", Must::no, ""},
-    {"follow", read_follow, {Verb::events}, "events", Must::no, ""},
-    {"change", read_change, {Verb::ask}, "ask", Must::yes, "say what is to be changed"},
-    {"request",
-     read_request,
-     {Verb::handling},
-     "handling",
-     Must::yes,
-     "say which request is meant"},
-    {"secret", read_secret, {Verb::token}, "token", Must::yes, "show the secret of the invitation"},
-    {"recovery",
-     read_recovery,
-     {Verb::recover},
-     "recover",
-     Must::yes,
-     "say what is to be given up"},
-    {"vm",
-     read_vm,
-     {Verb::domain, Verb::override_veto, Verb::fit},
-     "domain, override-veto and fit",
-     Must::yes,
-     "say which VM is meant"},
-    {"person",
-     read_person,
-     {Verb::override_veto},
-     "override-veto",
-     Must::yes,
-     "say whose word it is"},
-}};
-
-Read read_field(const std::string& name, const Json& value, Request& request) {
+Checked read_field(const std::string& name, const Json& value, Request& request) {
     if (name == "verb") return read_verb(value, request);
-    for (const FieldRule& rule : field_rules) {
-        if (rule.name == name) return rule.read(value, request);
-    }
-    return refused("unknown field " + in_quotes(name), std::string(versions_remedy));
+    Checked checked = refused("unknown field " + in_quotes(name), versions_remedy);
+    each_field(request, [&](const FieldRule& rule, auto& member, const auto& member_form) {
+        if (name != rule.name) return;
+        const JsonResult result = member_form.read({value, in_quotes(name)}, storage_of(member));
+        checked = result ? Checked() : Checked(refused(result.error(), rule.if_invalid));
+    });
+    return checked;
 }
 
-/// Each field is there if its verb needs it, and only where it goes with the verb.
-Read fields_fit(const Json& fields, const Request& request) {
-    if (!fields.contains("verb")) return refused("`verb` is missing", "use one of " + all_verbs());
-    for (const FieldRule& rule : field_rules) {
-        const std::string name = "`" + std::string(rule.name) + "`";
-        const bool there = fields.contains(rule.name);
-        const bool goes = std::count(rule.verbs.begin(), rule.verbs.end(), request.verb) > 0;
-        if (there && !goes)
-            return refused(name + " goes with " + std::string(rule.called) + " only",
-                           "leave it out");
-        if (!there && goes && rule.must == Must::yes)
-            return refused(name + " is missing", std::string(rule.remedy));
-    }
-    if (request.verb != Verb::explain && !request.node.empty() && !is_printable_name(request.node))
-        return no_node_name();
-    return {};
+/// Checks that the request has each field that its verb needs, and none of another verb.
+Checked check_against_verb(const Json& object, const Request& request) {
+    if (!object.contains("verb")) return refused("`verb` is missing", verbs_remedy());
+    Checked checked;
+    each_field(request, [&](const FieldRule& rule, const auto&, const auto&) {
+        if (!checked) return;
+        const std::string name = in_quotes(rule.name);
+        const bool is_there = object.contains(rule.name);
+        const bool belongs = std::count(rule.verbs.begin(), rule.verbs.end(), request.verb) > 0;
+        if (is_there && !belongs)
+            checked = refused(name + " goes with " + listed(rule.verbs) + " only", "leave it out");
+        if (!is_there && belongs && rule.if_missing != nullptr)
+            checked = refused(name + " is missing", rule.if_missing);
+    });
+    const bool needs_node_name = request.verb != Verb::explain && !request.node.empty();
+    if (checked && needs_node_name && !request_name_form.accepts(request.node))
+        return refused(std::string("`node` ") + not_a_node, node_remedy);
+    return checked;
 }
+
+// ---- An error reply -----------------------------------------------------------------------------
+
+constexpr std::array<std::pair<const char*, std::string Complaint::*>, 3> complaint_parts{
+    {{"what", &Complaint::what}, {"why", &Complaint::why}, {"remedy", &Complaint::remedy}}};
 
 }  // namespace
 
@@ -286,67 +228,51 @@ std::string to_text(RequestId request) {
 tl::expected<Request, Complaint> parse_request(std::string_view text) {
     if (text.size() > request_bytes_max) {
         return refused("it is longer than " + std::to_string(request_bytes_max) + " bytes",
-                       std::string(versions_remedy));
+                       versions_remedy);
     }
-    const Json fields = parsed(text);
-    if (!fields.is_object()) {
+    const Json object = parse_json(text, request_bytes_max);
+    if (!object.is_object())
         return refused("it is not a JSON object", R"(send one such as {"verb":"status"})");
-    }
     Request request;
-    for (const auto& [name, value] : fields.items()) {
-        if (const Read read = read_field(name, value, request); !read) {
-            return tl::unexpected(read.error());
-        }
+    for (const auto& [name, value] : object.items()) {
+        if (const Checked checked = read_field(name, value, request); !checked)
+            return tl::unexpected(checked.error());
     }
-    if (const Read fit = fields_fit(fields, request); !fit) return tl::unexpected(fit.error());
+    if (const Checked checked = check_against_verb(object, request); !checked)
+        return tl::unexpected(checked.error());
     return request;
 }
 
 std::string to_text(const Request& request) {
-    Json fields;
-    fields["verb"] = word(request.verb);
-    if (!request.node.empty()) fields["node"] = request.node;
-    if (request.since) fields["since_ms"] = whole_ms(*request.since);
-    if (request.within) fields["within_ms"] = whole_ms(*request.within);
-    if (request.follow == Follow::yes) fields["follow"] = true;
-    if (request.change) fields["change"] = to_json(*request.change);
-    if (request.request != RequestId{}) fields["request"] = to_text(request.request);
-    if (request.secret) fields["secret"] = hex(*request.secret);
-    if (request.recovery) {
-        fields["recovery"] = {{"cluster", request.recovery->cluster},
-                              {"generation", request.recovery->generation},
-                              {"entry", request.recovery->entry},
-                              {"person", request.recovery->person}};
-    }
-    if (!request.vm.empty()) fields["vm"] = request.vm;
-    if (!request.person.empty()) fields["person"] = request.person;
-    return local_line(fields);
+    JsonWriter writer;
+    writer.field("verb", request.verb, form::Choice{});
+    each_field(request, [&](const FieldRule& rule, const auto& member, const auto& member_form) {
+        writer.optional(rule.name, member, member_form);
+    });
+    return on_one_line(writer.finish());
 }
 
 std::string to_text(const ErrorReply& reply) {
-    Json fields;
-    Json& error = fields["error"];
-    error["what"] = reply.error.what;
-    error["why"] = reply.error.why;
-    error["remedy"] = reply.error.remedy;
-    fields["exit"] = static_cast<int>(reply.exit);
-    return local_line(fields);
+    Json object;
+    for (const auto& [name, part] : complaint_parts) object["error"][name] = reply.error.*part;
+    object["exit"] = static_cast<int>(reply.exit);
+    return on_one_line(object);
 }
 
 std::optional<ErrorReply> parse_error_reply(std::string_view text) {
-    // A refusal is short, and a long reply is not to be parsed twice.
-    if (text.size() > request_bytes_max) return std::nullopt;
-    const Json reply = parsed(text);
-    if (!reply.is_object() || !reply.contains("error") || !reply.contains("exit")) {
-        return std::nullopt;
+    // An error reply is short, and the limit keeps a long reply from being parsed twice.
+    const Json object = parse_json(text, request_bytes_max);
+    if (!object.contains("error") || !object.contains("exit")) return std::nullopt;
+    const Json& error = object["error"];
+    const Json& exit = object["exit"];
+    const bool is_exit_code = exit.is_number_unsigned() && exit <= 5U;
+    if (!is_exit_code) return std::nullopt;
+    ErrorReply reply{.exit = static_cast<Exit>(exit.get<int>())};
+    for (const auto& [name, part] : complaint_parts) {
+        if (!error.contains(name) || !error[name].is_string()) return std::nullopt;
+        reply.error.*part = error[name].get<std::string>();
     }
-    const Json& error = reply["error"];
-    const Json& exit = reply["exit"];
-    const bool complete = is_text(error, "what") && is_text(error, "why") &&
-                          is_text(error, "remedy") && exit.is_number_unsigned() && exit <= 5U;
-    if (!complete) return std::nullopt;
-    const Complaint complaint{error["what"], error["why"], error["remedy"]};
-    return ErrorReply{complaint, static_cast<Exit>(exit.get<int>())};
+    return reply;
 }
 
 }  // namespace inquest::wire

@@ -5,117 +5,78 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <type_traits>
 
 namespace inquest::wire {
 namespace {
 
-using Json = nlohmann::json;
-
-constexpr std::array<std::string_view, std::variant_size_v<AgentJob>> orders{
+/// In the order of AgentJob's alternatives.
+constexpr std::array<std::string_view, std::variant_size_v<AgentJob>> job_kinds{
     "off", "on", "probe", "rehearse", "give-up", "notify"};
 constexpr Duration took_max = std::chrono::hours(24);
 constexpr std::size_t step_bytes_max = 40;
 
-std::int64_t ms(Duration length) {
-    const Duration within = std::clamp(length, Duration::zero(), took_max);
-    return std::chrono::duration_cast<std::chrono::milliseconds>(within).count();
-}
-
-// ---- Writing ------------------------------------------------------------------------------------
-
-Json written(const AgentCall& call) {
-    return {{"device", to_json(call.device)},
-            {"node", call.node},
-            {"plug", call.plug},
-            {"timeout_ms", ms(call.timeout)}};
-}
-Json written(const FenceOff& order) {
-    Json json = written(order.call);
-    json["look_first"] = order.look_first == LookFirst::yes;
-    return json;
-}
-Json written(const FenceOn& order) { return written(order.call); }
-Json written(const FenceProbe& order) { return written(order.call); }
-Json written(const FenceRehearse& order) { return written(order.call); }
-Json written(const FenceGiveUp&) { return Json::object(); }
-Json written(const FenceNotify& order) {
-    return {{"program", order.program},
-            {"environment", to_json(order.environment)},
-            {"timeout_ms", ms(order.timeout)}};
-}
-
-Json written(const FenceStep& step) {
-    return {{"step", presentable(step.step, step_bytes_max)},
-            {"outcome", word(step.outcome)},
-            {"took_ms", ms(step.took)},
-            {"why", presentable(step.why, agent_why_bytes_max)}};
-}
-
-// ---- Reading ------------------------------------------------------------------------------------
-
-AgentJobId read_id(JsonFields& fields) {
-    return AgentJobId(fields.number("id", 1, agent_job_id_max));
-}
-
-AgentCall read_call(const Json& json, JsonFields& fields) {
-    AgentCall call;
-    // Taken as an object first, so that it counts as one field of the order.
-    constexpr std::size_t device_fields = 4;
-    if (!fields.object("device", device_fields).empty())
-        call.device = read_device(json["device"], fields);
-    else
-        fields.refuse("its `device` is empty");
-    call.node = fields.text("node", 1, fence_word_bytes_max);
-    call.plug = fields.text("plug", 0, fence_word_bytes_max);
-    call.timeout = fields.milliseconds("timeout_ms", fence_timeout_min, fence_timeout_max);
-    return call;
-}
-
-void read(const Json& json, JsonFields& fields, FenceOff& order) {
-    order.call = read_call(json, fields);
-    order.look_first = fields.flag("look_first") ? LookFirst::yes : LookFirst::no;
-}
-void read(const Json& json, JsonFields& fields, FenceOn& order) {
-    order.call = read_call(json, fields);
-}
-void read(const Json& json, JsonFields& fields, FenceProbe& order) {
-    order.call = read_call(json, fields);
-}
-void read(const Json& json, JsonFields& fields, FenceRehearse& order) {
-    order.call = read_call(json, fields);
-}
-void read(const Json&, JsonFields&, FenceGiveUp&) {}
-void read(const Json&, JsonFields& fields, FenceNotify& order) {
-    order.program = fields.text("program", 1, notify_program_bytes_max);
-    order.environment =
-        read_pairs(fields, "environment", notify_variables_max, notify_value_bytes_max);
-    order.timeout = fields.milliseconds("timeout_ms", fence_timeout_min, fence_timeout_max);
-}
-
-template <std::size_t Kind = 0>
-AgentJob order_of_kind(std::size_t kind) {
-    if constexpr (Kind + 1 < std::variant_size_v<AgentJob>) {
-        if (kind != Kind) return order_of_kind<Kind + 1>(kind);
+struct ClampedMilliseconds : form::Milliseconds {
+    nlohmann::json write(Duration value) const {
+        return Milliseconds::write(std::clamp(value, Duration::zero(), took_max));
     }
-    return AgentJob(std::in_place_index<Kind>);
+};
+
+constexpr form::Number job_id_form{1, agent_job_id_max};
+constexpr ClampedMilliseconds timeout_form{{fence_timeout_min, fence_timeout_max}};
+constexpr ClampedMilliseconds took_form{{Duration::zero(), took_max}};
+
+std::string any_step(const std::string& label, std::size_t) { return "in one of " + label; }
+
+template <typename Pack>
+void call_fields(Pack& pack, typename Pack::template Of<AgentCall>& call) {
+    pack.field("device", call.device, DeviceForm{});
+    pack.field("node", call.node, fence_name_form);
+    pack.field("plug", call.plug, form::Line{0, fence_word_bytes_max});
+    pack.field("timeout_ms", call.timeout, timeout_form);
 }
 
-FenceStep read_step(const Json& json, JsonFields& outer) {
-    JsonFields fields(json);
-    FenceStep step;
-    step.step = fields.text("step", 0, step_bytes_max);
-    step.outcome = fields.choice<FenceStep::Outcome>("outcome");
-    step.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
-    step.why = fields.text("why", 0, agent_why_bytes_max);
-    const std::string mistake = fields.mistake();
-    if (!mistake.empty()) outer.refuse("in one of its `steps`: " + mistake);
-    return step;
+template <typename Pack, typename Job>
+void job_fields(Pack& pack, Job& job) {
+    pack.field("id", job.id, job_id_form);
+    if constexpr (requires { job.call; }) call_fields(pack, job.call);
+    if constexpr (std::is_same_v<const Job, const FenceOff>)
+        pack.field("look_first", job.look_first, form::Flag<LookFirst::yes, LookFirst::no>{});
+    if constexpr (std::is_same_v<const Job, const FenceNotify>) {
+        pack.field("program", job.program, form::Line{1, notify_program_bytes_max});
+        pack.field("environment", job.environment,
+                   options_form(notify_variables_max, notify_value_bytes_max));
+        pack.field("timeout_ms", job.timeout, timeout_form);
+    }
 }
 
 }  // namespace
 
-AgentJobId id_of(const AgentJob& order) {
-    return std::visit([](const auto& body) { return body.id; }, order);
+template <typename Pack>
+void json_fields(Pack& pack, typename Pack::template Of<FenceStep>& step) {
+    pack.field("step", step.step, form::Prose{step_bytes_max});
+    pack.field("outcome", step.outcome, form::Choice{});
+    pack.field("took_ms", step.took, took_form);
+    pack.field("why", step.why, form::Prose{agent_why_bytes_max});
+}
+
+template <typename Pack>
+void json_fields(Pack& pack, typename Pack::template Of<AgentReport>& report) {
+    pack.field("id", report.id, job_id_form);
+    pack.field("answer", report.answer, form::Choice{});
+    pack.field("why", report.why, form::Prose{agent_why_bytes_max});
+    pack.field("took_ms", report.took, took_form);
+    pack.field("steps", report.steps, form::ObjectList{fence_steps_max, any_step});
+}
+
+template <typename Pack>
+void json_fields(Pack& pack, typename Pack::template Of<AgentJob>& job) {
+    pack.alternative("order", job, form::OneOf{job_kinds});
+    std::visit([&](auto& body) { job_fields(pack, body); }, job);
+}
+
+AgentJobId id_of(const AgentJob& job) {
+    return std::visit([](const auto& body) { return body.id; }, job);
 }
 
 AgentCall call_of(const FenceDevice& device, MemberId member, const std::string& node) {
@@ -129,53 +90,20 @@ AgentCall call_of(const FenceDevice& device, MemberId member, const std::string&
     return call;
 }
 
-std::string to_text(const AgentJob& order) {
-    Json json = std::visit([](const auto& body) { return written(body); }, order);
-    json["order"] = orders[order.index()];
-    json["id"] = id_of(order).value;
-    return on_one_line(json);
-}
+std::string to_text(const AgentJob& job) { return on_one_line(write_object(job)); }
 
-std::string to_text(const AgentReport& answer) {
-    Json steps = Json::array();
-    const std::size_t told = std::min(answer.steps.size(), fence_steps_max);
-    for (std::size_t i = 0; i < told; ++i) steps.push_back(written(answer.steps[i]));
-    return on_one_line({{"id", answer.id.value},
-                        {"answer", word(answer.answer)},
-                        {"why", presentable(answer.why, agent_why_bytes_max)},
-                        {"took_ms", ms(answer.took)},
-                        {"steps", steps}});
+std::string to_text(const AgentReport& report) {
+    AgentReport bounded = report;
+    bounded.steps.resize(std::min(bounded.steps.size(), fence_steps_max));
+    return on_one_line(write_object(bounded));
 }
 
 tl::expected<AgentJob, std::string> parse_agent_job(std::string_view text) {
-    const Json json = parsed_message(text);
-    JsonFields fields(json);
-    AgentJob order = order_of_kind(fields.choice("order", orders));
-    std::visit(
-        [&](auto& body) {
-            body.id = read_id(fields);
-            read(json, fields, body);
-        },
-        order);
-    const std::string mistake = fields.mistake();
-    if (!mistake.empty()) return tl::unexpected(mistake);
-    return order;
+    return parse_object<AgentJob>(text, fence_message_bytes_max);
 }
 
 tl::expected<AgentReport, std::string> parse_agent_report(std::string_view text) {
-    const Json json = parsed_message(text);
-    JsonFields fields(json);
-    AgentReport answer;
-    answer.id = read_id(fields);
-    answer.answer = fields.choice<AgentOutcome>("answer");
-    answer.why = fields.text("why", 0, agent_why_bytes_max);
-    answer.took = fields.milliseconds("took_ms", Duration::zero(), took_max);
-    const auto& steps = fields.list("steps", fence_steps_max);
-    answer.steps.reserve(steps.size());
-    for (const Json& step : steps) answer.steps.push_back(read_step(step, fields));
-    const std::string mistake = fields.mistake();
-    if (!mistake.empty()) return tl::unexpected(mistake);
-    return answer;
+    return parse_object<AgentReport>(text, fence_message_bytes_max);
 }
 
 }  // namespace inquest::wire

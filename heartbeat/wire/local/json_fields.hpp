@@ -1,140 +1,134 @@
-// Reads the fields of one JSON object strictly, for this module's own use: each is there, of its
-// kind and within its bounds, and none is left over.
+// Describes a JSON object once, for reader and writer, as packing.hpp does for bytes.
+//
+// The author of a message defines `json_fields(pack, value)` in this namespace. It lists each field
+// with its name, its member and its form (json_forms.hpp). write_object() and read_object() do the
+// rest. Reading is strict: a field that is missing, unknown or out of bounds is an error, and the
+// first error in the order of the list is returned. Nothing here throws.
 #pragma once
 
-#include "heartbeat/base/time.hpp"
-#include "heartbeat/base/words.hpp"
+#include "heartbeat/wire/bytes/variants.hpp"
 
 #include <nlohmann/json.hpp>
+#include <tl/expected.hpp>
 
-#include <algorithm>
-#include <array>
-#include <chrono>
-#include <cstdint>
-#include <span>
+#include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
+#include <utility>
 
 namespace inquest::wire {
 
-/// May it stand in a log line and in an agent's input? No control character, thus no line break.
-inline bool is_one_line(std::string_view text) {
-    return std::none_of(text.begin(), text.end(), [](char letter) {
-        const auto byte = static_cast<unsigned char>(letter);
-        return byte < 0x20 || byte == 0x7f;
-    });
-}
+/// The error is a sentence for a person.
+using JsonResult = tl::expected<void, std::string>;
 
-/// After the first mistake it gives defaults, and says so at the end.
-class JsonFields {
+/// A value to be read. That of a missing field is null, which no form accepts.
+struct JsonField {
+    const nlohmann::json& value;
+    std::string label;  ///< what error messages call it
+
+    JsonResult error(const std::string& predicate) const {
+        return tl::unexpected(label + " " + predicate);
+    }
+    JsonResult is_not(const std::string& expected) const { return error("is not " + expected); }
+};
+
+/// Invalid UTF-8 is replaced, so writing never fails.
+std::string on_one_line(const nlohmann::json& json);
+
+/// Returns a discarded value if the text is not JSON or is too long.
+nlohmann::json parse_json(std::string_view text, std::size_t bytes_max);
+
+class JsonWriter {
  public:
-    using Json = nlohmann::json;
+    template <typename T>
+    using Of = const T;
 
-    explicit JsonFields(const Json& object) : object_(object) {
-        if (!object_.is_object()) mistake_ = "it is no object";
+    template <typename Value, typename Form>
+    void field(const char* name, const Value& value, const Form& form) {
+        object_[name] = form.write(value);
+    }
+    /// Omits a value that is zero or empty, so that older programs can read the message.
+    template <typename Value, typename Form>
+    void optional(const char* name, const Value& value, const Form& form) {
+        if (value != Value{}) field(name, value, form);
+    }
+    template <typename Value, typename Form>
+    void optional(const char* name, const std::optional<Value>& value, const Form& form) {
+        if (value) field(name, *value, form);
+    }
+    /// The field that names a variant's alternative. The form takes its index.
+    template <typename Variant, typename Form>
+    void alternative(const char* name, const Variant& variant, const Form& form) {
+        field(name, variant.index(), form);
     }
 
-    /// Of at least `least` and at most `most` bytes.
-    std::string text(const char* name, std::size_t least, std::size_t most) {
-        const Json* const value = take(name);
-        if (value != nullptr && value->is_string()) {
-            const auto& read = value->get_ref<const std::string&>();
-            if (read.size() >= least && read.size() <= most && is_one_line(read)) return read;
-        }
-        wrong(name,
-              "one line of " + std::to_string(least) + " to " + std::to_string(most) + " bytes");
-        return "";
-    }
-
-    bool flag(const char* name) {
-        const Json* const value = take(name);
-        if (value != nullptr && value->is_boolean()) return value->get<bool>();
-        wrong(name, "true or false");
-        return false;
-    }
-
-    std::uint64_t number(const char* name, std::uint64_t least, std::uint64_t most) {
-        const Json* const value = take(name);
-        if (value != nullptr && value->is_number_unsigned()) {
-            const auto read = value->get<std::uint64_t>();
-            if (read >= least && read <= most) return read;
-        }
-        wrong(name, "a whole number from " + std::to_string(least) + " to " + std::to_string(most));
-        return least;
-    }
-
-    Duration milliseconds(const char* name, Duration least, Duration most) {
-        const auto whole = [](Duration length) {
-            return static_cast<std::uint64_t>(
-                std::chrono::duration_cast<std::chrono::milliseconds>(length).count());
-        };
-        return std::chrono::milliseconds(number(name, whole(least), whole(most)));
-    }
-
-    template <typename Enum>
-    Enum choice(const char* name) {
-        return static_cast<Enum>(choice(name, words_of<Enum>()));
-    }
-
-    std::size_t choice(const char* name, std::span<const std::string_view> words) {
-        const Json* const value = take(name);
-        for (std::size_t i = 0; value != nullptr && i < words.size(); ++i) {
-            if (*value == words[i]) return i;
-        }
-        std::string known;
-        for (const std::string_view word : words) known += " " + std::string(word);
-        wrong(name, "one of" + known);
-        return 0;
-    }
-
-    /// A list of at most `most`; an empty one where it is none.
-    const Json::array_t& list(const char* name, std::size_t most) {
-        static const Json::array_t empty;
-        const Json* const value = take(name);
-        if (value != nullptr && value->is_array() && value->size() <= most)
-            return value->get_ref<const Json::array_t&>();
-        wrong(name, "a list of at most " + std::to_string(most));
-        return empty;
-    }
-
-    /// An object of at most `most` fields; an empty one where it is none.
-    const Json::object_t& object(const char* name, std::size_t most) {
-        static const Json::object_t empty;
-        const Json* const value = take(name);
-        if (value != nullptr && value->is_object() && value->size() <= most)
-            return value->get_ref<const Json::object_t&>();
-        wrong(name, "an object of at most " + std::to_string(most) + " fields");
-        return empty;
-    }
-
-    /// A part of it was read elsewhere, and is wrong.
-    void refuse(const std::string& why) {
-        if (mistake_.empty()) mistake_ = why;
-    }
-
-    /// What was wrong first, if anything; a field that nobody took is wrong too.
-    std::string mistake() const {
-        if (!mistake_.empty() || taken_ == object_.size()) return mistake_;
-        return "it has a field that does not belong to it";
-    }
+    nlohmann::json finish() { return std::move(object_); }
 
  private:
-    const Json* take(const char* name) {
-        if (!object_.is_object()) return nullptr;
-        const auto found = object_.find(name);
-        if (found == object_.end()) return nullptr;
-        ++taken_;
-        return &*found;
-    }
-
-    void wrong(const char* name, const std::string& wanted) {
-        refuse(std::string("its `") + name + "` is not " + wanted);
-    }
-
-    const Json& object_;
-    std::size_t taken_ = 0;
-    std::string mistake_;
+    nlohmann::json object_ = nlohmann::json::object();
 };
+
+class JsonReader {
+ public:
+    template <typename T>
+    using Of = T;
+
+    explicit JsonReader(const nlohmann::json& object);
+
+    template <typename Value, typename Form>
+    void field(const char* name, Value& value, const Form& form) {
+        if (result_) result_ = form.read(take(name), value);
+    }
+    /// If the field is missing, the value stays as it is.
+    template <typename Value, typename Form>
+    void optional(const char* name, Value& value, const Form& form) {
+        if (object_.contains(name)) field(name, value, form);
+    }
+    template <typename Value, typename Form>
+    void optional(const char* name, std::optional<Value>& value, const Form& form) {
+        if (object_.contains(name)) field(name, value.emplace(), form);
+    }
+    template <typename Variant, typename Form>
+    void alternative(const char* name, Variant& variant, const Form& form) {
+        std::size_t index = 0;
+        field(name, index, form);
+        select_alternative(variant, index);
+    }
+
+    /// The first error, or else `unknown_field` if the object has a field that was not read.
+    JsonResult finish(
+        const char* unknown_field = "it has a field that does not belong to it") const;
+
+ private:
+    JsonField take(const char* name);
+
+    const nlohmann::json& object_;
+    std::size_t taken_ = 0;
+    JsonResult result_;
+};
+
+template <typename Value>
+nlohmann::json write_object(const Value& value) {
+    JsonWriter writer;
+    json_fields(writer, value);
+    return writer.finish();
+}
+
+/// After an error `value` is unspecified.
+template <typename Value>
+JsonResult read_object(const nlohmann::json& json, Value& value) {
+    JsonReader reader(json);
+    json_fields(reader, value);
+    return reader.finish();
+}
+
+template <typename Value>
+tl::expected<Value, std::string> parse_object(std::string_view text, std::size_t bytes_max) {
+    Value value;
+    const JsonResult result = read_object(parse_json(text, bytes_max), value);
+    if (!result) return tl::unexpected(result.error());
+    return value;
+}
 
 }  // namespace inquest::wire

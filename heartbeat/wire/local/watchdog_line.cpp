@@ -1,105 +1,78 @@
 #include "heartbeat/wire/local/watchdog_line.hpp"
 
+#include "heartbeat/wire/bytes/variants.hpp"
+
 #include <cstdint>
 
 namespace inquest::wire {
 namespace {
 
-/// The first byte of each; a last will begins with its version, a last word is one byte.
-enum class WatchdogTag : std::uint8_t { open = 0xe0, close, is_open, refused, hold };
+constexpr std::size_t watchdog_text_max = 200;
+constexpr std::size_t watchdog_doors = 2;
 
-constexpr std::size_t text_max = 200;
-constexpr std::size_t doors = 2;
+}  // namespace
 
-std::string cut(const std::string& text) { return text.substr(0, text_max); }
+// These differ from the first bytes of a BeatHandoverMessage and of exit_notice, which share the
+// socket.
+constexpr std::uint8_t tag_of(const OpenWatchdog*) { return 0xe0; }
+constexpr std::uint8_t tag_of(const CloseWatchdog*) { return 0xe1; }
+constexpr std::uint8_t tag_of(const WatchdogIsOpen*) { return 0xe2; }
+constexpr std::uint8_t tag_of(const WatchdogRefused*) { return 0xe3; }
+constexpr std::uint8_t tag_of(const HoldWatchdog*) { return 0xe4; }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<OpenWatchdog>& order) {
-    pack.word(order.door, doors);
-    pack.text(order.path, text_max);
+    pack.word(order.door, watchdog_doors);
+    pack.text(order.path, watchdog_text_max);
     pack.length(order.timeout);
     pack.length(order.reset_time);
     pack.length(order.behind);
-    pack.text(order.trusted_because, text_max);
-    pack.text(order.mark, text_max);
-    pack.text(order.boot_id, text_max);
+    pack.text(order.trusted_because, watchdog_text_max);
+    pack.text(order.mark, watchdog_text_max);
+    pack.text(order.boot_id, watchdog_text_max);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<WatchdogIsOpen>& news) {
-    pack.word(news.kind, watchdog_kinds);
-    pack.length(news.timeout);
-    pack.text(news.identity, text_max);
-    pack.length(news.reset_time);
-    pack.length(news.behind);
-    pack.text(news.trusted_because, text_max);
+void fields(Pack& pack, typename Pack::template Of<WatchdogIsOpen>& open) {
+    pack.word(open.kind, watchdog_kinds);
+    pack.length(open.timeout);
+    pack.text(open.identity, watchdog_text_max);
+    pack.length(open.reset_time);
+    pack.length(open.behind);
+    pack.text(open.trusted_because, watchdog_text_max);
 }
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<HoldWatchdog>& order) {
-    pack.text(order.mark, text_max);
-    pack.text(order.boot_id, text_max);
+    pack.text(order.mark, watchdog_text_max);
+    pack.text(order.boot_id, watchdog_text_max);
     fields(pack, order.open);
 }
 
-template <typename Body>
-std::optional<Body> decoded(std::span<const std::byte> bytes, WatchdogTag tag) {
-    Reader reader(bytes);
-    std::uint8_t read = 0;
-    reader.number(read);
-    reader.must(read == static_cast<std::uint8_t>(tag));
-    Body body;
-    if constexpr (std::is_same_v<Body, WatchdogRefused>)
-        reader.text(body.why, text_max);
-    else if constexpr (!std::is_same_v<Body, CloseWatchdog>)
-        fields(reader, body);
-    if (!reader.complete()) return std::nullopt;
-    return body;
+template <typename Pack>
+void fields(Pack&, typename Pack::template Of<CloseWatchdog>&) {}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<WatchdogRefused>& refused) {
+    pack.text(refused.why, watchdog_text_max);
 }
 
-}  // namespace
+Bytes encode(const WatchdogOrder& order) { return encode_tagged(order); }
 
-Bytes encode(const WatchdogOrder& order) {
-    Bytes bytes;
-    Writer writer(bytes);
-    if (const auto* open = std::get_if<OpenWatchdog>(&order)) {
-        writer.number(static_cast<std::uint8_t>(WatchdogTag::open));
-        fields(writer, *open);
-    } else if (const auto* hold = std::get_if<HoldWatchdog>(&order)) {
-        writer.number(static_cast<std::uint8_t>(WatchdogTag::hold));
-        fields(writer, *hold);
-    } else {
-        writer.number(static_cast<std::uint8_t>(WatchdogTag::close));
-    }
-    return bytes;
-}
-
-Bytes encode(const WatchdogReply& news) {
-    Bytes bytes;
-    Writer writer(bytes);
-    if (const auto* open = std::get_if<WatchdogIsOpen>(&news)) {
-        writer.number(static_cast<std::uint8_t>(WatchdogTag::is_open));
-        WatchdogIsOpen said = *open;
-        said.identity = cut(said.identity);
-        fields(writer, said);
-    } else {
-        writer.number(static_cast<std::uint8_t>(WatchdogTag::refused));
-        writer.text(cut(std::get<WatchdogRefused>(news).why), text_max);
-    }
-    return bytes;
+Bytes encode(const WatchdogReply& reply) {
+    WatchdogReply bounded = reply;
+    auto* const open = std::get_if<WatchdogIsOpen>(&bounded);
+    std::string& text = open != nullptr ? open->identity : std::get<WatchdogRefused>(bounded).why;
+    text = text.substr(0, watchdog_text_max);
+    return encode_tagged(bounded);
 }
 
 std::optional<WatchdogOrder> decode_watchdog_order(std::span<const std::byte> bytes) {
-    if (auto open = decoded<OpenWatchdog>(bytes, WatchdogTag::open)) return *open;
-    if (decoded<CloseWatchdog>(bytes, WatchdogTag::close)) return CloseWatchdog{};
-    if (auto hold = decoded<HoldWatchdog>(bytes, WatchdogTag::hold)) return *hold;
-    return std::nullopt;
+    return decode_tagged<WatchdogOrder>(bytes);
 }
 
 std::optional<WatchdogReply> decode_watchdog_reply(std::span<const std::byte> bytes) {
-    if (auto open = decoded<WatchdogIsOpen>(bytes, WatchdogTag::is_open)) return *open;
-    if (auto refused = decoded<WatchdogRefused>(bytes, WatchdogTag::refused)) return *refused;
-    return std::nullopt;
+    return decode_tagged<WatchdogReply>(bytes);
 }
 
 }  // namespace inquest::wire

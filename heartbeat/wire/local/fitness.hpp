@@ -1,0 +1,90 @@
+// The result of the guard's examination of its node: what would keep each guarded VM from running
+// there, or harm it.
+//
+// Each Fitness replaces the previous one. fault_effect.hpp says which faults prevent a start.
+#pragma once
+
+#include "heartbeat/core/cluster/vm_state.hpp"
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace inquest::wire {
+
+/// What would keep a guarded VM from running on this node, or harm it here.
+struct VmFault {
+    enum class What : std::uint8_t {
+        no_network,          ///< libvirt knows none of that name
+        idle_network,        ///< it is not started
+        no_link,             ///< no bridge or card of that name
+        no_file,             ///< a file or device of it is not there
+        own_disk,            ///< a file of that name is, but this node's alone
+        no_volume,           ///< `pool/volume`
+        no_secret,           ///< by which its storage is opened
+        no_machine,          ///< QEMU cannot run it; `about`: in libvirt's words
+        no_processor,        ///< the same of its processor
+        starts_itself,       ///< its autostart is on
+        outlives_shutdown,   ///< on_poweroff; `about` is the policy
+        ends_with_reboot,    ///< on_reboot
+        restarts_uncounted,  ///< on_crash
+        stays_crashed,       ///< on_crash
+        other_disk,          ///< that name leads to another disk here than the agreed one
+        no_medium,           ///< it would start with an empty drive
+        no_device,           ///< a device that is passed through is not there
+        host_device,         ///< one is there, and may be another kind of device
+        own_path,            ///< a folder or a log of it is this node's alone
+        no_firmware_state,   ///< its NVRAM or TPM state does not reach this node
+        unfit,               ///< `about` has the finding, `; ` and the remedy
+        // Of line level 2. Unless noted, `about` is as of `unfit`.
+        unusable,       ///< like `unfit`, and a start here would fail
+        no_answer,      ///< a disk or the hypervisor hangs or fails when it is examined
+        resting,        ///< a start has just failed here for a missing thing
+        needs_restart,  ///< it runs here and cannot migrate live; `about` is the reason alone
+    };
+    What what = What::no_network;
+    std::string about;  ///< cut to guest_fault_bytes_max
+    VmUuid vm{};
+
+    friend auto operator<=>(const VmFault&, const VmFault&) = default;
+};
+inline constexpr std::size_t vm_faults = 25;
+inline constexpr std::size_t vm_faults_of_level_1 = 21;
+inline constexpr std::size_t vm_faults_of_level_0 = 14;
+inline constexpr std::size_t reported_storages_max = 512;
+inline constexpr std::size_t storage_name_bytes_max = 127;
+inline constexpr std::size_t reported_faults_max = 4096;
+inline constexpr std::size_t reported_faults_at_level_1 = 128;
+inline constexpr std::size_t vm_fault_bytes_max = 200;
+
+/// A VM whose memory lies on huge pages.
+struct HugePageUse {
+    VmUuid vm{};
+    std::uint32_t page_kib = 0;
+
+    friend auto operator<=>(const HugePageUse&, const HugePageUse&) = default;
+};
+
+/// The guard's test whether its hypervisor can connect to that of another node.
+struct PeerConnection {
+    std::string node;
+    std::string error;  ///< empty: it can; cut to vm_fault_bytes_max
+
+    friend auto operator<=>(const PeerConnection&, const PeerConnection&) = default;
+};
+
+/// What the guard has found by examining its node for every guarded VM.
+struct Fitness {
+    std::vector<VmFault> faults;
+    std::vector<std::string> storages{};  ///< the names of those that the VMs' disks lie on
+    std::vector<HugePageUse> huge_pages{};
+    /// The VMs that move here, and that an examination has covered since their moves began.
+    std::vector<VmUuid> arrivals{};
+    std::vector<PeerConnection> connections{};
+
+    friend bool operator==(const Fitness&, const Fitness&) = default;
+};
+
+}  // namespace inquest::wire

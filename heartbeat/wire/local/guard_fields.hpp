@@ -1,0 +1,282 @@
+// The byte layout of each message of guard_line.hpp, at each level of the line. Private to this
+// module. A new field goes at the end, behind a test of the level.
+#pragma once
+
+#include "heartbeat/core/cluster/cluster_state.hpp"
+#include "heartbeat/core/cluster/vm_options.hpp"
+#include "heartbeat/wire/bus/memory_fields.hpp"
+#include "heartbeat/wire/bytes/packing.hpp"
+#include "heartbeat/wire/local/guard_line.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace inquest::wire {
+
+// The first byte of each message at level 0 (variants.hpp).
+inline constexpr std::uint8_t first_guard_tag = 0xd0;
+constexpr std::uint8_t tag_of(const DesiredState*) { return first_guard_tag; }
+constexpr std::uint8_t tag_of(const DefinitionPiece*) { return first_guard_tag + 1; }
+constexpr std::uint8_t tag_of(const CandidateRequest*) { return first_guard_tag + 2; }
+constexpr std::uint8_t tag_of(const GuardStatus*) { return first_guard_tag + 3; }
+constexpr std::uint8_t tag_of(const PieceRequest*) { return first_guard_tag + 4; }
+constexpr std::uint8_t tag_of(const CandidateFound*) { return first_guard_tag + 5; }
+constexpr std::uint8_t tag_of(const Fitness*) { return first_guard_tag + 6; }
+constexpr std::uint8_t tag_of(const DefinitionProposal*) { return first_guard_tag + 7; }
+constexpr std::uint8_t tag_of(const LeaseUpdate*) { return first_guard_tag + 8; }
+
+inline constexpr std::size_t failure_kinds_of_level_0 = 2;
+
+constexpr std::size_t failure_bytes_max(std::uint8_t level) {
+    return level < 1 ? guard_why_bytes_max : vm_failure_why_bytes_max;
+}
+
+constexpr std::size_t line_disks_max(std::uint8_t level) {
+    return level < 2 ? inline_disks_max : written_disks_max;
+}
+
+/// Levels 0 and 1 of the line have the limits of the cluster's level 2.
+constexpr ClusterLimits limits_of_line(std::uint8_t level) {
+    return limits_at(level < 2 ? 2 : level_read);
+}
+
+template <typename Pack>
+void vm_name_field(Pack& pack, typename Pack::template Of<std::string>& name) {
+    pack.text(name, limits_of_line(pack.level()).vm_name_bytes);
+}
+
+template <typename Pack>
+void whole_definition(Pack& pack, typename Pack::template Of<std::string>& text) {
+    const std::size_t most = limits_of_line(pack.level()).definition_bytes_of_vm;
+    pack.level() >= 2 ? pack.huge_text(text, most) : pack.long_text(text, most);
+}
+
+template <typename Vm>
+bool ascend_by_uuid(const std::vector<Vm>& vms) {
+    return std::adjacent_find(vms.begin(), vms.end(), [](const Vm& a, const Vm& b) {
+               return a.uuid >= b.uuid;
+           }) == vms.end();
+}
+
+inline void instant(Writer& pack, const Instant& value) { pack.length(value.time_since_epoch()); }
+inline void instant(Reader& pack, Instant& value) {
+    Duration since_boot{};
+    pack.length(since_boot);
+    value = Instant(since_boot);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<LeaseUpdate>& lease) {
+    instant(pack, lease.read.now);
+    pack.length(lease.read.raw);
+    pack.length(lease.left);
+    if (pack.level() >= 2) pack.word(lease.is_enforced, truth_values);
+    pack.must(lease.read.now >= Instant() && lease.read.raw >= Duration::zero());
+    pack.must(lease.left >= Duration::zero() && lease.left <= lease_left_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<MoveTerms>& move) {
+    pack.number(move.agreed.index);
+    pack.word(move.agreed.is_live_only, truth_values);
+    pack.word(move.agreed.is_cancelled, truth_values);
+    pack.word(move.target, move_targets);
+    pack.text(move.obstacle, vm_failure_why_bytes_max);
+    pack.length(move.report_age);
+    pack.length(move.timeout);
+    pack.word(move.can_end, truth_values);
+    for (const Duration length : {move.report_age, move.timeout})
+        pack.must(length >= Duration::zero() && length <= migration_timeout_max);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
+    pack.fixed(vm.uuid);
+    vm_name_field(pack, vm.name);
+    pack.text(vm.owner, name_bytes_max);
+    pack.number(vm.epoch);
+    pack.word(vm.part, vm_parts);
+    pack.word(vm.when_isolated, ways_when_isolated);
+    pack.word(vm.vetoes, truth_values);
+    pack.number(vm.domain);
+    pack.text(vm.to, address_bytes_max);
+    pack.number(vm.since);
+    if (pack.level() < 1) return;
+    pack.word(vm.drift, vm_drifts);
+    disks(pack, vm.disks, line_disks_max(pack.level()));
+    pack.text(vm.to_node, name_bytes_max);
+    pack.length(vm.shutdown_timeout);
+    pack.must(vm.shutdown_timeout >= Duration::zero() &&
+              vm.shutdown_timeout <= shutdown_timeout_max);
+    if (pack.level() < 2) return;
+    if (vm.part == VmPart::leave) fields(pack, vm.move);
+    pack.word(vm.arrived, ways_to_arrive);
+    pack.word(vm.is_allowed, truth_values);
+    pack.word(vm.stays_off, truth_values);
+    pack.word(vm.is_saved, truth_values);
+    pack.word(vm.is_stopped, truth_values);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<DesiredState>& duty) {
+    pack.number(duty.member);
+    pack.text(duty.node, name_bytes_max);
+    pack.number(duty.incarnation);
+    fields(pack, duty.lease);
+    pack.word(duty.condemned, truth_values);
+    pack.number(duty.failures_acked);
+    pack.list(duty.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+    pack.must(ascend_by_uuid(duty.vms));
+    if (pack.level() < 1) return;
+    pack.word(duty.follows, truth_values);
+    fields(pack, duty.peer_report);
+    pack.word(duty.vote_needed, truth_values);
+    pack.list(duty.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
+    if (pack.level() < 2) return;
+    pack.number(duty.disks_max);
+    pack.list(duty.hand_backs, hand_backs_max, [&](auto& vm) {
+        pack.fixed(vm.uuid);
+        pack.number(vm.index);
+        vm_name_field(pack, vm.name);
+        pack.text(vm.keeper, name_bytes_max);
+        whole_definition(pack, vm.definition);
+    });
+    pack.number(duty.definition_bytes_max);
+    pack.list(duty.peers, members_max, [&](auto& peer) {
+        pack.text(peer.node, name_bytes_max);
+        pack.text(peer.address, address_bytes_max);
+    });
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<DefinitionPiece>& piece) {
+    pack.fixed(piece.uuid);
+    pack.number(piece.domain);
+    pack.list(piece.probes, probe_addresses_max,
+              [&](auto& address) { pack.text(address, address_bytes_max); });
+    pack.number(piece.definition_bytes);
+    pack.number(piece.offset);
+    pack.long_text(piece.definition, definition_piece_bytes_max);
+    pack.must(piece.definition_bytes <= definition_bytes_max &&
+              piece.offset <= piece.definition_bytes &&
+              piece.definition.size() <= piece.definition_bytes - piece.offset);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<CandidateRequest>& wanted) {
+    vm_name_field(pack, wanted.name);
+    pack.number(wanted.offset);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmFailureReport>& failure) {
+    pack.number(failure.number);
+    pack.fixed(failure.uuid);
+    pack.number(failure.epoch);
+    pack.word(failure.what, pack.level() < 1 ? failure_kinds_of_level_0
+                                             : vm_failure_kinds(pack.level() < 2 ? 2 : level_read));
+    pack.number(failure.wall_seconds);
+    pack.text(failure.why, failure_bytes_max(pack.level()));
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<GuardStatus>& presence) {
+    pack.word(presence.guests, word_count<RunningVms>());
+    pack.text(presence.error, guard_why_bytes_max);
+    pack.number(presence.memory.total_mib);
+    pack.number(presence.memory.available_mib);
+    pack.number(presence.vcpus);
+    pack.list(presence.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+    pack.list(presence.failures, reported_failures_max,
+              [&](auto& failure) { fields(pack, failure); });
+    pack.must(ascend_by_uuid(presence.vms));
+    if (pack.level() < 1) return;
+    fields(pack, presence.disk_report);
+    pack.word(presence.shuts_down, truth_values);
+    if (pack.level() < 2) return;
+    pack.list(presence.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
+    pack.word(presence.has_offer, truth_values);
+    memory_details(pack, presence.memory);
+    pack.list(presence.moves, guarded_vms_max, [&](auto& end) {
+        pack.fixed(end.uuid);
+        pack.number(end.epoch);
+        pack.text(end.migrated_to, name_bytes_max);
+        pack.word(end.is_paused, truth_values);
+        pack.number(end.move);
+        pack.word(end.cause, word_count<FailedMove::Cause>());
+        pack.text(end.why, vm_failure_why_bytes_max);
+    });
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<PieceRequest>& wanted) {
+    pack.fixed(wanted.uuid);
+    pack.number(wanted.domain);
+    pack.number(wanted.offset);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<CandidateFound>& found) {
+    vm_name_field(pack, found.name);
+    pack.list(found.problems, domain_problems_max,
+              [&](auto& problem) { pack.text(problem, domain_problem_bytes_max); });
+    pack.fixed(found.uuid);
+    pack.word(found.running, truth_values);
+    pack.number(found.memory_mib);
+    pack.number(found.vcpus);
+    pack.number(found.digest);
+    pack.number(found.definition_bytes);
+    pack.number(found.offset);
+    pack.long_text(found.definition, definition_piece_bytes_max);
+    pack.must(found.definition_bytes <= definition_bytes_max &&
+              found.offset <= found.definition_bytes &&
+              found.definition.size() <= found.definition_bytes - found.offset);
+    if (pack.level() < 1) return;
+    disks(pack, found.disks, line_disks_max(pack.level()));
+    pack.list(found.notes, domain_problems_max,
+              [&](auto& note) { pack.text(note, domain_problem_bytes_max); });
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<VmFault>& fault) {
+    pack.word(fault.what, vm_faults);
+    pack.text(fault.about, vm_fault_bytes_max);
+    pack.fixed(fault.vm);
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<Fitness>& fitness) {
+    pack.list(fitness.faults, reported_faults_max, [&](auto& fault) { fields(pack, fault); });
+    if (pack.level() < 1) return;
+    pack.list(fitness.storages, reported_storages_max,
+              [&](auto& name) { pack.text(name, storage_name_bytes_max); });
+    if (pack.level() < 2) return;
+    pack.list(fitness.huge_pages, guarded_vms_max, [&](auto& use) {
+        pack.fixed(use.vm);
+        pack.number(use.page_kib);
+    });
+    pack.list(fitness.arrivals, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
+    pack.list(fitness.connections, members_max, [&](auto& connection) {
+        pack.text(connection.node, name_bytes_max);
+        pack.text(connection.error, vm_fault_bytes_max);
+    });
+}
+
+template <typename Pack>
+void fields(Pack& pack, typename Pack::template Of<DefinitionProposal>& proposal) {
+    pack.fixed(proposal.uuid);
+    pack.number(proposal.epoch);
+    pack.number(proposal.domain);
+    pack.word(proposal.drift, vm_drifts);
+    pack.text(proposal.about, drift_bytes_max);
+    whole_definition(pack, proposal.definition);
+    pack.number(proposal.memory_mib);
+    pack.number(proposal.vcpus);
+    disks(pack, proposal.disks, line_disks_max(pack.level()));
+    if (pack.level() >= 2) vm_name_field(pack, proposal.name);
+}
+
+}  // namespace inquest::wire

@@ -1,0 +1,74 @@
+// What the guard reports to inquestd: the state of the hypervisor and of each guarded VM.
+//
+// The guard sends the whole GuardStatus each time, and repeats each failure and each finished move
+// until a DesiredState shows that inquestd has handled it (guard_line.hpp).
+#pragma once
+
+#include "heartbeat/core/cluster/host_memory.hpp"
+#include "heartbeat/core/cluster/vm_state.hpp"
+#include "heartbeat/core/node/running_vms.hpp"
+#include "heartbeat/wire/bus/disk_report.hpp"
+#include "heartbeat/wire/bus/vm_status.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace inquest::wire {
+
+inline constexpr std::size_t reported_failures_max = 32;
+
+/// GuardStatus::error while the guard tests the hook. After a failed test the reason follows. In
+/// both cases the guard knows the state of its VMs.
+inline constexpr const char* hook_unproven = "the hook is not proven";
+
+/// To be committed as VmFailed, once; told until a DesiredState has heard its number.
+struct VmFailureReport {
+    std::uint32_t number = 0;  ///< from 1, rising for as long as this guard runs
+    VmUuid uuid{};
+    std::uint64_t epoch = 0;
+    VmFailure::What what = VmFailure::What::start_failed;
+    std::int64_t wall_seconds = 0;  ///< since 1970
+    std::string why;
+
+    friend bool operator==(const VmFailureReport&, const VmFailureReport&) = default;
+};
+
+/// Gives the report a kind that release 0.3 knows. False: that release has none for it.
+bool fit_to_level_2(VmFailureReport& failure);
+
+/// How a move of this node's VM has ended; told for as long as the DesiredState names that
+/// ownership.
+struct MoveEnd {
+    VmUuid uuid{};
+    std::uint64_t epoch = 0;
+    std::string migrated_to{};  ///< the node that has the guest now; empty: the move has failed
+    bool is_paused = false;     ///< of a guest that has migrated
+    std::uint64_t move = 0;     ///< VmMove::index of a move that has failed
+    FailedMove::Cause cause = FailedMove::Cause::error;
+    std::string why{};  ///< cut to vm_failure_why_bytes_max
+
+    friend bool operator==(const MoveEnd&, const MoveEnd&) = default;
+};
+
+struct GuardStatus {
+    RunningVms guests =
+        RunningVms::unknown;  ///< for the watchdog; unknown while the hypervisor is silent
+    std::string error;        ///< why the hypervisor cannot be reached; empty: it can
+    HostMemory memory{};
+    std::uint16_t vcpus = 0;    ///< processors of this machine
+    std::vector<VmStatus> vms;  ///< ascending by uuid; those that a DesiredState named or that run
+    std::vector<VmFailureReport> failures;  ///< ascending by number
+    DiskReport disk_report{};
+    bool shuts_down = false;  ///< systemd stops the machine: the guard hands its VMs over
+    std::vector<std::uint64_t> handed_back{};  ///< HandBack::index of those that are done here
+    /// `inquest vm guard` has asked for a running VM. The cluster may have made this node its owner
+    /// before a DesiredState says so.
+    bool has_offer = false;
+    std::vector<MoveEnd> moves{};
+
+    friend bool operator==(const GuardStatus&, const GuardStatus&) = default;
+};
+
+}  // namespace inquest::wire

@@ -1,0 +1,90 @@
+// The messages that carry VM definitions between inquestd and the guard.
+//
+// A definition is long and seldom changes, so a DesiredState has only its digest. The receiver asks
+// for one piece after the other by offset, and joins only pieces that have the same digest.
+#pragma once
+
+#include "heartbeat/core/cluster/vm_state.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace inquest::wire {
+
+inline constexpr std::size_t definition_piece_bytes_max = std::size_t{32} * 1024;
+inline constexpr std::size_t domain_problems_max = 16;
+inline constexpr std::size_t domain_problem_bytes_max = 250;
+
+struct PieceRequest {
+    VmUuid uuid{};
+    std::uint64_t domain = 0;
+    std::uint32_t offset = 0;
+
+    friend bool operator==(const PieceRequest&, const PieceRequest&) = default;
+};
+
+struct DefinitionPiece {
+    VmUuid uuid{};
+    std::uint64_t domain = 0;            ///< domain_digest of the whole
+    std::vector<std::string> probes;     ///< with every piece
+    std::uint32_t definition_bytes = 0;  ///< of the whole
+    std::uint32_t offset = 0;
+    std::string definition;  ///< at most domain_piece_bytes_max from there
+
+    friend bool operator==(const DefinitionPiece&, const DefinitionPiece&) = default;
+};
+
+struct CandidateRequest {
+    std::string name;
+    std::uint32_t offset = 0;
+
+    friend bool operator==(const CandidateRequest&, const CandidateRequest&) = default;
+};
+
+/// A domain of this node's hypervisor, its inactive definition as it would be kept in the ledger:
+/// without secrets, and with the mark that it is guarded.
+struct CandidateFound {
+    std::string name;
+    std::vector<std::string> problems;  ///< why it cannot be guarded; empty: it can
+    VmUuid uuid{};                      ///< zero where there is none of that name
+    bool running = false;
+    std::uint32_t memory_mib = 0;
+    std::uint16_t vcpus = 0;
+    std::uint64_t digest =
+        0;  ///< of the whole definition: pieces of two that differ do not fit together
+    std::uint32_t definition_bytes = 0;
+    std::uint32_t offset = 0;
+    std::string definition;
+    std::vector<AgreedDisk> disks{};   ///< empty: not known
+    std::vector<std::string> notes{};  ///< for a person: what other nodes need, or would lack
+
+    friend bool operator==(const CandidateFound&, const CandidateFound&) = default;
+};
+
+/// What the ledger should say of a VM that this node owns: first the drift, then the definition.
+struct DefinitionProposal {
+    VmUuid uuid{};
+    std::uint64_t epoch = 0;
+    std::uint64_t domain = 0;  ///< domain_digest of the agreed definition that it was compared with
+    VmDrift::What drift = VmDrift::What::none;
+    std::string about;       ///< of the drift
+    std::string definition;  ///< to be started from; empty: the agreed definition stays
+    std::uint32_t memory_mib = 0;
+    std::uint16_t vcpus = 0;
+    std::vector<AgreedDisk> disks;
+    std::string name{};  ///< that `definition` gives the VM; empty: the agreed one
+
+    friend bool operator==(const DefinitionProposal&, const DefinitionProposal&) = default;
+};
+
+/// Of all that a VM is started from: its definition and the addresses that must be silent before.
+std::uint64_t definition_digest(std::string_view definition,
+                                const std::vector<std::string>& probes);
+
+/// The piece of a VM's definition from `offset` on; an empty one past its end.
+DefinitionPiece piece_of(const GuardedVm& vm, std::uint32_t offset);
+
+}  // namespace inquest::wire
