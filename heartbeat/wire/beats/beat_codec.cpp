@@ -104,7 +104,7 @@ class PeersSeen {
     std::uint64_t low_bits_ = 0;
 };
 
-/// Who grants says among whom, and to whom it was that it has heard.
+/// A sender that grants must name its electorate, and must have heard the peer.
 bool sound_grant(const PeerRow& peer_row, const Beat& beat) {
     if (!peer_row.grant) return true;
     return !beat.electorate.empty() && peer_row.incarnation != Incarnation{} &&
@@ -297,7 +297,7 @@ bool read_electorate(const std::byte* from, Electorate& voters) {
     return true;
 }
 
-/// False where the header says what no beat says.
+/// False if the header is invalid.
 bool read_header(const std::byte* from, const Envelope& envelope, Beat& beat) {
     const std::uint8_t flags = load_u8(from + header::flags);
     beat.sender = MemberId{load_u16(from + header::sender)};
@@ -341,7 +341,7 @@ bool read_half_cells(const std::byte* from, std::size_t paths, PeerRow& peer_row
     return paths % 2 == 0 || load_u8(from + paths / 2) >> 4 == 0;
 }
 
-/// All but its cells. False where the row says what no row says.
+/// Reads a row without its cells. False if the row is invalid.
 bool read_row(const std::byte* from, const std::byte* answer_from, const Beat& beat,
               PeerRow& peer_row) {
     const std::uint8_t flags = load_u8(from + row::flags);

@@ -1,4 +1,4 @@
-// Beat v2 and v3: a beat as bytes and back, authenticated.
+// Beat v2 and v3: encodes and authenticates a heartbeat.
 //
 // Everything in front of the MAC is signed, and nothing behind the cluster tag, key id and counts
 // is looked at before the MAC holds. All integers are little-endian. All rows of a beat have the
@@ -34,9 +34,10 @@
 //
 //   16 bytes at the end: keyed BLAKE2b-128 of all before them
 //
-// Bits without a meaning are 0, and so are the bytes of an echo or a grant that is not there; who
-// names no electorate grants nothing, nor to a peer that was never heard; a supervisor (restarting)
-// says no goodbye and grants nothing: a beat has exactly one form, and decode() takes no other.
+// Unused bits are 0, and so are the bytes of an absent echo or grant. A sender without an
+// electorate grants nothing, and no sender grants to a peer that it has never heard. A supervisor
+// (restarting) sends no goodbye and no grant. A beat thus has exactly one encoding, and decode()
+// accepts no other.
 //
 // Four nodes on three paths: 156 bytes of the 160 that a beat may have, 32 nodes on four paths:
 // 1,027 of 1,200; the largest there is, 32 nodes on 16 paths, fits an Ethernet frame.
@@ -87,7 +88,7 @@ static_assert(beat_bytes(3, 3) <= 160);
 static_assert(beat_bytes(31, 4) <= 1200);
 static_assert(beat_bytes_max <= datagram_bytes_max, "no beat is fragmented");
 
-/// Whose hand is under a beat.
+/// The key that signed a beat.
 struct Signature {
     enum class Key : std::uint8_t { signing, retired };
     KeyId id;
@@ -96,15 +97,15 @@ struct Signature {
     friend constexpr bool operator==(const Signature&, const Signature&) = default;
 };
 
-/// Is this a beat that has a form on the wire? The core makes no other.
+/// True if the beat can be encoded. The core produces no other.
 bool sound(const Beat& beat);
 
 /// Writes the beat, signed with the keyring's signing key, to the front of `to`; says how many
 /// bytes. Pre: sound(beat), a key in the keyring, and room: beat_bytes_max always is enough.
 std::size_t encode(const Beat& beat, const Keyring& keyring, std::span<std::byte> to);
 
-/// Reads a datagram into `beat`, without allocation or exception; any bytes are answered.
-/// After a refusal the content of `beat` means nothing. Reuse one Beat: its rows keep their place.
+/// Decodes any datagram into `beat`, without allocating or throwing. After a refusal `beat` is
+/// unspecified. Reuse one Beat: its rows keep their storage.
 tl::expected<Signature, Refusal> decode(std::span<const std::byte> datagram, const Keyring& keyring,
                                         Beat& beat);
 

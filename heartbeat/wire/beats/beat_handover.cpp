@@ -45,7 +45,7 @@ void fields(Pack& pack, typename Pack::template Of<BeatHandoverMessage>& handove
     pack.list(handover.ways, paths_max, [&](auto& way) { fields(pack, way); });
 }
 
-/// A supervisor makes beats of it: they must have a form on the wire.
+/// The supervisor builds beats from it, and they must be encodable.
 bool sound(const BeatHandover& will) {
     const bool has_paths = will.paths >= 1 && will.paths <= paths_max &&
                            std::all_of(will.speaks_on.begin(), will.speaks_on.end(),

@@ -1,8 +1,8 @@
-// A daemon's will on its way to its supervisor: what to say, under which key, from where and to
-// whom.
+// What the daemon hands to its supervisor, so that the supervisor can send beats while the daemon
+// restarts: their content, the key, and the addresses.
 //
-// It goes over a socket that the two inherit and nobody else has, and holds a key: whoever has its
-// bytes wipes them.
+// It travels over a socket that only the two processes share. It contains a key, so the caller must
+// wipe() both the message and its bytes.
 #pragma once
 
 #include "heartbeat/core/node/supervisor_beats.hpp"
@@ -39,17 +39,16 @@ struct BeatHandoverMessage {
     friend bool operator==(const BeatHandoverMessage&, const BeatHandoverMessage&) = default;
 };
 
-/// No last will is longer: every path, every peer, the longest texts.
+/// The longest message: every path, every peer, the longest texts.
 inline constexpr std::size_t beat_handover_bytes_max = 256 + paths_max * (256 + members_max * 64);
 
-/// Alone in a message, from a daemon that a signal is about to end: it may take a while to be gone.
+/// A whole message, from a daemon that a signal is about to kill. Its exit may take a while.
 inline constexpr std::byte exit_notice{0xff};
 
-/// The bytes of a last will, or of "nobody shall speak for me" where there is none.
+/// An empty optional tells the supervisor to send no beats.
 Bytes encode(const std::optional<BeatHandoverMessage>& handover);
 
-/// Nothing where the bytes are not what encode() writes of a sound one; else the last will, or that
-/// there is none.
+/// The outer optional is empty for invalid bytes; the inner one is what encode() was given.
 std::optional<std::optional<BeatHandoverMessage>> decode_beat_handover(
     std::span<const std::byte> bytes);
 

@@ -1,15 +1,15 @@
-// What stands on a shared disk: a header, and for each member a slot with what it says now.
+// The layout of a shared heartbeat disk: a header, and one slot per member with its latest beats.
 //
 // The disk is a row of blocks of 4096 bytes: a whole number of sectors of 512 and of 4096 bytes, so
 // that one write is never more than one block, and no two members ever write the same sector.
 //
 //   block        0  header, written once by `inquest disk init`
 //   block   1..64  slot 1..64: the beats of the member that has the slot
-//   block 65..128  what is said to the member of slot 1..64 (poison_pill.hpp)
+//   block 65..128  the poison pill for the member of slot 1..64 (poison_pill.hpp)
 //
-// A member's slot is its address on the path, agreed on like an IP address: all compute it alike,
-// no two have the same, and it may be given to another member once its owner was removed. Beats
-// name their sender and are signed, so that a slot is believed by what is in it alone.
+// A member's slot is its address on the path, agreed like an IP address: it is unique, all members
+// compute the same, and it can be reused after its owner is removed. Beats name their sender and
+// are signed, so a reader trusts the content of a slot and never its position.
 //
 // All integers are little-endian; what has no meaning is 0. A block has exactly one form.
 //
@@ -33,8 +33,8 @@
 //     4072     16  BLAKE2b-128 of all before
 //     4088      8  number of the write again
 //
-// The digests are no proof against anybody. They find a block that was read while it was written:
-// a device promises no more than whole sectors. Who may speak is known by the MAC of each datagram.
+// The digests only detect a block that was read during a write, because a device guarantees no more
+// than whole sectors. The MAC of each datagram authenticates it.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -52,7 +52,7 @@ namespace inquest::wire {
 
 inline constexpr std::size_t disk_block_bytes = 4096;
 inline constexpr std::uint16_t disk_slots = 64;
-/// The block in which something is said to the member of that slot.
+/// The block that holds the poison pill for the member of that slot.
 constexpr std::size_t poison_pill_block(std::uint16_t slot) {
     return std::size_t{disk_slots} + slot;
 }
@@ -66,11 +66,11 @@ using DiskNumber = std::array<std::byte, 16>;
 
 /// Why a block is not what it should be.
 enum class DiskRefusal : std::uint8_t {
-    empty,      ///< all bytes are 0: nobody has written it
+    empty,      ///< all bytes are 0: it was never written
     magic,      ///< something else
     version,    ///< a version of the format that this node does not read
     torn,       ///< read while it was written, or damaged
-    malformed,  ///< whole, and yet not what encode() writes
+    malformed,  ///< intact, but not what encode() writes
 };
 inline constexpr int disk_refusals = 5;
 std::string_view word(DiskRefusal refusal);
@@ -85,7 +85,7 @@ struct DiskHeader {
     friend bool operator==(const DiskHeader&, const DiskHeader&) = default;
 };
 
-/// Has it a form on the disk?
+/// True if the header can be encoded.
 bool sound(const DiskHeader& header);
 
 /// Pre: sound(header).
@@ -103,7 +103,7 @@ inline constexpr std::size_t disk_slot_room =
 /// Fills a slot, datagram by datagram.
 class DiskSlotWriter {
  public:
-    /// Begins anew, with nothing said yet.
+    /// Removes all datagrams.
     void clear() { used_ = datagrams_ = 0; }
     /// Adds a datagram. False where it is empty, or there is no room left for it.
     bool add(std::span<const std::byte> datagram);
@@ -116,12 +116,11 @@ class DiskSlotWriter {
     std::uint8_t datagrams_ = 0;
 };
 
-/// What tells one write of a slot from another: equal only where the whole slot is, unless somebody
-/// has made it so.
+/// Identifies one write of a slot: equal marks mean equal slots, unless one was forged.
 using DiskSlotMark = std::array<std::byte, disk_slot_tail_bytes>;
 DiskSlotMark mark_of(DiskBlock block);
 
-/// A slot that was read whole. It looks into the block that it was read from.
+/// An intact slot. It points into the block that it was decoded from, which must outlive it.
 class DiskSlot {
  public:
     MemberId owner() const { return owner_; }

@@ -15,37 +15,37 @@ constexpr std::uint8_t word_version = 1;
 constexpr std::uint8_t says_condemned = 1;
 
 namespace pill_at {
-constexpr std::size_t version = 4, said = 5, key = 6, cluster = 8, sender = 12, condemned = 14,
+constexpr std::size_t version = 4, pill = 5, key = 6, cluster = 8, sender = 12, condemned = 14,
                       incarnation = 16, index = 24, mac = 32;
 }
 static_assert(pill_at::mac + mac_bytes == poison_pill_bytes);
 
-bool sound(const PoisonPill& said) {
-    return said.sender != nobody && said.condemned != nobody && said.sender != said.condemned &&
-           said.incarnation != Incarnation{} && said.index != 0;
+bool sound(const PoisonPill& pill) {
+    return pill.sender != nobody && pill.condemned != nobody && pill.sender != pill.condemned &&
+           pill.incarnation != Incarnation{} && pill.index != 0;
 }
 
-void write(const PoisonPill& said, const Keyring& keyring, std::size_t key, KeyId id,
+void write(const PoisonPill& pill, const Keyring& keyring, std::size_t key, KeyId id,
            DiskBlockBytes to) {
     std::fill(to.begin(), to.end(), std::byte{0});
     std::memcpy(to.data(), pill_magic.data(), pill_magic.size());
     store_little_endian(to.data() + pill_at::version, word_version);
-    store_little_endian(to.data() + pill_at::said, says_condemned);
+    store_little_endian(to.data() + pill_at::pill, says_condemned);
     store_little_endian(to.data() + pill_at::key, id.value);
     store_little_endian(to.data() + pill_at::cluster, keyring.cluster().value);
-    store_little_endian(to.data() + pill_at::sender, said.sender.value);
-    store_little_endian(to.data() + pill_at::condemned, said.condemned.value);
-    store_little_endian(to.data() + pill_at::incarnation, said.incarnation.value);
-    store_little_endian(to.data() + pill_at::index, said.index);
+    store_little_endian(to.data() + pill_at::sender, pill.sender.value);
+    store_little_endian(to.data() + pill_at::condemned, pill.condemned.value);
+    store_little_endian(to.data() + pill_at::incarnation, pill.incarnation.value);
+    store_little_endian(to.data() + pill_at::index, pill.index);
     const Mac mac = keyring.mac(key, to.first(pill_at::mac));
     std::copy(mac.begin(), mac.end(), to.begin() + pill_at::mac);
 }
 
 }  // namespace
 
-bool encode(const PoisonPill& said, const Keyring& keyring, DiskBlockBytes to) {
-    if (!sound(said) || keyring.size() == 0) return false;
-    write(said, keyring, 0, keyring.signing(), to);
+bool encode(const PoisonPill& pill, const Keyring& keyring, DiskBlockBytes to) {
+    if (!sound(pill) || keyring.size() == 0) return false;
+    write(pill, keyring, 0, keyring.signing(), to);
     return true;
 }
 
@@ -56,16 +56,16 @@ std::optional<PoisonPill> decode_poison_pill(DiskBlock block, const Keyring& key
     if (key == keyring.size() || !keyring.authentic(key, block.first(pill_at::mac),
                                                     block.subspan<pill_at::mac, mac_bytes>()))
         return std::nullopt;
-    const PoisonPill said{MemberId(load_u16(block.data() + pill_at::sender)),
+    const PoisonPill pill{MemberId(load_u16(block.data() + pill_at::sender)),
                           MemberId(load_u16(block.data() + pill_at::condemned)),
                           Incarnation(load_u32(block.data() + pill_at::incarnation)),
                           load_u64(block.data() + pill_at::index)};
-    if (!sound(said)) return std::nullopt;
-    // What is signed and yet has another form comes from another version.
+    if (!sound(pill)) return std::nullopt;
+    // A signed pill with another encoding comes from another version.
     alignas(8) std::array<std::byte, disk_block_bytes> again;
-    write(said, keyring, key, id, again);
+    write(pill, keyring, key, id, again);
     if (!std::equal(again.begin(), again.end(), block.begin())) return std::nullopt;
-    return said;
+    return pill;
 }
 
 }  // namespace inquest::wire

@@ -1,22 +1,22 @@
-// The pulse of a member: 64 bytes in its memory that its deciding thread writes at each turn, and
-// that the others read over RDMA without asking its software.
+// A member's pulse: 64 bytes of memory that its event loop writes in each iteration. The other
+// members read them over RDMA, which involves none of its software.
 //
-// Whoever reads it learns whether that thread still turns. A read may come in the middle of a
-// write, or of memory that is long somebody else's: the MAC shows both.
+// The pulse shows whether the event loop still runs. A read may overlap a write, or hit memory that
+// has since been reused; the MAC detects both.
 //
 //   offset  bytes  all integers little-endian
 //        0      4  magic "INQP"
 //        4      1  version, 1
 //        5      1  key id
-//        6      2  whose it is, not 0
+//        6      2  member, not 0
 //        8      4  cluster tag
 //       12      4  incarnation, not 0
 //       16      4  session, not 0
 //       20      4  boot tag
-//       24      8  turns of the deciding thread in this session
+//       24      8  iterations of the event loop in this session
 //       32      8  when that was, on its own clock (nanoseconds of CLOCK_BOOTTIME)
-//       40      4  for how long its disk has owed it an answer (ms)
-//       44      4  for how long its VM guard has (ms)
+//       40      4  how long it has waited for its disk (ms)
+//       44      4  how long it has waited for its VM guard (ms)
 //       48     16  keyed BLAKE2b-128 of all before
 #pragma once
 
@@ -50,7 +50,7 @@ struct Pulse {
 /// are not 0.
 void encode(const Pulse& pulse, const Keyring& keyring, std::span<std::byte, pulse_bytes> to);
 
-/// Nothing where it is no authentic pulse of this cluster, or was read while it was written.
+/// Returns nothing unless it is an authentic pulse of this cluster that was read in one piece.
 std::optional<Pulse> decode_pulse(std::span<const std::byte, pulse_bytes> bytes,
                                   const Keyring& keyring);
 

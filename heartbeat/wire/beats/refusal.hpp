@@ -1,7 +1,7 @@
-// Why a datagram is no beat of ours. The words are what metrics and `inquest doctor` count by.
+// Why decode() refuses a datagram. Metrics and `inquest doctor` count by these words.
 //
-// What needs memory to refuse (a replayed sequence, an unknown sender, an old incarnation) is the
-// core's affair and has no word here.
+// The core refuses what takes state to detect: a replayed sequence, an unknown sender, an old
+// incarnation.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -19,7 +19,7 @@ enum class Refusal : std::uint8_t {
     other_cluster,  ///< a beat of a cluster with another name
     key,            ///< a key id that is not in this node's keyring
     mac,            ///< not signed with that key, or changed since
-    malformed,      ///< signed, or too long to be; and yet not what encode() writes
+    malformed,      ///< too long, or signed but not what encode() writes
 };
 
 constexpr std::string_view word(Refusal refusal) {

@@ -15,25 +15,25 @@ constexpr std::size_t version = 3, cluster = 4, key = 8, sender = 10, removed = 
 }
 static_assert(dismissal_at::mac + mac_bytes == removal_notice_bytes);
 
-bool sound(const RemovalNotice& dismissal) {
-    return dismissal.sender != nobody && dismissal.removed != nobody &&
-           dismissal.sender != dismissal.removed && dismissal.index != 0;
+bool sound(const RemovalNotice& notice) {
+    return notice.sender != nobody && notice.removed != nobody && notice.sender != notice.removed &&
+           notice.index != 0;
 }
 
 }  // namespace
 
-std::optional<RemovalNoticeBytes> encode(const RemovalNotice& dismissal, const Keyring& keyring,
+std::optional<RemovalNoticeBytes> encode(const RemovalNotice& notice, const Keyring& keyring,
                                          KeyId key) {
     const std::size_t place = keyring.place_of(key);
-    if (place == keyring.size() || !sound(dismissal)) return std::nullopt;
+    if (place == keyring.size() || !sound(notice)) return std::nullopt;
     RemovalNoticeBytes bytes{};
     std::copy(removal_notice_magic.begin(), removal_notice_magic.end(), bytes.begin());
     store_little_endian(bytes.data() + dismissal_at::version, removal_notice_version);
     store_little_endian(bytes.data() + dismissal_at::cluster, keyring.cluster().value);
     store_little_endian(bytes.data() + dismissal_at::key, key.value);
-    store_little_endian(bytes.data() + dismissal_at::sender, dismissal.sender.value);
-    store_little_endian(bytes.data() + dismissal_at::removed, dismissal.removed.value);
-    store_little_endian(bytes.data() + dismissal_at::index, dismissal.index);
+    store_little_endian(bytes.data() + dismissal_at::sender, notice.sender.value);
+    store_little_endian(bytes.data() + dismissal_at::removed, notice.removed.value);
+    store_little_endian(bytes.data() + dismissal_at::index, notice.index);
     const Mac mac = keyring.mac(place, std::span<const std::byte>(bytes).first(dismissal_at::mac));
     std::copy(mac.begin(), mac.end(), bytes.begin() + dismissal_at::mac);
     return bytes;
@@ -51,13 +51,13 @@ std::optional<RemovalNotice> decode_removal_notice(std::span<const std::byte> da
         !keyring.authentic(place, datagram.first(dismissal_at::mac),
                            datagram.subspan<dismissal_at::mac, mac_bytes>()))
         return std::nullopt;
-    const RemovalNotice dismissal{MemberId(load_u16(bytes + dismissal_at::sender)),
-                                  MemberId(load_u16(bytes + dismissal_at::removed)),
-                                  load_u64(bytes + dismissal_at::index)};
-    // What is signed and yet has another form comes from another version.
-    const auto again = sound(dismissal) ? encode(dismissal, keyring, key) : std::nullopt;
+    const RemovalNotice notice{MemberId(load_u16(bytes + dismissal_at::sender)),
+                               MemberId(load_u16(bytes + dismissal_at::removed)),
+                               load_u64(bytes + dismissal_at::index)};
+    // A signed notice with another encoding comes from another version.
+    const auto again = sound(notice) ? encode(notice, keyring, key) : std::nullopt;
     if (!again || !std::equal(again->begin(), again->end(), datagram.begin())) return std::nullopt;
-    return dismissal;
+    return notice;
 }
 
 }  // namespace inquest::wire

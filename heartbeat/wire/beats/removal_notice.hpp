@@ -1,6 +1,6 @@
-// "You are a member no more": what a member answers to the beats of one that was removed while it
-// was away, so that its own status can say so. It grants nothing and asks for nothing; a member's
-// id never comes back, so one that is played again later says nothing that is not true.
+// A member's reply to the beats of a node that was removed while it was away, so that the status of
+// that node can show the removal. It grants and requests nothing. Member ids are never reused, so a
+// replayed notice is still true.
 //
 //   offset  bytes  all integers little-endian
 //        0      3  magic "INR"
@@ -39,11 +39,11 @@ struct RemovalNotice {
 
 using RemovalNoticeBytes = std::array<std::byte, removal_notice_bytes>;
 
-/// Nothing where the keyring has no key of this id any more.
-std::optional<RemovalNoticeBytes> encode(const RemovalNotice& dismissal, const Keyring& keyring,
+/// Returns nothing if the keyring no longer has that key.
+std::optional<RemovalNoticeBytes> encode(const RemovalNotice& notice, const Keyring& keyring,
                                          KeyId key);
 
-/// Nothing where it is no authentic dismissal of this cluster in its one form.
+/// Returns nothing unless it is an authentic, well-formed notice of this cluster.
 std::optional<RemovalNotice> decode_removal_notice(std::span<const std::byte> datagram,
                                                    const Keyring& keyring);
 

@@ -1,4 +1,5 @@
-// The cluster's keys between their two homes: the ledger's state, and the text of cluster.keys.
+// Converts the cluster's keys between the ledger's state, a Keyring and the text of cluster.keys.
+// The caller wipes every text that holds a key.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -23,7 +24,7 @@ std::string keys_text(const std::vector<AgreedKey>& keys);
 /// agreed_keys_max, the first of them.
 std::vector<AgreedKey> agreed_keys(std::string_view text);
 
-/// A key that nobody has seen before, under the lowest number that is free.
+/// A new random key with the lowest free number.
 AgreedKey draw_key(const std::vector<AgreedKey>& taken);
 
 }  // namespace inquest::wire

@@ -1,9 +1,8 @@
-// What members agree on as bytes: an entry, as it stands in the ledger's log, and the whole state,
-// as it stands in its snapshot.
+// Encodes an entry for the ledger's log, and the replicated state for its snapshot.
 //
-// A fixed order of fields (cluster_codec.cpp), one form for each value, and decode() takes no
-// other: the log's hash is over these bytes. Keys are among them, so whoever holds them keeps them
-// as safe as cluster.keys.
+// The fields have a fixed order (entry_fields.hpp, state_fields.hpp). Each value has exactly one
+// encoding and the decoders accept no other, because the log's hash covers these bytes. They
+// contain keys, so the caller must protect them like cluster.keys.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -20,22 +19,22 @@ namespace inquest::wire {
 inline constexpr std::uint8_t entry_version = 8;
 inline constexpr std::uint8_t state_version = 9;
 
-/// The longest entry there can be: a guarded VM with all that may be said of it.
+/// The longest entry: a guarded VM with every setting at its limit.
 inline constexpr std::size_t entry_bytes_max = 1073;
 /// The longest one that changes the ledger's members: an invitation with an address on every path.
 inline constexpr std::size_t member_entry_bytes_max = 940;
 
-/// What is out of its bounds (cluster_state.hpp) has no form: its bytes read as nothing, or as
-/// something else. Whoever did not read it from bytes compares before others must read it.
+/// A value out of its bounds (cluster_state.hpp) decodes to nothing or to another value. If the
+/// value did not come from a decoder, the caller must decode and compare before proposing it.
 Bytes encode(const ClusterEntry& entry);
 Bytes encode(const ClusterState& state);
 
-/// The level whose forms the bytes of an entry or a state have; nothing: there are none. One above
-/// `level_read` is a later release's.
+/// The level of an encoded entry or state; nothing if the bytes have none. A level above
+/// `level_read` comes from a later release.
 std::optional<Level> level_of_entry(std::span<const std::byte> bytes);
 std::optional<Level> level_of_state(std::span<const std::byte> bytes);
 
-/// Nothing where the bytes are not what encode() writes: of a later version, or damaged.
+/// Return nothing for bytes that encode() does not write: of a later version, or damaged.
 std::optional<ClusterEntry> decode_entry(std::span<const std::byte> bytes);
 std::optional<ClusterState> decode_state(std::span<const std::byte> bytes);
 

@@ -1,7 +1,7 @@
-// The news that guards exchange about disks and definitions. It travels from a guard to its
-// inquestd (guard_line.hpp), and from there to all members (hypervisor_report.hpp).
+// What guards exchange about disks and definitions. A guard sends it to its inquestd (GuardStatus),
+// which forwards it to all members (hypervisor_report.hpp).
 //
-// A guard repeats each item every second for as long as it holds.
+// A guard repeats each item every second while it is true, so a lost message does no harm.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"

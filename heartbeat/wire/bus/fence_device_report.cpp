@@ -6,22 +6,22 @@ namespace inquest::wire {
 namespace {
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<FenceDeviceReport>& sight) {
-    pack.text(sight.device, fence_name_bytes_max);
-    pack.number(sight.target);
-    pack.word(sight.ready, 2);
-    pack.length(sight.age);
-    pack.length(sight.held);
-    pack.text(sight.why, fence_why_bytes_max);
+void fields(Pack& pack, typename Pack::template Of<FenceDeviceReport>& report) {
+    pack.text(report.device, fence_name_bytes_max);
+    pack.number(report.target);
+    pack.word(report.ready, 2);
+    pack.length(report.age);
+    pack.length(report.held);
+    pack.text(report.why, fence_why_bytes_max);
 }
 
 }  // namespace
 
-Bytes encode(const FenceDeviceReport& sight) {
+Bytes encode(const FenceDeviceReport& report) {
     Bytes bytes;
     Writer writer(bytes);
     writer.number(fence_device_report_version);
-    fields(writer, sight);
+    fields(writer, report);
     return bytes;
 }
 
@@ -30,12 +30,12 @@ std::optional<FenceDeviceReport> decode_fence_device_report(std::span<const std:
     std::uint8_t version = 0;
     reader.number(version);
     reader.must(version == fence_device_report_version);
-    FenceDeviceReport sight;
-    fields(reader, sight);
-    reader.must(!sight.device.empty() && sight.target != nobody);
-    reader.must(Duration::zero() <= sight.age && sight.age <= sight.held);
+    FenceDeviceReport report;
+    fields(reader, report);
+    reader.must(!report.device.empty() && report.target != nobody);
+    reader.must(Duration::zero() <= report.age && report.age <= report.held);
     if (!reader.complete()) return std::nullopt;
-    return sight;
+    return report;
 }
 
 }  // namespace inquest::wire

@@ -1,5 +1,5 @@
-// What a member tells the others of a fence device: could it switch that node off, asked from
-// there? It is for people alone: nobody is condemned, and no device chosen, by it.
+// A member's report on whether it could power off a node through a fence device. The report is only
+// displayed: it never condemns a node or selects a device.
 //
 //   a body of the bus: version 1, then the fields of FenceDeviceReport as packing.hpp writes them
 #pragma once
@@ -22,14 +22,14 @@ struct FenceDeviceReport {
     MemberId target;     ///< that it would switch off
     bool ready = false;
     Duration age{};   ///< since it was seen, >= 0
-    Duration held{};  ///< for so long it has been so, >= age
+    Duration held{};  ///< how long it has had this state, >= age
     std::string why;  ///< what was seen; at most fence_why_bytes_max
 
     friend bool operator==(const FenceDeviceReport&, const FenceDeviceReport&) = default;
 };
 
-Bytes encode(const FenceDeviceReport& sight);
-/// Nothing: those bytes are none.
+Bytes encode(const FenceDeviceReport& report);
+/// Returns nothing for any other bytes.
 std::optional<FenceDeviceReport> decode_fence_device_report(std::span<const std::byte> bytes);
 
 }  // namespace inquest::wire

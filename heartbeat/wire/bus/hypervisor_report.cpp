@@ -7,21 +7,21 @@ namespace inquest::wire {
 namespace {
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<HypervisorReport>& sight) {
-    pack.number(sight.incarnation);
-    pack.word(sight.ready, truth_values);
-    pack.text(sight.error, guard_why_bytes_max);
-    pack.number(sight.memory_mib);
-    pack.number(sight.memory_free_mib);
-    pack.number(sight.vcpus);
-    pack.list(sight.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+void fields(Pack& pack, typename Pack::template Of<HypervisorReport>& report) {
+    pack.number(report.incarnation);
+    pack.word(report.ready, truth_values);
+    pack.text(report.error, guard_why_bytes_max);
+    pack.number(report.memory_mib);
+    pack.number(report.memory_free_mib);
+    pack.number(report.vcpus);
+    pack.list(report.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
 }
 
-Bytes encoded(const HypervisorReport& sight) {
+Bytes encoded(const HypervisorReport& report) {
     Bytes bytes;
     Writer writer(bytes);
     writer.number(hypervisor_report_version);
-    fields(writer, sight);
+    fields(writer, report);
     return bytes;
 }
 
@@ -33,12 +33,12 @@ VmStatus fitting(VmStatus vm) {
 
 }  // namespace
 
-std::vector<Bytes> encode(const HypervisorReport& sight) {
-    HypervisorReport part = sight;
+std::vector<Bytes> encode(const HypervisorReport& report) {
+    HypervisorReport part = report;
     part.error = presentable(part.error, guard_why_bytes_max);
     part.vms.clear();
     std::vector<Bytes> bodies{encoded(part)};
-    for (const VmStatus& vm : sight.vms) {
+    for (const VmStatus& vm : report.vms) {
         part.vms.push_back(fitting(vm));
         Bytes longer = encoded(part);
         if (longer.size() <= report_bytes_max) {
@@ -57,10 +57,10 @@ std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::by
     std::uint8_t version = 0;
     reader.number(version);
     reader.must(version == hypervisor_report_version);
-    HypervisorReport sight;
-    fields(reader, sight);
+    HypervisorReport report;
+    fields(reader, report);
     if (!reader.complete()) return std::nullopt;
-    return sight;
+    return report;
 }
 
 std::vector<Bytes> encode(const DiskReport& all) {

@@ -1,11 +1,11 @@
-// What a member tells the others of its hypervisor: what room it has, and how the guarded VMs fare
-// there. The coordinator looks for a place by it, and people see one picture on every node.
+// A member's report on its hypervisor: its capacity, and the state of the guarded VMs there. The
+// coordinator places VMs by it, and every node shows the same picture.
 //
 //   a body of the bus: version 1, then the fields of HypervisorReport as packing.hpp writes them
 //                      or 2, then those of DiskReport, which release 0.1 ignores
 //
-// A body fits one datagram. A node with many guests tells them in several, each of which says the
-// room again: none waits for another, and one that was lost is made up for a second later.
+// A body fits one datagram. A node with many VMs sends several bodies, and each repeats the
+// capacity. The receiver handles each one by itself, and a lost one is repeated a second later.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -28,8 +28,8 @@ inline constexpr std::uint8_t disk_report_version = 2;
 inline constexpr std::size_t report_bytes_max = 1184;
 
 struct HypervisorReport {
-    Incarnation incarnation;  ///< the boot that speaks
-    bool ready = false;       ///< a guard is there, and in touch with the hypervisor
+    Incarnation incarnation;  ///< of the sender
+    bool ready = false;       ///< a guard runs and reaches the hypervisor
     std::string error;        ///< why not; at most guard_why_bytes_max
     std::uint32_t memory_mib = 0;
     std::uint32_t memory_free_mib = 0;
@@ -40,15 +40,15 @@ struct HypervisorReport {
 };
 
 /// As many bodies as it takes, at least one. Texts are cut to their bounds.
-std::vector<Bytes> encode(const HypervisorReport& sight);
-/// Nothing: those bytes are none.
+std::vector<Bytes> encode(const HypervisorReport& report);
+/// Returns nothing for any other bytes.
 std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::byte> bytes);
 
 /// One body for each question and remark, and one for all answers.
 std::vector<Bytes> encode(const DiskReport& all);
 std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes);
 
-/// The `error` of a node whose machine stops.
+/// HypervisorReport::error of a node that is shutting down.
 inline constexpr const char* shutting_down = "its machine is shutting down";
 
 }  // namespace inquest::wire

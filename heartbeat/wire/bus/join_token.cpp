@@ -24,7 +24,7 @@ void head(Pack& pack, typename Pack::template Of<JoinToken>& token) {
 
 constexpr std::size_t token_head_bytes = 2 + sizeof(Secret) + 8;
 
-/// Somebody can join with it: a cluster, a key to be heard with, and the member whom it lets in.
+/// A join needs a cluster, a key and the invited member.
 bool is_invitation(const JoinToken& token) {
     const ClusterState& cluster = token.cluster;
     return cluster.founded() && !cluster.keys.empty() && cluster.member(token.member) != nullptr;

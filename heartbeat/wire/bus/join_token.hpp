@@ -1,5 +1,5 @@
-// What `inquest invite` prints and `inquest join` reads: all that a new member must know to be
-// heard, and the secret that it shows once.
+// The token that `inquest invite` prints and `inquest join` reads: what a new member needs to reach
+// the cluster, and the one-time secret that admits it.
 //
 // One line of text: "inquest-join-1." and the base64 (RFC 4648, URL alphabet, without padding) of
 // the packed fields and their BLAKE2b-128, so that a token that was cut off or changed on the way
@@ -21,11 +21,11 @@ namespace inquest::wire {
 using Secret = std::array<std::byte, 16>;
 
 struct JoinToken {
-    MemberId member;                   ///< whom it lets in
+    MemberId member;                   ///< the invited member
     Secret secret{};                   ///< its digest is in the invitation
     std::int64_t expires_seconds = 0;  ///< since 1970
-    /// As the inviting node knew it: name, uuid, timings, paths, members, keys, and no VMs. The
-    /// newcomer follows the ledger as soon as it hears it.
+    /// The inviting node's view: name, uuid, timings, paths, members and keys, but no VMs. The new
+    /// member follows the ledger as soon as it reaches the cluster.
     ClusterState cluster;
 
     friend bool operator==(const JoinToken&, const JoinToken&) = default;
@@ -38,7 +38,7 @@ enum class TokenRefusal : std::uint8_t {
     no_token,   ///< it does not begin as one
     version,    ///< of a version that this program does not read
     truncated,  ///< its end is missing, or it was changed on the way
-    malformed,  ///< whole, and yet nothing that somebody could join with
+    malformed,  ///< intact, but not usable for a join
 };
 std::string_view word(TokenRefusal refusal);
 

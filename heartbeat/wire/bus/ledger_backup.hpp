@@ -1,5 +1,5 @@
-// What `inquest ledger backup` writes and `inquest ledger restore` reads: all that the members had
-// agreed on, without anything secret.
+// The file that `inquest ledger backup` writes and `inquest ledger restore` reads: the agreed state
+// without its secrets.
 //
 //   inquest-ledger-backup 1
 //   cluster=prod generation=1 term=7 entry=42 node=n1 made=2026-11-26T07:00:00Z
@@ -38,7 +38,7 @@ enum class BackupRefusal : std::uint8_t {
     no_backup,  ///< it does not begin as one
     version,    ///< of a version that this program does not read
     damaged,    ///< cut off, or changed since it was written
-    malformed,  ///< whole, and yet nothing that a cluster could go on with
+    malformed,  ///< intact, but not a state that a cluster can run with
 };
 std::string_view word(BackupRefusal refusal);
 

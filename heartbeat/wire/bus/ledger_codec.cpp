@@ -137,7 +137,7 @@ void write_body(ByteWriter& to, const NotMember& notice) { to.put(notice.change.
 
 // ---- Reading -----------------------------------------------------------------------------------
 
-// Each fills in what it is told and says whether it could; sound_body() judges the rest.
+// Each returns false if the bytes do not fit; sound_body() checks the rest.
 
 bool read_body(ByteReader& from, VoteRequest& request) {
     request.stage = static_cast<VoteRequest::Stage>(from.take_u8());

@@ -1,7 +1,8 @@
-// Ledger v2: what ledgers say to each other, as the body of a bus message and back.
+// Ledger v2: encodes the ledger's Raft messages as bodies of bus messages.
 //
-// The bus's header, in front of this, says who speaks to whom, and the carrier authenticates it.
-// All integers are little-endian; ledger_parts.hpp has the layout of an entry and of a membership.
+// The bus header in front of the body names sender and receiver, and the transport authenticates
+// both parts. All integers are little-endian; ledger_parts.hpp has the layout of an entry and of a
+// membership.
 //
 //   offset  bytes  every body
 //        0      1  version, 2
@@ -9,7 +10,7 @@
 //        2      8  term of the sender
 //
 //   offset  bytes  1: VoteRequest           offset  bytes  2: VoteReply
-//       10      1  0 would you, 1 give          10      1  0 would you, 1 give
+//       10      1  0 pre-vote, 1 vote           10      1  0 pre-vote, 1 vote
 //       11      8  last index                   11      1  0 no, 1 yes
 //       19      8  last term
 //
@@ -31,8 +32,8 @@
 //       18      8  hint, < previous         offset  bytes  8: NotMember
 //                  or both 0                    10      8  index of the change
 //
-// A body has exactly one form, and decode() takes no other. What a message says is the ledger's to
-// judge; here counts as malformed only what no ledger can hold or answer with.
+// A body has exactly one encoding, and decode() accepts no other. The ledger judges a message's
+// meaning; the codec refuses only what no ledger could hold or send.
 #pragma once
 
 #include "heartbeat/base/words.hpp"
@@ -88,14 +89,14 @@ constexpr std::string_view word(LedgerRefusal refusal) {
 }
 inline constexpr std::size_t ledger_refusals = word_count<LedgerRefusal>();
 
-/// What the bus's header has said of a body.
+/// What the bus header says about a body.
 struct LedgerRoute {
     MemberId from;
     MemberId to;
     LedgerSort sort = LedgerSort::ordinary;
 };
 
-/// Is this a message that has a form on the wire? A ledger makes no other.
+/// True if the message can be encoded. A ledger produces no other.
 bool sound(const ledger::Message& message);
 
 /// How long its body is. Result: at most ledger_body_bytes_max(), if it is sound.
@@ -104,8 +105,8 @@ std::size_t body_bytes(const ledger::Message& message);
 /// Writes the body to the front of `to`; says how many bytes. Pre: sound(message), and room.
 std::size_t encode(const ledger::Message& message, std::span<std::byte> to);
 
-/// Reads a whole body; any bytes are answered, without an exception, and what is made of them is
-/// bounded by their number.
+/// Decodes a whole body. Accepts any input without throwing, and allocates in proportion to its
+/// length.
 tl::expected<ledger::Message, LedgerRefusal> decode(std::span<const std::byte> body,
                                                     const LedgerRoute& route);
 

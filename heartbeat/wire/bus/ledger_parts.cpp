@@ -14,7 +14,7 @@ using ledger::EntryKind;
 using ledger::Members;
 using ledger::Membership;
 
-/// Nobody is none of them, and no one is there twice.
+/// No id is 0, and none occurs twice.
 template <std::size_t Capacity>
 bool ascending(const FixedVector<MemberId, Capacity>& members) {
     const bool falls =

@@ -1,10 +1,10 @@
-// What ledgers' messages are made of, as bytes and back: entries and who takes part. For every
-// format that holds one of them.
+// Encodes the parts of the ledger's messages, for every format that contains one: entries, members
+// and memberships.
 //
 //   bytes  members
 //       1  voters, 0..5
 //       1  learners, 0..32; with the voters 0..32
-//     2 n  the voters' ids, then the learners', each list ascending; not 0, nobody in both
+//     2 n  the voters' ids, then the learners', each list ascending; not 0, no id in both
 //
 //   bytes  membership
 //       –  the members now
@@ -13,15 +13,16 @@
 //       8  index of the last change
 //       8  index of the last `settled`
 //
-//   bytes  entry; its index is told by its place
+//   bytes  entry; its index follows from its position
 //       8  term
 //       1  kind: 0 noop, 1 command, 2 membership, 3 settled
 //       2  bytes of the content: 0 for noop and settled
 //       –  the members, for membership alone: at least one voter
 //       n  the content
 //
-// All integers are little-endian. Each value has exactly one form. The readers are total: false,
-// or a reader that ran out, for all else; what they have filled in then means nothing.
+// All integers are little-endian, and each value has exactly one encoding. For any other input
+// read() returns false or the reader runs out. The caller must check both, and then discard the
+// value.
 #pragma once
 
 #include "heartbeat/ledger/membership.hpp"
@@ -31,7 +32,7 @@
 
 namespace inquest::wire {
 
-/// Is it one that a ledger may have? Only what is sound has a form.
+/// True if a ledger may hold the value. Only such values can be encoded.
 bool sound(const ledger::Members& members);
 bool sound(const ledger::Membership& membership);
 bool sound(const ledger::Entry& entry);

@@ -12,7 +12,7 @@
 namespace inquest::wire {
 
 Bytes encode_release(const std::string& version);
-/// Nothing: those bytes are something else.
+/// Returns nothing for any other bytes.
 std::optional<std::string> decode_release(std::span<const std::byte> bytes);
 
 }  // namespace inquest::wire

@@ -34,7 +34,7 @@ struct StateDiskReport {
 };
 
 Bytes encode(const StateDiskReport& report);
-/// Nothing: those bytes are something else.
+/// Returns nothing for any other bytes.
 std::optional<StateDiskReport> decode_state_disk_report(std::span<const std::byte> bytes);
 
 }  // namespace inquest::wire

@@ -1,5 +1,5 @@
-// The fields of guarded VMs in the ledger, and of the sentences about them, in their order: for
-// cluster_codec.cpp alone, which writes and reads the whole.
+// The byte layout of guarded VMs in the replicated state, and of the entries about them. Only
+// cluster_codec.cpp uses it. A new field needs a new level (core/settings/level.hpp).
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -36,7 +36,7 @@ void definition_text(Pack& pack, typename Pack::template Of<std::string>& text) 
     pack.level() >= 3 ? pack.huge_text(text, most) : pack.long_text(text, most);
 }
 
-/// In a sentence, and of what has not come yet: the text is elsewhere.
+/// Only the digest and the length: in an entry, and for a definition that is still arriving.
 inline void named(Writer& writer, const VmDefinition& definition) {
     writer.number(definition.digest());
     text_position(writer, definition.bytes());
@@ -90,7 +90,7 @@ void short_list(Reader& reader, std::vector<T>& values, std::size_t most, Each e
     for (T& value : values) each(value);
 }
 
-/// In a sentence: the disks, or the name of the annex that has them.
+/// In an entry: the disks, or the name of the annex that has them.
 template <typename Pack>
 void disks_or_annex(Pack& pack, typename Pack::template Of<std::vector<AgreedDisk>>& all,
                     typename Pack::template Of<std::optional<VmDefinition>>& annex) {
@@ -187,7 +187,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
     });
 }
 
-// ---- The sentences ------------------------------------------------------------------------------
+// ---- The entries --------------------------------------------------------------------------------
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<DefinitionPart>& part) {

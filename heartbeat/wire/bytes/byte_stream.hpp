@@ -1,5 +1,5 @@
-// Bytes written and read front to back: a writer that keeps to its room, and a reader that answers
-// any bytes. For formats whose parts have no fixed place.
+// Writes and reads bytes in sequence, for formats whose parts have no fixed offset. The writer
+// never exceeds its buffer, and the reader is safe on any input.
 #pragma once
 
 #include "heartbeat/base/assert.hpp"
@@ -43,8 +43,7 @@ class ByteWriter {
     std::span<std::byte> room_;
 };
 
-/// Takes what it is asked for off the front. Once too little is left it gives zeros and nothing
-/// else, and says so in the end, so that whoever reads need not ask after every step.
+/// Once the input runs out, every read yields zeros. The caller checks ran_out() once, at the end.
 class ByteReader {
  public:
     explicit ByteReader(std::span<const std::byte> bytes) : left_(bytes) {}

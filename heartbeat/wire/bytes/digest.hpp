@@ -1,8 +1,7 @@
-// Short digests that say "the same or not": of a cluster's name, a kernel's boot id, a
-// configuration.
+// Short digests for comparing a cluster's name, a kernel's boot id or a configuration.
 //
-// BLAKE2b-128 (RFC 7693), cut to its first 32 bits. They find mistakes and changes, they prove
-// nothing: what must be proved is the MAC's affair.
+// BLAKE2b-128 (RFC 7693), cut to its first 32 bits. They detect mistakes and changes. They do not
+// authenticate; the MAC does that (keys.hpp).
 #pragma once
 
 #include "heartbeat/base/ids.hpp"

@@ -1,7 +1,7 @@
 // The keys that authenticate a cluster's beats, and the text of cluster.keys that lists them.
 //
-// One key signs, several are accepted: a key is rotated by adding the new one last everywhere, then
-// moving it to the front everywhere, then dropping the old one; nobody goes unheard meanwhile.
+// One key signs, and several are accepted. To rotate a key without losing a beat, add the new one
+// last on every node, then move it to the front on every node, then drop the old one.
 //
 // The MAC is keyed BLAKE2b-128 (RFC 7693 section 2.9) through libsodium's crypto_generichash. Keys
 // live in memory that is locked, kept out of core dumps and zeroed when freed (sodium_malloc), and
@@ -30,7 +30,7 @@ using KeyId = Strong<std::uint8_t, struct KeyIdTag>;
 inline constexpr std::size_t key_bytes = 32;
 inline constexpr std::size_t mac_bytes = 16;
 
-/// Two are needed while a key is rotated; more than this is a list that nobody tends.
+/// A rotation needs two; a longer list than this is not being maintained.
 inline constexpr std::size_t keys_max = 8;
 
 using Mac = std::array<std::byte, mac_bytes>;
@@ -65,7 +65,7 @@ class Keyring {
     /// Where the key with this id stands; size() where there is none.
     std::size_t place_of(KeyId id) const;
 
-    /// The key itself, for whoever speaks in this process's place. Pre: place < size().
+    /// The key itself, for the supervisor that beats in the daemon's place. Pre: place < size().
     std::span<const std::byte, key_bytes> key(std::size_t place) const;
 
     /// Pre: place < size().

@@ -1,10 +1,9 @@
-// Values as bytes and back, described once: fields(pack, value) names the fields of a type in their
-// order, and a Writer or a Reader does the rest. Integers are little-endian, texts and lists begin
-// with their length, and a Reader takes nothing that a Writer would not have written.
+// Describes a binary format once, for reader and writer. `fields(pack, value)` lists the fields of
+// a type in their order, and `pack` is a Writer or a Reader. Integers are little-endian, texts and
+// lists begin with their length, and a Reader accepts only what a Writer would write.
 //
-// byte_stream.hpp is below it: there bytes are put and taken one after the other, here a type is
-// described once for both ways. A Reader never throws: after the first mistake it gives zeros, and
-// says so at the end.
+// A Writer checks no bounds; its caller does. A Reader never throws: after an error it yields
+// meaningless values, so its caller must check complete() before using any.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -32,8 +31,7 @@ class Writer {
     template <typename T>
     using Of = const T;
 
-    /// `level`: of the forms (core/settings/level.hpp); what a form got later is left out of an
-    /// older one.
+    /// `level`: of the format (core/settings/level.hpp). fields() omits what later levels added.
     explicit Writer(Bytes& to, std::uint8_t level = 0) : to_(to), level_(level) {}
     std::uint8_t level() const { return level_; }
 
@@ -182,7 +180,7 @@ class Reader {
     }
     void must(bool holds) { sound_ = sound_ && holds; }
 
-    /// Was everything as it must be, and is nothing left?
+    /// True if every field was valid and no byte is left.
     bool complete() const { return sound_ && from_.at_end(); }
 
  private:

@@ -1,5 +1,5 @@
-// A seal shows that a text arrived as it was made: a token that was cut off, a backup with a
-// flipped bit. It proves nothing against somebody who can make one of their own.
+// A checksum that detects damage, such as a truncated token or a flipped bit in a backup. It has no
+// key, so it does not protect against forgery.
 #pragma once
 
 #include <array>

@@ -1,5 +1,6 @@
-// What an administrator asks the cluster to agree on, between `inquest` and `inquestd`: names as
-// people write them. The daemon turns it into an entry of the ledger.
+// The changes that an administrator asks the cluster to agree on. `inquest` sends one inside a
+// Request (control.hpp), with names as people type them. inquestd resolves the names and proposes a
+// ledger entry. Parsing checks only types and bounds; the ledger's rules judge the content.
 //
 //   {"kind":"invite","name":"n4","role":"voter","vote":true,"addresses":{"lan-a":"192.0.2.4"}}
 //   {"kind":"remove","node":"n4"}
@@ -90,15 +91,15 @@ struct PathChange {
     friend bool operator==(const PathChange&, const PathChange&) = default;
 };
 
-/// A condemned node's machine is off.
+/// An administrator confirms that a condemned node is powered off.
 struct ConfirmOffChange {
     std::string node;
-    std::string person;  ///< whose word it is
+    std::string person;  ///< who confirms it
 
     friend bool operator==(const ConfirmOffChange&, const ConfirmOffChange&) = default;
 };
 
-/// It is not, or nobody knows: the word is taken back.
+/// Withdraws that confirmation: the node is on, or its state is unknown.
 struct WithdrawWordChange {
     std::string node;
     std::string person;
@@ -106,14 +107,14 @@ struct WithdrawWordChange {
     friend bool operator==(const WithdrawWordChange&, const WithdrawWordChange&) = default;
 };
 
-/// A condemnation that is held waits for nobody any more.
+/// Lifts the hold on a condemnation.
 struct ReleaseChange {
     std::string node;
 
     friend bool operator==(const ReleaseChange&, const ReleaseChange&) = default;
 };
 
-/// A person wants the node switched off, whether it is well or not.
+/// An administrator wants the node powered off, whether it is healthy or not.
 struct SwitchOffChange {
     std::string node;
     std::string person;
@@ -158,8 +159,8 @@ struct StormGuardChange {
     friend bool operator==(const StormGuardChange&, const StormGuardChange&) = default;
 };
 
-/// A VM of the asked node's hypervisor is guarded from now on, or what is said of it changes. What
-/// it is started from comes from the guard of that node.
+/// Starts guarding a VM of the asked node's hypervisor, or changes its settings. The definition
+/// comes from the guard of that node.
 struct VmGuardChange {
     std::string vm;
     std::uint16_t priority = 0;
@@ -194,9 +195,9 @@ struct VmUnguardChange {
 struct VmWantChange {
     std::string vm;
     Wanted wanted = Wanted::running;
-    std::string node;          ///< where it is wanted next; empty: wherever it is or fits
-    bool from_agreed = false;  ///< though it has drifted from what is agreed
-    std::string from{};        ///< only while it is wanted running on this node; empty: in any case
+    std::string node;           ///< where it should run next; empty: where it is, or fits
+    bool from_agreed = false;   ///< though it has drifted from what is agreed
+    std::string from{};         ///< only if it should now run on that node; empty: always
     bool is_live_only = false;  ///< as in VmMove
 
     friend bool operator==(const VmWantChange&, const VmWantChange&) = default;

@@ -1,4 +1,4 @@
-// A change as JSON and back, for this module's own use: the control socket's requests hold one.
+// Converts a Change to JSON and back, for control.cpp. Private to this module.
 #pragma once
 
 #include "heartbeat/wire/local/change.hpp"
@@ -12,8 +12,7 @@ namespace inquest::wire {
 
 nlohmann::json to_json(const Change& change);
 
-/// Error: which field is wrong, and how it must be. Strict: an unknown or a missing field is an
-/// error, and every text and number is within its bounds.
+/// The error names the first field that is missing, unknown or out of bounds, and what it must be.
 tl::expected<Change, std::string> change_of(const nlohmann::json& json);
 
 }  // namespace inquest::wire

@@ -1,8 +1,8 @@
-// Local messages: what `inquest` asks `inquestd` over the control socket, and how a refusal reads.
+// The requests that `inquest` sends to `inquestd` over the control socket, and the error reply.
 //
-// One SOCK_SEQPACKET message is one JSON object. A request is strict in both directions, so that a
-// misspelt field is an answer and not a surprise. Replies that show the cluster's state are built
-// by the daemon and drawn by the CLI; only the refusal has a form of its own here.
+// One SOCK_SEQPACKET message is one JSON object. Parsing is strict, so a misspelt field gives an
+// error and is never ignored. A parsed Request has every field that its verb needs and no other.
+// The daemon builds the other replies and the CLI renders them; they have no type here.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -24,15 +24,15 @@ namespace inquest::wire {
 /// A request longer than this is refused unread.
 inline constexpr std::size_t request_bytes_max = 64 * 1024;
 
-/// No change is waited for longer than that.
+/// The longest time for which a change may be awaited.
 inline constexpr Duration within_max = std::chrono::hours(24);
 /// The longest name of a node or a person that a request may carry, in bytes.
 inline constexpr std::size_t request_name_bytes_max = 64;
 
-/// The message behind the last event, where nobody follows what is yet to happen.
+/// Follows the last event if the client does not ask for future ones.
 inline constexpr std::string_view end_of_events = R"({"end":true})";
 
-/// The furthest look back that a Duration holds with room to spare: a hundred years.
+/// How far back events can be requested: a hundred years, which a Duration holds safely.
 inline constexpr Duration since_max = std::chrono::hours(24 * 36525);
 
 enum class Verb : std::uint8_t {
@@ -41,17 +41,17 @@ enum class Verb : std::uint8_t {
     explain,
     events,
     doctor,
-    ledger,         ///< what is agreed, who agrees, and how far it is
-    ask,            ///< please have the cluster agree on `change`
-    handling,       ///< what has become of `request`
-    token,          ///< the token of the invitation of `node`, to whoever shows its secret
+    ledger,         ///< the agreed state, the members, and their progress
+    ask,            ///< have the cluster agree on `change`
+    handling,       ///< the progress of `request`
+    token,          ///< the invitation token of `node`; needs its secret
     state_text,     ///< the agreed configuration as cluster.toml
-    backup,         ///< all that is agreed, without secrets, as wire/bus/ledger_backup.hpp has it
-    recover,        ///< a person gives up the lost majority: `recovery`
-    vms,            ///< the guarded VMs, how they fare, and what room each node has
-    domain,         ///< a VM of this node's hypervisor, `vm`: what it would be guarded with
-    override_veto,  ///< `person` has seen that `vm`, which this node owns, runs nowhere else
-    health,         ///< what is counted for machines to watch
+    backup,         ///< the agreed state without secrets (ledger_backup.hpp)
+    recover,        ///< an administrator gives up the lost majority: `recovery`
+    vms,            ///< the guarded VMs, their states, and each node's capacity
+    domain,         ///< the definition with which the local VM `vm` would be guarded
+    override_veto,  ///< `person` confirms that `vm`, owned here, runs nowhere else
+    health,         ///< the counters for monitoring
     fit,            ///< whether `vm` can move to `node`, and whether that takes a restart
     drain,          ///< where the VMs of `node` would go, and which ones would return to it
 };
@@ -81,7 +81,7 @@ constexpr std::string_view word(Verb verb) {
 }
 inline constexpr std::size_t verbs = word_count<Verb>();
 
-/// Does it only look at what the cluster does? Whoever may not change anything may ask it.
+/// True if a client without the right to change anything may use the verb.
 constexpr bool is_read_only(Verb verb) {
     switch (verb) {
         case Verb::status:
@@ -135,7 +135,7 @@ struct Request {
     friend bool operator==(const Request&, const Request&) = default;
 };
 
-/// A refusal in three parts, as it stands on stderr: `inquest: what: why: what to do`.
+/// An error in three parts, as printed on stderr: `inquest: what: why: what to do`.
 struct Complaint {
     std::string what;
     std::string why;
@@ -163,7 +163,7 @@ std::string to_text(const Request& request);
 /// `{"error":{"what":..,"why":..,"remedy":..},"exit":N}`. Bytes that are not UTF-8 are replaced.
 std::string to_text(const ErrorReply& reply);
 
-/// The refusal in `text`; nothing where the text is some other reply.
+/// The error reply in `text`; nothing if the text is another reply.
 std::optional<ErrorReply> parse_error_reply(std::string_view text);
 
 }  // namespace inquest::wire

@@ -21,32 +21,32 @@ namespace inquest::wire {
 
 /// A DesiredState names at most this many unguarded VMs, and carries the definition of one of them.
 inline constexpr std::size_t hand_backs_max = 64;
-/// No lease is longer.
+/// The longest lease that a message may carry.
 inline constexpr Duration lease_left_max = std::chrono::hours(1);
 
-/// What a guarded VM is to this node, as far as its ledger knows.
+/// What this node has to do about a guarded VM, according to its ledger.
 enum class VmPart : std::uint8_t {
-    run,      ///< this boot owns it, and it shall run
-    stop,     ///< it shall end here, for good under this epoch. Also one that an older number of
-              ///< this same kernel owned: its guest may run still, and only this node can say it is
-              ///< gone
+    run,      ///< this boot owns it, and it should run
+    stop,     ///< stop it here, for the rest of this epoch. Also for a VM that an earlier
+              ///< incarnation of the same kernel owned: it may still run, and only this node can
+              ///< confirm that it is gone
     foreign,  ///< another boot owns it: it must not run here
-    unowned,  ///< nobody owns it: not to be started. One that runs here all the same is told with
-              ///< epoch 0, and no other node may be given it before it is gone here
-    leave,    ///< this boot owns it, and it shall go on at `to`: moved there as it runs where that
-              ///< can be, else ended as with `stop`
-    arrive,   ///< another boot owns it, and it shall go on here: it may come in, and not run yet
+    unowned,  ///< it has no owner and must not start. If it runs here anyway, the guard reports it
+              ///< with epoch 0, and no other node may get it before it is gone here
+    leave,    ///< this boot owns it, and it should move to `to`: by live migration if possible,
+              ///< else by a stop as with `stop`
+    arrive,   ///< another boot owns it, and it moves here: it may migrate in, but not run yet
 };
 inline constexpr std::size_t vm_parts = 6;
 
-/// What becomes of it when the lease ends. No `automatic`: inquestd has settled what that means.
+/// What happens to the VM when the lease expires. inquestd has already resolved `automatic`.
 enum class WhenIsolated : std::uint8_t { stop, pause, keep_running };
 inline constexpr std::size_t ways_when_isolated = 3;
 
-/// Does a sign of the guest's life elsewhere keep it from being started?
+/// Whether a sign that the VM runs elsewhere prevents its start.
 enum class Vetoes : std::uint8_t {
     heeded,
-    overridden,  ///< a person said so, for this epoch
+    overridden,  ///< by an administrator, for this epoch
 };
 
 /// What the source of a move knows of its target.
@@ -66,27 +66,27 @@ struct MoveTerms {
     Duration
         report_age{};  ///< of the target's newest report, when the DesiredState's lease was read
     Duration timeout = std::chrono::hours(24);  ///< of one migration
-    bool can_end = false;  ///< the ledger takes the owner's word that the move has failed
+    bool can_end = false;  ///< the ledger accepts the owner's report of a failed move
 
     friend bool operator==(const MoveTerms&, const MoveTerms&) = default;
 };
 
-/// The ledger's word that the last owner has migrated the guest to this node.
+/// The ledger records that the previous owner has migrated the VM to this node.
 enum class Arrived : std::uint8_t { no, running, paused };
 inline constexpr std::size_t ways_to_arrive = 3;
 
 struct DesiredVm {
     VmUuid uuid{};
     std::string name;
-    std::string owner;        ///< the name of the node that owns it; empty: nobody
-    std::uint64_t epoch = 0;  ///< of the ownership; 0 where nobody ever owned it
+    std::string owner;        ///< the name of the owning node; empty: none
+    std::uint64_t epoch = 0;  ///< of the ownership; 0 if it never had an owner
     VmPart part = VmPart::foreign;
     WhenIsolated when_isolated = WhenIsolated::stop;
     Vetoes vetoes = Vetoes::heeded;
-    std::uint64_t domain = 0;  ///< domain_digest of what it is started from
+    std::uint64_t domain = 0;  ///< definition_digest() of its agreed definition
     std::string to;            ///< with `leave`: an address of that node
-    /// The ledger's entry by which it is owned; 0: nobody owns it. Unlike its epochs, which begin
-    /// anew when it is guarded anew, this one only rises.
+    /// Index of the ledger entry that gave it its owner; 0: it has none. Unlike the epoch, which
+    /// restarts when the VM is guarded again, this only rises.
     std::uint64_t since = 0;
     VmDrift::What drift = VmDrift::What::none;  ///< as agreed, if it has drifted on this node
     std::vector<AgreedDisk> disks{};            ///< as agreed
@@ -94,16 +94,16 @@ struct DesiredVm {
     std::string to_node{};                      ///< with `leave`: the name of that node
     MoveTerms move{};                           ///< with `leave`
     Arrived arrived = Arrived::no;              ///< for this epoch
-    bool is_allowed = true;  ///< false: the VM may run on here, but not start here again
-    bool stays_off = false;  ///< after a shutdown from inside or a power-off by hand
-    bool is_saved = false;  ///< a person has saved its memory here, and not asked for a start since
-    bool is_stopped = false;  ///< a person wants it stopped
+    bool is_allowed = true;   ///< false: it may keep running here, but not start here again
+    bool stays_off = false;   ///< after a shutdown from inside or a power-off by hand
+    bool is_saved = false;    ///< its memory was saved here by hand, with no start request since
+    bool is_stopped = false;  ///< an administrator has stopped it
 
     friend bool operator==(const DesiredVm&, const DesiredVm&) = default;
 };
 
-/// A lease as it was when both clocks were read: each program reads the same clocks of the kernel,
-/// so the end is the same instant to both.
+/// The lease at the moment when both clocks were read. Both programs read the same kernel clocks,
+/// so they agree on when it expires.
 struct LeaseUpdate {
     Reading read;             ///< CLOCK_BOOTTIME and CLOCK_MONOTONIC_RAW
     Duration left{};          ///< zero: there is none
@@ -115,10 +115,10 @@ struct LeaseUpdate {
     }
 };
 
-/// How long it lasts still; zero: there is none.
+/// The time left on the lease; zero: it has expired, or there is none.
 Duration remaining(const LeaseUpdate& lease, const Reading& now);
 
-/// A VM that is no longer guarded, and of which this node has not reported its part done.
+/// A VM that is no longer guarded, and whose clean-up this node has not reported yet.
 struct HandBack {
     VmUuid uuid{};
     std::uint64_t index = 0;  ///< of the entry that unguarded it
@@ -142,13 +142,13 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     std::string node;  ///< its name
     Incarnation incarnation;
     LeaseUpdate lease;
-    bool condemned = false;            ///< this boot: it starts nothing any more
-    std::uint32_t failures_acked = 0;  ///< the highest number of a VmFailureReport that is dealt
-                                       ///< with, since this guard connected
+    bool condemned = false;            ///< this boot must not start any VM
+    std::uint32_t failures_acked = 0;  ///< the highest VmFailureReport::number that inquestd has
+                                       ///< handled since this guard connected
     std::vector<DesiredVm> vms;        ///< every guarded VM of the cluster, ascending by uuid
     bool follows = false;              ///< the cluster's level lets definitions follow their VMs
     DiskReport peer_report{};          ///< questions and answers of the other nodes' guards
-    /// Another node shuts its guests down, and needs this node's vote for its lease meanwhile.
+    /// Another node is shutting down its VMs, and needs this node's vote to keep its lease.
     bool vote_needed = false;
     std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
     std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level

@@ -1,5 +1,5 @@
-// What `inquest config check` asks `inquest-fenced check`: are these devices sound, as far as it
-// can be told without asking them? On its standard input and output, each one JSON object.
+// `inquest config check` has `inquest-fenced check` validate fence devices without contacting them.
+// The request is one JSON object on standard input, and the reply is one on standard output.
 //
 //   {"devices":[{"device":{..},"proves":"power","plugs":{"n3":"4"},"nodes":["n1","n2","n3"],
 //    "timeout_ms":60000}]}
@@ -59,7 +59,7 @@ constexpr std::string_view word(DeviceComplaint::Severity severity) {
 std::string to_text(const std::vector<CheckedDevice>& devices);
 std::string to_text(const std::vector<DeviceComplaint>& complaints);
 
-/// Strict as the line's messages are.
+/// As strict as the parsers of fence_line.hpp.
 tl::expected<std::vector<CheckedDevice>, std::string> parse_checked_devices(std::string_view text);
 tl::expected<std::vector<DeviceComplaint>, std::string> parse_device_complaints(
     std::string_view text);

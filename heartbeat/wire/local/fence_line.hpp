@@ -1,5 +1,5 @@
-// What inquestd and inquest-fenced say to each other: the one orders, the other runs agents and
-// answers. SOCK_SEQPACKET in /run/inquest/fenced.sock, one JSON object a message.
+// The protocol between inquestd, which submits jobs, and inquest-fenced, which runs the agents and
+// reports. SOCK_SEQPACKET on /run/inquest/fenced.sock, one JSON object per message.
 //
 //   {"order":"off","id":7,"device":{"name":"bmc-n3","agent":"fence_ipmilan",
 //    "options":{"ip":"192.0.2.9","username":"inquest"},"secrets":"bmc-n3"},
@@ -15,8 +15,8 @@
 //   {"id":7,"answer":"off","why":"status said off 1.2 s after the order","took_ms":3120,
 //    "steps":[]}
 //
-// Each order but `give-up` has exactly one last answer, whatever happens to it; `begun` may come
-// before. No secret is ever in a message: a device names the file that has them.
+// Every job except `give-up` gets exactly one final report, whatever happens; `begun` may come
+// first. No message contains a secret: a device names the file that has its secrets.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -44,10 +44,10 @@ inline constexpr std::size_t notify_value_bytes_max = 1024;
 inline constexpr std::size_t notify_program_bytes_max = 255;
 inline constexpr std::uint64_t agent_job_id_max = std::uint64_t{1} << 53;  ///< exact in any JSON
 
-/// The orderer's own number of an order, 1..fence_order_id_max; not used again while it runs.
+/// Chosen by the client, 1..agent_job_id_max. It must not be reused while the job runs.
 using AgentJobId = Strong<std::uint64_t, struct AgentJobIdTag>;
 
-/// A device as an agent needs to know it: whose plug it is stands in the order.
+/// What an agent needs to know of a device. The plug is in the AgentCall.
 struct AgentDevice {
     std::string name;
     std::string agent;
@@ -62,12 +62,12 @@ struct AgentCall {
     AgentDevice device;
     std::string node;
     std::string plug;                          ///< empty: the device has one machine
-    Duration timeout = fence_timeout_default;  ///< of all that the order does, waiting included
+    Duration timeout = fence_timeout_default;  ///< of the whole job, waiting included
 
     friend bool operator==(const AgentCall&, const AgentCall&) = default;
 };
 
-/// Is the node perhaps off by now? Then that is the proof, and nobody switches it off again.
+/// Whether to query the status first. If it says off, that is the proof, and no action follows.
 enum class LookFirst : std::uint8_t { no, yes };
 
 struct FenceOff {
@@ -78,7 +78,7 @@ struct FenceOff {
     friend bool operator==(const FenceOff&, const FenceOff&) = default;
 };
 
-/// The device lets the node back to what it has cut it off from.
+/// Unfences the node: the device restores its access.
 struct FenceOn {
     AgentJobId id;
     AgentCall call;
@@ -86,7 +86,7 @@ struct FenceOn {
     friend bool operator==(const FenceOn&, const FenceOn&) = default;
 };
 
-/// Could the device do it? Changes nothing.
+/// Tests whether the device could fence the node. Changes nothing.
 struct FenceProbe {
     AgentJobId id;
     AgentCall call;
@@ -102,14 +102,14 @@ struct FenceRehearse {
     friend bool operator==(const FenceRehearse&, const FenceRehearse&) = default;
 };
 
-/// What runs for that order is ended; it answers `failed`.
+/// Cancels the job, which then reports `failed`.
 struct FenceGiveUp {
     AgentJobId id;
 
     friend bool operator==(const FenceGiveUp&, const FenceGiveUp&) = default;
 };
 
-/// A program of this node is told of an alert.
+/// Runs a program of this node for an alert.
 struct FenceNotify {
     AgentJobId id;
     std::string program;                   ///< absolute
@@ -123,11 +123,11 @@ using AgentJob =
     std::variant<FenceOff, FenceOn, FenceProbe, FenceRehearse, FenceGiveUp, FenceNotify>;
 
 enum class AgentOutcome : std::uint8_t {
-    begun,   ///< the order's first process runs; the last answer follows
+    begun,   ///< the job's first process runs; the final report follows
     off,     ///< the device's status says so: the proof
     ready,   ///< a probe or a rehearsal: the device could do it
     failed,  ///< whatever else happened, a time-out included
-    done,    ///< a notified program has ended well; the device lets the node in
+    done,    ///< an alert program has succeeded, or the node is unfenced
 };
 
 constexpr std::string_view word(AgentOutcome outcome) {
@@ -173,22 +173,22 @@ struct AgentReport {
     AgentJobId id;
     AgentOutcome answer = AgentOutcome::failed;
     std::string why;  ///< for a person; cut to agent_why_bytes_max
-    Duration took{};  ///< since the order was received
+    Duration took{};  ///< since the job was received
     std::vector<FenceStep> steps;
 
     friend bool operator==(const AgentReport&, const AgentReport&) = default;
 };
 
-AgentJobId id_of(const AgentJob& order);
+AgentJobId id_of(const AgentJob& job);
 
-/// What this device is asked for this member; its plug is found among the device's.
+/// The call of this device for this member, with the member's plug.
 AgentCall call_of(const FenceDevice& device, MemberId member, const std::string& node);
 
-/// One line of JSON. Whatever stands in an answer's texts, a reader takes it: line breaks become
-/// blanks, bytes that are no UTF-8 are replaced, what is too long is cut. An order with such a text
-/// is refused by its reader, since an agent would take it for something else.
-std::string to_text(const AgentJob& order);
-std::string to_text(const AgentReport& answer);
+/// One line of JSON. The texts of a report are made presentable(), so the reader accepts them. The
+/// texts of a job are not changed, because an agent would misread them; the reader refuses such a
+/// job.
+std::string to_text(const AgentJob& job);
+std::string to_text(const AgentReport& report);
 
 /// The message, or what is wrong with it. Strict: a field that is missing, unknown or out of its
 /// bounds is an error.

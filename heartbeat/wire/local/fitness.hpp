@@ -17,15 +17,15 @@ namespace inquest::wire {
 /// What would keep a guarded VM from running on this node, or harm it here.
 struct VmFault {
     enum class What : std::uint8_t {
-        no_network,          ///< libvirt knows none of that name
+        no_network,          ///< libvirt has no network of that name
         idle_network,        ///< it is not started
         no_link,             ///< no bridge or card of that name
         no_file,             ///< a file or device of it is not there
-        own_disk,            ///< a file of that name is, but this node's alone
+        own_disk,            ///< a file of that name exists, but is local to this node
         no_volume,           ///< `pool/volume`
-        no_secret,           ///< by which its storage is opened
+        no_secret,           ///< the secret that opens its storage is missing
         no_machine,          ///< QEMU cannot run it; `about`: in libvirt's words
-        no_processor,        ///< the same of its processor
+        no_processor,        ///< the same for its CPU model
         starts_itself,       ///< its autostart is on
         outlives_shutdown,   ///< on_poweroff; `about` is the policy
         ends_with_reboot,    ///< on_reboot
@@ -35,10 +35,10 @@ struct VmFault {
         no_medium,           ///< it would start with an empty drive
         no_device,           ///< a device that is passed through is not there
         host_device,         ///< one is there, and may be another kind of device
-        own_path,            ///< a folder or a log of it is this node's alone
+        own_path,            ///< one of its directories or logs is local to this node
         no_firmware_state,   ///< its NVRAM or TPM state does not reach this node
         unfit,               ///< `about` has the finding, `; ` and the remedy
-        // Of line level 2. Unless noted, `about` is as of `unfit`.
+        // From line level 2 on. Unless noted, `about` is as for `unfit`.
         unusable,       ///< like `unfit`, and a start here would fail
         no_answer,      ///< a disk or the hypervisor hangs or fails when it is examined
         resting,        ///< a start has just failed here for a missing thing

@@ -121,31 +121,31 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<DesiredState>& duty) {
-    pack.number(duty.member);
-    pack.text(duty.node, name_bytes_max);
-    pack.number(duty.incarnation);
-    fields(pack, duty.lease);
-    pack.word(duty.condemned, truth_values);
-    pack.number(duty.failures_acked);
-    pack.list(duty.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
-    pack.must(ascend_by_uuid(duty.vms));
+void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
+    pack.number(desired.member);
+    pack.text(desired.node, name_bytes_max);
+    pack.number(desired.incarnation);
+    fields(pack, desired.lease);
+    pack.word(desired.condemned, truth_values);
+    pack.number(desired.failures_acked);
+    pack.list(desired.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+    pack.must(ascend_by_uuid(desired.vms));
     if (pack.level() < 1) return;
-    pack.word(duty.follows, truth_values);
-    fields(pack, duty.peer_report);
-    pack.word(duty.vote_needed, truth_values);
-    pack.list(duty.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
+    pack.word(desired.follows, truth_values);
+    fields(pack, desired.peer_report);
+    pack.word(desired.vote_needed, truth_values);
+    pack.list(desired.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
     if (pack.level() < 2) return;
-    pack.number(duty.disks_max);
-    pack.list(duty.hand_backs, hand_backs_max, [&](auto& vm) {
+    pack.number(desired.disks_max);
+    pack.list(desired.hand_backs, hand_backs_max, [&](auto& vm) {
         pack.fixed(vm.uuid);
         pack.number(vm.index);
         vm_name_field(pack, vm.name);
         pack.text(vm.keeper, name_bytes_max);
         whole_definition(pack, vm.definition);
     });
-    pack.number(duty.definition_bytes_max);
-    pack.list(duty.peers, members_max, [&](auto& peer) {
+    pack.number(desired.definition_bytes_max);
+    pack.list(desired.peers, members_max, [&](auto& peer) {
         pack.text(peer.node, name_bytes_max);
         pack.text(peer.address, address_bytes_max);
     });
@@ -183,24 +183,24 @@ void fields(Pack& pack, typename Pack::template Of<VmFailureReport>& failure) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<GuardStatus>& presence) {
-    pack.word(presence.guests, word_count<RunningVms>());
-    pack.text(presence.error, guard_why_bytes_max);
-    pack.number(presence.memory.total_mib);
-    pack.number(presence.memory.available_mib);
-    pack.number(presence.vcpus);
-    pack.list(presence.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
-    pack.list(presence.failures, reported_failures_max,
+void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
+    pack.word(status.guests, word_count<RunningVms>());
+    pack.text(status.error, guard_why_bytes_max);
+    pack.number(status.memory.total_mib);
+    pack.number(status.memory.available_mib);
+    pack.number(status.vcpus);
+    pack.list(status.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
+    pack.list(status.failures, reported_failures_max,
               [&](auto& failure) { fields(pack, failure); });
-    pack.must(ascend_by_uuid(presence.vms));
+    pack.must(ascend_by_uuid(status.vms));
     if (pack.level() < 1) return;
-    fields(pack, presence.disk_report);
-    pack.word(presence.shuts_down, truth_values);
+    fields(pack, status.disk_report);
+    pack.word(status.shuts_down, truth_values);
     if (pack.level() < 2) return;
-    pack.list(presence.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
-    pack.word(presence.has_offer, truth_values);
-    memory_details(pack, presence.memory);
-    pack.list(presence.moves, guarded_vms_max, [&](auto& end) {
+    pack.list(status.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
+    pack.word(status.has_offer, truth_values);
+    memory_details(pack, status.memory);
+    pack.list(status.moves, guarded_vms_max, [&](auto& end) {
         pack.fixed(end.uuid);
         pack.number(end.epoch);
         pack.text(end.migrated_to, name_bytes_max);

@@ -35,8 +35,8 @@ void fit(std::vector<AgreedDisk>& all, std::uint8_t level) {
     if (level < 2 && all.size() > inline_disks_max) all.clear();
 }
 
-DesiredState fitting(DesiredState duty, std::uint8_t level) {
-    for (DesiredVm& vm : duty.vms) {
+DesiredState fitting(DesiredState desired, std::uint8_t level) {
+    for (DesiredVm& vm : desired.vms) {
         fit(vm.disks, level);
         fit(vm.move.obstacle, vm_failure_why_bytes_max);
         if (level >= 2) continue;
@@ -45,34 +45,34 @@ DesiredState fitting(DesiredState duty, std::uint8_t level) {
         const bool must_not_restart = vm.move.agreed.is_live_only || vm.move.agreed.is_cancelled;
         if (vm.part == VmPart::leave && must_not_restart) vm.part = VmPart::run;
     }
-    return duty;
+    return desired;
 }
 
-GuardStatus fitting(GuardStatus presence, std::uint8_t level) {
-    fit(presence.error, guard_why_bytes_max);
-    for (VmStatus& vm : presence.vms) {
+GuardStatus fitting(GuardStatus status, std::uint8_t level) {
+    fit(status.error, guard_why_bytes_max);
+    for (VmStatus& vm : status.vms) {
         fit(vm.why, guard_why_bytes_max);
         fit(vm.storage, guard_storage_bytes_max);
         if (level < 2 && vm.state == VmState::unknown) vm.state = VmState::starting;
     }
-    for (MoveEnd& end : presence.moves) fit(end.why, vm_failure_why_bytes_max);
+    for (MoveEnd& end : status.moves) fit(end.why, vm_failure_why_bytes_max);
     if (level < 2) {
-        std::erase_if(presence.failures,
+        std::erase_if(status.failures,
                       [](VmFailureReport& failure) { return !fit_to_level_2(failure); });
-        std::erase_if(presence.disk_report.remarks, [](const VmRemark& remark) {
+        std::erase_if(status.disk_report.remarks, [](const VmRemark& remark) {
             return remark.what == VmRemark::What::snapshots;
         });
     }
-    shorten(presence.failures, reported_failures_max);
-    for (VmFailureReport& failure : presence.failures) {
+    shorten(status.failures, reported_failures_max);
+    for (VmFailureReport& failure : status.failures) {
         fit(failure.why, failure_bytes_max(level));
         if (level < 1 && failure.what == VmFailure::What::shut_down)
             failure.what = VmFailure::What::crashed;
     }
-    shorten(presence.disk_report.questions, disk_questions_max);
-    shorten(presence.disk_report.remarks, vm_remarks_max);
-    for (VmRemark& remark : presence.disk_report.remarks) fit(remark.about, vm_remark_bytes_max);
-    return presence;
+    shorten(status.disk_report.questions, disk_questions_max);
+    shorten(status.disk_report.remarks, vm_remarks_max);
+    for (VmRemark& remark : status.disk_report.remarks) fit(remark.about, vm_remark_bytes_max);
+    return status;
 }
 
 CandidateFound fitting(CandidateFound found, std::uint8_t level) {

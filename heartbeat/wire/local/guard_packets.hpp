@@ -1,4 +1,5 @@
-// Puts the messages of guard_line.hpp into the packets of their socket, and joins them again.
+// Splits the messages of guard_line.hpp into packets, and joins them again. The caller keeps one
+// outbox and one inbox for each connection, and calls flush() when the socket is writable.
 //
 // A message is one packet. From line level 2 on a long one travels in parts, because the kernel
 // allocates each packet at once and refuses one that exceeds the send buffer:

@@ -23,7 +23,7 @@ inline constexpr std::size_t reported_failures_max = 32;
 /// both cases the guard knows the state of its VMs.
 inline constexpr const char* hook_unproven = "the hook is not proven";
 
-/// To be committed as VmFailed, once; told until a DesiredState has heard its number.
+/// inquestd commits it once as VmFailed. Repeated until DesiredState::failures_acked covers it.
 struct VmFailureReport {
     std::uint32_t number = 0;  ///< from 1, rising for as long as this guard runs
     VmUuid uuid{};
@@ -38,8 +38,7 @@ struct VmFailureReport {
 /// Gives the report a kind that release 0.3 knows. False: that release has none for it.
 bool fit_to_level_2(VmFailureReport& failure);
 
-/// How a move of this node's VM has ended; told for as long as the DesiredState names that
-/// ownership.
+/// How a move of this node's VM ended. Repeated while the DesiredState names that ownership.
 struct MoveEnd {
     VmUuid uuid{};
     std::uint64_t epoch = 0;

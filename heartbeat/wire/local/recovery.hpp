@@ -1,8 +1,8 @@
-// What `inquest recover-quorum` asks of `inquestd`, once a person has confirmed it:
+// What `inquest recover-quorum` sends to `inquestd` after an administrator has confirmed it:
 //
 //   {"cluster":"prod","generation":1,"entry":42,"person":"root"}
 //
-// It names what the person was shown, so that nothing else is given up than what they saw.
+// It names the state that was shown, so that inquestd gives up that state and no later one.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@ struct RecoveryOrder {
     std::string cluster;           ///< as typed
     std::uint32_t generation = 0;  ///< that is given up
     std::uint64_t entry = 0;       ///< the last one of the ledger, as shown
-    std::string person;            ///< the system's name for whoever confirms it
+    std::string person;            ///< the login name of the administrator
 
     friend bool operator==(const RecoveryOrder&, const RecoveryOrder&) = default;
 };

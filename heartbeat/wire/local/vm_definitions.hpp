@@ -28,11 +28,11 @@ struct PieceRequest {
 
 struct DefinitionPiece {
     VmUuid uuid{};
-    std::uint64_t domain = 0;            ///< domain_digest of the whole
+    std::uint64_t domain = 0;            ///< definition_digest() of the whole
     std::vector<std::string> probes;     ///< with every piece
     std::uint32_t definition_bytes = 0;  ///< of the whole
     std::uint32_t offset = 0;
-    std::string definition;  ///< at most domain_piece_bytes_max from there
+    std::string definition;  ///< at most definition_piece_bytes_max from there
 
     friend bool operator==(const DefinitionPiece&, const DefinitionPiece&) = default;
 };
@@ -44,17 +44,16 @@ struct CandidateRequest {
     friend bool operator==(const CandidateRequest&, const CandidateRequest&) = default;
 };
 
-/// A domain of this node's hypervisor, its inactive definition as it would be kept in the ledger:
-/// without secrets, and with the mark that it is guarded.
+/// A VM of this node's hypervisor, with its inactive definition as the ledger would keep it:
+/// without secrets, and marked as guarded.
 struct CandidateFound {
     std::string name;
     std::vector<std::string> problems;  ///< why it cannot be guarded; empty: it can
-    VmUuid uuid{};                      ///< zero where there is none of that name
+    VmUuid uuid{};                      ///< zero if no VM has that name
     bool running = false;
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
-    std::uint64_t digest =
-        0;  ///< of the whole definition: pieces of two that differ do not fit together
+    std::uint64_t digest = 0;  ///< of the whole definition; pieces must agree on it
     std::uint32_t definition_bytes = 0;
     std::uint32_t offset = 0;
     std::string definition;
@@ -64,11 +63,11 @@ struct CandidateFound {
     friend bool operator==(const CandidateFound&, const CandidateFound&) = default;
 };
 
-/// What the ledger should say of a VM that this node owns: first the drift, then the definition.
+/// A change to the ledger for a VM that this node owns: first the drift, then the definition.
 struct DefinitionProposal {
     VmUuid uuid{};
     std::uint64_t epoch = 0;
-    std::uint64_t domain = 0;  ///< domain_digest of the agreed definition that it was compared with
+    std::uint64_t domain = 0;  ///< definition_digest() of the agreed definition it is based on
     VmDrift::What drift = VmDrift::What::none;
     std::string about;       ///< of the drift
     std::string definition;  ///< to be started from; empty: the agreed definition stays
@@ -80,7 +79,7 @@ struct DefinitionProposal {
     friend bool operator==(const DefinitionProposal&, const DefinitionProposal&) = default;
 };
 
-/// Of all that a VM is started from: its definition and the addresses that must be silent before.
+/// Digest of a VM's definition and of the addresses that are probed before its start.
 std::uint64_t definition_digest(std::string_view definition,
                                 const std::vector<std::string>& probes);
 

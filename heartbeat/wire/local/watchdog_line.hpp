@@ -21,25 +21,25 @@ struct OpenWatchdog {
     std::string path;       ///< of the device, or of the daemon's socket
     Duration timeout{};     ///< whole seconds; what a device is to be set to
     Duration reset_time{};  ///< that the machine needs to stop when it fires
-    Duration behind{};      ///< how long a daemon between feeds on by itself
+    Duration behind{};      ///< how long a watchdog multiplexer keeps feeding by itself
     std::string trusted_because;
     std::string mark;     ///< the file of a BootMark: it was opened before
-    std::string boot_id;  ///< what it says in this boot
+    std::string boot_id;  ///< the content of that file in this boot
 
     friend bool operator==(const OpenWatchdog&, const OpenWatchdog&) = default;
 };
 
-/// Nobody needs it: it is switched off, where it lets itself be.
+/// The watchdog is no longer needed. It is disabled if its driver allows that.
 struct CloseWatchdog {
     friend bool operator==(const CloseWatchdog&, const CloseWatchdog&) = default;
 };
 
-/// Its descriptor comes with the message. What was ordered with it goes with it for ever: whatever
-/// the files say by now, it is the one that was opened then.
+/// The descriptor comes with this message. The settings stay those with which it was opened, even
+/// if the configuration has changed since.
 struct WatchdogIsOpen {
     WatchdogKind kind = WatchdogKind::hardware;
     Duration timeout{};    ///< read back from the device; as ordered where nothing can be read
-    std::string identity;  ///< what it calls itself
+    std::string identity;  ///< as the driver reports it
     Duration reset_time{};
     Duration behind{};
     std::string trusted_because;
@@ -70,9 +70,9 @@ using WatchdogReply = std::variant<WatchdogIsOpen, WatchdogRefused>;
 inline constexpr std::size_t watchdog_message_bytes_max = 2048;
 
 Bytes encode(const WatchdogOrder& order);
-Bytes encode(const WatchdogReply& news);
+Bytes encode(const WatchdogReply& reply);
 
-/// Nothing where the bytes are none; a last will is none either.
+/// Return nothing for any other bytes, including a BeatHandoverMessage.
 std::optional<WatchdogOrder> decode_watchdog_order(std::span<const std::byte> bytes);
 std::optional<WatchdogReply> decode_watchdog_reply(std::span<const std::byte> bytes);
 
