@@ -1,6 +1,6 @@
-// Reads the host's files again when it is asked to, on a thread of its own: a disk that does not
-// answer must not hold up a beat. The thread waits from the start on, since making one takes longer
-// than a beat may wait where all memory is locked.
+// Reads the configuration files again on a thread of its own, so that a hanging disk cannot delay a
+// heartbeat. The thread exists from the start: with all memory locked, creating one takes longer
+// than a heartbeat may wait.
 #pragma once
 
 #include "heartbeat/daemon/host/host_files.hpp"
@@ -25,7 +25,7 @@ class Reload {
     Reload(const Reload&) = delete;
     Reload& operator=(const Reload&) = delete;
 
-    /// Reads what stands in the files now, or after the reading that goes on.
+    /// Reads the files now, or after the reading that is in progress.
     void ask();
 
  private:

@@ -22,10 +22,10 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// A device that does not say in this time whether it is there is not ready.
+/// A device that does not answer a probe within this time is not ready.
 constexpr Duration probe_time = std::chrono::seconds(20);
 
-/// A program that is told of an alert has so long for it.
+/// The time limit of the alert program.
 constexpr Duration notice_time = std::chrono::seconds(10);
 constexpr std::ptrdiff_t notices_max = 16;
 
@@ -174,7 +174,7 @@ void Fencing::order(Waiting waiting, const std::function<wire::AgentJob(wire::Ag
     const std::string text = wire::to_text(made(wire::AgentJobId(number)));
     if (!failure && (!connect() || !send_all(line_->native_handle(), text)))
         failure = connection_error_.value_or("inquest-fenced is not accepting requests");
-    // Not at once: the caller is in the middle of a step.
+    // Post the failure: the caller is in the middle of a step.
     if (failure) asio::post(io_, [this, number, why = *failure] { settle(number, false, why); });
     arm();
 }
@@ -217,7 +217,7 @@ void Fencing::hear() {
     }
 }
 
-/// Whatever it was about to do may have been done: another attempt looks first.
+/// inquest-fenced may already have carried out the open jobs, so a new attempt checks first.
 void Fencing::lose(const std::string& why) {
     line_.reset();
     connection_error_ = why;
@@ -247,8 +247,8 @@ void Fencing::settle(std::uint64_t number, bool good, const std::string& why) {
                good && why == wire::was_off_before});
 }
 
-/// inquest-fenced keeps time itself; this is for one that does not. It may have slept: what it
-/// finds when it wakes must not be done any more, since by then the node may be well again.
+/// inquest-fenced enforces its own time limits; this covers one that hangs or was suspended. It
+/// must not run an old job when it wakes, because the node may be healthy again by then.
 void Fencing::give_up_late_ones() {
     const Instant now = read_clocks().now;
     std::vector<std::uint64_t> late;

@@ -1,8 +1,7 @@
-// This node's line to inquest-fenced: what the cluster has chosen it to ask of fence devices goes
-// there, and what becomes of it comes back.
+// inquestd's connection to inquest-fenced, which runs the fence agents.
 //
-// It decides nothing, and never waits: whatever happens to the line, an order has an answer, and an
-// order without a good one has failed.
+// It makes no decision and never blocks. Each job gets exactly one result unless the caller cancels
+// it. A timeout or a lost connection counts as a failure.
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
@@ -28,7 +27,7 @@ namespace inquest::daemon {
 class Fencing {
  public:
     using Answered = std::function<void(const agreement::FenceResult&)>;
-    /// Whether a device could do it, or has let this node in; and what was seen.
+    /// Whether the job succeeded, and the device's output.
     using Probed = std::function<void(bool, const std::string&)>;
 
     Fencing(boost::asio::io_context& io, std::filesystem::path socket, Journal& journal,
@@ -36,21 +35,21 @@ class Fencing {
 
     void ask(const agreement::FenceRequest& order);
     void drop(const agreement::FenceRequestId& id);
-    /// Could this device switch that member off? Changes nothing. `probed` is called once, later.
+    /// Tests whether the device could fence the member, and changes nothing. `probed` is called
+    /// once, later.
     std::uint64_t probe(const FenceDevice& device, MemberId target, const std::string& node,
                         Probed probed);
-    /// This device is to let this node back to its storage. `answered` is called once, later,
-    /// unless the order is given up: by the number that is returned.
+    /// Unfences this node's storage. `answered` is called once, later, unless give_up() is called
+    /// with the returned number.
     std::uint64_t let_in(const FenceDevice& device, MemberId self, const std::string& node,
                          Probed answered);
-    /// This device has cut that member off from its storage, and is to do it again where that does
-    /// not stand any more. `answered` is called once, later.
-    /// Returns the number for `give_up`.
+    /// Repeats a storage cut that is no longer in effect. `answered` is called once, later. Returns
+    /// the number for give_up().
     std::uint64_t cut_again(const FenceDevice& device, MemberId target, const std::string& node,
                             Probed answered);
     void give_up(std::uint64_t number);
-    /// Runs a program that is told of an alert, for at most ten seconds, a few at a time: what is
-    /// too much is in the log alone.
+    /// Runs the alert program, for at most ten seconds and only a few at a time. Alerts beyond that
+    /// limit are only logged.
     void notify(const std::string& program, std::vector<FenceOption> environment);
 
  private:
@@ -61,7 +60,7 @@ class Fencing {
         std::string device;
         std::string node;                        ///< empty: a notice
         Probed probed{};                         ///< of all but a power-off
-        std::optional<std::string> objection{};  ///< the order fails with this, and is never sent
+        std::optional<std::string> objection{};  ///< the job fails with this, and is never sent
     };
     using Line = std::shared_ptr<boost::asio::posix::stream_descriptor>;
 
@@ -83,7 +82,7 @@ class Fencing {
     Answered answered_;
     BootTimer timer_;
     Line line_;
-    std::map<std::uint64_t, Waiting> waiting_;  ///< by the number that is told to inquest-fenced
+    std::map<std::uint64_t, Waiting> waiting_;  ///< by job number
     std::uint64_t last_number_ = 0;
     std::optional<std::string> connection_error_;
 };

@@ -26,7 +26,7 @@ GuardSocket::GuardSocket(asio::io_context& io, std::filesystem::path path, Callb
       buffer_(wire::guard_packet_bytes_max) {}
 
 void GuardSocket::accept(Descriptor fd) {
-    // The one before may have ended, and this be its successor.
+    // The previous guard may have exited, and this may be its successor.
     receive();
     if (line_ != nullptr || !service::is_trusted(fd.get())) {
         return callbacks_.on_reject(line_ != nullptr

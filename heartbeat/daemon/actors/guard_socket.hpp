@@ -1,8 +1,8 @@
-// The socket on which this node's guard speaks to inquestd. One guard at a time, and root's alone:
-// two that say what runs could contradict each other.
+// The socket that inquest-guardd connects to. It accepts only root, and one guard at a time: two
+// guards could contradict each other about which VMs run.
 //
-// It never waits. What the guard does not take in time is lost, and said again with the next
-// DesiredState.
+// It never blocks. A message that the guard does not read in time is dropped, and the next
+// DesiredState replaces it.
 #pragma once
 
 #include "heartbeat/service/acceptor.hpp"
@@ -24,19 +24,19 @@ class GuardSocket {
     struct Callbacks {
         std::function<void()> on_connect;
         std::function<void(const wire::GuardReport&)> on_report;
-        /// It has ended, or was not understood; the text says which.
+        /// The guard has exited, or sent an invalid message; the text says which.
         std::function<void(const std::string&)> on_disconnect;
-        /// Somebody was turned away; the text says why.
+        /// A connection was rejected; the text says why.
         std::function<void(const std::string&)> on_reject;
     };
 
-    /// Throws Failure where the socket cannot be made. The caller holds the instance lock, so a
-    /// socket that is already there belongs to nobody.
+    /// Throws Failure if the socket cannot be created. The caller holds the instance lock, so an
+    /// existing socket file is stale.
     GuardSocket(boost::asio::io_context& io, std::filesystem::path path, Callbacks callbacks);
     GuardSocket(const GuardSocket&) = delete;
     GuardSocket& operator=(const GuardSocket&) = delete;
 
-    /// Everything that the guard has said so far.
+    /// Handles the guard's waiting messages.
     void receive();
     void send(const wire::GuardOrder& order);
     bool has_guard() const { return line_ != nullptr; }
@@ -47,7 +47,7 @@ class GuardSocket {
 
     void accept(Descriptor fd);
     void wait();
-    /// Lets `work` send from the outbox, and sees to the rest.
+    /// Lets `work` send from the outbox, and sends the rest when the socket is writable.
     void write(const std::function<void(const wire::GuardOutbox::Send&)>& work);
     void disconnect(const std::string& why);
 

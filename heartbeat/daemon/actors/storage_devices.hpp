@@ -1,5 +1,7 @@
-// Carries out what heartbeat/fencing decides about storage devices: its orders go to
-// inquest-fenced, its requests to the ledger, and what it knows into a file of this boot.
+// Carries out the decisions of heartbeat/fencing about storage devices. It sends the orders to
+// inquest-fenced and the requests to the ledger, and saves its progress in a file of this boot.
+//
+// The caller must call step() whenever the context may have changed.
 #pragma once
 
 #include "heartbeat/daemon/actors/fencing.hpp"
@@ -23,7 +25,7 @@ class StorageDevices {
         MemberId self;
         Incarnation incarnation;
         std::uint64_t seed = 0;
-        std::filesystem::path file;  ///< lasts until the machine goes down
+        std::filesystem::path file;  ///< lasts for one boot
         std::function<fencing::Context()> context;
         std::function<void(const fencing::LedgerRequest&)> ask;
         std::function<void(const fencing::CutAlert&)> alert;

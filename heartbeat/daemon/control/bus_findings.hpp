@@ -1,4 +1,4 @@
-// What the counters of the bus mean for a person. Pure.
+// Turns the counters of the bus into findings for `inquest doctor`. Pure.
 #pragma once
 
 #include "heartbeat/bus/carrier.hpp"
@@ -10,7 +10,7 @@
 
 namespace inquest::daemon {
 
-/// Something that somebody should look after, and how.
+/// A problem, and its remedy.
 struct BusFinding {
     std::string name;
     std::string what;

@@ -26,11 +26,11 @@ struct Control::Client {
     asio::posix::stream_descriptor socket;
     Callers callers;
     std::deque<std::string> outbox;
-    Reader reader = 0;             ///< not 0: reads in the diary
+    Reader reader = 0;             ///< not 0: reads in the event log
     std::optional<Bookmark> rest;  ///< and goes on here when the outbox is empty
-    std::deque<std::string> held;  ///< what happens meanwhile, for one that follows
-    bool waiting = false;          ///< has asked, and there was no time yet
-    bool answering = false;        ///< its answer is being written; it is not listened to meanwhile
+    std::deque<std::string> held;  ///< new events, held for a follower meanwhile
+    bool waiting = false;          ///< has sent a request, and waits for time to serve it
+    bool answering = false;        ///< its reply is being built; it is not read meanwhile
     bool following = false;
     bool writing = false;  ///< waits until the socket takes more
     bool gone = false;
@@ -72,7 +72,7 @@ bool Control::serve_waiting() {
     return false;
 }
 
-/// Reads one request and answers it; a client that hung up, or babbles, is let go.
+/// Reads one request and answers it. Drops a client that has hung up or sends garbage.
 void Control::serve(const Handle& client) {
     client->waiting = false;
     std::string text;
@@ -102,7 +102,7 @@ void Control::answer(const Handle& client, const std::string& text) {
     write_apart(client, std::get<LongReply>(std::move(reply)));
 }
 
-/// The client is only carried there and back: the deciding thread alone looks into it.
+/// The other thread only carries the client's handle. The event loop alone uses the client.
 void Control::write_apart(const Handle& client, LongReply reply) {
     client->answering = true;
     asio::post(writer_, [this, client = client, write = std::move(reply)]() mutable {
@@ -117,7 +117,7 @@ void Control::write_apart(const Handle& client, LongReply reply) {
 
 // ---- Events ------------------------------------------------------------------------------------
 
-/// The diary answers from here up to all that was noted before; what happens from now on is told.
+/// The event log supplies the events up to now. Later ones come through report().
 void Control::begin_reading(const Handle& client, const wire::Request& request) {
     if (client->reader != 0) return part(client);
     client->reader = ++last_reader_;

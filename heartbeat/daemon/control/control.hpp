@@ -1,9 +1,10 @@
-// The control socket: `inquest` asks, the daemon answers. SOCK_SEQPACKET, one JSON object a
+// The control sockets, on which `inquest` queries the daemon. SOCK_SEQPACKET, one JSON object per
 // message.
 //
-// It runs on the deciding thread, so it is bounded in everything: clients, length of a request,
-// answers between two beats, messages that wait for a slow reader. A client that does not read
-// loses its connection, never our time. Long answers are written on a thread of their own.
+// They run on the event loop, so everything is bounded: the clients, the length of a request, the
+// replies between two heartbeats, and the messages queued for a slow reader. A client that does not
+// read is disconnected. Long replies are built on another thread. The caller must call
+// serve_waiting() after each heartbeat.
 #pragma once
 
 #include "heartbeat/daemon/events/event_log_thread.hpp"
@@ -35,7 +36,7 @@ class Control {
         std::function<Reply(const wire::Request&)> reply;
         /// Asks for events; they come through page(). False: not now.
         std::function<bool(const Question&)> query_event_log;
-        /// Where the clock on the wall stood that long ago.
+        /// The wall-clock time that long ago.
         std::function<reboot_reason::Wall(Duration)> wall_before;
         /// Is there time for an answer before the next beat is due?
         std::function<bool()> has_time;
@@ -45,13 +46,14 @@ class Control {
     Control(const Control&) = delete;
     Control& operator=(const Control&) = delete;
 
-    /// Listens there too. Who is not root may only look. Throws Failure where the socket cannot be
-    /// made. The caller holds the instance lock, so one that is already there belongs to nobody.
+    /// Listens on another socket. Callers other than root get read-only access. Throws Failure if
+    /// the socket cannot be created. The caller holds the instance lock, so an existing file is
+    /// stale.
     void open(std::filesystem::path socket, Callers callers);
 
-    /// To everybody who follows the events.
+    /// Sends the event to every client that follows the events.
     void report(const std::string& event);
-    /// The diary's answer. The next page is asked for when the client has taken this one.
+    /// The event log's answer. The next page is requested when the client has read this one.
     void page(Reader reader, Page page);
     bool has_followers() const;
     /// Answers one request that waited for time: once after each beat.

@@ -12,12 +12,12 @@ namespace inquest::daemon {
 /// Each device for each node that it could switch off.
 nlohmann::ordered_json fence_seen_here(const ReplyContext& k);
 
-/// The same as the other members have told it.
+/// Adds the same as the other members have reported it.
 void add_fence_of_others(nlohmann::ordered_json& all,
                          const std::vector<fencing::FenceView::RemoteProbe>& told,
                          const ClusterState& state, const Clocks& clocks);
 
-/// Of each node: would its levels switch it off, by what all members have lately seen?
+/// For each node: whether its fencing levels would work, by all members' recent probes.
 nlohmann::ordered_json fenceable(const ReplyContext& k);
 
 /// Levels that could report a node off while it runs.

@@ -1,4 +1,4 @@
-// What the history of the paths is worth telling: in `status`, in `paths`, and in `inquest doctor`.
+// Flapping and correlated path losses, for `status`, `paths` and `inquest doctor`.
 #pragma once
 
 #include "heartbeat/daemon/control/reply_context.hpp"

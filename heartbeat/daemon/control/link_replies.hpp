@@ -1,4 +1,4 @@
-// What is said of the links under the paths: in `inquest paths`, and in `inquest doctor`.
+// The network links under the paths, for `inquest paths` and `inquest doctor`.
 #pragma once
 
 #include "heartbeat/daemon/control/reply_context.hpp"
@@ -20,14 +20,14 @@ nlohmann::ordered_json bond_of_path(const ReplyContext& context, PathId path);
 /// The port of the RDMA card that the path goes over, with its faults; null: it goes over none.
 nlohmann::ordered_json hca_of_path(const ReplyContext& context, PathId path);
 
-/// How datagrams get to a peer on the path: `by` which link, over which `router`, and whether
-/// anybody has `answered` for its address; null: it has none, or it was not looked at yet.
+/// The route to a peer on the path: `by` which link, over which `router`, and whether its address
+/// has `answered`; null if there is no route, or it has not been looked up yet.
 nlohmann::ordered_json way_to(const ReplyContext& context, PathId path, const std::string& peer);
 
-/// What somebody should look after, before it costs a path; without a remedy: a bond that is well.
+/// Faults that may later break a path. A finding without a remedy describes a healthy bond.
 std::vector<netmon::Finding> link_findings(const ReplyContext& context);
 
-/// For `status`: the findings that make two paths worth one.
+/// For `status`: the findings that two paths share a point of failure.
 nlohmann::ordered_json shared_paths(const ReplyContext& k);
 
 }  // namespace inquest::daemon

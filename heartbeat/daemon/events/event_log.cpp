@@ -34,7 +34,7 @@ void EventLog::save() {
         const std::vector<store::StoredEvent> batch(unsaved_.begin(), end);
         const std::uint64_t before = store_->next();
         const auto done = store_->append(batch);
-        // Only the tidying up after a batch may have failed: then the batch itself is there.
+        // If only the cleanup after the batch failed, the batch itself is stored.
         if (store_->next() != before) unsaved_.erase(unsaved_.begin(), end);
         if (!done) return failed(done.error());
     }
@@ -57,7 +57,7 @@ bool EventLog::open() {
 void EventLog::failed(const std::error_code& error) {
     error_ = options_.file.string() + ": cannot be written (" + error.message() +
              "): free space or fix the disk";
-    // Opening it anew sets it aside.
+    // The next open() moves the damaged file aside.
     if (store::is_damage(error)) store_.reset();
 }
 
@@ -113,7 +113,7 @@ Page EventLog::read(Bookmark bookmark) {
     return page;
 }
 
-/// What was lost stood between the written ones and the others, so the others moved up.
+/// Lost events lay between the written and the unwritten ones, so the latter have moved up.
 void EventLog::catch_up(Bookmark& bookmark) const {
     const std::uint64_t gone = lost_ - bookmark.lost;
     for (std::uint64_t* place : {&bookmark.next, &bookmark.end}) {

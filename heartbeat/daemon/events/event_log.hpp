@@ -1,9 +1,8 @@
-// The diary: what happened on this node, in events.db, and how far it is written. Used by the
-// diary's own thread alone (event_log_thread.hpp), and by tests without one.
+// This node's event log, events.db. Only its own thread uses it (event_log_thread.hpp).
 //
-// What cannot be written, because the disk is full, say, stays in memory and is tried again; beyond
-// a bound the oldest are lost, and counted. Readers get what is written, then what is not yet, so
-// nothing is seen twice and nothing is missing that is not lost.
+// Events that cannot be written stay in memory and are retried. Beyond a limit the oldest are
+// dropped and counted. A reader gets the written events and then the unwritten ones: each once, and
+// all but the dropped.
 #pragma once
 
 #include "heartbeat/reboot_reason/wall.hpp"
@@ -19,16 +18,16 @@
 
 namespace inquest::daemon {
 
-/// Where a reader stands: what it has not seen yet begins at `next` and ends before `end`.
+/// A reader's position: its unread events are those from `next` up to, but without, `end`.
 struct Bookmark {
     std::uint64_t next = 1;
     std::uint64_t end = 1;
-    std::uint64_t written = 1;  ///< up to here the file went when it was made
-    std::uint64_t lost = 0;     ///< how many had been lost when it was made
+    std::uint64_t written = 1;  ///< the file's end when the bookmark was made
+    std::uint64_t lost = 0;     ///< the number of dropped events at that time
     std::uint64_t opening = 0;  ///< which opening of the file its numbers belong to
 };
 
-/// Some events, oldest first, and where to go on; no bookmark: that was the last of them.
+/// Some events, oldest first, and where to continue; no bookmark: these are the last.
 struct Page {
     std::vector<std::string> events;
     std::optional<Bookmark> rest;
@@ -54,9 +53,9 @@ class EventLog {
     explicit EventLog(Options options);
 
     void add(reboot_reason::Wall wall, std::string body);
-    /// Opens the file where it is not open, and writes what is not written.
+    /// Opens the file if needed, and writes the unwritten events.
     void save();
-    /// The file is complete without its write-ahead log then.
+    /// Afterwards the file is complete without its write-ahead log.
     void close();
 
     /// For all events, or those from the first on that is not older than `since`.
@@ -65,7 +64,7 @@ class EventLog {
 
     std::size_t unsaved() const { return unsaved_.size(); }
     Health health() const { return {error_, unsaved_.size(), lost_}; }
-    /// What was set aside since the last call, as a line for the log; empty where nothing was.
+    /// A log line about a damaged file that was moved aside since the last call.
     std::optional<std::string> take_set_aside();
 
  private:

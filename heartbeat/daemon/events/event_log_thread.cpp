@@ -20,15 +20,15 @@ using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
 constexpr std::size_t queue_max = 1024;
-/// What happens waits so long for company, or until there are so many.
+/// A batch is written after this time, or when it has this many events.
 constexpr Duration batch_time = 1s;
 constexpr std::size_t batch_size = 256;
-/// A disk that refused is asked again after this.
+/// A failed write is retried after this time.
 constexpr Duration retry_time = 10s;
 
 reboot_reason::Wall wall_now() { return reboot_reason::Wall(read_clock(CLOCK_REALTIME)); }
 
-/// The daemon's signals are the deciding thread's affair. Fatal ones are each thread's own.
+/// The event loop's thread handles the daemon's signals. A fatal signal stays with its thread.
 std::thread begin_without_signals(const std::function<void()>& work) {
     sigset_t all;
     sigset_t before;
@@ -61,7 +61,7 @@ EventLogThread::~EventLogThread() {
     thread_.join();
 }
 
-// ---- On the deciding thread --------------------------------------------------------------------
+// ---- On the event loop --------------------------------------------------------------------
 
 void EventLogThread::note(LoggedEvent event) {
     put({.kind = Note::Kind::event, .event = std::move(event)});
@@ -89,7 +89,8 @@ void EventLogThread::put(Note note) {
         overflow_.fetch_add(1, std::memory_order_relaxed);
 }
 
-// ---- On the diary's thread ---------------------------------------------------------------------
+// ---- On the event log's thread
+// ---------------------------------------------------------------------
 
 void EventLogThread::run() {
     note_alive();
@@ -132,7 +133,7 @@ EventLogThread::Moment EventLogThread::next_duty() const {
 }
 
 void EventLogThread::take_notes() {
-    // Bounded: one that is noted meanwhile waits for the next turn.
+    // Bounded: what is queued meanwhile waits for the next round.
     for (std::size_t i = 0; i < queue_max; ++i) {
         std::optional<Note> note = queue_.pop();
         if (!note) break;
@@ -168,7 +169,7 @@ void EventLogThread::save(Moment now) {
     report_health();
 }
 
-/// Says once that writing fails, and once that it goes on; the figures go to `inquest doctor`.
+/// Logs once when writing fails and once when it resumes. The figures go to `inquest doctor`.
 void EventLogThread::report_health() {
     EventLog::Health health = event_log_.health();
     health.lost += overflow_.load(std::memory_order_relaxed);

@@ -1,10 +1,8 @@
-// The diary's own thread: it writes what happened, and this run's record, so that no disk ever
-// delays a beat.
+// The thread that writes the event log and this run's record, so that no disk delays a heartbeat.
 //
-//     deciding thread --note--> bounded queue --> diary, on this thread --told--> deciding thread
+//     event loop ──> bounded queue ──> EventLog, on this thread ──> Sink ──> event loop
 //
-// What happens is written in batches; a disk that hangs holds up this thread and the end of the
-// process, and nothing else.
+// Events are written in batches. A hanging disk blocks only this thread and the process's exit.
 #pragma once
 
 #include "heartbeat/daemon/events/event_log.hpp"
@@ -26,7 +24,7 @@
 
 namespace inquest::daemon {
 
-/// Whose question it is: answers carry it back.
+/// Identifies a reader; each answer carries it back.
 using Reader = std::uint64_t;
 
 /// A reader wants events: from the beginning (all, or since an instant), or from a bookmark on.
@@ -51,7 +49,7 @@ using EventLogOutput = std::variant<Answer, Remark, EventLog::Health>;
 
 class EventLogThread {
  public:
-    /// Runs on the diary's thread: it posts what it gets, and does nothing else.
+    /// Runs on the event log's thread. It must only post its argument to the event loop.
     using Sink = std::function<void(EventLogOutput)>;
 
     EventLogThread(std::filesystem::path state, reboot_reason::RunRecord record, Sink sink);
@@ -60,22 +58,23 @@ class EventLogThread {
     EventLogThread(const EventLogThread&) = delete;
     EventLogThread& operator=(const EventLogThread&) = delete;
 
-    // By the deciding thread, never waiting.
+    // These are called by the event loop, and never block.
 
-    /// What finds no room is counted, and told as lost.
+    /// If the queue is full, the event is counted and reported as lost.
     void note(LoggedEvent event);
-    /// False: there is no room now.
+    /// False: the queue is full.
     [[nodiscard]] bool ask(const Question& question);
-    /// The process was told to stop by `signal`. When the thread ends it has come to its end.
+    /// `signal` has stopped the process. The run record shows a clean exit once the thread has
+    /// ended.
     void leave(int signal);
     /// The run record is written every alive_interval, which tests the disk on a quiet day too.
-    /// Why its last write failed; empty: it succeeded.
+    /// Returns why its last write failed.
     std::optional<std::string> record_error() const;
     /// True while that write is due and has not returned.
     bool is_record_overdue() const { return std::chrono::steady_clock::now() > alive_at_.load(); }
 
  private:
-    /// What crosses to the thread; the field of its kind counts.
+    /// A message to the thread. Only the field for its kind is valid.
     struct Note {
         enum class Kind : std::uint8_t { event, question, leaving } kind = Kind::event;
         LoggedEvent event;
@@ -109,12 +108,12 @@ class EventLogThread {
     Moment save_at_ = Moment::max();
     std::atomic<Moment> alive_at_;
     std::atomic<int> record_errno_{0};
-    int signal_ = 0;  ///< that told the process to stop
+    int signal_ = 0;  ///< that stopped the process
     threads::Queue<Note> queue_;
     std::atomic<std::uint64_t> overflow_{0};
     threads::Bell wake_;
     std::atomic<bool> ending_{false};
-    std::thread thread_;  ///< last, so that it finds all others
+    std::thread thread_;  ///< last: it uses all other members
 };
 
 }  // namespace inquest::daemon

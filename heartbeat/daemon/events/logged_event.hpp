@@ -1,4 +1,4 @@
-// A transition with the instant that it had by the clock on the wall.
+// An event as it is stored and shown: a transition with its wall-clock time.
 #pragma once
 
 #include "heartbeat/core/node/transition.hpp"

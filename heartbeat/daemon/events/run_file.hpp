@@ -2,7 +2,7 @@
 // touched every ten seconds, closed at the end. heartbeat/reboot_reason says what is in it.
 //
 // Every write is one of a few bytes within one sector that is already there, so a full disk takes
-// none of it away. All but the catching of signals is the diary thread's work: it waits for the
+// none of it away. All but the catching of signals is the event log thread's work: it waits for the
 // disk.
 #pragma once
 

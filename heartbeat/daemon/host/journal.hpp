@@ -1,6 +1,6 @@
 // The daemon's log, and its word to systemd, on a thread of their own.
 //
-// journald, a terminal or systemd itself may block a writer; the deciding thread must never wait
+// journald, a terminal or systemd itself may block a writer; the event loop must never wait
 // for them. It puts a record into a bounded queue and goes on. What finds no room is counted, and
 // said when there is room again.
 #pragma once

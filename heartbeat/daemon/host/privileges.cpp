@@ -60,7 +60,7 @@ Privilege take_priority() {
 }
 
 /// What is there stays there; what nobody has touched takes no room, such as most of a thread's
-/// stack. All code is touched here, and so is what the deciding thread needs of its own.
+/// stack. All code is touched here, and so is what the event loop needs of its own.
 Privilege lock_memory() {
     if (::mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0) {
         return {"locked memory", false, std::strerror(errno),
@@ -82,7 +82,7 @@ void prepare_memory() {
     }
     ::mallopt(M_TRIM_THRESHOLD, -1);
     ::mallopt(M_MMAP_MAX, 0);
-    ::mallopt(M_ARENA_MAX, 2);  // one for the deciding thread, one for the others
+    ::mallopt(M_ARENA_MAX, 2);  // one for the event loop, one for the others
 }
 
 std::vector<Privilege> take_privileges() {

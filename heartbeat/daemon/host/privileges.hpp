@@ -1,4 +1,4 @@
-// What keeps the deciding thread from being late: real-time priority, locked and pre-touched
+// What keeps the event loop from being late: real-time priority, locked and pre-touched
 // memory.
 //
 // A privilege that is refused is no reason not to start: the stall gate keeps a late node honest.

@@ -93,8 +93,7 @@ class Translator {
             ConfirmationRevoked{(*member)->id, (*member)->condemnation->index, change.person}, {}};
     }
 
-    /// The boot that is agreed on now; one that begins meanwhile is another machine to decide
-    /// about.
+    /// The request names the boot that is committed now. A later boot needs a decision of its own.
     Answer operator()(const wire::SwitchOffChange& change) const {
         const AgreedMember* member = state_.member(change.node);
         if (member == nullptr)
@@ -212,7 +211,7 @@ class Translator {
         return AskedChange{std::move(sentence->body), {}, sentence->more};
     }
 
-    /// A member that never joined keeps its number, and has this secret from now on.
+    /// A member that never joined keeps its id, and gets this new secret.
     static InvitedAnew anew(MemberId id, AgreedMember settings) {
         return {.member = id,
                 .role = settings.role,
@@ -237,7 +236,7 @@ class Translator {
         return PathAddress{*place, address->text};
     }
 
-    /// An agreed address on that path; empty: all are of this family.
+    /// A committed address of another family on that path; empty if there is none.
     std::string of_another_family(PathId path, config::Family family) const {
         for (const AgreedMember& member : state_.members) {
             for (const PathAddress& agreed : member.addresses) {
@@ -261,7 +260,7 @@ class Translator {
         return refused("there is no node " + name, "see `inquest status` for their names");
     }
 
-    /// What is agreed on about a condemned node names its condemnation.
+    /// An entry about a condemned node must name its condemnation.
     tl::expected<const AgreedMember*, wire::Complaint> condemned(const std::string& name) const {
         const AgreedMember* member = state_.member(name);
         if (member == nullptr)
@@ -279,7 +278,7 @@ class Translator {
 
 }  // namespace
 
-Answer sentence_of(const wire::Change& change, const ClusterState& state, const AskedHere& here) {
+Answer entry_for(const wire::Change& change, const ClusterState& state, const AskedHere& here) {
     return std::visit(Translator(state, here), change);
 }
 

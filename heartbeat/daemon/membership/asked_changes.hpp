@@ -1,5 +1,5 @@
-// What an administrator asks for, as a sentence of the ledger: names become numbers, and what must
-// be drawn by chance is drawn.
+// Turns an administrator's request into a ledger entry: it resolves names to ids, and generates the
+// random values. The caller submits the entry; the ledger's rules may still refuse it.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
@@ -16,20 +16,19 @@ namespace inquest::daemon {
 
 struct AskedChange {
     ClusterEntry::Body body;
-    std::optional<wire::Secret> secret;  ///< of an invitation; told to whoever asked, once
-    bool more = false;  ///< the same change must be asked for again: it takes several sentences
+    std::optional<wire::Secret> secret;  ///< of an invitation; returned to the client once
+    bool more = false;  ///< the change takes several entries: the client must ask again
 };
 
 /// Where it is asked.
 struct AskedHere {
     guests::ThisBoot boot;
-    const wire::CandidateFound* found =
-        nullptr;  ///< the VM that is meant, as its hypervisor has it
+    const wire::CandidateFound* found = nullptr;  ///< the VM in question, as the hypervisor has it
 };
 
-/// Error: a name that nobody has, an address that is none, a path that is not there.
-tl::expected<AskedChange, wire::Complaint> sentence_of(const wire::Change& change,
-                                                       const ClusterState& state,
-                                                       const AskedHere& here);
+/// Fails for an unknown name, an invalid address or an unknown path.
+tl::expected<AskedChange, wire::Complaint> entry_for(const wire::Change& change,
+                                                     const ClusterState& state,
+                                                     const AskedHere& here);
 
 }  // namespace inquest::daemon

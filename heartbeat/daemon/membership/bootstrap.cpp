@@ -60,7 +60,7 @@ std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
     if (here.cluster.storm != StormGuard{}) bodies.emplace_back(StormGuardSet{here.cluster.storm});
     bodies.emplace_back(Invited{founder(here)});
     for (const AgreedKey& key : wire::agreed_keys(keys)) bodies.emplace_back(KeyAdded{key});
-    // Nobody who reads less is there yet.
+    // No member with an older release exists yet.
     bodies.emplace_back(LevelSet{level_read, std::string(release_of(level_read))});
     if (const auto percent = here.cluster.overcommit_percent)
         bodies.emplace_back(OvercommitSet{*percent});
@@ -92,7 +92,7 @@ tl::expected<ledger::Restored, std::string> beginning_of(const fs::path& state,
     return ledger::blank();
 }
 
-/// The ledger as it begins: the file is complete under its name, or is not there.
+/// Creates the ledger atomically: the file is either complete or absent.
 std::optional<std::string> create(const fs::path& state, const config::HostConfig& here,
                                   const Begin& begin, std::string_view keys,
                                   std::int64_t wall_seconds) {
@@ -202,7 +202,7 @@ tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
     if (start && is_restoring(*begin)) {
         const auto restored = whole_state(here.self, start->opened->restored);
         start->generation_began = restored.has_value();
-        start->word = restored ? recovery_sentence(*restored) : "";
+        start->word = restored ? recovery_summary(*restored) : "";
     }
     if (start && *begin) {
         if (const auto* joining = std::get_if<BeginJoining>(&**begin))
@@ -246,7 +246,7 @@ tl::expected<LedgerStart, std::string> begin_from_copy(const fs::path& state,
 void end_bootstrap(const fs::path& state) { files::remove_own_file(begin_file(state)); }
 
 void mark_removed(const fs::path& state, std::string_view word) {
-    // Where the disk is full the others will tell this node again.
+    // If the disk is full, the members send the removal notice again.
     static_cast<void>(files::write_own_file(removed_file(state), word, files::Readers::everybody));
 }
 

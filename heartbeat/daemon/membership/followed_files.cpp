@@ -52,7 +52,7 @@ void FollowedFiles::write(const ClusterState& state, const std::vector<AgreedKey
 
 void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
     Digest digest;
-    // The hook also refuses an unguarded VM until this node has tidied its definition.
+    // The hook also refuses an unguarded VM until this node has cleaned up its definition.
     std::vector<VmUuid> pending;
     for (const UnguardedVm& vm : state.vms.unguarded) {
         if (is_pending(vm, self)) pending.push_back(vm.uuid);
@@ -92,7 +92,7 @@ void FollowedFiles::end_recovery() {
     boost::asio::post(thread_, [this] { daemon::end_recovery(state_); });
 }
 
-/// The keys first: with the new file and the old keys a start would hear nobody.
+/// The keys go first: with the new cluster.toml and the old keys, a start would hear no peer.
 void FollowedFiles::put(const std::string& cluster_toml, std::string keys) {
     auto problem = files::write_own_file(config::keys_path(etc_), keys, files::Readers::owner);
     wire::wipe(keys);

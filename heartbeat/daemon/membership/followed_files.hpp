@@ -1,8 +1,10 @@
-// cluster.toml and cluster.keys as what was agreed has them, so that a start finds the others
-// before it hears them, and a person can read what holds; and which VMs are guarded, for libvirt's
-// hook, which asks before anybody can say so (vmguard/rules/hook_question.hpp). Written on a thread
-// of their own: no disk may hold up a beat. A file that cannot be written is told, and nothing else
-// changes.
+// Keeps local files in step with the committed state:
+//   - cluster.toml and cluster.keys, so that a start can reach its peers and people can read them;
+//   - the list of guarded VMs, which libvirt's hook needs before any daemon runs
+//     (vmguard/rules/hook_question.hpp).
+//
+// A thread of its own writes them, so that no disk delays a heartbeat. A failed write is reported,
+// and has no other effect.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -20,18 +22,18 @@ namespace inquest::daemon {
 
 class FollowedFiles {
  public:
-    /// `complain` gets one line for a person, on the writer's thread.
+    /// `complain` gets a one-line error message, on the writer's thread.
     FollowedFiles(std::filesystem::path etc, std::filesystem::path state,
                   std::function<void(std::string)> complain);
-    /// Writes what it was asked for before.
+    /// Finishes the queued writes.
     ~FollowedFiles();
     FollowedFiles(const FollowedFiles&) = delete;
     FollowedFiles& operator=(const FollowedFiles&) = delete;
 
-    /// `keys`: those to run with, which may be more than the state knows.
+    /// `keys` are those in use, which may be more than the state holds.
     void write(const ClusterState& state, const std::vector<AgreedKey>& keys);
-    /// To be called with a state that no earlier one of this node was ahead of: a VM that is
-    /// missing could be started by hand after a boot. Writes where the list is another than before.
+    /// Writes the list if it has changed. `state` must not be older than any earlier state of this
+    /// node: a VM that is missing from the list could be started by hand after a boot.
     void list_guarded(const ClusterState& state, MemberId self);
     /// Writes the oldest release that reads this state. The packages refuse a downgrade below it.
     void note_level(const ClusterState& state);
@@ -40,11 +42,11 @@ class FollowedFiles {
         guarded_.reset();
         level_.reset();
     }
-    /// The beginning is over: the secret of the invitation is not needed any more.
+    /// Deletes STATE/begin with the invitation's secret.
     void end_bootstrap();
-    /// The generation has begun, and the files say so: nothing is to be recovered any more.
+    /// Deletes STATE/recover, after the new generation's files are written.
     void end_recovery();
-    /// The last writing failed: the files are older than what was agreed.
+    /// True if the last write failed, so the files are older than the committed state.
     bool behind() const { return behind_; }
 
  private:
@@ -53,7 +55,7 @@ class FollowedFiles {
     std::filesystem::path etc_;
     std::filesystem::path state_;
     std::function<void(std::string)> complain_;
-    std::optional<std::uint64_t> guarded_;  ///< digest of what was asked to be written last
+    std::optional<std::uint64_t> guarded_;  ///< digest of the list that was queued last
     std::optional<inquest::Level> level_;
     std::atomic<std::uint64_t> lists_asked_{0};
     std::atomic<bool> behind_{false};

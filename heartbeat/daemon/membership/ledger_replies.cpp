@@ -18,7 +18,6 @@ namespace inquest::daemon {
 namespace {
 
 using nlohmann::ordered_json;
-using ReplyContext = LedgerContext;
 
 std::string hex(std::uint64_t number) { return fmt::format("{:016x}", number); }
 
@@ -36,7 +35,7 @@ std::string_view word(AgreedMember::Standing standing) {
     return standing == AgreedMember::Standing::invited ? "invited" : "joined";
 }
 
-std::string standing_of(const ReplyContext& k) {
+std::string standing_of(const LedgerContext& k) {
     if (k.mode == LedgerStart::Mode::removed) return "removed";
     if (k.runner == nullptr) return "none";
     const AgreedMember* self = k.runner->agreement().state().member(k.self);
@@ -49,7 +48,7 @@ std::string_view enforcement_of(const AgreedMember& member) {
     return member.enforcement == Enforcement::off ? "off" : "unsure";
 }
 
-ordered_json member(const AgreedMember& member, const ReplyContext& k) {
+ordered_json member(const AgreedMember& member, const LedgerContext& k) {
     ordered_json addresses = ordered_json::object();
     const ClusterState& state = k.runner->agreement().state();
     for (const PathAddress& address : member.addresses)
@@ -71,7 +70,7 @@ ordered_json member(const AgreedMember& member, const ReplyContext& k) {
             {"addresses", std::move(addresses)}};
 }
 
-ordered_json members(const ReplyContext& k) {
+ordered_json members(const LedgerContext& k) {
     ordered_json all = ordered_json::array();
     for (const AgreedMember& one : k.runner->agreement().state().members)
         all.push_back(member(one, k));
@@ -132,8 +131,8 @@ ordered_json recoveries(const ClusterState& state) {
     return all;
 }
 
-/// What `inquest recover-quorum` would do here, and why it would not.
-ordered_json recovery(const ReplyContext& k) {
+/// What `inquest recover-quorum` would do here, and what prevents it.
+ordered_json recovery(const LedgerContext& k) {
     const auto obstacle = obstacle_to_recovery(k);
     return {{"possible", !obstacle},
             {"passes", obstacle && obstacle->kind == Obstacle::Kind::passes},
@@ -141,7 +140,7 @@ ordered_json recovery(const ReplyContext& k) {
             {"remedy", obstacle ? obstacle->remedy : ""}};
 }
 
-ordered_json links(const ReplyContext& k) {
+ordered_json links(const LedgerContext& k) {
     ordered_json all = ordered_json::array();
     const ClusterState& state = k.runner->agreement().state();
     for (const bus::LinkState& link : k.runner->links()) {
@@ -165,7 +164,7 @@ struct Votes {
     std::vector<std::string> missing;
 };
 
-Votes votes(const ReplyContext& k) {
+Votes votes(const LedgerContext& k) {
     Votes votes;
     for (const AgreedMember& member : k.runner->agreement().state().members) {
         if (member.votes == Vote::no) continue;
@@ -178,7 +177,7 @@ Votes votes(const ReplyContext& k) {
     return votes;
 }
 
-ordered_json key_waits_for(const ReplyContext& k) {
+ordered_json key_waits_for(const LedgerContext& k) {
     ordered_json names = ordered_json::array();
     const agreement::Agreement& agreement = k.runner->agreement();
     const ClusterState& state = agreement.state();
@@ -211,7 +210,7 @@ std::string list(const std::vector<std::string>& names) {
 
 }  // namespace
 
-bool reached(const ReplyContext& k, const AgreedMember& member) {
+bool reached(const LedgerContext& k, const AgreedMember& member) {
     if (member.id == k.self) return true;
     const auto place = k.node == nullptr ? std::nullopt : k.node->roster().place(member.id);
     if (!place) return false;
@@ -220,7 +219,7 @@ bool reached(const ReplyContext& k, const AgreedMember& member) {
            verdict == Verdict::partitioned;
 }
 
-std::string ledger_reply(const ReplyContext& k) {
+std::string ledger_reply(const LedgerContext& k) {
     ordered_json reply = {{"mode", word(k.mode)},
                           {"word", k.word},
                           {"node", k.name},
@@ -265,7 +264,7 @@ std::string ledger_reply(const ReplyContext& k) {
     return dump(reply);
 }
 
-std::string blocker(const ReplyContext& k, agreement::Holdup holdup) {
+std::string blocker(const LedgerContext& k, agreement::Holdup holdup) {
     const Votes count = votes(k);
     const std::string silent =
         count.missing.empty() ? "" : ": " + list(count.missing) + " not reached";
@@ -312,7 +311,7 @@ std::string blocker(const ReplyContext& k, agreement::Holdup holdup) {
     return "";
 }
 
-std::string handling_reply(const ReplyContext& k, RequestId request) {
+std::string handling_reply(const LedgerContext& k, RequestId request) {
     const auto handling = k.runner->agreement().handling(request);
     if (!handling) return dump({{"stage", "unknown"}});
     ordered_json reply = {{"stage", word(handling->stage)},
@@ -326,7 +325,7 @@ std::string handling_reply(const ReplyContext& k, RequestId request) {
     return dump(reply);
 }
 
-std::string token_reply(const ReplyContext& k, const std::string& node, const wire::Secret& secret,
+std::string token_reply(const LedgerContext& k, const std::string& node, const wire::Secret& secret,
                         std::int64_t expires_seconds) {
     const ClusterState& state = k.runner->agreement().state();
     const AgreedMember* member = state.member(node);
@@ -344,11 +343,11 @@ std::string token_reply(const ReplyContext& k, const std::string& node, const wi
     return dump({{"token", wire::encode(token)}});
 }
 
-std::string state_text_reply(const ReplyContext& k) {
+std::string state_text_reply(const LedgerContext& k) {
     return dump({{"cluster_toml", config::render(k.runner->agreement().state())}});
 }
 
-Reply backup_reply(const ReplyContext& k, const std::string& made) {
+Reply backup_reply(const LedgerContext& k, const std::string& made) {
     const agreement::Agreement& agreement = k.runner->agreement();
     wire::LedgerBackup backup{.node = k.name,
                               .term = agreement.ledger().term().value,
@@ -364,7 +363,7 @@ Reply backup_reply(const ReplyContext& k, const std::string& made) {
     });
 }
 
-std::string no_ledger_reply(const ReplyContext& k) {
+std::string no_ledger_reply(const LedgerContext& k) {
     switch (k.mode) {
         case LedgerStart::Mode::files_only:
             return error_reply(

@@ -1,4 +1,4 @@
-// What the control socket answers about the ledger and the requests for it, as JSON.
+// The JSON replies of the control socket about the ledger and its requests. They change nothing.
 #pragma once
 
 #include "heartbeat/bus/carrier.hpp"
@@ -13,7 +13,7 @@
 
 namespace inquest::daemon {
 
-/// All that these answers are made of. `agreeing` is nullptr where there is no ledger.
+/// The input of these replies. `runner` is nullptr if there is no ledger.
 struct LedgerContext {
     LedgerStart::Mode mode = LedgerStart::Mode::files_only;
     std::string word;  ///< why there is none
@@ -21,12 +21,12 @@ struct LedgerContext {
     std::string name;
     const AgreementRunner* runner = nullptr;
     const Node* node = nullptr;
-    Instant since;  ///< when this run began to listen
+    Instant since;  ///< when this run began to receive
     Instant now;
-    bool file_differs = false;  ///< cluster.toml is not what was agreed
+    bool file_differs = false;  ///< cluster.toml differs from the committed state
 };
 
-/// Is it heard by this node, on whatever path?
+/// True if this node hears the member on any path.
 bool reached(const LedgerContext& context, const AgreedMember& member);
 
 std::string ledger_reply(const LedgerContext& context);
@@ -35,9 +35,9 @@ std::string handling_reply(const LedgerContext& context, RequestId request);
 std::string token_reply(const LedgerContext& context, const std::string& node,
                         const wire::Secret& secret, std::int64_t expires_seconds);
 std::string state_text_reply(const LedgerContext& context);
-/// `made`: now, as people write it.
+/// `made` is the current time, formatted.
 Reply backup_reply(const LedgerContext& context, const std::string& made);
-/// Where there is no ledger to ask.
+/// The error reply of a node without a ledger.
 std::string no_ledger_reply(const LedgerContext& context);
 
 /// "too few voters reach each other: n2 and n3 are silent; 1 of 3 votes, 2 needed".

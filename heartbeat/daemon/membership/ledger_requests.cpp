@@ -102,7 +102,7 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
                               "it is running, and this node's storage may still be cut off",
                               "see `inquest doctor` for the cause, or shut the VM down first"},
                              wire::Exit::failed});
-    auto entry = sentence_of(*request.change, state, here);
+    auto entry = entry_for(*request.change, state, here);
     if (!entry) return wire::to_text(wire::ErrorReply{entry.error(), wire::Exit::failed});
     if (auto* lifted = std::get_if<HoldLifted>(&entry->body); lifted != nullptr && state.level >= 1)
         lifted->last_fence_age = Duration::zero();  // an administrator's request skips the delay

@@ -7,10 +7,9 @@
 namespace inquest::daemon {
 namespace {
 
-using ReplyContext = LedgerContext;
 using Kind = Obstacle::Kind;
 
-/// Beats must have had so many times the time in which a node would be given up.
+/// The node must have listened for this multiple of the time after which a peer counts as lost.
 constexpr int listening_factor = 2;
 
 std::optional<Obstacle> obstacle_here(const AgreedMember* self) {
@@ -33,7 +32,7 @@ std::optional<Obstacle> coordinator_obstacle(const agreement::Agreement& agreeme
                     "nothing is lost; `inquest remove NODE` removes a node that is gone"};
 }
 
-std::optional<Obstacle> heard_obstacle(const ReplyContext& k) {
+std::optional<Obstacle> heard_obstacle(const LedgerContext& k) {
     std::string heard;
     for (const AgreedMember& member : k.runner->agreement().state().members) {
         if (member.id != k.self && reached(k, member))
@@ -46,7 +45,7 @@ std::optional<Obstacle> heard_obstacle(const ReplyContext& k) {
                         "recover-quorum` shows its last entry"};
 }
 
-std::optional<Obstacle> listening_obstacle(const ReplyContext& k) {
+std::optional<Obstacle> listening_obstacle(const LedgerContext& k) {
     const Duration needed = listening_factor * k.runner->agreement().state().timing.condemn_after;
     const Duration listened = k.now - k.since;
     if (listened >= needed) return std::nullopt;
@@ -58,7 +57,7 @@ std::optional<Obstacle> listening_obstacle(const ReplyContext& k) {
 
 }  // namespace
 
-std::optional<Obstacle> obstacle_to_recovery(const ReplyContext& k) {
+std::optional<Obstacle> obstacle_to_recovery(const LedgerContext& k) {
     const agreement::Agreement& agreement = k.runner->agreement();
     if (auto obstacle = obstacle_here(agreement.state().member(k.self))) return obstacle;
     if (auto obstacle = coordinator_obstacle(agreement, k.self)) return obstacle;
@@ -66,7 +65,7 @@ std::optional<Obstacle> obstacle_to_recovery(const ReplyContext& k) {
     return listening_obstacle(k);
 }
 
-std::optional<Obstacle> obstacle_to(const wire::RecoveryOrder& order, const ReplyContext& k) {
+std::optional<Obstacle> obstacle_to(const wire::RecoveryOrder& order, const LedgerContext& k) {
     const agreement::Agreement& agreement = k.runner->agreement();
     const ClusterState& state = agreement.state();
     if (order.cluster != state.name)

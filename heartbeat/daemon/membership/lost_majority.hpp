@@ -1,5 +1,5 @@
-// May this node give up the majority of its cluster as lost? What it knows can only ever say no: a
-// node that hears nobody cannot tell a dead majority from a cut cable, so a person must say yes.
+// Checks whether this node may declare its cluster's majority lost. The check can only refuse: an
+// isolated node cannot tell a dead majority from a cut cable, so an administrator must confirm.
 #pragma once
 
 #include "heartbeat/daemon/membership/ledger_replies.hpp"
@@ -21,7 +21,7 @@ struct Obstacle {
 /// Pre: there is a ledger.
 std::optional<Obstacle> obstacle_to_recovery(const LedgerContext& context);
 
-/// The same, and whether what was confirmed is what there is.
+/// Also checks that the ledger is still the one that was confirmed.
 std::optional<Obstacle> obstacle_to(const wire::RecoveryOrder& order, const LedgerContext& context);
 
 }  // namespace inquest::daemon

@@ -25,7 +25,7 @@ store::Identity identity_of(const config::HostConfig& here) {
     return {here.cluster.name, here.self};
 }
 
-/// Is the ledger the one that was confirmed, and is this the boot in which it was?
+/// Checks that the ledger and the boot are those of the confirmation.
 std::string why_given_up(const ConfirmedRecovery& confirmed, const Identity& identity,
                          const ledger::Restored& restored, const ClusterState& base) {
     if (confirmed.generation != base.generation + 1) return "it was meant for another generation";
@@ -48,7 +48,7 @@ Recovered sentence_for(const ClusterState& base, MemberId survivor, std::string 
             .wall_seconds = wall_seconds};
 }
 
-/// Steps 1 and 2. The old ledger is closed first, and stays as it is where anything fails.
+/// Steps 1 and 2. The old ledger is closed first, and stays unchanged if anything fails.
 tl::expected<Recovering, std::string> replaced(const config::HostConfig& here,
                                                store::Database::Opened old,
                                                const ledger::Restored& begun) {
@@ -60,7 +60,7 @@ tl::expected<Recovering, std::string> replaced(const config::HostConfig& here,
     if (!opened) return Said(opened.error().line);
     const auto state = whole_state(here.self, opened->restored);
     if (!state) return Said(state.error());
-    return Recovering{std::move(*opened), recovery_sentence(*state), true};
+    return Recovering{std::move(*opened), recovery_summary(*state), true};
 }
 
 Recovering given_up(const fs::path& state, store::Database::Opened opened, std::string_view why) {
@@ -157,10 +157,10 @@ tl::expected<Recovering, std::string> recover(const fs::path& state, const Ident
     if (!confirmed) return Said(confirmed.error());
     const auto base = whole_state(identity.self, opened.restored);
     if (!base) return Said(base.error());
-    // Killed behind step 2: what is left to be done is telling and tidying.
+    // Killed after step 2: only the report and the cleanup remain.
     const bool begun_before =
         !base->recoveries.empty() && base->recoveries.back().generation == confirmed->generation;
-    if (begun_before) return Recovering{std::move(opened), recovery_sentence(*base), true};
+    if (begun_before) return Recovering{std::move(opened), recovery_summary(*base), true};
     const std::string why = why_given_up(*confirmed, identity, opened.restored, *base);
     if (!why.empty()) return given_up(state, std::move(opened), why);
     const auto begun =
@@ -210,7 +210,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
     return *begun;
 }
 
-std::string recovery_sentence(const ClusterState& state) {
+std::string recovery_summary(const ClusterState& state) {
     if (state.recoveries.empty()) return "";
     const Recovery& recovery = state.recoveries.back();
     std::string left_out;

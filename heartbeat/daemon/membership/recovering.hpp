@@ -1,18 +1,19 @@
-// A lost majority is given up: this node's ledger begins a new generation with this node alone.
+// Quorum recovery: after a majority is lost, the ledger starts a new generation with this node
+// alone.
 //
-//   STATE/recover    a person has confirmed it to the inquestd that ran then, which ended at once;
+//   STATE/recover    the administrator's confirmation. The daemon that received it exited at once;
 //                    the next start carries it out
-//   STATE/restore    the backup that a new ledger begins with; STATE/begin says so
+//   STATE/restore    the backup that a new ledger starts from, if STATE/begin says so
 //
-// Steps of a start that finds STATE/recover, after each of which it may be killed:
-//   1. the new ledger is made beside the old one: all that the old one has, the removal of all
-//      others, a new key
-//   2. it takes the old one's place in one step; the old one is kept as ledger.db-old
-//   3. cluster.keys and cluster.toml are written anew
-//   4. the event is told, and STATE/recover goes
-// Killed before 2 the old generation goes on where nothing was carried out, killed after it the new
-// one. What was confirmed is only carried out in the boot in which it was, and on the very ledger
-// that was shown: a node that voted or followed since then may have found its majority again.
+// A start that finds STATE/recover takes these steps, and may be killed after any of them:
+//   1. Create the new ledger beside the old one: the old state, all other members removed, and
+//      a new key.
+//   2. Replace the old ledger atomically, and keep it as ledger.db-old.
+//   3. Rewrite cluster.keys and cluster.toml.
+//   4. Report the event, and delete STATE/recover.
+// Before step 2 the old generation is in force, afterwards the new one. A confirmation is valid
+// only in the same boot and for the same ledger: a node that has voted or accepted an entry since
+// may have found its majority again.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
@@ -51,42 +52,41 @@ tl::expected<ConfirmedRecovery, std::string> parse_recovery(std::string_view tex
 std::filesystem::path recover_file(const std::filesystem::path& state);
 std::filesystem::path restore_file(const std::filesystem::path& state);
 
-/// All that a ledger makes of its entries, those included of which it does not know that they are
-/// agreed on: a majority that is gone may have agreed on them. Error: one line for a person.
+/// The state after all entries of the log, also those not known to be committed: the lost majority
+/// may have committed them.
 tl::expected<ClusterState, std::string> whole_state(MemberId self, ledger::Restored restored);
 
-/// A ledger that goes on behind `base` with the recovered member alone. Error: why the rules
-/// refuse.
+/// A ledger that continues from `base` with the recovered member alone, or the rules' refusal.
 tl::expected<ledger::Restored, EntryRefusal> new_generation(const ClusterState& base,
                                                             ledger::Term term,
                                                             const Recovered& recovered);
 
-/// The ledger as it is after a start has looked at STATE/recover.
+/// The ledger after a start has handled STATE/recover.
 struct Recovering {
     store::Database::Opened opened;
-    /// For log and events, where a generation has begun, or was given up; empty: nothing was asked.
+    /// The outcome, for the log and the events; empty if no recovery was requested.
     std::string word;
     bool began = false;
 };
 
-/// Carries out what was confirmed. Error: one line for a person; nothing may start.
+/// Carries out a confirmed recovery. After an error the daemon must not start.
 tl::expected<Recovering, std::string> recover(const std::filesystem::path& state,
                                               const Identity& identity,
                                               const config::HostConfig& here,
                                               store::Database::Opened opened);
 
-/// Step 4: nothing is to be recovered any more.
+/// Step 4: deletes STATE/recover.
 void end_recovery(const std::filesystem::path& state);
 
-/// A new ledger from STATE/restore; `keys` is the text of cluster.keys, so that those who return
-/// with its key can be told that they are members no more. Error: one line for a person.
+/// A new ledger from STATE/restore. `keys` is the text of cluster.keys: a former member that
+/// returns with such a key can then be sent a removal notice.
 tl::expected<ledger::Restored, std::string> restored_ledger(const std::filesystem::path& state,
                                                             const config::HostConfig& here,
                                                             std::string_view keys,
                                                             std::int64_t wall_seconds,
                                                             const std::string& person);
 
-/// What happened, for people: "generation 2 began with n1 alone, ...".
-std::string recovery_sentence(const ClusterState& state);
+/// The event's text: "generation 2 began with n1 alone, ...".
+std::string recovery_summary(const ClusterState& state);
 
 }  // namespace inquest::daemon

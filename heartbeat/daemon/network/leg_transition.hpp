@@ -1,5 +1,5 @@
-// The loss of a bond's leg, its return and a change over to another one, as something that happens
-// to this node: for log, events and alerts. The path itself stays good meanwhile.
+// Turns the failure, recovery or failover of a bond's leg into an event of this node, for the log
+// and for alerts. The path itself stays up meanwhile.
 #pragma once
 
 #include "heartbeat/core/node/transition.hpp"

@@ -1,4 +1,4 @@
-// This host's links on the deciding thread: what netmon sees of them, kept fresh, and told to
+// This host's links on the event loop: what netmon sees of them, kept fresh, and told to
 // people where it is no affair of the core, as the lost leg of a bond.
 #pragma once
 

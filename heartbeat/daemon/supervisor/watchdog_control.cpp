@@ -25,15 +25,15 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A watchdog that was refused may be there later: its driver was loaded, its daemon started.
+/// A refused watchdog may become available later, when its driver or its daemon starts.
 constexpr Duration ask_again = 30s;
 /// A dead holder that is not replaced within this time is reported, and tried again this often.
 constexpr Duration holder_patience = 5s;
 
 }  // namespace
 
-/// Before a guard has come for the first time in this boot no guarded VM can have been started:
-/// without a guard each start is refused. Afterwards only a guard knows.
+/// Until a guard has connected in this boot, no guarded VM can have started: the hook refuses each
+/// start without a guard. Afterwards only a guard knows what runs.
 WatchdogControl::WatchdogControl(const Parts& parts)
     : supervisor_(parts.supervisor),
       journal_(parts.journal),
@@ -63,7 +63,7 @@ void WatchdogControl::consider(const Node& node, const config::HostConfig& confi
     const bool is_wanted = config.watchdog && armed == Armed::yes && !watchdog_ && !leaving_;
     if (!is_wanted && !watchdog_) error_.reset();
     if (!is_wanted || now < ask_at_ || disk_hangs_) return;
-    // It must reset nobody who has not got so far that it may be fed.
+    // Without a lease the watchdog could not be fed, and would reset the node.
     if (node.lease().remaining(node.latest_reading()) <= Duration::zero()) return;
     ask_at_ = now + ask_again;
     if (!supervisor_.is_there()) {
@@ -101,7 +101,7 @@ void WatchdogControl::watch_holder(Instant now) {
     holder_due_ = now + (is_overdue ? holder_patience : Duration(1s));
 }
 
-/// The supervisor confirms on the new line. If it fails, that line ends as the old one did.
+/// The keeper confirms on the new socket. If it fails, that socket closes as the old one did.
 void WatchdogControl::replace_holder() {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0)
@@ -118,7 +118,7 @@ void WatchdogControl::receive_from_keeper() {
     while (const auto reply = supervisor_.take()) {
         const auto* refused = std::get_if<wire::WatchdogRefused>(&reply->told);
         if (refused == nullptr) {
-            // The holder of a daemon that has left disarms by itself.
+            // If this daemon is shutting down, the holder disarms by itself.
             if (!leaving_) call_holder();
         } else if (std::exchange(error_, refused->why) != refused->why) {
             journal_.log(Level::error, "no watchdog, so no guarded VM: " + refused->why);
@@ -136,13 +136,13 @@ std::optional<WatchdogOpened> WatchdogControl::take_opened() {
         return std::nullopt;
     }
     fd_ = std::move(reply->fd);
-    // A daemon between must not make this thread wait.
+    // watchdog-mux must not block this thread.
     ::fcntl(fd_.get(), F_SETFL, ::fcntl(fd_.get(), F_GETFL) | O_NONBLOCK);
     accept(std::get<wire::WatchdogIsOpen>(reply->told));
     return WatchdogOpened{feed_interval(opened_.timeout), watchdog_->reset_within};
 }
 
-/// What it is worth is as it was opened, whatever the files say by now.
+/// The terms follow from how the device was opened, whatever the configuration says now.
 void WatchdogControl::accept(const wire::WatchdogIsOpen& open) {
     opened_ = open;
     if (open.identity == watchdog::ipmi_identity && !feeder_) start_feeder();
@@ -203,8 +203,8 @@ std::optional<std::string> WatchdogControl::feed_failure() const {
     return std::strerror(feed_errno_);
 }
 
-/// The mark is there before anybody relies on this guard: the first word of a boot waits for a
-/// disk.
+/// The mark must be durable before the guard is trusted, so the first report of a boot waits for
+/// the disk.
 tl::expected<void, std::string> WatchdogControl::take_guard_report(RunningVms guests) {
     if (guests == RunningVms::some && guests_ != guests)
         files::remove_own_file(run_ / wire::guard_idle_file);

@@ -1,10 +1,11 @@
-// This node's watchdog and its guests, between the core, the supervisor and the guard.
+// Opens, feeds and closes this node's watchdog, and tracks whether VMs run here.
 //
-//   armed, and a lease is held ──> the supervisor opens the watchdog ──> the holder ──> the core
-//   the core: FeedWatchdog ──────> one byte to the device; a thread of its own waits for a BMC
-//   the guard: what runs ────────> the core
+//   armed, with a lease ──> the keeper opens the device ──> inquest-holder ──> take_opened()
+//   FeedWatchdog ─────────> one byte to the device; a separate thread waits for a BMC
+//   the guard's status ───> guests()
 //
-// It decides nothing: when to feed is the core's, when to open follows from what is agreed.
+// The core decides when to feed. The caller must call take_opened() and consider() in each wake,
+// and leave() and then hand_back() before it exits. The watchdog stays armed while a VM may run.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
@@ -38,20 +39,21 @@ class WatchdogControl {
     };
     explicit WatchdogControl(const Parts& parts);
 
-    /// Asks for the watchdog as soon as it is wanted and may be fed.
+    /// Requests the watchdog once it is configured, the cluster is armed, and a lease is held.
     void consider(const Node& node, const config::HostConfig& config, Armed armed, Instant now);
-    /// Reads the supervisor's answers.
+    /// Reads the keeper's replies.
     void receive_from_keeper();
     /// The event for the core, once the holder has handed the watchdog over.
     std::optional<WatchdogOpened> take_opened();
     void feed();
     const LeaseFile& lease_file() const { return lease_file_; }
     LeaseFile& lease_file() { return lease_file_; }
-    /// A guard says what runs, or has gone. Error: why that cannot be noted; then it is not known.
+    /// Records whether VMs run. Fails if the boot mark cannot be written; the guard must then not
+    /// be trusted.
     tl::expected<void, std::string> take_guard_report(RunningVms guests);
     void guard_left() { guests_ = unreported(); }
-    /// The daemon leaves, or takes no part any more: a watchdog that nobody needs is switched off.
-    /// `may_start`: a guard may have been told to start a VM, whatever it has reported.
+    /// The daemon exits, or the node was removed: disarms the watchdog unless a VM may run.
+    /// `may_start`: the guard may have been asked to start a VM, whatever it has reported.
     void leave(bool may_start, Duration lease_left);
     /// After leave() and the last feed. The holder feeds from now on, however long the daemon's
     /// exit waits for its disk.
@@ -60,17 +62,17 @@ class WatchdogControl {
     void set_disk_hangs(bool hangs) { disk_hangs_ = hangs; }
 
     RunningVms guests() const { return guests_; }
-    /// What this boot says of itself to the others; nothing while no watchdog is open.
+    /// The watchdog's terms, as reported to the members; nothing while none is open.
     const std::optional<Watchdog>& watchdog() const { return watchdog_; }
     /// "iTCO_wdt, 4 s"; empty while none is open.
     const std::string& device() const { return device_; }
-    /// Why there is none, for a person; empty where nothing is wrong.
+    /// Why the watchdog could not be opened.
     const std::optional<std::string>& error() const { return error_; }
-    /// Why its reset is in doubt, with a person's reason to trust it; empty where it is not.
+    /// Why its reset is in doubt, with the administrator's reason to trust it, if there is one.
     const std::optional<std::string>& doubt() const { return doubt_; }
-    /// Why the last feed of the open watchdog failed; empty if it succeeded.
+    /// Why the last feed of the open watchdog failed.
     std::optional<std::string> feed_failure() const;
-    /// Why a restart of this daemon would reset the machine; empty: a holder keeps the watchdog.
+    /// Why a restart of this daemon would reset the machine; nothing while a holder runs.
     const std::optional<std::string>& holder_error() const { return holder_error_; }
 
  private:

@@ -1,5 +1,5 @@
 // A machine's guard and watchdog, as its daemon deals with them. This is
-// heartbeat/daemon/deciding_vms.cpp in the world.
+// heartbeat/daemon/node/lease_enforcer.cpp in the world.
 #include "heartbeat/agreement/introduction.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"

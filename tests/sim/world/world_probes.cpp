@@ -1,5 +1,5 @@
 // The routine probes of fence devices. This is the part of
-// heartbeat/daemon/membership/agreement_runner_reports.cpp that runs them.
+// heartbeat/daemon/membership/fence_runner.cpp that runs them.
 #include "heartbeat/wire/local/fence_line.hpp"
 #include "tests/sim/world/world.hpp"
 

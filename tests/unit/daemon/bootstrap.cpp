@@ -173,7 +173,7 @@ TEST_CASE("keys go from the file into the ledger and back") {
 
 TEST_CASE("what is asked for becomes a sentence, or says what is wrong") {
     const ClusterState state = founded();
-    const auto invited = sentence_of(
+    const auto invited = entry_for(
         wire::InviteChange{.name = "n2",
                            .addresses = {{"lan-b", "198.51.100.2"}, {"lan-a", "192.0.2.2"}}},
         state, {});
@@ -192,7 +192,7 @@ TEST_CASE("what is asked for becomes a sentence, or says what is wrong") {
         wire::MaintenanceChange{"n9", Maintenance::on},
     };
     for (const wire::Change& change : wrong) {
-        const auto refused = sentence_of(change, state, {});
+        const auto refused = entry_for(change, state, {});
         REQUIRE_FALSE(refused.has_value());
         CHECK_FALSE(refused.error().why.empty());
         CHECK_FALSE(refused.error().remedy.empty());
@@ -208,7 +208,7 @@ TEST_CASE("a node that is invited already is invited anew, under its number") {
                                     .role = Role::witness,
                                     .vote = Vote::no,
                                     .addresses = {{"lan-a", "192.0.2.2"}}};
-    const auto asked = sentence_of(change, state, {});
+    const auto asked = entry_for(change, state, {});
     REQUIRE(asked.has_value());
     const auto* anew = std::get_if<InvitedAnew>(&asked->body);
     REQUIRE(anew != nullptr);
@@ -219,7 +219,7 @@ TEST_CASE("a node that is invited already is invited anew, under its number") {
     CHECK(anew->addresses.size() == 1);
 
     state.members.back().standing = AgreedMember::Standing::joined;
-    const auto taken = sentence_of(change, state, {});
+    const auto taken = entry_for(change, state, {});
     REQUIRE(taken.has_value());
     CHECK(std::holds_alternative<Invited>(taken->body));
 }
