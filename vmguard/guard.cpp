@@ -114,8 +114,8 @@ void Guard::receive(const wire::GuardOrder& message) {
 
 void Guard::receive_listing(const Listing& listing) {
     if (listing.error != silence_)
-        log_(listing.error.empty() ? "hypervisor=answers"
-                                   : fmt::format("hypervisor=silent why=\"{}\"", listing.error));
+        log_(!listing.error ? "hypervisor=answers"
+                            : fmt::format("hypervisor=silent why=\"{}\"", *listing.error));
     if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_fitness();
     reconciler_.receive_listing(listing, read_clocks());
     for (const ListedVm& vm : listing.vms) {
@@ -152,8 +152,8 @@ void Guard::act() {
 
 void Guard::carry_out(const Tasks& tasks) {
     for (const std::string& line : tasks.lines) log_(line);
-    if (const std::string error = tasks.claims ? store_.write(*tasks.claims) : ""; !error.empty())
-        log_(fmt::format("claims=unwritten why=\"{}\"", error));
+    if (const auto error = tasks.claims ? store_.write(*tasks.claims) : std::nullopt)
+        log_(fmt::format("claims=unwritten why=\"{}\"", *error));
     for (const ActionRequest& request : tasks.requests) {
         log_(fmt::format("vm={} action={}", uuid_text(request.uuid), word(request.action)));
         hypervisor_->carry_out(request);
@@ -166,8 +166,8 @@ void Guard::carry_out(const Tasks& tasks) {
     if (tasks.fitness) report(*tasks.fitness);
     ask_storage(tasks);
     if (!tasks.records) return;
-    const std::string error = store_.write(*tasks.records);
-    if (!error.empty()) log_(fmt::format("notes=unwritten why=\"{}\"", error));
+    const auto error = store_.write(*tasks.records);
+    if (error) log_(fmt::format("notes=unwritten why=\"{}\"", *error));
     reconciler_.records_written(error, read_clocks());
     act_soon();
 }
@@ -182,7 +182,7 @@ void Guard::examine(const Tasks::Examination& examination) {
 
 /// Not while the hypervisor is silent: inquestd would take the old findings for fresh ones.
 void Guard::report(wire::Fitness fitness) {
-    if (!silence_.empty()) return;
+    if (silence_) return;
     fitness.faults.insert(fitness.faults.end(), image_faults_.begin(), image_faults_.end());
     bound_faults(fitness.faults);
     fitness.connections = connections_;

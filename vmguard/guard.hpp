@@ -79,7 +79,7 @@ class Guard {
     DaemonConnection daemon_;
     HookSocket hook_;
     boost::asio::steady_timer timer_;
-    std::string silence_;  ///< why the hypervisor does not answer, as logged last
+    std::optional<std::string> silence_;  ///< why the hypervisor does not answer, as logged last
     std::map<std::string, Inquiry> inquiries_;  ///< by the VM's name
     std::optional<wire::GuardStatus> reported_;
     Instant reported_at_;

@@ -9,6 +9,15 @@
 #include <iterator>
 
 namespace inquest::vmguard {
+namespace {
+
+std::optional<std::string> write_file(const std::filesystem::path& file, const std::string& text) {
+    const std::string error = files::write_private(file, text);
+    return error.empty() ? std::nullopt : std::optional(error);
+}
+
+}  // namespace
+
 RecordStore::RecordStore(const std::filesystem::path& folder)
     : folder_(folder), lock_(folder / "guardd.lock", "inquest-guardd") {
     const std::filesystem::path file = folder_ / "guard.notes";
@@ -24,12 +33,12 @@ RecordStore::RecordStore(const std::filesystem::path& folder)
     found_ = *records;
 }
 
-std::string RecordStore::write(const VmRecords& records) const {
-    return files::write_private(folder_ / "guard.notes", to_text(records));
+std::optional<std::string> RecordStore::write(const VmRecords& records) const {
+    return write_file(folder_ / "guard.notes", to_text(records));
 }
 
-std::string RecordStore::write(const domain::Claims& claims) const {
-    return files::write_private(folder_ / "guard.disks", to_text(claims));
+std::optional<std::string> RecordStore::write(const domain::Claims& claims) const {
+    return write_file(folder_ / "guard.disks", to_text(claims));
 }
 
 bool RecordStore::mark_idle(bool is_idle) const {

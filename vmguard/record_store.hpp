@@ -20,10 +20,10 @@ class RecordStore {
     explicit RecordStore(const std::filesystem::path& folder);
 
     const VmRecords& found() const { return found_; }
-    /// Atomic. Returns the error; empty: they are written.
-    std::string write(const VmRecords& records) const;
+    /// Atomic. Returns the error, if any.
+    std::optional<std::string> write(const VmRecords& records) const;
     /// The same for the claims that libvirt's hook reads.
-    std::string write(const domain::Claims& claims) const;
+    std::optional<std::string> write(const domain::Claims& claims) const;
     /// Makes or removes wire::guard_idle_file. False: the file is not as it should be.
     bool mark_idle(bool is_idle) const;
 

@@ -251,7 +251,7 @@ void LibvirtHypervisor::look() {
         dispatcher->will_look = false;
         Listing listing =
             connection ? lister->take(connection) : Listing{read_clocks().now, error, {}};
-        if (listing.error.empty())
+        if (!listing.error)
             listing.hook = proof->follow(connection, [dispatcher] { dispatcher->look_soon(); });
         dispatcher->dispatch(&Callbacks::listed, listing);
     });

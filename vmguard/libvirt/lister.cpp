@@ -172,7 +172,7 @@ Listing DomainLister::take(const Connection& connection) {
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
         listing.error = "libvirt disconnected during the query";
-    if (listing.error.empty()) lifecycles_.complete(listing);
+    if (!listing.error) lifecycles_.complete(listing);
     return listing;
 }
 

@@ -169,8 +169,10 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
 vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     vmguard::Listing listing{.asked = asked};
     const std::set<std::string> guarded = asserted_ids();
-    listing.error = find_processes(guarded);
-    if (!listing.error.empty()) return listing;
+    if (std::string error = find_processes(guarded); !error.empty()) {
+        listing.error = std::move(error);
+        return listing;
+    }
     const Context::View view = context.view(asked, 300ms);
     for (const auto& [id, guest] : view.cluster.guests) {
         if (guest.node == view.cluster.self && !guest.is_container) known_.try_emplace(id);

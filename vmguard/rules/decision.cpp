@@ -170,7 +170,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
     if (!vm.desired)
         return rule::no_action(vm, "its mark says that it is guarded; the ledger does not");
     Decision decision = rule::by_part(vm, host, context);
-    if (decision.record && !host.unwritten.empty()) decision.why = host.unwritten;
+    if (decision.record && host.write_error) decision.why = *host.write_error;
     // Memory that was saved before this run must never be restored.
     const bool has_old_memory =
         vm.is_active() && vm.actual->has_saved_memory && vm.in<phase::Running>();

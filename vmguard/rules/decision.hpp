@@ -32,7 +32,7 @@ struct HostContext {
     bool condemned = false;
     bool is_responsive = false;  ///< the hypervisor answers
     bool is_silent = false;      ///< it has not for so long that its last listing proves nothing
-    std::string unwritten;       ///< why records cannot be written; empty: they can
+    std::optional<std::string> write_error;  ///< why records cannot be written
     Duration shutdown_grace = shutdown_grace_default;
     bool has_daemon =
         true;  ///< false: inquestd has gone since its last DesiredState, so nothing starts
@@ -51,7 +51,7 @@ struct HostContext {
 /// What other parts of the guard know of one VM.
 struct VmContext {
     std::string_view restart_reason{};  ///< why it cannot migrate live, by the last examination
-    bool awaits_ledger = false;  ///< an end that may keep it off is not committed yet
+    bool awaits_ledger = false;         ///< an end that may keep it off is not committed yet
 };
 
 struct Decision {

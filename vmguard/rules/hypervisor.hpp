@@ -98,8 +98,8 @@ struct HookState {
 /// All VMs of the hypervisor, at an instant after `asked`.
 struct Listing {
     Instant asked;
-    std::string error;          ///< why there is no answer; empty: there is one
-    std::vector<ListedVm> vms;  ///< ascending by uuid
+    std::optional<std::string> error;  ///< why there is no answer
+    std::vector<ListedVm> vms;         ///< ascending by uuid
     HostMemory memory{};
     std::uint16_t vcpus = 0;
     HookState hook{};
@@ -175,8 +175,8 @@ inline ActionResult result_of(const ActionRequest& request, std::string message,
 /// A VM that `inquest vm guard` asks about.
 struct Candidate {
     std::string name;
-    std::string error;       ///< why there is none; empty: there is
-    std::string definition;  ///< inactive, without secrets
+    std::optional<std::string> error;  ///< why the VM is not found
+    std::string definition;            ///< inactive, without secrets
     bool running = false;
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;

@@ -82,7 +82,7 @@ HostContext Reconciler::host_context(const Clocks& now) const {
         .condemned = desired_ && desired_->condemned,
         .is_responsive = last_listed_ && now.now < after(*last_listed_, responsive_for),
         .is_silent = last_listed_ && now.now >= after(*last_listed_, listing_proves_for),
-        .unwritten = write_error_,
+        .write_error = write_error_,
         .shutdown_grace = shutdown_grace_,
         .has_daemon = has_daemon_,
         .hook = listing_.hook.is,
@@ -174,14 +174,14 @@ void Reconciler::examined(std::uint64_t number, const ExaminedFaults& found, con
     next_ = now.now;
 }
 
-void Reconciler::records_written(const std::string& error, const Clocks& now) {
+void Reconciler::records_written(const std::optional<std::string>& error, const Clocks& now) {
     next_ = now.now;
     write_error_ = error;
-    if (error.empty() && writing_) {
+    if (!error && writing_) {
         records_ = *writing_;
         for (const auto& [uuid, record] : records_) entry(uuid).vm.record = record;
     }
-    if (!error.empty()) write_at_ = after(now.now, ask_again);
+    if (error) write_at_ = after(now.now, ask_again);
     writing_.reset();
 }
 

@@ -46,7 +46,7 @@ class Reconciler {
     void receive_listing(const Listing& listing, const Clocks& now);
     void done(const ActionResult& result, const Clocks& now);
     /// Tasks::records is on disk, unless `error` says why not.
-    void records_written(const std::string& error, const Clocks& now);
+    void records_written(const std::optional<std::string>& error, const Clocks& now);
     /// `life`: what answered at the guest's addresses, or Ceph's veto; empty: neither.
     void probed(const VmUuid& uuid, const std::string& life, const Clocks& now);
     void checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now);
@@ -154,8 +154,7 @@ class Reconciler {
     bool admits_vms_ =
         false;  ///< the newest DesiredState does, and its lease has not been seen to end
     std::optional<Instant> shutdown_began_;
-    std::map<std::string, Instant>
-        enrolling_;  ///< running VMs that no DesiredState lists yet
+    std::map<std::string, Instant> enrolling_;  ///< running VMs that no DesiredState lists yet
     Instant votes_until_;
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
     std::optional<Instant> last_listed_;   ///< when the newest good listing was asked
@@ -163,7 +162,7 @@ class Reconciler {
     VmRecords wanted_;                     ///< to be there
     std::optional<VmRecords> writing_;
     Instant write_at_;  ///< not before
-    std::string write_error_;
+    std::optional<std::string> write_error_;
     std::vector<wire::VmFailureReport> failures_;  ///< not acknowledged yet
     std::uint32_t last_failure_ = 0;
     Instant next_;

@@ -124,7 +124,7 @@ void Reconciler::find_second_writers(Instant now) {
 }
 
 std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant asked) const {
-    if (!candidate.error.empty()) return Enrollment{.candidate = std::move(candidate)};
+    if (candidate.error) return Enrollment{.candidate = std::move(candidate)};
     if (listing_.asked < asked) return std::nullopt;
     Enrollment enrollment;
     for (const auto& [uuid, entry] : entries_) {

@@ -88,7 +88,7 @@ void Reconciler::receive_listing(const Listing& listing, const Clocks& now) {
         if (known != entries_.end())
             report(known->second.vm, what, what == What::undefined ? unguard_hint : "", now);
     }
-    if (!listing.error.empty()) {
+    if (listing.error) {
         listing_.error = listing.error;
         return;
     }

@@ -51,10 +51,11 @@ bool Reconciler::is_guarded(const VmUuid& uuid) const {
 
 wire::GuardStatus Reconciler::status(const Clocks& now) const {
     const HostContext host = host_context(now);
-    wire::GuardStatus status{.guests = RunningVms::none,
-                             .error = host.is_responsive ? listing_.hold : listing_.error,
-                             .memory = listing_.memory,
-                             .vcpus = listing_.vcpus};
+    wire::GuardStatus status{
+        .guests = RunningVms::none,
+        .error = host.is_responsive ? listing_.hold : listing_.error.value_or(""),
+        .memory = listing_.memory,
+        .vcpus = listing_.vcpus};
     for (const auto& [uuid, entry] : entries_) {
         if (entry.vm.is_guarded() && entry.vm.may_run()) status.guests = RunningVms::some;
         const bool has_room = status.vms.size() < guarded_vms_max;

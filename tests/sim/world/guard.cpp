@@ -160,7 +160,7 @@ void Guard::store(vmguard::Tasks& tasks, const Clocks& here) {
     }
     if (!tasks.records) return;
     notes_ = *tasks.records;
-    reconciler_->records_written("", here);
+    reconciler_->records_written(std::nullopt, here);
 }
 
 void Guard::report(Moment now) {

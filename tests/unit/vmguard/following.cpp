@@ -81,7 +81,7 @@ struct Host {
     }
 
     void carry_out(const Tasks& tasks) {
-        if (tasks.records) guard.records_written("", now());
+        if (tasks.records) guard.records_written(std::nullopt, now());
         for (const auto& source : tasks.sources)
             guard.identified(source, identity_of(source), now());
         for (const auto& check : tasks.write_checks) guard.checked_writes(check.first, "", now());

@@ -66,7 +66,9 @@ class GuardWorld {
     Tasks step() {
         clock += 1ms;
         Tasks tasks = reconciler.step(now());
-        if (tasks.records) reconciler.records_written(records_fail ? "no space left" : "", now());
+        if (tasks.records)
+            reconciler.records_written(
+                records_fail ? std::optional<std::string>("no space left") : std::nullopt, now());
         for (const wire::PieceRequest& wanted : tasks.wants) {
             reconciler.receive(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
                                                      static_cast<std::uint32_t>(xml.size()),

@@ -165,8 +165,8 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
                                .running = candidate.running,
                                .memory_mib = candidate.memory_mib,
                                .vcpus = candidate.vcpus};
-    if (!candidate.error.empty()) {
-        found.problems.push_back(candidate.error);
+    if (candidate.error) {
+        found.problems.push_back(*candidate.error);
         return found;
     }
     const XmlDocument read(candidate.definition);
