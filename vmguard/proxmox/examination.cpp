@@ -135,9 +135,14 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
                            "; only a restart can move it");
     const std::string text = to_text(vm.summary);
     const bool runs = Qemu::of(id).has_value();
-    return {
-        id,          "",      text, runs, vm.summary.memory_mib, vm.summary.vcpus, runs ? text : "",
-        vm.problems, vm.notes};
+    return {.name = id,
+            .definition = text,
+            .running = runs,
+            .memory_mib = vm.summary.memory_mib,
+            .vcpus = vm.summary.vcpus,
+            .live = runs ? text : "",
+            .problems = vm.problems,
+            .notes = vm.notes};
 }
 
 vmguard::ExaminedFaults examination(Context& context, const std::vector<vmguard::Examined>& vms) {

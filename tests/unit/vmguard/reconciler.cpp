@@ -403,7 +403,8 @@ TEST_CASE("a disk that somebody holds is a veto, and no failure") {
     world.holds = true;
     world.say(Part::run, 4, 1h);
     world.settle();
-    world.reconciler.done({VmAction::start, web, "Failed to get \"write\" lock", true},
+    world.reconciler.done({VmAction::start, web,
+                           ActionError{ActionError::Kind::locked, "Failed to get \"write\" lock"}},
                           world.now());
     world.settle();
     CHECK(world.seen().state == State::vetoed);
