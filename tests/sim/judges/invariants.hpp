@@ -1,5 +1,5 @@
 // The oracle: what must hold after every step, judged from what truly happened in the world and not
-// from what the nodes believe (README.md lists the rules, and which of them are vacuous today).
+// from what the nodes believe (`inquest-sim invariants` lists them).
 #pragma once
 
 #include "tests/sim/judges/outcome.hpp"
