@@ -30,8 +30,8 @@ std::string address_of(const ClusterState& state, MemberId id) {
     return "";
 }
 
-/// Does every level of its owner's plan switch the power? A node that is only cut off from its
-/// storage lives on beside whoever has its VMs by then.
+/// True if every level of its owner's plan powers the node off. A node that is only cut off from
+/// its storage keeps running beside the VM's next owner.
 bool is_proven_by_power(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     return owner != nullptr && is_confirmed_by_power(state, owner->fence);
@@ -167,8 +167,8 @@ wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisB
 
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm) {
     switch (vm.settings.on_isolation) {
-        // A plan that changes while this node is cut off may make its own reset a proof, and this
-        // node would not know: only who was told so in writing goes on without a lease.
+        // The plan may change to self-fencing while this node is cut off and cannot learn of it. So
+        // only an explicit `keep-running` continues without a lease.
         case OnIsolation::automatic:
         case OnIsolation::stop: break;
         case OnIsolation::pause: return wire::WhenIsolated::pause;

@@ -11,7 +11,7 @@
 namespace inquest::guests {
 namespace {
 
-/// Requests under way at one time: an agreement takes milliseconds, and others ask too.
+/// The limit on concurrent requests. A commit takes milliseconds, and others need the ledger too.
 constexpr std::size_t releases_max = 16;
 /// A UPS shuts all nodes down at once: the others have reported that by then.
 constexpr Duration others_report_within = std::chrono::milliseconds(900);
@@ -19,7 +19,7 @@ constexpr Duration others_report_within = std::chrono::milliseconds(900);
 }  // namespace
 
 void VmReports::take(const std::optional<wire::GuardStatus>& presence) {
-    // A guard that has begun anew counts its failures from one.
+    // A restarted guard numbers its failures from one.
     if (!presence) {
         failures_heard_ = 0;
         failing_.reset();
@@ -109,7 +109,7 @@ bool VmReports::has_only_own_vms(const ClusterState& state) const {
         });
 }
 
-/// One that was not handled in its time is told again.
+/// A report that timed out is sent again.
 void VmReports::settle_failure() {
     using Stage = agreement::Handling::Stage;
     const auto handling = requests_.handling(failing_->request);
@@ -125,7 +125,7 @@ void VmReports::press_failure(const ClusterState& state) {
         const bool has_kind = state.level >= 3 || wire::fit_to_level_2(failure);
         auto pending = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
         if (pending) {
-            // The kind says all of a crash and of a shutdown.
+            // A crash and a shutdown need no further reason.
             const bool has_reason = failure.what != VmFailure::What::crashed &&
                                     failure.what != VmFailure::What::shut_down;
             if (state.level >= 1 && has_reason) pending->why = failure.why;
@@ -134,7 +134,7 @@ void VmReports::press_failure(const ClusterState& state) {
             failing_ = Failure{failure.number, requests_.ask(*pending)};
             return;
         }
-        // Of an ownership that has ended nobody needs to hear.
+        // A failure under an ended ownership is not reported.
         failures_heard_ = failure.number;
     }
 }

@@ -196,7 +196,7 @@ int Matrix::votes_together(const Roster& roster, Incarnation own, Instant now) c
     };
     for (std::size_t i = 0; i < views_.size(); ++i) {
         if (i == self_ || !roster.votes(i) || !current(i, now)) continue;
-        // A view that has not ended yet is no hearing: who is blind on all paths hears nobody.
+        // A current view is not enough: a node that is blind on all paths hears no peer.
         const Claim& of_me = views_[i].of[self_];
         const bool together =
             hears(views_[self_].of[i]) && hears(of_me) && of_me.incarnation == own;

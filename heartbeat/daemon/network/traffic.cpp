@@ -86,7 +86,7 @@ void Traffic::write_down(std::string_view line) {
     for (const auto& port : ports_) port->write_down(line);
 }
 
-/// One port will do: all of them read the same memory.
+/// One port is enough: all of them read the same memory.
 void Traffic::want_last_words(MemberId of) {
     for (const auto& port : ports_) {
         if (port->want_last_words(of)) return;
@@ -121,11 +121,11 @@ void Traffic::take(std::span<const std::byte> datagram, const Came& came, Node& 
 
 void Traffic::meet_stranger(const Came& came, wire::KeyId key) {
     answer_stranger(came, key);
-    // What came by a wrong cable shows no address of the path that it names.
+    // A beat on a miscabled path reveals no address of the path that it names.
     if (met_ && beat_.path == came.path) met_(beat_.sender, came.path, came.from);
 }
 
-/// Seldom, so that nobody who plays old beats again gets more out of it than went in.
+/// Rate-limited, so that replayed beats cannot be used for amplification.
 void Traffic::answer_stranger(const Came& came, wire::KeyId key) {
     if (!removed_at_ || came.now - stranger_answered_ < 1s) return;
     const auto index = removed_at_(beat_.sender);

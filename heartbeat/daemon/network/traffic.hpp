@@ -1,7 +1,7 @@
-// Beats in and out: the paths' ports, the codec and the keys, between the kernel and the core.
+// Sends and receives beats: it connects the paths' ports, the codec and the keys to the core.
 //
-// It decides nothing. What comes in is checked, counted by reason where it is refused, and handed
-// to the core as an event; what the core asks to send goes out as it is.
+// The caller drains it before each Wake, and passes it the core's actions. It decides nothing: an
+// authentic datagram becomes an event, and a rejected one is counted by its reason.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"
@@ -31,22 +31,22 @@ class Traffic {
     Traffic(const Traffic&) = delete;
     Traffic& operator=(const Traffic&) = delete;
 
-    /// Other members, paths and addresses. The sockets of paths that stay where they are stay open;
-    /// others are closed, and opened when netmon finds them good. Members that are removed learn it
-    /// from the beats of three more intervals, in which they are named no more.
+    /// Adopts new members, paths and addresses. Unchanged paths keep their sockets; the others are
+    /// closed, and opened when netmon reports them good. Removed members get beats for three more
+    /// intervals, and learn of their removal because these no longer list them.
     void reconfigure(const config::HostConfig& config, Instant now);
-    /// Other keys, from the next datagram on.
+    /// Uses these keys from the next datagram on.
     void set_keys(wire::Keyring keyring);
     const wire::Keyring& keys() const { return keyring_; }
 
-    /// The entry that removed a member; nothing: it is none that was removed.
+    /// Returns the index of the entry that removed a member; nullopt if it was not removed.
     using RemovedAt = std::function<std::optional<std::uint64_t>(MemberId)>;
-    /// Who was removed and beats all the same is told so, on the path on which it came.
+    /// A removed member that still sends beats gets a notice on the same path.
     void set_removed_lookup(RemovedAt removed_at) { removed_at_ = std::move(removed_at); }
-    /// Somebody beats who is no member by the configuration: who, on which path, from where.
+    /// Called with the id, path and address of a sender that is not a configured member.
     using Met = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
     void on_unknown_sender(Met met) { met_ = std::move(met); }
-    /// What another member has said of this one since the last call: that it was removed.
+    /// The notice of this node's own removal, if one has arrived since the last call.
     std::optional<wire::RemovalNotice> take_dismissal() { return std::exchange(dismissal_, {}); }
 
     /// Who is condemned is told so on the disks, for as long as that stands.
@@ -54,31 +54,31 @@ class Traffic {
     /// What a disk has said to this node since the last call: that it is condemned.
     std::optional<wire::PoisonPill> take_warning() { return std::exchange(warning_, {}); }
 
-    /// Opens every path. A socket that is somebody else's, or forbidden, ends the start (Failure);
-    /// an interface or address that is not there today leaves the path blind.
+    /// Opens every path. A port in use or a denied permission aborts the start (Failure). A missing
+    /// interface or address leaves the path blind.
     void open(Instant now);
 
-    /// Takes all that waits in the sockets to the core.
+    /// Passes all pending datagrams to the core.
     void drain(const Clocks& clocks, Node& node, Actions& out);
-    /// Carries out SendBeat and RelayBeat; other actions are not its affair.
+    /// Carries out SendBeat and RelayBeat, and ignores other actions.
     void send(const Action& action, Instant now);
 
-    /// netmon's news: tells the core what changed in the local half, and opens a socket anew.
+    /// Reports a change of a path's local side to the core, and reopens its socket if needed.
     void link_changed(const netmon::Change& change, Instant now, Node& node, Actions& out);
     /// Tries the sockets that could not be opened again, once a second each.
     void reopen(Instant now, Node& node, Actions& out);
-    /// What has changed in the local halves of disks and cards: tells the core, and returns it for
-    /// people.
+    /// A change of a disk's or card's local side. watch_devices() reports it to the core, and
+    /// returns it for the log.
     struct DeviceNews {
         std::size_t path = 0;
         bool good = false;
         std::string reason;
     };
     std::vector<DeviceNews> watch_devices(Instant now, Node& node, Actions& out);
-    /// What others read of this node's memory from now on, and what it has told last.
+    /// Publishes this node's pulse and its last log lines for RDMA reads.
     void show_pulse(const wire::Pulse& pulse);
     void write_down(std::string_view line);
-    /// What a hung peer has told last is read from its memory, and comes out of here.
+    /// Requests a hung peer's last log lines from its memory; the next function returns them.
     void want_last_words(MemberId of);
     Port::LastWords take_last_words();
 
@@ -110,10 +110,10 @@ class Traffic {
     Instant stranger_answered_{};
     std::optional<wire::RemovalNotice> dismissal_;
     std::optional<wire::PoisonPill> warning_;
-    std::vector<wire::PoisonPill> condemned_;  ///< what is said of others on the disks
+    std::vector<wire::PoisonPill> condemned_;  ///< the pills that this node writes
     wire::Keyring keyring_;
     std::vector<std::unique_ptr<Port>> ports_;
-    Beat beat_;  ///< decoded into again and again
+    Beat beat_;  ///< the reused decoding buffer
     std::array<std::byte, wire::beat_bytes_max> bytes_{};
     std::array<std::uint64_t, wire::refusals> refused_{};
 };
