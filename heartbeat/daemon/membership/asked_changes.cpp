@@ -230,21 +230,21 @@ class Translator {
         if (problem)
             return refused(fmt::format("{} on {}: {}", written, path, problem->what),
                            problem->remedy);
-        if (const std::string other = of_another_family(*place, address->family); !other.empty())
-            return refused(fmt::format("{} on {}: it cannot reach {}", written, path, other),
+        if (const auto other = of_another_family(*place, address->family))
+            return refused(fmt::format("{} on {}: it cannot reach {}", written, path, *other),
                            "use either IPv4 or IPv6 on one path");
         return PathAddress{*place, address->text};
     }
 
-    /// A committed address of another family on that path; empty if there is none.
-    std::string of_another_family(PathId path, config::Family family) const {
+    /// A committed address of another family on that path, if there is one.
+    std::optional<std::string> of_another_family(PathId path, config::Family family) const {
         for (const AgreedMember& member : state_.members) {
             for (const PathAddress& agreed : member.addresses) {
                 const auto other = config::parse_address(agreed.address);
                 if (agreed.path == path && other && other->family != family) return agreed.address;
             }
         }
-        return "";
+        return std::nullopt;
     }
 
     std::optional<PathId> place_of(const std::string& path) const {

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <sstream>
 
 namespace inquest::daemon {
@@ -26,8 +27,9 @@ store::Identity identity_of(const config::HostConfig& here) {
 }
 
 /// Checks that the ledger and the boot are those of the confirmation.
-std::string why_given_up(const ConfirmedRecovery& confirmed, const Identity& identity,
-                         const ledger::Restored& restored, const ClusterState& base) {
+std::optional<std::string> why_given_up(const ConfirmedRecovery& confirmed,
+                                        const Identity& identity, const ledger::Restored& restored,
+                                        const ClusterState& base) {
     if (confirmed.generation != base.generation + 1) return "it was meant for another generation";
     const bool same_boot =
         confirmed.incarnation == identity.incarnation && confirmed.boot_tag == identity.boot_tag;
@@ -36,11 +38,12 @@ std::string why_given_up(const ConfirmedRecovery& confirmed, const Identity& ide
         restored.entries.empty() ? restored.snapshot.index : restored.entries.back().index;
     const bool same_ledger = confirmed.term == restored.term && confirmed.vote == restored.vote &&
                              confirmed.last == last;
-    return same_ledger ? "" : "the ledger has changed since it was confirmed";
+    if (!same_ledger) return "the ledger has changed since it was confirmed";
+    return std::nullopt;
 }
 
-Recovered sentence_for(const ClusterState& base, MemberId survivor, std::string person,
-                       std::int64_t wall_seconds) {
+Recovered recovery_entry(const ClusterState& base, MemberId survivor, std::string person,
+                         std::int64_t wall_seconds) {
     return {.generation = base.generation + 1,
             .survivor = survivor,
             .key = wire::draw_key(base.keys),
@@ -161,11 +164,11 @@ tl::expected<Recovering, std::string> recover(const fs::path& state, const Ident
     const bool begun_before =
         !base->recoveries.empty() && base->recoveries.back().generation == confirmed->generation;
     if (begun_before) return Recovering{std::move(opened), recovery_summary(*base), true};
-    const std::string why = why_given_up(*confirmed, identity, opened.restored, *base);
-    if (!why.empty()) return given_up(state, std::move(opened), why);
-    const auto begun =
-        new_generation(*base, ledger::Term(opened.restored.term.value + 1),
-                       sentence_for(*base, here.self, confirmed->person, confirmed->wall_seconds));
+    if (const auto why = why_given_up(*confirmed, identity, opened.restored, *base))
+        return given_up(state, std::move(opened), *why);
+    const auto begun = new_generation(
+        *base, ledger::Term(opened.restored.term.value + 1),
+        recovery_entry(*base, here.self, confirmed->person, confirmed->wall_seconds));
     if (!begun) return given_up(state, std::move(opened), word(begun.error()));
     return replaced(here, std::move(opened), *begun);
 }
@@ -201,7 +204,7 @@ tl::expected<ledger::Restored, std::string> restored_ledger(const fs::path& stat
     base.keys = wire::agreed_keys(keys);
     base.keys.resize(std::min<std::size_t>(base.keys.size(), 1));
     const auto begun = new_generation(base, ledger::Term(backup->term + 1),
-                                      sentence_for(base, here.self, person, wall_seconds));
+                                      recovery_entry(base, here.self, person, wall_seconds));
     if (!begun)
         return Said(
             fmt::format("{}: no new generation can begin with member {} ({}): restore it "
