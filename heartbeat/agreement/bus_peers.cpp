@@ -42,7 +42,7 @@ bool BusPeers::meet(MemberId stranger, const Agreement& agreement, Instant now) 
     return true;
 }
 
-bool BusPeers::let_go(const ledger::Ledger& ledger, Instant now) {
+bool BusPeers::expire(const ledger::Ledger& ledger, Instant now) {
     for (Passing& who : passing_) {
         if (ledger.takes_part(who.member)) who.until = now + linger;
     }

@@ -1,4 +1,4 @@
-// What a member that was chosen to ask a fence device is to do, and what it hears of it.
+// Orders to this node's fence devices, and their results. The caller answers every order.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -12,23 +12,23 @@
 namespace inquest::agreement {
 
 struct FenceRequestId {
-    std::uint64_t attempt = 0;  ///< its index
-    std::uint8_t task = 0;      ///< its place in it
+    std::uint64_t attempt = 0;  ///< the index of its entry
+    std::uint8_t task = 0;      ///< its position in the attempt
 
     friend auto operator<=>(const FenceRequestId&, const FenceRequestId&) = default;
 };
 
-/// Ask this device to switch a node off, and to show that it is off; answer with a FenceResult,
-/// whatever comes of it. It is asked for once in a run of the daemon.
+/// Runs the device to switch a node off and to verify that. It is emitted once in a run of the
+/// daemon, and needs a FenceResult whatever the outcome.
 struct FenceRequest {
     FenceRequestId id;
     FenceDevice device;
     MemberId target;
     std::string node;         ///< the target's name
-    bool look_first = false;  ///< somebody may have asked before: if it is off, that is enough
+    bool look_first = false;  ///< it may have run before: a node that is off needs no order
 };
 
-/// Nobody waits for that any more: let it be.
+/// Cancels an order whose result is no longer needed.
 struct DropFence {
     FenceRequestId id;
 };
@@ -36,11 +36,11 @@ struct DropFence {
 struct FenceResult {
     FenceRequestId id;
     FenceStatus result = FenceStatus::failed;
-    std::string why;       ///< it failed
+    std::string why;       ///< of a failure
     bool was_off = false;  ///< the device reported off before it was ordered to switch
 };
 
-/// Ask this device for the node's power state, and nothing more; answer with a PowerResult.
+/// Asks the device for the node's power state only. It needs a PowerResult.
 struct PowerQuery {
     FenceDevice device;
     MemberId target;

@@ -18,7 +18,7 @@ constexpr std::uint8_t a_reply = 1;
 constexpr std::uint8_t a_clock = 2;
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Report>& report) {
+void fields(Pack& pack, typename Pack::template Of<ProgressReport>& report) {
     pack.number(report.index);
     pack.number(report.hash);
 }
@@ -50,7 +50,7 @@ void fields(Pack& pack, typename Pack::template Of<FindingReport>& report) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<LevelTold>& told) {
+void fields(Pack& pack, typename Pack::template Of<LevelReport>& told) {
     pack.number(told.level);
 }
 
@@ -66,11 +66,11 @@ void fields(Pack& pack, typename Pack::template Of<Reply>& reply) {
     pack.number(reply.request);
     pack.number(reply.term);
     pack.word(reply.refusal, entry_refusals);
-    pack.word(reply.holdup, holdups);
+    pack.word(reply.blocker, blockers);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<ClockShown>& clock) {
+void fields(Pack& pack, typename Pack::template Of<ClockReport>& clock) {
     pack.number(clock.wall_seconds);
 }
 
@@ -98,7 +98,7 @@ wire::Bytes encode(const Request& request) {
         writer.number(an_entry);
         const wire::Bytes inner = wire::encode(*entry);
         bytes.insert(bytes.end(), inner.begin(), inner.end());
-    } else if (const auto* report = std::get_if<Report>(&request)) {
+    } else if (const auto* report = std::get_if<ProgressReport>(&request)) {
         writer.number(a_report);
         fields(writer, *report);
     } else if (const auto* room = std::get_if<RoomReport>(&request)) {
@@ -112,18 +112,18 @@ wire::Bytes encode(const Request& request) {
         fields(writer, *seen);
     } else {
         writer.number(a_level);
-        fields(writer, std::get<LevelTold>(request));
+        fields(writer, std::get<LevelReport>(request));
     }
     return bytes;
 }
 
 std::optional<Request> decode_request(std::span<const std::byte> bytes) {
     const std::uint8_t kind = kind_of(bytes);
-    if (kind == a_report) return decode_as<Report, Request>(bytes.subspan(2));
+    if (kind == a_report) return decode_as<ProgressReport, Request>(bytes.subspan(2));
     if (kind == a_room || kind == a_detailed_room)
         return decode_as<RoomReport, Request>(bytes.subspan(2), {.is_detailed = kind != a_room});
     if (kind == a_finding) return decode_as<FindingReport, Request>(bytes.subspan(2));
-    if (kind == a_level) return decode_as<LevelTold, Request>(bytes.subspan(2));
+    if (kind == a_level) return decode_as<LevelReport, Request>(bytes.subspan(2));
     if (kind == a_seen_off) return decode_as<SeenOff, Request>(bytes.subspan(2));
     if (kind != an_entry) return std::nullopt;
     const auto entry = wire::decode_entry(bytes.subspan(2));
@@ -139,7 +139,7 @@ wire::Bytes encode(const Answer& answer) {
         fields(writer, *reply);
     } else {
         writer.number(a_clock);
-        fields(writer, std::get<ClockShown>(answer));
+        fields(writer, std::get<ClockReport>(answer));
     }
     return bytes;
 }
@@ -147,7 +147,7 @@ wire::Bytes encode(const Answer& answer) {
 std::optional<Answer> decode_answer(std::span<const std::byte> bytes) {
     switch (kind_of(bytes)) {
         case a_reply: return decode_as<Reply, Answer>(bytes.subspan(2));
-        case a_clock: return decode_as<ClockShown, Answer>(bytes.subspan(2));
+        case a_clock: return decode_as<ClockReport, Answer>(bytes.subspan(2));
         default: return std::nullopt;
     }
 }

@@ -1,5 +1,5 @@
-// What members say to each other beside the ledger's own messages: requests to the coordinator, its
-// replies, and how far each member is. Version 1; each is one small datagram.
+// The messages between members besides Raft's own: requests and reports, and the coordinator's
+// replies. Version 1; each is one small datagram. The decoders accept any bytes.
 #pragma once
 
 #include "heartbeat/agreement/host_reports.hpp"
@@ -14,23 +14,23 @@
 
 namespace inquest::agreement {
 
-/// Which reader a message is for; the bus has the same words.
+/// Selects the decoder. The bus has the same channels.
 enum class Channel : std::uint8_t { ledger, snapshot, request, reply };
 
-/// So far I have applied the log, durably, and this is what it hashes to.
-struct Report {
+/// The sender has applied the log durably up to this index, and it has this hash.
+struct ProgressReport {
     std::uint64_t index = 0;
     std::uint64_t hash = 0;
 
-    friend bool operator==(const Report&, const Report&) = default;
+    friend bool operator==(const ProgressReport&, const ProgressReport&) = default;
 };
 
-/// My program reads entries of this level, and of all below it. Told while the cluster's level is
-/// lower; members of level 0 tell none.
-struct LevelTold {
+/// The sender's program reads this level and all below it. It is sent while the cluster's level is
+/// lower; a program of level 0 sends none.
+struct LevelReport {
     Level level = 0;
 
-    friend bool operator==(const LevelTold&, const LevelTold&) = default;
+    friend bool operator==(const LevelReport&, const LevelReport&) = default;
 };
 
 /// This device has just reported "off", and had reported "on" while that boot was heard.
@@ -42,27 +42,28 @@ struct SeenOff {
     friend bool operator==(const SeenOff&, const SeenOff&) = default;
 };
 
-/// A member asks, or reports; its room it tells to all, since any of them may have to decide next.
-using Request = std::variant<ClusterEntry, Report, RoomReport, LevelTold, SeenOff, FindingReport>;
+/// Rooms, findings and SeenOff go to all members; the others go to the coordinator.
+using Request =
+    std::variant<ClusterEntry, ProgressReport, RoomReport, LevelReport, SeenOff, FindingReport>;
 
-/// The coordinator's word on a request that is not handled: it would be refused, or waits.
+/// The coordinator's reply to a request that is not applied yet: it is refused, or waits.
 struct Reply {
     RequestId request;
     std::uint64_t term = 0;  ///< in which the coordinator leads
     EntryRefusal refusal = EntryRefusal::none;
-    Holdup holdup = Holdup::none;
+    Blocker blocker = Blocker::none;
 
     friend bool operator==(const Reply&, const Reply&) = default;
 };
 
-/// The coordinator's word on a report: what its clock of day shows as it writes this.
-struct ClockShown {
+/// The coordinator's reply to a ProgressReport: its time of day.
+struct ClockReport {
     std::int64_t wall_seconds = 0;  ///< since 1970
 
-    friend bool operator==(const ClockShown&, const ClockShown&) = default;
+    friend bool operator==(const ClockReport&, const ClockReport&) = default;
 };
 
-using Answer = std::variant<Reply, ClockShown>;
+using Answer = std::variant<Reply, ClockReport>;
 
 wire::Bytes encode(const Request& request);
 wire::Bytes encode(const Answer& answer);
@@ -70,7 +71,7 @@ wire::Bytes encode(const Answer& answer);
 std::optional<Request> decode_request(std::span<const std::byte> bytes);
 std::optional<Answer> decode_answer(std::span<const std::byte> bytes);
 
-/// What a member has told of its program is news for so many reports.
+/// A report counts for so many report intervals.
 inline constexpr int reports_missed_max = 5;
 
 }  // namespace inquest::agreement

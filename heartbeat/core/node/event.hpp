@@ -6,7 +6,7 @@
 #include "heartbeat/core/detector/beat.hpp"
 #include "heartbeat/core/detector/pulse_watch.hpp"
 #include "heartbeat/core/node/lease.hpp"
-#include "heartbeat/core/node/ledger_told.hpp"
+#include "heartbeat/core/node/ledger_view.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/core/settings/config.hpp"
 
@@ -100,7 +100,7 @@ struct LeaseInherited {
 };
 
 using Event = std::variant<BeatHeard, LocalHalfBroken, LocalHalfGood, Overrun, Wake, Leave,
-                           Reconfigured, LedgerTold, WatchdogOpened, RunningVmsUpdate,
+                           Reconfigured, LedgerView, WatchdogOpened, RunningVmsUpdate,
                            PoisonPillSeen, PulseSeen, ConnectionClosed, LeaseInherited>;
 
 }  // namespace inquest

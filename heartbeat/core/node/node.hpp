@@ -124,7 +124,7 @@ class Node {
     void on(const Wake& wake, Instant now, Actions& out);
     void on(const Leave& leave, Instant now, Actions& out);
     void on(const Reconfigured& reconfigured, Instant now, Actions& out);
-    void on(const LedgerTold& told, Instant now, Actions& out);
+    void on(const LedgerView& told, Instant now, Actions& out);
     void on(const WatchdogOpened& opened, Instant now, Actions& out);
     void on(const RunningVmsUpdate& told, Instant now, Actions& out);
     void on(const PoisonPillSeen& told, Instant now, Actions& out);
@@ -252,7 +252,7 @@ class Node {
     Relays relays_;
     SentBeats sent_;
     Lease lease_;
-    LedgerTold ledger_;                     ///< the last update
+    LedgerView ledger_;                     ///< the last update
     std::string_view lease_word_ = "none";  ///< the last reported state
     std::uint64_t lease_ended_by_ = 0;      ///< a condemnation read from a disk; 0: it expired
     Warning warning_;

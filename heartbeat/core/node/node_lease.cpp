@@ -27,9 +27,9 @@ std::string told_over_disk(std::uint64_t condemnation) {
 /// lease is never longer for that.
 Reading Node::reading(Instant now) const { return {now, raw_}; }
 
-void Node::on(const LedgerTold& told, Instant now, Actions&) {
+void Node::on(const LedgerView& told, Instant now, Actions&) {
     // That somebody has booted is no reason to judge anew: its beats say so too.
-    LedgerTold before = std::exchange(ledger_, told);
+    LedgerView before = std::exchange(ledger_, told);
     before.boots = told.boots;
     const bool judges_anew = know_boots(now) || before != told;
     const bool grants_itself = told.grants && !is_condemned(roster_.self(), identity_.incarnation);

@@ -4,7 +4,7 @@
 
 namespace inquest {
 
-void Stopwatches::follow(const LedgerTold& told) {
+void Stopwatches::follow(const LedgerView& told) {
     FixedVector<Stopwatch, members_max> wanted;
     for (const KnownCondemnation& known : told.condemned) {
         if (!waits_for_proof(known.stage)) continue;

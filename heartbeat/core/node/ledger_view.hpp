@@ -1,9 +1,9 @@
-// What the core is told of this node's ledger: among whom it grants leases, to whom it does not,
-// which boots are agreed, and whether the cluster may act.
+// The core's view of this node's ledger: the voters, the condemned nodes, the committed boots, and
+// whether the cluster is armed.
 //
-// It speaks of the whole log, committed or not: a voter stops granting when it appends a
-// condemnation, before its acknowledgement leaves; it grants again when the entry is truncated, or
-// its acquittal is committed (docs/internals/safety.md).
+// It covers the whole log, committed or not. A voter stops granting when it appends a condemnation,
+// before its acknowledgement leaves. It grants again when that entry is truncated, or when the
+// acquittal is committed (docs/internals/safety.md).
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -30,8 +30,8 @@ struct KnownCondemnation {
     Incarnation incarnation;  ///< this one and all before it
     std::uint64_t index = 0;  ///< of its entry
     Stage stage = Stage::appended;
-    /// From when it is known to be committed to when the incarnation has reset itself for certain;
-    /// nothing: it says of no such time, or it has not come so far.
+    /// The time from a known commit until the watchdog has reset that boot for certain. Nothing: it
+    /// has no trusted watchdog, or the entry is not committed.
     std::optional<Duration> self_fence_wait{};
     Receipt receipt = Receipt::none;  ///< of `proven` alone
     Cause cause = Cause::silence;
@@ -44,23 +44,23 @@ constexpr bool waits_for_proof(KnownCondemnation::Stage stage) {
     return stage == KnownCondemnation::Stage::committed || stage == KnownCondemnation::Stage::held;
 }
 
-/// The newest boot of a member that all have agreed on. Whoever has booted anew remembers nothing
-/// of the others, and so knows a boot whose number was lost from the one that really bears it.
+/// A member's newest committed boot. A freshly booted node remembers no heartbeats, and needs this
+/// to recognise a peer that has lost its boot counter.
 struct KnownBoot {
     MemberId member;
-    Incarnation incarnation;     ///< none before it counts
-    std::uint32_t boot_tag = 0;  ///< of the kernel that has this number; 0: nobody has it yet
+    Incarnation incarnation;     ///< older ones are refused
+    std::uint32_t boot_tag = 0;  ///< of the kernel that has this number; 0: not assigned yet
 
     friend bool operator==(const KnownBoot&, const KnownBoot&) = default;
 };
 
-/// Until the first one nothing is granted and nothing held: the ledger was not read yet, or there
-/// is none. A change is told before anything that the ledger says because of it leaves this node.
-struct LedgerTold {
+/// Before the first view the core grants nothing and holds no lease. The caller passes each change
+/// before any message that follows from it leaves this node.
+struct LedgerView {
     Electorate voters;    ///< of the last configuration that is settled; empty: none is known
-    bool grants = false;  ///< this node is one of them, and may: its ledger is whole
+    bool grants = false;  ///< this node is a voter, and its ledger is intact
     bool armed = false;   ///< verdicts have consequences
-    /// By timings that stand in the log and have not had their turn.
+    /// The shortest lease of the timings that are appended and not applied yet.
     Duration lease_at_most = Duration::max();
     FixedVector<KnownCondemnation, members_max> condemned;
     FixedVector<KnownBoot, members_max> boots{};
@@ -68,7 +68,7 @@ struct LedgerTold {
     /// sends no beat before they have accepted this one.
     bool speaks = true;
 
-    friend bool operator==(const LedgerTold&, const LedgerTold&) = default;
+    friend bool operator==(const LedgerView&, const LedgerView&) = default;
 };
 
 }  // namespace inquest

@@ -1,0 +1,183 @@
+#include "heartbeat/agreement/fence_attempts.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace inquest::agreement {
+namespace {
+
+/// The highest priority first, and then the lowest id.
+std::vector<const AgreedMember*> condemned_by_priority(const ClusterState& state) {
+    std::vector<const AgreedMember*> all;
+    for (const AgreedMember& member : state.members) {
+        if (member.condemnation) all.push_back(&member);
+    }
+    std::sort(all.begin(), all.end(), [](const AgreedMember* a, const AgreedMember* b) {
+        if (a->fence.priority != b->fence.priority) return a->fence.priority > b->fence.priority;
+        return a->id < b->id;
+    });
+    return all;
+}
+
+bool is_known(const ClusterState& state, const DeviceProbe& probe) {
+    return state.member(probe.by) != nullptr && state.member(probe.target) != nullptr &&
+           state.device(probe.device) != nullptr;
+}
+
+Holds::Context hold_context(const FenceAttempts::Context& context) {
+    const Replica& replica = context.step.replica();
+    return {.state = replica.state,
+            .proposals = context.proposals,
+            .is_off =
+                [&replica, &power = context.power](const AgreedMember& member) {
+                    return power.level_off(replica, member).has_value();
+                },
+            .now = replica.now,
+            .wall_seconds = replica.wall_seconds()};
+}
+
+/// The target's new boot may be what has restored the quorum. It answers the ledger before its
+/// heartbeats are heard, and could not report that boot without a coordinator. Only silence that
+/// this coordinator has timed itself rules that out.
+bool may_be_booting(const Replica& replica, const AgreedMember& target) {
+    const Condemnation& condemnation = *target.condemnation;
+    const bool is_own =
+        replica.raft.log().term_at(ledger::Index(condemnation.index)) == replica.raft.term();
+    if (is_own && condemnation.cause == Cause::silence) return false;
+    return replica.now < after(replica.coordinator_since, own_report_time) &&
+           replica.raft.heard(target.id) > replica.coordinator_since;
+}
+
+}  // namespace
+
+void FenceAttempts::take(const ClusterState& state, const DeviceProbe& probe) {
+    if (!is_known(state, probe)) return;
+    std::erase_if(probes_, [&](const DeviceProbe& known) {
+        return known.by == probe.by && known.target == probe.target && known.device == probe.device;
+    });
+    probes_.push_back(probe);
+}
+
+void FenceAttempts::forget_removed(const ClusterState& state) {
+    std::erase_if(probes_, [&](const DeviceProbe& probe) { return !is_known(state, probe); });
+}
+
+Duration FenceAttempts::elapsed(std::uint64_t index, Since since, Instant now) {
+    return now - stopwatches_.try_emplace({index, since}, now).first->second;
+}
+
+Duration FenceAttempts::known_for(std::uint64_t index, Instant now) {
+    return elapsed(index, Since::begun, now);
+}
+
+FenceWaits FenceAttempts::waits_of(const AgreedMember& target, Instant now) {
+    const Condemnation& condemnation = *target.condemnation;
+    FenceWaits waits{.condemned = known_for(condemnation.index, now)};
+    if (!condemnation.attempt) return waits;
+    const FenceAttempt& attempt = *condemnation.attempt;
+    waits.begun = known_for(attempt.index, now);
+    const bool is_void = !awaits_device(attempt) && !proves_itself(target);
+    if (is_void || has_failed(attempt) || is_complete(attempt))
+        waits.ended = elapsed(attempt.index, Since::ended, now);
+    return waits;
+}
+
+Hold FenceAttempts::first_hold(const Context& context, const AgreedMember& member) const {
+    if (context.power.level_off(context.step.replica(), member)) return Hold::none;
+    return holds_.hold_for(hold_context(context), member);
+}
+
+/// The attempt, or the end of a hold, that the rules accept now.
+std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
+                                                      const AgreedMember& target,
+                                                      const FenceWaits& waits) const {
+    const Replica& replica = context.step.replica();
+    const Condemnation& condemnation = *target.condemnation;
+    // A frozen member sends heartbeats, but never learns of its order. It comes last, whatever its
+    // probes have said.
+    const auto gets_orders = [&](MemberId member) { return replica.is_responsive(member); };
+    FenceExecutors executors;
+    for (const bool is_first : {true, false}) {
+        for (const MemberId member : context.proposals.fit) {
+            if (gets_orders(member) == is_first) executors.push_back(member);
+        }
+    }
+    std::vector<DeviceProbe> probes = probes_;
+    for (DeviceProbe& probe : probes) probe.ready = probe.ready && gets_orders(probe.by);
+    const FenceContext means{executors, probes, context.power.level_off(replica, target)};
+    auto begun = context.orders.is_in_boot_grace(replica, condemnation)
+                     ? std::nullopt
+                     : next_fence(replica.state, target, means, waits);
+    const auto age = holds_.last_fence_age(replica.state, condemnation.index, replica.now);
+    std::optional<ClusterEntry> entry;
+    if (begun) {
+        begun->wall_seconds = replica.wall_seconds();
+        begun->last_fence_age = age;
+        entry = replica.own_entry(std::move(*begun));
+    } else if (condemnation.hold == Hold::storm) {
+        entry = replica.own_entry(HoldLifted{target.id, condemnation.index,
+                                             HoldLifted::Because::storm_over,
+                                             replica.wall_seconds(), age});
+    }
+    if (entry && check(replica.state, *entry) != EntryRefusal::none) entry.reset();
+    return entry;
+}
+
+bool FenceAttempts::has_manual_fence_due(const Context& context, MemberId member) {
+    const AgreedMember* target = context.step.state().member(member);
+    const bool is_manual = target != nullptr && target->condemnation &&
+                           !target->condemnation->requested_by.empty() &&
+                           target->condemnation->receipt == Receipt::none;
+    if (!is_manual) return false;
+    return next_entry(context, *target, waits_of(*target, context.step.now())).has_value();
+}
+
+/// Proposes nothing while an entry is uncommitted: it may be the acquittal, or the last result.
+void FenceAttempts::advance(const Context& context, const AwaitsAcquittal& awaits_acquittal) {
+    Step& step = context.step;
+    const Replica& replica = step.replica();
+    std::set<std::uint64_t> timed;
+    for (const AgreedMember* target : condemned_by_priority(replica.state)) {
+        const Condemnation& condemnation = *target->condemnation;
+        timed.insert(condemnation.index);
+        if (condemnation.attempt) timed.insert(condemnation.attempt->index);
+        if (condemnation.abandoned) timed.insert(condemnation.abandoned->index);
+        const FenceWaits waits = waits_of(*target, step.now());
+        const auto hold = holds_.review(hold_context(context), *target);
+        if (!replica.is_all_committed()) continue;
+        if (hold) {
+            step.propose(replica.own_entry(*hold));
+            continue;
+        }
+        const auto entry = next_entry(context, *target, waits);
+        if (!entry) continue;
+        const bool is_automatic = condemnation.requested_by.empty();
+        if (is_automatic && may_be_booting(replica, *target)) continue;
+        if (is_automatic && awaits_acquittal(target->id, waits)) continue;
+        if (step.propose(*entry) == Blocker::none) context.orders.on_attempt_proposed(replica);
+    }
+    std::erase_if(stopwatches_, [&](const auto& one) { return !timed.contains(one.first.first); });
+}
+
+std::optional<OrderEnded> FenceAttempts::expired_order(const Replica& replica) {
+    const Instant now = replica.now;
+    std::map<std::uint64_t, Instant> timed;
+    std::optional<OrderEnded> expired;
+    const auto time = [&](MemberId member, const OpenOrder& order) {
+        const Instant since = order_stopwatches_.try_emplace(order.index, now).first->second;
+        timed[order.index] = since;
+        if (now - since >= order_lifetime(order))
+            expired = OrderEnded{member, order.index, now - since};
+    };
+    for (const AgreedMember& member : replica.state.members) {
+        for (const OpenUnfencing& open : member.unfencings) time(member.id, open.order);
+        if (member.open_off) time(member.id, *member.open_off);
+    }
+    order_stopwatches_ = std::move(timed);
+    return expired;
+}
+
+}  // namespace inquest::agreement

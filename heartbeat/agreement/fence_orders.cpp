@@ -1,0 +1,176 @@
+#include "heartbeat/agreement/fence_orders.hpp"
+
+#include "heartbeat/core/cluster/fence_planning.hpp"
+#include "heartbeat/core/cluster/fence_rules.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace inquest::agreement {
+namespace {
+
+FenceRequest order_for(const AgreedMember& target, std::size_t task, const FenceDevice& device) {
+    const FenceAttempt& attempt = *target.condemnation->attempt;
+    return {.id = {attempt.index, static_cast<std::uint8_t>(task)},
+            .device = device,
+            .target = target.id,
+            .node = target.name,
+            .look_first = target.condemnation->attempts > 1 || target.condemnation->withdrawn};
+}
+
+bool awaits_any_device(const ClusterState& state) {
+    return std::ranges::any_of(state.members, [](const AgreedMember& member) {
+        const auto& condemnation = member.condemnation;
+        return condemnation && condemnation->attempt && awaits_device(*condemnation->attempt);
+    });
+}
+
+/// By then a node that has booted has reported that to the current coordinator.
+Instant boots_reported(const Replica& replica) {
+    return after(replica.coordinator_since, own_report_time);
+}
+
+}  // namespace
+
+FenceOrders::FenceOrders(const Replica& replica) {
+    find_own_boot(replica);
+    if (own_boot_index_) own_boot_index_ = 0;
+}
+
+void FenceOrders::find_own_boot(const Replica& replica) {
+    if (own_boot_index_) return;
+    const auto& boot = replica.settings.boot;
+    const AgreedMember* self = replica.state.member(replica.self());
+    if (!boot || (self != nullptr && self->incarnation >= boot->incarnation))
+        own_boot_index_ = replica.state.index;
+}
+
+bool FenceOrders::is_in_boot_grace(const Replica& replica, const Condemnation& condemnation) const {
+    const bool is_older = !own_boot_index_ || condemnation.index <= *own_boot_index_;
+    return is_older && replica.now < after(replica.started, replica.state.timing.boot_grace);
+}
+
+// ---- Is the state current? ----------------------------------------------------------------------
+
+void FenceOrders::confirm(const Replica& replica, Instant submitted) {
+    confirmed_at_ = std::max(confirmed_at_.value_or(submitted), submitted);
+    has_new_orders_ = has_new_orders_ || has_unissued(replica);
+}
+
+void FenceOrders::on_attempt_proposed(const Replica& replica) {
+    own_attempt_ = {replica.raft.log().last(), replica.raft.term(), replica.now};
+}
+
+void FenceOrders::on_applied(const Replica& replica, const ledger::Entry& entry,
+                             const ClusterEntry& read) {
+    if (entry.index == own_attempt_.index && entry.term == own_attempt_.term)
+        confirm(replica, own_attempt_.proposed_at);
+    if (replica.coordinates() && std::holds_alternative<FenceBegun>(read.body))
+        has_new_orders_ = true;
+    find_own_boot(replica);
+}
+
+/// Below level 3 there is no barrier, and the leader's last message must do as the confirmation.
+void FenceOrders::on_up_to_date(const Replica& replica) {
+    has_new_orders_ = has_new_orders_ || awaits_any_device(replica.state);
+    if (replica.state.level < 3 && replica.has_applied_own_term()) confirmed_at_ = replica.now;
+}
+
+bool FenceOrders::is_current(const Replica& replica, Instant now) const {
+    return replica.status == Replica::Status::member && confirmed_at_ &&
+           now - *confirmed_at_ <= confirmation_lasts;
+}
+
+bool FenceOrders::needs_barrier(const Replica& replica) const {
+    return replica.state.level >= 3 && replica.status == Replica::Status::member &&
+           !is_current(replica, replica.now) && has_unissued(replica);
+}
+
+// ---- Orders -------------------------------------------------------------------------------------
+
+std::map<FenceRequestId, FenceRequest> FenceOrders::wanted(const Replica& replica) const {
+    std::map<FenceRequestId, FenceRequest> all;
+    for (const AgreedMember& target : replica.state.members) {
+        if (!target.condemnation || !target.condemnation->attempt) continue;
+        if (target.condemnation->receipt != Receipt::none) continue;
+        if (is_in_boot_grace(replica, *target.condemnation)) continue;
+        const auto& tasks = target.condemnation->attempt->tasks;
+        for (std::size_t task = 0; task < tasks.size(); ++task) {
+            const FenceDevice* device = replica.state.device(tasks[task].part.device);
+            const bool ours =
+                tasks[task].by == replica.self() && tasks[task].result == FenceStatus::awaited;
+            if (!ours || device == nullptr) continue;
+            FenceRequest order = order_for(target, task, *device);
+            all.emplace(order.id, std::move(order));
+        }
+    }
+    return all;
+}
+
+bool FenceOrders::has_unissued(const Replica& replica) const {
+    return std::ranges::any_of(wanted(replica),
+                               [&](const auto& order) { return !issued_.contains(order.first); });
+}
+
+/// An attempt from before this daemon's start may have outlasted a power cut of the site, and the
+/// target's new boot may be what has restored the quorum. That boot gets time to report.
+bool FenceOrders::waits_for_boot_report(const Replica& replica, const FenceRequest& order) const {
+    const bool is_old =
+        !own_boot_index_ || order.id.attempt <= std::max(*own_boot_index_, replica.restored_last);
+    return is_old && replica.state.member(order.target)->condemnation->requested_by.empty() &&
+           replica.now < boots_reported(replica);
+}
+
+void FenceOrders::issue(Step& step) {
+    const Replica& replica = step.replica();
+    const bool is_old_level = replica.state.level < 3;
+    const bool follows_leader = (std::exchange(has_new_orders_, false) || replica.coordinates()) &&
+                                replica.has_applied_own_term();
+    if (is_old_level && replica.coordinates() && follows_leader) confirmed_at_ = replica.now;
+    std::map<FenceRequestId, FenceRequest> orders = wanted(replica);
+    std::erase_if(issued_, [&](const auto& issued) {
+        const bool is_gone = !orders.contains(issued.first);
+        if (is_gone) step.emit(DropFence{issued.first});
+        return is_gone;
+    });
+    if (replica.status != Replica::Status::member || replica.coordinator() == nobody) return;
+    if (is_old_level ? !follows_leader : !is_current(replica, replica.now)) return;
+    for (auto& [id, order] : orders) {
+        if (waits_for_boot_report(replica, order)) continue;
+        if (!issued_.try_emplace(id).second) continue;
+        // An earlier run of this daemon may have issued it.
+        if (id.attempt <= replica.restored_last) order.look_first = true;
+        step.emit(std::move(order));
+    }
+}
+
+Instant FenceOrders::next_deadline(const Replica& replica) const {
+    const Instant reported = boots_reported(replica);
+    const bool waits =
+        replica.coordinator() != nobody && replica.now < reported && has_unissued(replica);
+    return waits ? reported : never;
+}
+
+void FenceOrders::take(const FenceResult& result) {
+    const auto issued = issued_.find(result.id);
+    if (issued != issued_.end() && result.result != FenceStatus::awaited) issued->second = result;
+}
+
+std::optional<FenceResultRecorded> FenceOrders::unrecorded_result(const Replica& replica) const {
+    for (const AgreedMember& target : replica.state.members) {
+        if (!target.condemnation || !target.condemnation->attempt) continue;
+        for (const auto& [id, result] : issued_) {
+            if (!result || id.attempt != target.condemnation->attempt->index) continue;
+            return FenceResultRecorded{.member = target.id,
+                                       .condemnation = target.condemnation->index,
+                                       .attempt = id.attempt,
+                                       .task = id.task,
+                                       .by = replica.self(),
+                                       .result = result->result,
+                                       .why = result->why};
+        }
+    }
+    return std::nullopt;
+}
+
+}  // namespace inquest::agreement

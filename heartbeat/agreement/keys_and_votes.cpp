@@ -1,0 +1,130 @@
+#include "heartbeat/agreement/keys_and_votes.hpp"
+
+#include "heartbeat/core/cluster/expected_votes.hpp"
+#include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+
+#include <algorithm>
+
+namespace inquest::agreement {
+namespace {
+
+bool has_key(const std::vector<AgreedKey>& keys, const AgreedKey& key) {
+    return std::find(keys.begin(), keys.end(), key) != keys.end();
+}
+
+bool uses_token_keys(const Replica& replica) {
+    const std::vector<AgreedKey>& token = replica.settings.keys_of_file;
+    const AgreedMember* self = replica.state.member(replica.self());
+    const bool joined = self != nullptr && self->standing == AgreedMember::Standing::joined;
+    return !joined && !token.empty() && !has_key(replica.state.keys, token.front());
+}
+
+/// A learner at this index is close enough to be promoted.
+std::uint64_t promotable_from(const Replica& replica) {
+    const std::uint64_t behind_max = replica.settings.ledger.caught_up_entries;
+    return replica.state.index - std::min<std::uint64_t>(replica.state.index, behind_max);
+}
+
+}  // namespace
+
+std::vector<AgreedKey> current_keys(const Replica& replica) {
+    if (uses_token_keys(replica)) return replica.settings.keys_of_file;
+    if (replica.is_caught_up()) return replica.state.keys;
+    ClusterState state = replica.state;
+    const ledger::Log& log = replica.raft.log();
+    for (ledger::Index index(state.index + 1); index <= log.last(); index = index + 1) {
+        const ledger::Entry& entry = log.at(index);
+        const auto read = wire::decode_entry(entry.bytes);
+        if (read) apply(state, index.value, *read, entry.bytes);
+    }
+    return state.keys;
+}
+
+bool has_keys_of_state(const Replica& replica) {
+    if (uses_token_keys(replica) || replica.is_caught_up()) return true;
+    const std::vector<AgreedKey> current = current_keys(replica);
+    return std::ranges::all_of(replica.state.keys,
+                               [&](const AgreedKey& key) { return has_key(current, key); });
+}
+
+std::vector<ClusterEntry::Body> KeysAndVotes::due(const Replica& replica,
+                                                  const Followers& followers) const {
+    std::vector<ClusterEntry::Body> all = vote_changes(replica, followers);
+    // A member without the new key could hear no one once it signs, and could not even learn it.
+    const KeyNumber waiting = replica.state.key_waiting;
+    if (waiting != KeyNumber{} && followers.have_all_applied(replica, changed_at_))
+        all.emplace_back(KeyTakesOver{waiting});
+    return all;
+}
+
+/// Promotions come first while a vote is free, so that the cluster has as many voters as it can. A
+/// member without the current keys gets no vote: the quorum might depend on it.
+std::vector<ClusterEntry::Body> KeysAndVotes::vote_changes(const Replica& replica,
+                                                           const Followers& followers) const {
+    const std::vector<MemberId> expected = expected_votes(replica.state, Counting::joined_only);
+    const std::uint64_t ready_from = std::max(promotable_from(replica), changed_at_);
+    std::vector<ClusterEntry::Body> demotions;
+    std::vector<ClusterEntry::Body> promotions;
+    std::size_t votes = 0;
+    for (const AgreedMember& member : replica.state.members) {
+        const bool should = std::binary_search(expected.begin(), expected.end(), member.id);
+        const bool does = member.votes == Vote::yes;
+        votes += does ? 1 : 0;
+        if (does && !should) demotions.emplace_back(VoteSet{member.id, Vote::no});
+        if (does || !should) continue;
+        const bool is_ready =
+            member.id == replica.self() || followers.has_applied(replica, member.id, ready_from);
+        if (is_ready) promotions.emplace_back(VoteSet{member.id, Vote::yes});
+    }
+    if (votes < voters_max && !promotions.empty()) return promotions;
+    return demotions;
+}
+
+Blocker KeysAndVotes::blocker(const Replica& replica, const Followers& followers,
+                              const ClusterEntry& entry) const {
+    if (outruns_keys(replica, followers, entry)) return Blocker::members_behind;
+    return keeps_quorum(replica, followers, entry) ? Blocker::none : Blocker::majority_away;
+}
+
+/// A new key drops the one before the last, so no member may still sign with that. A newcomer has
+/// joined only when it has the current keys. A removal brings a key too, but waits only for members
+/// that are present; otherwise two lost members could never be removed. That includes the removed
+/// member, whose acknowledgement may be needed.
+bool KeysAndVotes::outruns_keys(const Replica& replica, const Followers& followers,
+                                const ClusterEntry& entry) const {
+    if (std::holds_alternative<KeyAdded>(entry.body))
+        return !followers.have_all_applied(replica, changed_at_);
+    if (const auto* joined = std::get_if<Joined>(&entry.body))
+        return !followers.has_applied(replica, joined->member, changed_at_);
+    return std::holds_alternative<Removed>(entry.body) &&
+           std::ranges::any_of(replica.state.members, [&](const AgreedMember& member) {
+               return member.standing == AgreedMember::Standing::joined &&
+                      followers.has_applied(replica, member.id, 0) &&
+                      !followers.has_applied(replica, member.id, changed_at_);
+           });
+}
+
+/// True if the voters that remain after a removal or a fence, and have the current keys, are a
+/// quorum. Otherwise the next election could never succeed. A fenced node still counts as a voter.
+bool KeysAndVotes::keeps_quorum(const Replica& replica, const Followers& followers,
+                                const ClusterEntry& entry) const {
+    const auto* removed = std::get_if<Removed>(&entry.body);
+    const auto* condemned = std::get_if<Condemned>(&entry.body);
+    if (removed == nullptr && condemned == nullptr) return true;
+    const MemberId gone = removed == nullptr ? condemned->member : removed->member;
+    int voters = 0;
+    int with_keys = 0;
+    for (const AgreedMember& member : replica.state.members) {
+        const bool counts = member.id != gone || condemned != nullptr;
+        if (member.votes != Vote::yes || !counts) continue;
+        ++voters;
+        if (member.id == gone) continue;
+        const bool has_keys =
+            member.id == replica.self() || followers.has_applied(replica, member.id, changed_at_);
+        with_keys += has_keys ? 1 : 0;
+    }
+    return voters == 0 || has_quorum(with_keys, voters);
+}
+
+}  // namespace inquest::agreement

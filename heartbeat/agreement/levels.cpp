@@ -1,0 +1,31 @@
+#include "heartbeat/agreement/levels.hpp"
+
+#include "heartbeat/wire/bus/cluster_codec.hpp"
+
+namespace inquest::agreement {
+
+std::optional<std::string> release_needed(std::span<const std::byte> entry) {
+    const auto level = wire::level_of_entry(entry);
+    if (!level || *level == 0) return std::nullopt;
+    if (*level > level_read) return std::string(release_of(*level));
+    const auto read = wire::decode_entry(entry);
+    const auto* set = read ? std::get_if<LevelSet>(&read->body) : nullptr;
+    if (set == nullptr || set->level <= level_read) return std::nullopt;
+    return set->release;
+}
+
+/// The first such entry is a LevelSet, which has the release's real name.
+std::optional<std::string> release_needed(const ledger::Message& message) {
+    if (const auto* append = std::get_if<ledger::Append>(&message.body)) {
+        for (const ledger::Entry& entry : append->entries) {
+            if (auto release = release_needed(entry.bytes)) return release;
+        }
+    } else if (const auto* chunk = std::get_if<ledger::SnapshotChunk>(&message.body)) {
+        const auto level = wire::level_of_state(chunk->bytes);
+        if (chunk->offset_bytes == 0 && level && *level > level_read)
+            return std::string(release_of(*level));
+    }
+    return std::nullopt;
+}
+
+}  // namespace inquest::agreement

@@ -1,0 +1,51 @@
+#include "heartbeat/agreement/progress_reporter.hpp"
+
+#include "heartbeat/agreement/keys_and_votes.hpp"
+
+namespace inquest::agreement {
+namespace {
+
+/// The end of the year 9999, in seconds since 1970. A later time comes from no working clock.
+constexpr std::int64_t last_day_seconds = 253'402'300'799;
+
+/// True if the state has another boot under this incarnation number, or a later one. The node has
+/// then lost its boot counter, and the others refuse its heartbeats until it joins again.
+bool has_lost_boot_counter(const Replica& replica) {
+    if (!replica.settings.boot) return false;
+    IncarnationBegun boot = *replica.settings.boot;
+    if (replica.state.level < 1) boot.machine = {};
+    const EntryRefusal refusal = check(replica.state, ClusterEntry{.body = boot});
+    return refusal == EntryRefusal::old_incarnation || refusal == EntryRefusal::other_boot;
+}
+
+}  // namespace
+
+void ProgressReporter::report_if_due(Step& step) {
+    const Replica& replica = step.replica();
+    const MemberId coordinator = replica.coordinator();
+    if (step.now() < due_ || coordinator == nobody || replica.coordinates()) return;
+    due_ = step.now() + replica.settings.ledger.append_interval;
+    if (!has_keys_of_state(replica) || has_lost_boot_counter(replica)) return;
+    if (replica.is_durable()) {
+        durable_ = {replica.state.index, replica.state.hash};
+        due_ = step.now() + replica.settings.report_interval;
+    }
+    step.send(coordinator, durable_);
+    if (replica.state.level < level_read) step.send(coordinator, LevelReport{level_read});
+}
+
+void ProgressReporter::take(const Replica& replica, MemberId from, const ClockReport& clock) {
+    const bool is_a_date = clock.wall_seconds >= 0 && clock.wall_seconds <= last_day_seconds;
+    if (!is_a_date || from != replica.coordinator()) return;
+    compared_with_ = from;
+    seconds_ahead_ = replica.wall_seconds() - clock.wall_seconds;
+}
+
+std::optional<std::int64_t> ProgressReporter::seconds_ahead(const Replica& replica) const {
+    if (replica.coordinates()) return 0;
+    const MemberId coordinator = replica.coordinator();
+    if (coordinator == nobody || compared_with_ != coordinator) return std::nullopt;
+    return seconds_ahead_;
+}
+
+}  // namespace inquest::agreement

@@ -1,0 +1,36 @@
+// A follower's reports to the coordinator: the index that it has applied durably, and the level that
+// its program reads. The reply carries the coordinator's time of day.
+//
+// The coordinator drops keys and gives votes because of a report. So a node reports only what no
+// crash can undo, and nothing while it lacks a key or while its heartbeats are refused.
+#pragma once
+
+#include "heartbeat/agreement/step.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace inquest::agreement {
+
+class ProgressReporter {
+ public:
+    explicit ProgressReporter(const Replica& replica)
+        : durable_{replica.state.index, replica.state.hash}, due_(replica.now) {}
+
+    void report_if_due(Step& step);
+    /// Makes the next report due at once, because the coordinator may wait for it.
+    void hurry() { due_ = {}; }
+    Instant next_deadline() const { return due_; }
+
+    void take(const Replica& replica, MemberId from, const ClockReport& clock);
+    /// How far this node's time of day is ahead of the coordinator's, to about a second.
+    std::optional<std::int64_t> seconds_ahead(const Replica& replica) const;
+
+ private:
+    ProgressReport durable_;
+    Instant due_;
+    MemberId compared_with_ = nobody;
+    std::int64_t seconds_ahead_ = 0;
+};
+
+}  // namespace inquest::agreement

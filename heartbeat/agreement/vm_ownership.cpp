@@ -1,0 +1,92 @@
+#include "heartbeat/agreement/vm_ownership.hpp"
+
+#include "heartbeat/agreement/holds.hpp"
+#include "heartbeat/placement/plans.hpp"
+
+#include <utility>
+#include <vector>
+
+namespace inquest::agreement {
+namespace {
+
+/// A daemon that has just started has few reports, and would give all VMs to the first host.
+constexpr int rounds_before_assigning = 2;
+
+/// A storage cut takes a VM from its owner at once, before another node gets it.
+bool may_take_vms_away(const ClusterEntry& entry) {
+    return std::holds_alternative<VmGiven>(entry.body) ||
+           std::holds_alternative<FenceResultRecorded>(entry.body) ||
+           std::holds_alternative<SelfFenceElapsed>(entry.body);
+}
+
+void send_to_all(Step& step, const Request& report) {
+    const wire::Bytes bytes = encode(report);
+    for (const AgreedMember& member : step.state().members) {
+        if (member.id != step.replica().self() && member.standing == AgreedMember::Standing::joined)
+            step.emit(SendMessage{member.id, Channel::request, bytes});
+    }
+}
+
+}  // namespace
+
+void VmOwnership::take(const placement::HypervisorSeen& seen, Instant now) {
+    const bool has_changed = !hypervisor_ || hypervisor_->ready != seen.ready ||
+                             hypervisor_->running != seen.running ||
+                             hypervisor_->findings != seen.findings;
+    hypervisor_ = seen;
+    hypervisor_seen_ = now;
+    if (has_changed) report_due_ = now;
+}
+
+void VmOwnership::report_if_due(Step& step) {
+    const Replica& replica = step.replica();
+    const Instant now = step.now();
+    if (!hypervisor_ || now < report_due_ || replica.status != Replica::Status::member) return;
+    report_due_ = now + replica.settings.report_interval;
+    if (now - hypervisor_seen_ > placement::report_age_max) hypervisor_->ready = false;
+    const MemberId self = replica.self();
+    const bool is_member = replica.state.member(self) != nullptr;
+    const placement::Findings none;
+    const bool is_detailed = replica.state.level >= 3;
+    const placement::Findings& findings = is_detailed ? hypervisor_->findings : none;
+    RoomReport room{room_of(replica.state, self, *hypervisor_), is_detailed,
+                    digest_of_findings(findings), static_cast<std::uint16_t>(findings.size())};
+    room.room.examines_arrivals = room.room.examines_arrivals && is_detailed;
+    for (const placement::Finding& finding : findings) {
+        const FindingReport report{room.findings_digest, finding};
+        if (is_member) take(self, report);
+        send_to_all(step, report);
+    }
+    if (is_member) take(self, room, now);
+    send_to_all(step, room);
+}
+
+void VmOwnership::on_applied(const ClusterState& state, const ClusterEntry& entry) {
+    if (may_take_vms_away(entry)) changed_at_ = state.index;
+}
+
+placement::Hosts VmOwnership::hosts(const Replica& replica) const {
+    placement::Hosts all = reports_.hosts(replica.now);
+    for (placement::Host& host : all) host.answers = replica.is_responsive(host.member);
+    return all;
+}
+
+std::optional<VmGiven> VmOwnership::next_assignment(const Replica& replica) const {
+    const Duration warm_up = rounds_before_assigning * replica.settings.report_interval;
+    if (replica.state.vms.list.empty() || replica.now < after(replica.started, warm_up))
+        return std::nullopt;
+    return placement::plan_vms(replica.state, hosts(replica), replica.wall_seconds()).next;
+}
+
+bool VmOwnership::knows_its_losses(const Replica& replica, const Followers& followers,
+                                   MemberId member) const {
+    const AgreedMember* known = replica.state.member(member);
+    // A manual fence may have replaced a condemnation that had its receipt.
+    const bool is_proven =
+        known != nullptr && known->condemnation &&
+        (is_accounted_for(*known->condemnation) || !known->condemnation->cut.empty());
+    return !is_proven || replica.state.vms.list.empty() || member == replica.self() ||
+           followers.has_applied(replica, member, changed_at_);
+}
+
+}  // namespace inquest::agreement

@@ -1,0 +1,48 @@
+// Chooses the owners of VMs. Each member sends its room to all others, so that a new coordinator
+// can place a VM at once; the coordinator then asks heartbeat/placement.
+//
+// The caller reports every applied entry. The class thereby knows whether a fenced member has
+// learnt which VMs it has lost.
+#pragma once
+
+#include "heartbeat/agreement/followers.hpp"
+#include "heartbeat/agreement/host_reports.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace inquest::agreement {
+
+class VmOwnership {
+ public:
+    explicit VmOwnership(std::uint64_t index) : changed_at_(index) {}
+
+    void take(const placement::HypervisorSeen& seen, Instant now);
+    void take(MemberId from, const RoomReport& report, Instant now) {
+        reports_.take(from, report, now);
+    }
+    void take(MemberId from, const FindingReport& report) { reports_.take(from, report); }
+    void report_if_due(Step& step);
+    Instant next_deadline() const { return hypervisor_ ? report_due_ : never; }
+
+    void on_applied(const ClusterState& state, const ClusterEntry& entry);
+    void on_snapshot(const ClusterState& state) { changed_at_ = state.index; }
+    void forget_removed(const ClusterState& state) { reports_.follow(state); }
+
+    /// The newest report of each host, this one included.
+    placement::Hosts hosts(const Replica& replica) const;
+    std::optional<VmGiven> next_assignment(const Replica& replica) const;
+    /// False while a member that has lost VMs by a receipt or a storage cut has not applied that
+    /// loss. An acquittal would give it leases while its own state still names it as their owner.
+    bool knows_its_losses(const Replica& replica, const Followers& followers,
+                          MemberId member) const;
+
+ private:
+    std::optional<placement::HypervisorSeen> hypervisor_;
+    Instant hypervisor_seen_{};
+    Instant report_due_{};
+    HostReports reports_;
+    std::uint64_t changed_at_;  ///< the last entry that may have taken a VM away, or a later one
+};
+
+}  // namespace inquest::agreement
