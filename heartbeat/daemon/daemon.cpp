@@ -104,7 +104,7 @@ void Daemon::open_membership(Parts& parts) {
 Membership::Callbacks Daemon::membership_callbacks() {
     return {.reconfigure = [this](HostFiles files) { reconfigure(std::move(files)); },
             .on_ledger_update =
-                [this](const LedgerTold& update) {
+                [this](const LedgerView& update) {
                     traffic_.set_condemned(update);
                     lease_->take_ledger_update(update);
                 },

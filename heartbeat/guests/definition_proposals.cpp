@@ -29,7 +29,7 @@ bool DefinitionProposals::stands(const ClusterState& state,
 
 bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequests& requests,
                                   Open& open) {
-    using Stage = agreement::Handling::Stage;
+    using Stage = agreement::RequestStatus::Stage;
     if (open.request) {
         const auto handling = requests.handling(*open.request);
         if (handling && handling->stage == Stage::waiting) return true;

@@ -18,7 +18,7 @@ struct LedgerRequests {
     /// Asks the cluster to agree on it, and gives the request's number.
     std::function<RequestId(ClusterEntry::Body)> ask;
     /// The state of a request; nothing where it is forgotten.
-    std::function<std::optional<agreement::Handling>(RequestId)> handling;
+    std::function<std::optional<agreement::RequestStatus>(RequestId)> handling;
 };
 
 class DefinitionProposals {

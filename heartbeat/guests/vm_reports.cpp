@@ -49,7 +49,7 @@ void VmReports::hand_over(const ClusterState& state, const placement::Hosts& hos
 
 bool VmReports::is_waiting(RequestId request) const {
     const auto handling = requests_.handling(request);
-    return handling && handling->stage == agreement::Handling::Stage::waiting;
+    return handling && handling->stage == agreement::RequestStatus::Stage::waiting;
 }
 
 void VmReports::press_releases(const ClusterState& state) {
@@ -111,7 +111,7 @@ bool VmReports::has_only_own_vms(const ClusterState& state) const {
 
 /// A report that timed out is sent again.
 void VmReports::settle_failure() {
-    using Stage = agreement::Handling::Stage;
+    using Stage = agreement::RequestStatus::Stage;
     const auto handling = requests_.handling(failing_->request);
     if (handling && handling->stage != Stage::expired) failures_heard_ = failing_->number;
     failing_.reset();

@@ -107,7 +107,7 @@ bool LedgerWriter::take_group() {
 void LedgerWriter::tell_space() {
     if (told_ == database_.space()) return;
     told_ = database_.space();
-    sink_(SpaceTold{*told_});
+    sink_(SpaceChanged{*told_});
 }
 
 void LedgerWriter::fail(const std::error_code& error) {

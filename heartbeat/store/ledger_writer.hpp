@@ -21,7 +21,7 @@
 namespace inquest::store {
 
 /// The reserve's word has changed; the first one is told at the start.
-struct SpaceTold {
+struct SpaceChanged {
     Space space = Space::enough;
 };
 
@@ -34,7 +34,7 @@ struct Failed {
 struct Recovered {};
 
 /// Persisted speaks for every number up to its own; numbers rise.
-using Answer = std::variant<ledger::Persisted, SpaceTold, Failed, Recovered>;
+using Answer = std::variant<ledger::Persisted, SpaceChanged, Failed, Recovered>;
 
 class LedgerWriter {
  public:

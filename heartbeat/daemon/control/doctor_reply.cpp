@@ -199,7 +199,7 @@ void check_releases(const ReplyContext& k, ordered_json& checks) {
     const AgreementRunner* runner = k.membership.runner();
     if (runner == nullptr || k.membership.removed()) return;
     std::vector<std::string> older;
-    for (const MemberId member : runner->agreement().hold_level())
+    for (const MemberId member : runner->agreement().level_blockers())
         older.push_back(runner->agreement().state().member(member)->name);
     if (older.empty()) return;
     checks.push_back(

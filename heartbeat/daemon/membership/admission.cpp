@@ -14,7 +14,7 @@ constexpr Duration boot_retry_delay = std::chrono::seconds(5);
 
 }  // namespace
 
-agreement::Oneself Admission::oneself() const {
+agreement::OwnStatus Admission::own_status() const {
     return {.self = port_.identity().self,
             .incarnation = port_.identity().incarnation,
             .boot_tag = port_.identity().boot_tag,
@@ -37,14 +37,14 @@ void Admission::submit_next() {
     }
     std::optional<RequestId>& open = joined ? boot_request_ : join_request_;
     if (open || (joined && read_clocks().now < retry_boot_at_)) return;
-    if (auto body = agreement::introduction(port_.state(), oneself()))
+    if (auto body = agreement::next_self_report(port_.state(), own_status()))
         port_.ask_tracked(open, std::move(*body), own_request_time);
 }
 
 void Admission::take(const agreement::Answered& answered) {
-    using Stage = agreement::Handling::Stage;
-    const EntryRefusal outcome = answered.handling.outcome;
-    const bool done = answered.handling.stage == Stage::handled && outcome == EntryRefusal::none;
+    using Stage = agreement::RequestStatus::Stage;
+    const EntryRefusal outcome = answered.status.outcome;
+    const bool done = answered.status.stage == Stage::handled && outcome == EntryRefusal::none;
     if (answered.request == join_request_) {
         join_request_.reset();
         const bool used_before =

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/daemon/host/journal.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
@@ -41,7 +41,7 @@ class Admission {
     /// Logs why this node cannot take part, and stops its requests until the daemon restarts.
     void fail(std::string why);
 
-    agreement::Oneself oneself() const;
+    agreement::OwnStatus own_status() const;
     RunningVms guests() const { return guests_; }
     /// Why this node is not admitted, for good or so far.
     const std::optional<std::string>& error() const { return error_ ? error_ : not_accepted_; }

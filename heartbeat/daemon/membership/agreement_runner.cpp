@@ -146,7 +146,7 @@ void AgreementRunner::step(const agreement::Event& event) {
 
 /// It runs before an acknowledgement leaves, because peers may count on the entry from then on.
 void AgreementRunner::update_core() {
-    const LedgerTold update = agreement_.told();
+    const LedgerView update = agreement_.ledger_view();
     if (update == ledger_update_) return;
     ledger_update_ = update;
     callbacks_.on_ledger_update(update);

@@ -10,7 +10,7 @@
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/base/time_histogram.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
@@ -43,7 +43,7 @@ class AgreementRunner final : private LedgerPort {
         /// The committed state has changed. Also called once at the start, if there is a state.
         std::function<void(const ClusterState&)> on_state;
         /// The core's view of the ledger has changed. Called before any action of that step.
-        std::function<void(const LedgerTold&)> on_ledger_update;
+        std::function<void(const LedgerView&)> on_ledger_update;
         std::function<void(const Transition&)> report;
         /// The cluster has accepted this node's invitation.
         std::function<void()> on_joined;
@@ -109,7 +109,7 @@ class AgreementRunner final : private LedgerPort {
     // Queries.
 
     const agreement::Agreement& agreement() const override { return agreement_; }
-    agreement::Oneself oneself() const { return admission_.oneself(); }
+    agreement::OwnStatus own_status() const { return admission_.own_status(); }
     EntryRefusal refused_invitation() const { return admission_.refused_invitation(); }
     /// Why this node does not take full part in the ledger.
     std::optional<std::string> error() const;
@@ -172,7 +172,7 @@ class AgreementRunner final : private LedgerPort {
     agreement::Agreement agreement_;
     agreement::Actions actions_;
     MemberId coordinator_;      ///< as reported last
-    LedgerTold ledger_update_;  ///< as passed to the core last
+    LedgerView ledger_update_;  ///< as passed to the core last
     BusEndpoint bus_;
     LedgerDisk disk_;
     BootTimer timer_;

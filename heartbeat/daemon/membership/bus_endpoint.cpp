@@ -135,7 +135,7 @@ void BusEndpoint::tend(const ledger::Ledger& ledger) {
     const Instant now = read_clocks().now;
     const bool slows_pings = quick_pings_until_ && now >= *quick_pings_until_;
     if (slows_pings) quick_pings_until_.reset();
-    if (bus_peers_.let_go(ledger, now) || slows_pings) apply_peers();
+    if (bus_peers_.expire(ledger, now) || slows_pings) apply_peers();
 }
 
 void BusEndpoint::said(const bus::LogLine& line) {

@@ -12,7 +12,7 @@
 namespace inquest::daemon {
 namespace {
 
-using DiskSpace = agreement::SpaceTold::Space;
+using DiskSpace = agreement::DiskStatus::Space;
 
 DiskSpace space_of(wire::StateDisk state) {
     if (state == wire::StateDisk::ok) return DiskSpace::enough;
@@ -52,7 +52,7 @@ void LedgerDisk::take_answer(const store::Answer& answer) {
         pending_since_ = now;
         return port_.step(*persisted);
     }
-    if (const auto* update = std::get_if<store::SpaceTold>(&answer))
+    if (const auto* update = std::get_if<store::SpaceChanged>(&answer))
         space_ = update->space;
     else if (const auto* failed = std::get_if<store::Failed>(&answer))
         ledger_error_ = failed->line;
@@ -77,7 +77,7 @@ void LedgerDisk::update_own_state() {
         now);
     const wire::StateDisk after = own_disk_.report().state;
     if (after == before) return;
-    port_.step(agreement::SpaceTold{space_of(after)});
+    port_.step(agreement::DiskStatus{space_of(after)});
     broadcast_report();
     report_change(port_.identity().self, before);
     if (after == wire::StateDisk::ok) on_recovered_();

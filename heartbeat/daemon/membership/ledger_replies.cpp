@@ -193,8 +193,8 @@ std::string error_reply(std::string what, std::string why, std::string remedy) {
         wire::ErrorReply{{std::move(what), std::move(why), std::move(remedy)}, wire::Exit::failed});
 }
 
-std::string_view word(agreement::Handling::Stage stage) {
-    using Stage = agreement::Handling::Stage;
+std::string_view word(agreement::RequestStatus::Stage stage) {
+    using Stage = agreement::RequestStatus::Stage;
     switch (stage) {
         case Stage::waiting: return "waiting";
         case Stage::handled: return "handled";
@@ -264,17 +264,17 @@ std::string ledger_reply(const LedgerContext& k) {
     return dump(reply);
 }
 
-std::string blocker(const LedgerContext& k, agreement::Holdup holdup) {
+std::string blocker(const LedgerContext& k, agreement::Blocker holdup) {
     const Votes count = votes(k);
     const std::string silent =
         count.missing.empty() ? "" : ": " + list(count.missing) + " not reached";
     switch (holdup) {
-        case agreement::Holdup::none:
+        case agreement::Blocker::none:
             return fmt::format(
                 "a majority of the voters to make it durable ({} of {} reached, {} "
                 "needed{})",
                 count.reached, count.all, votes_needed(std::max(count.all, 1)), silent);
-        case agreement::Holdup::no_coordinator:
+        case agreement::Blocker::no_coordinator:
             for (const AgreedMember& member : k.runner->agreement().state().members) {
                 const wire::StateDisk disk = k.runner->disk_of(member.id).state;
                 if (member.votes == Vote::yes && disk != wire::StateDisk::ok)
@@ -284,44 +284,44 @@ std::string blocker(const LedgerContext& k, agreement::Holdup holdup) {
             }
             return fmt::format("a coordinator: {} of {} voters reached, {} needed{}", count.reached,
                                count.all, votes_needed(std::max(count.all, 1)), silent);
-        case agreement::Holdup::node_behind: return "this node to catch up with the ledger";
-        case agreement::Holdup::no_answer: {
+        case agreement::Blocker::node_behind: return "this node to catch up with the ledger";
+        case agreement::Blocker::no_answer: {
             const AgreedMember* leader =
                 k.runner->agreement().state().member(k.runner->agreement().coordinator());
             return fmt::format("an answer from the coordinator {}",
                                leader == nullptr ? "" : leader->name);
         }
-        case agreement::Holdup::change_pending:
+        case agreement::Blocker::change_pending:
             return "the previous membership change to commit" + silent;
-        case agreement::Holdup::not_caught_up:
+        case agreement::Blocker::not_caught_up:
             return "a member that must catch up with the ledger before it votes" + silent;
-        case agreement::Holdup::coordinator_new:
+        case agreement::Blocker::coordinator_new:
             return "the new coordinator's first entry" + silent;
-        case agreement::Holdup::busy: return "the coordinator, which is busy or has a slow disk";
-        case agreement::Holdup::members_behind:
+        case agreement::Blocker::busy: return "the coordinator, which is busy or has a slow disk";
+        case agreement::Blocker::members_behind:
             return "members that have not applied the last change yet" + silent;
-        case agreement::Holdup::majority_away:
+        case agreement::Blocker::majority_away:
             return "a majority of the remaining voters, without which the cluster would lose "
                    "quorum" +
                    silent + ": start or remove those first";
-        case agreement::Holdup::no_space:
+        case agreement::Blocker::no_space:
             return "free space on this node's disk, or fix it: see `inquest status`";
-        case agreement::Holdup::outdated: return "the upgrade of this node";
+        case agreement::Blocker::outdated: return "the upgrade of this node";
     }
     return "";
 }
 
 std::string handling_reply(const LedgerContext& k, RequestId request) {
-    const auto handling = k.runner->agreement().handling(request);
+    const auto handling = k.runner->agreement().request_status(request);
     if (!handling) return dump({{"stage", "unknown"}});
     ordered_json reply = {{"stage", word(handling->stage)},
-                          {"holdup", agreement::word(handling->holdup)},
+                          {"holdup", agreement::word(handling->blocker)},
                           {"outcome", word(handling->outcome)},
                           {"index", handling->index},
-                          {"handed", handling->handed}};
-    if (handling->stage == agreement::Handling::Stage::waiting ||
-        handling->stage == agreement::Handling::Stage::expired)
-        reply["blocker"] = blocker(k, handling->holdup);
+                          {"handed", handling->was_sent}};
+    if (handling->stage == agreement::RequestStatus::Stage::waiting ||
+        handling->stage == agreement::RequestStatus::Stage::expired)
+        reply["blocker"] = blocker(k, handling->blocker);
     return dump(reply);
 }
 

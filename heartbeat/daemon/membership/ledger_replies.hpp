@@ -41,6 +41,6 @@ Reply backup_reply(const LedgerContext& context, const std::string& made);
 std::string no_ledger_reply(const LedgerContext& context);
 
 /// "too few voters reach each other: n2 and n3 are silent; 1 of 3 votes, 2 needed".
-std::string blocker(const LedgerContext& context, agreement::Holdup holdup);
+std::string blocker(const LedgerContext& context, agreement::Blocker holdup);
 
 }  // namespace inquest::daemon

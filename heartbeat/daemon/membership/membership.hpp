@@ -36,7 +36,7 @@ class Membership {
  public:
     struct Callbacks {
         std::function<void(HostFiles)> reconfigure;
-        std::function<void(const LedgerTold&)> on_ledger_update;
+        std::function<void(const LedgerView&)> on_ledger_update;
         std::function<void(const Transition&)> report;
         std::function<void()> stop_heartbeats;  ///< this node was removed
         std::function<void()> fail;             ///< the process must exit with an error

@@ -19,8 +19,8 @@ VmExchange::VmExchange(LedgerPort& port)
                [this](ClusterEntry::Body body) {
                    return port_.ask(std::move(body), own_request_time);
                },
-           .handling = [this](RequestId request) { return port_.agreement().handling(request); }}) {
-}
+           .handling =
+               [this](RequestId request) { return port_.agreement().request_status(request); }}) {}
 
 void VmExchange::take(GuardReports guard) {
     std::optional<wire::GuardStatus>& status = guard.status;
@@ -81,11 +81,11 @@ void VmExchange::track_adoption(RequestId request, const ClusterEntry::Body& bod
 }
 
 bool VmExchange::may_adopt() const {
-    using Stage = agreement::Handling::Stage;
+    using Stage = agreement::RequestStatus::Stage;
     return std::any_of(adoptions_.begin(), adoptions_.end(), [&](RequestId request) {
-        const auto handling = port_.agreement().handling(request);
+        const auto handling = port_.agreement().request_status(request);
         return handling && (handling->stage == Stage::waiting ||
-                            (handling->stage == Stage::expired && handling->handed));
+                            (handling->stage == Stage::expired && handling->was_sent));
     });
 }
 

@@ -51,7 +51,7 @@ void Traffic::set_keys(wire::Keyring keyring) {
 }
 
 /// What is only appended may never be agreed on.
-void Traffic::set_condemned(const LedgerTold& told) {
+void Traffic::set_condemned(const LedgerView& told) {
     condemned_.clear();
     for (const KnownCondemnation& known : told.condemned) {
         const bool stands = known.stage != KnownCondemnation::Stage::appended;

@@ -50,7 +50,7 @@ class Traffic {
     std::optional<wire::RemovalNotice> take_dismissal() { return std::exchange(dismissal_, {}); }
 
     /// Who is condemned is told so on the disks, for as long as that stands.
-    void set_condemned(const LedgerTold& told);
+    void set_condemned(const LedgerView& told);
     /// What a disk has said to this node since the last call: that it is condemned.
     std::optional<wire::PoisonPill> take_warning() { return std::exchange(warning_, {}); }
 

@@ -1,6 +1,6 @@
 #include "heartbeat/daemon/node/lease_enforcer.hpp"
 
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/desired_state.hpp"
@@ -34,7 +34,7 @@ bool LeaseEnforcer::follow_arming(bool has_old_guard) {
     LeaseFile& file = watchdog_.lease_file();
     publish_enforcement();
     const bool shall = agreement::shall_enforce_lease(runner->agreement().state(),
-                                                      runner->oneself(), core_.has_lease());
+                                                      runner->own_status(), core_.has_lease());
     // A guard of release 0.3 stops its VMs even when the lease is not enforced.
     if (shall == file.is_enforced() || (!shall && has_old_guard)) return false;
     file.set_enforced(shall);
@@ -64,7 +64,7 @@ void LeaseEnforcer::release_watchdog(bool is_removed, bool has_guard) {
                     core_.node().lease().remaining(read_clocks().reading()));
 }
 
-void LeaseEnforcer::take_ledger_update(const LedgerTold& update) {
+void LeaseEnforcer::take_ledger_update(const LedgerView& update) {
     armed_ = update.armed ? Armed::yes : Armed::no;
     core_.step(read_clocks().now, update);
     save_lease();

@@ -45,7 +45,7 @@ class LeaseEnforcer {
     void release_watchdog(bool is_removed, bool has_guard);
 
     /// Call it before the ledger acknowledges the entry that caused the update.
-    void take_ledger_update(const LedgerTold& update);
+    void take_ledger_update(const LedgerView& update);
     /// `status` is empty if the guard has disconnected. An error says why the guard must not be
     /// trusted.
     tl::expected<void, std::string> take_guard_status(

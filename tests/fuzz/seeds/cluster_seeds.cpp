@@ -194,11 +194,11 @@ bool write_all(const std::filesystem::path& folder) {
     bool written =
         write(folder / "state", wire::encode(state())) &&
         write(folder / "state_blank", wire::encode(ClusterState{})) &&
-        write(folder / "report", encode(Request(Report{9, 8}))) &&
+        write(folder / "report", encode(Request(ProgressReport{9, 8}))) &&
         write(folder / "room",
               encode(Request(RoomReport{{.as_of = 9, .ready = true, .copies = {web}}}))) &&
         write(folder / "reply", encode(Answer(Reply{.request = RequestId(7), .term = 3}))) &&
-        write(folder / "clock", encode(Answer(ClockShown{1'700'000'000}))) &&
+        write(folder / "clock", encode(Answer(ClockReport{1'700'000'000}))) &&
         write(folder / "request", encode(Request(entry(ArmedSet{Armed::yes}))));
     for (auto& [name, body] : sentences())
         written = written && write(folder / name, wire::encode(entry(std::move(body))));

@@ -66,7 +66,7 @@ class CellRun {
                                 .boot_tag = 1,
                                 .seed = seed};
         Node& node = seats_.emplace_back(Seat{host, cell, Node(config, identity, now_)}).node;
-        LedgerTold told{.grants = CellLayout::votes(host), .armed = true};
+        LedgerView told{.grants = CellLayout::votes(host), .armed = true};
         for (std::size_t voter = 0; voter < voters_max; ++voter)
             told.voters.push_back(CellLayout::id_of(voter));
         node.step(now_, told, unread_);

@@ -25,14 +25,14 @@ void ClientHistory::note_possible(Request& request) const {
 }
 
 void ClientHistory::answered(const agreement::Answered& answer, Faults& faults) {
-    using Stage = agreement::Handling::Stage;
+    using Stage = agreement::RequestStatus::Stage;
     const auto known = requests_.find(answer.request);
     if (known == requests_.end())
         return faults.push_back(fmt::format("request {} was never made", answer.request.value));
     Request& request = known->second;
-    const agreement::Handling& handling = answer.handling;
+    const agreement::RequestStatus& handling = answer.status;
     if (handling.stage == Stage::handled) return judge_handled(answer.request, handling, faults);
-    if (handling.stage == Stage::expired && handling.handed) return;
+    if (handling.stage == Stage::expired && handling.was_sent) return;
     if (handling.stage == Stage::refused) {
         // The daemon repeats its own report for as long as the state lacks it.
         if (is_node_report(request.entry)) return;
@@ -47,7 +47,7 @@ void ClientHistory::answered(const agreement::Answered& answer, Faults& faults) 
                                      answer.request.value, request.index));
 }
 
-void ClientHistory::judge_handled(RequestId id, const agreement::Handling& handling,
+void ClientHistory::judge_handled(RequestId id, const agreement::RequestStatus& handling,
                                   Faults& faults) {
     Request& request = requests_.at(id);
     if (request.index != handling.index || request.outcome != handling.outcome)

@@ -53,7 +53,7 @@ class ClientHistory {
     };
 
     void note_possible(Request& request) const;
-    void judge_handled(RequestId id, const agreement::Handling& handling, Faults& faults);
+    void judge_handled(RequestId id, const agreement::RequestStatus& handling, Faults& faults);
     void judge_refusal(RequestId id, EntryRefusal refusal, Faults& faults) const;
     void judge_turn(const agreement::Applied& applied, Faults& faults);
 

@@ -99,10 +99,10 @@ void Oracle::Memory::judge_running(const World& world, std::size_t host,
 void Oracle::Memory::judge_lease(const World& world, std::size_t host,
                                  const std::vector<std::size_t>& running) {
     const Host& machine = world.host(host);
-    const LedgerTold known = machine.scribe().agreement().told();
+    const LedgerView known = machine.scribe().agreement().ledger_view();
     if (known.voters.empty()) return;
     const auto grants_to_it = [&](std::size_t peer) {
-        const LedgerTold of_peer = world.host(peer).scribe().agreement().told();
+        const LedgerView of_peer = world.host(peer).scribe().agreement().ledger_view();
         // Without a majority nobody can be acquitted.
         const bool withheld = std::any_of(
             of_peer.condemned.begin(), of_peer.condemned.end(), [&](const auto& condemned) {

@@ -32,7 +32,7 @@ void VmOracle::woke(const World& world, std::size_t host) {
         leased.last = world.now();
         return;
     }
-    const Duration most = machine.oneself().watchdog->reset_within;
+    const Duration most = machine.own_status().watchdog->reset_within;
     if (world.now() - leased.last <= most) return;
     broken(world, "no-guests-without-lease",
            fmt::format("{} runs guests, and has had no lease for longer than its watchdog allows",
@@ -75,8 +75,8 @@ void VmOracle::resetting(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
     const auto known = std::find_if(leased_.begin(), leased_.end(),
                                     [&](const Leased& each) { return each.host == host; });
-    const Duration enough = machine.runs() && machine.oneself().watchdog
-                                ? machine.oneself().watchdog->reset_within
+    const Duration enough = machine.runs() && machine.own_status().watchdog
+                                ? machine.own_status().watchdog->reset_within
                                 : Duration::max();
     if (machine.awake(world.now()) && known != leased_.end() && known->run == machine.run() &&
         world.now() - known->woke < 1s && world.now() - known->well > enough)

@@ -155,7 +155,7 @@ void Host::be_removed() {
     ++alarm_;
 }
 
-agreement::Oneself Host::oneself() const {
+agreement::OwnStatus Host::own_status() const {
     return {.self = papers_.self,
             .incarnation = stored_.incarnation,
             .boot_tag = boot_tag_,
@@ -199,7 +199,7 @@ bool Host::follow(Moment now, Actions& out) {
 }
 
 bool Host::tell_core(Moment now, Actions& out) {
-    const LedgerTold told = scribe_.agreement().told();
+    const LedgerView told = scribe_.agreement().ledger_view();
     if (told == told_) return false;
     told_ = told;
     node_->step(clock_.since_boot(now), told, out);

@@ -8,7 +8,7 @@
 #pragma once
 
 #include "heartbeat/agreement/bus_peers.hpp"
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/base/random.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/node/supervisor_beats.hpp"
@@ -54,7 +54,7 @@ class Host {
         Keys* keys;
         Post* post;
         Bus* bus;
-        agreement::Onlooker* onlooker;
+        agreement::LedgerObserver* onlooker;
         bool has_guard = false;  ///< it may run guarded VMs
         MachineId machine;
         std::uint32_t first_boot_tag = 0;  ///< the founded VMs name it as their owner's
@@ -140,7 +140,7 @@ class Host {
     GuardLine* guard_line() { return guard_line_.get(); }
     const GuardLine* guard_line() const { return guard_line_.get(); }
     /// What it owes to the others as soon as they can hear it.
-    agreement::Oneself oneself() const;
+    agreement::OwnStatus own_status() const;
     /// Its decisions about storage devices; none without a guard.
     fencing::StorageFencing* storage() { return storage_.get(); }
     fencing::Probes* probes() { return probes_.get(); }
@@ -154,14 +154,14 @@ class Host {
     bool follow(Moment now, Actions& out);
     /// What its ledger says now; true where that is news to its core. Pre: runs()
     bool tell_core(Moment now, Actions& out);
-    const LedgerTold& told() const { return told_; }        ///< as its core knows it
+    const LedgerView& told() const { return told_; }        ///< as its core knows it
     KeyHandle signing() const { return keys_of_.front(); }  ///< Pre: it is not bare
     bool understands(KeyHandle key) const;
     /// Is this a member of its configuration?
     bool knows(MemberId member) const;
     /// Is this one of those that its bus reaches?
     bool reaches(MemberId member) const { return bus_peers_.has(member); }
-    void let_go(Moment now) { bus_peers_.let_go(scribe_.ledger(), clock_.since_boot(now)); }
+    void let_go(Moment now) { bus_peers_.expire(scribe_.ledger(), clock_.since_boot(now)); }
     /// Members that it follows as such, and those that have gone so lately that it beats to them
     /// still: by that they learn it. Ascending.
     const std::vector<MemberId>& audience(Moment now);
@@ -250,7 +250,7 @@ class Host {
     Keys* keys_;
     Post* post_;
     Bus* bus_;
-    agreement::Onlooker* onlooker_;
+    agreement::LedgerObserver* onlooker_;
     Random random_;
     Random scheduler_;  ///< of the agreement's alarms
     HostClock clock_;
@@ -286,7 +286,7 @@ class Host {
     Moment leaves_at_ = end_of_time;
     Duration lag_{};
     Instant emptied_{};  ///< when the sockets were last empty
-    LedgerTold told_;    ///< as the core knows it
+    LedgerView told_;    ///< as the core knows it
     std::uint32_t run_ = 0;
     std::uint32_t alarm_ = 0;
     std::uint64_t turns_ = 0;  ///< how often its daemon has woken

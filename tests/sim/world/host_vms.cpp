@@ -1,6 +1,6 @@
 // A machine's guard and watchdog, as its daemon deals with them. This is
 // heartbeat/daemon/node/lease_enforcer.cpp in the world.
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "heartbeat/core/cluster/self_fencing_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard_line.hpp"
@@ -27,7 +27,8 @@ void Host::open_guard_line(Moment now) {
     guard_line_ = std::make_unique<GuardLine>(
         guests::ThisBoot{papers_.self, life_.incarnation, boot_tag_},
         guests::VmReports::Requests{
-            ask_, [this](RequestId request) { return scribe_.agreement().handling(request); }},
+            ask_,
+            [this](RequestId request) { return scribe_.agreement().request_status(request); }},
         clock_.since_boot(now) + papers_.cluster.timing.lease);
     const std::uint64_t seed =
         std::uint64_t{boot_tag_} << 32 | life_.session.value << 8 | papers_.self.value;
@@ -85,7 +86,8 @@ void Host::tend_vms(Moment now, Actions& out) {
     const Duration left = lease_remaining(now);
     const bool enforced_before = enforces_lease_;
     if (scribe_.agreement().is_caught_up())
-        enforces_lease_ = agreement::shall_enforce_lease(state, oneself(), left > Duration::zero());
+        enforces_lease_ =
+            agreement::shall_enforce_lease(state, own_status(), left > Duration::zero());
     const wire::LeaseUpdate bare{{clock_.since_boot(now), clock_.raw(now)}, left, enforces_lease_};
     wire::LeaseUpdate lease = bare;
     if (!may_run_vms(*self, life_.incarnation, card_.reported()) ||

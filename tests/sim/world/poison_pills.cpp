@@ -5,7 +5,7 @@
 namespace inquest::sim {
 
 void PoisonPills::write(std::size_t writer, std::uint32_t run, PathId disk,
-                        const LedgerTold& told) {
+                        const LedgerView& told) {
     const auto stands = [&](const PoisonPill& word) {
         return std::any_of(told.condemned.begin(), told.condemned.end(), [&](const auto& known) {
             return known.index == word.index && known.member == word.condemned;

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
-#include "heartbeat/core/node/ledger_told.hpp"
+#include "heartbeat/core/node/ledger_view.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -28,7 +28,7 @@ class PoisonPills {
     /// That machine has the disk, and its ledger says this: it writes what is new to it, and takes
     /// away what it has written and what stands no more. What it wrote in another run it has
     /// forgotten.
-    void write(std::size_t writer, std::uint32_t run, PathId disk, const LedgerTold& told);
+    void write(std::size_t writer, std::uint32_t run, PathId disk, const LedgerView& told);
     const std::vector<PoisonPill>& all() const { return words_; }
 
  private:

@@ -36,7 +36,7 @@ Scribe::Scribe(ledger::Restored first, std::uint64_t seed)
     : random_(seed), disk_(std::move(first), random_.next()) {}
 
 void Scribe::start(Instant now, const IncarnationBegun& boot, const Timing& timing,
-                   agreement::Onlooker& onlooker) {
+                   agreement::LedgerObserver& onlooker) {
     const ledger::Restored& kept = disk_.open();
     told_durable_ = 0;
     introducing.reset();
@@ -45,7 +45,7 @@ void Scribe::start(Instant now, const IncarnationBegun& boot, const Timing& timi
     knows_disk_fails = false;
     agreement::Settings settings = settings_of(timing, boot.member, random_.next());
     settings.boot = boot;
-    settings.onlooker = &onlooker;
+    settings.observer = &onlooker;
     auto opened = agreement::Agreement::open(settings, kept, now);
     INQUEST_ASSERT(opened.has_value());  // this very program wrote it
     agreement_ = std::make_unique<agreement::Agreement>(std::move(*opened));

@@ -30,7 +30,7 @@ class Scribe {
     // The daemon.
     /// Its agreement begins with what the disk holds. The onlooker outlives it.
     void start(Instant now, const IncarnationBegun& boot, const Timing& timing,
-               agreement::Onlooker& onlooker);
+               agreement::LedgerObserver& onlooker);
     enum class Ending : std::uint8_t { cut, in_peace };
     void end(Ending ending, Bus& bus);
     bool runs() const { return agreement_ != nullptr; }

@@ -102,7 +102,7 @@ class World {
     bool has_clients() const { return clients_ask_; }
 
  private:
-    struct Eye final : agreement::Onlooker {
+    struct Eye final : agreement::LedgerObserver {
         World* world = nullptr;
         std::size_t place = 0;
         void stepped(const ledger::Event& event, const ledger::Standing& before,
@@ -203,7 +203,7 @@ class World {
                                               std::string& why_not);
     std::optional<ClusterEntry::Body> invitation_of(const Errand& errand, std::size_t asked,
                                                     std::string& why_not);
-    void answered(Errand& errand, const agreement::Handling& handling);
+    void answered(Errand& errand, const agreement::RequestStatus& handling);
     void fail(Errand& errand, const std::string& why);
     void hand_token(std::size_t newcomer, std::size_t inviting);
     void meet(const ClusterState& state);

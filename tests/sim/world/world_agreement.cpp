@@ -1,7 +1,7 @@
 // Agreements at work. Each has an alarm of its own beside its node's: what the bus brings is read
 // at once, and a node judges no sooner for it. This is
 // heartbeat/daemon/membership/agreement_runner.cpp with the world's bus, disk and time.
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "tests/sim/world/world.hpp"
 
 #include <utility>
@@ -25,7 +25,7 @@ std::int64_t seconds_of(Duration realtime) {
 bool announces_level(const agreement::SendMessage& message) {
     if (message.channel != agreement::Channel::request) return false;
     const auto request = agreement::decode_request(message.body);
-    return request && std::holds_alternative<agreement::LevelTold>(*request);
+    return request && std::holds_alternative<agreement::LevelReport>(*request);
 }
 
 }  // namespace
@@ -81,8 +81,8 @@ void World::wake_agreement(std::size_t place) {
     const Disk& disk = host.scribe().disk();
     const bool fails = now_ < disk.fails_until();
     if (std::exchange(host.scribe().knows_disk_fails, fails) != fails) {
-        using Space = agreement::SpaceTold::Space;
-        step_agreement(place, agreement::SpaceTold{fails ? Space::failing : Space::enough});
+        using Space = agreement::DiskStatus::Space;
+        step_agreement(place, agreement::DiskStatus{fails ? Space::failing : Space::enough});
         if (fails) put(Due::Kind::written, disk.fails_until(), place, disk.life());
     }
     for (const Bus::Parcel parcel : host.scribe().take_out()) {
@@ -196,12 +196,12 @@ void World::carry_out(std::size_t place, const agreement::Answered& told) {
     Scribe& scribe = hosts_[place].scribe();
     if (scribe.introducing == told.request) scribe.introducing.reset();
     if (scribe.telling_fence == told.request) scribe.telling_fence.reset();
-    if (told.handling.outcome == EntryRefusal::other_machine)
+    if (told.status.outcome == EntryRefusal::other_machine)
         scribe.introduces_at = now_ + boot_told_again;
     for (Errand& errand : errands_) {
         const bool meant = errand.waits && errand.asked == place && errand.entry &&
                            errand.entry->request == told.request;
-        if (meant) answered(errand, told.handling);
+        if (meant) answered(errand, told.status);
     }
 }
 
@@ -230,7 +230,7 @@ void World::introduce(std::size_t place) {
     const agreement::Agreement& agreement = host.scribe().agreement();
     if (agreement.coordinator() == nobody || host.scribe().introducing) return;
     if (now_ < host.scribe().introduces_at) return;
-    auto owed = agreement::introduction(agreement.state(), host.oneself());
+    auto owed = agreement::next_self_report(agreement.state(), host.own_status());
     if (!owed) return;
     ClusterEntry entry{.request = RequestId(people_.next() >> 1 | 1)};
     entry.body = std::move(*owed);

@@ -115,7 +115,7 @@ void World::tell_fence(std::size_t place) {
     Host& host = hosts_[place];
     if (!host.runs() || host.scribe().telling_fence) return;
     const agreement::Agreement& agreement = host.scribe().agreement();
-    auto owed = agreement.owed_answer();
+    auto owed = agreement.unrecorded_result();
     if (agreement.coordinator() == nobody || (!owed && !agreement.needs_barrier())) return;
     ClusterEntry entry{.request = RequestId(people_.next() >> 1 | 1)};
     entry.body = owed ? ClusterEntry::Body(std::move(*owed)) : NoChange{};

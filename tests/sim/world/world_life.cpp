@@ -170,8 +170,8 @@ std::optional<ClusterEntry::Body> World::invitation_of(const Errand& errand, std
     return std::nullopt;
 }
 
-void World::answered(Errand& errand, const agreement::Handling& handling) {
-    using Stage = agreement::Handling::Stage;
+void World::answered(Errand& errand, const agreement::RequestStatus& handling) {
+    using Stage = agreement::RequestStatus::Stage;
     errand.waits = false;
     // A request that is withdrawn never takes effect: the next try is another one.
     if (handling.stage == Stage::expired && handling.index != 0) errand.entry.reset();

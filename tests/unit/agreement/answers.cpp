@@ -92,7 +92,7 @@ TEST_CASE("answers: a deaf asker's request takes effect once") {
     world.forget();
     world.heal();
     CHECK(world.fate(request) == (has_snapshots ? "expired" : "accepted"));
-    if (has_snapshots) CHECK(world.answer(request)->handed);
+    if (has_snapshots) CHECK(world.answer(request)->was_sent);
     world.run(2s);
     CHECK_FALSE(world.is_maintained(2));
     CHECK(world.fault() == "");
@@ -114,8 +114,8 @@ TEST_CASE("answers: a request counts as withdrawn only by an entry") {
         is_withdrawn = false;
     }
     REQUIRE(world.fate(request) == "expired");
-    CHECK(world.answer(request)->handed == !is_withdrawn);
-    CHECK(world.answer(request)->holdup == Holdup::members_behind);
+    CHECK(world.answer(request)->was_sent == !is_withdrawn);
+    CHECK(world.answer(request)->blocker == Blocker::members_behind);
     world.heal();
     world.start(away);
     world.run(5s);

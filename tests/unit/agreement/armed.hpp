@@ -25,7 +25,7 @@ class ArmedWorld : public AgreementWorld {
 
     /// What this member's core is told of another one's condemnation; nothing: none stands.
     std::optional<KnownCondemnation> known(MemberId at, MemberId of) const {
-        for (const KnownCondemnation& each : member(at.value).told().condemned) {
+        for (const KnownCondemnation& each : member(at.value).ledger_view().condemned) {
             if (each.member == of) return each;
         }
         return std::nullopt;

@@ -34,7 +34,7 @@ std::optional<std::uint64_t> reported(const Actions& actions) {
         if (message == nullptr || message->channel != Channel::request) continue;
         const auto request = decode_request(message->body);
         REQUIRE(request.has_value());
-        if (const auto* report = std::get_if<Report>(&*request)) index = report->index;
+        if (const auto* report = std::get_if<ProgressReport>(&*request)) index = report->index;
     }
     return index;
 }
@@ -67,7 +67,7 @@ TEST_CASE("agreement: two histories that differ are told, once for each place") 
     const std::uint64_t hash = world.state(leader.value).hash;
     const MemberId other = world.follower();
     const auto report = [&](std::uint64_t at, std::uint64_t of) {
-        world.inject(leader, other, Channel::request, encode(Request(Report{at, of})));
+        world.inject(leader, other, Channel::request, encode(Request(ProgressReport{at, of})));
         return world.heard(leader.value).diverged.size();
     };
     CHECK(report(index, hash) == 0);
@@ -85,7 +85,7 @@ TEST_CASE(
     world.grow_to(2);
     const MemberId leader = world.coordinator();
     const MemberId other = world.follower();
-    const wire::Bytes report = encode(Request(Report{1, 1}));
+    const wire::Bytes report = encode(Request(ProgressReport{1, 1}));
     const auto strange = [&](MemberId to) { return world.member(to.value).refusals().not_for_us; };
     const std::uint64_t before = strange(leader) + strange(other);
     world.inject(leader, id(9), Channel::request, report);
@@ -117,7 +117,7 @@ TEST_CASE("agreement: a reply counts only of the coordinator, and of its term") 
         const Reply reply{.request = request,
                           .term = of_term,
                           .refusal = EntryRefusal::already,
-                          .holdup = Holdup::none};
+                          .blocker = Blocker::none};
         world.inject(asks, from, Channel::reply, encode(Answer(reply)));
         return world.answer(request).has_value();
     };
@@ -130,7 +130,7 @@ TEST_CASE("agreement: a reply counts only of the coordinator, and of its term") 
     CHECK_FALSE(refused(leader, term - 1));
     CHECK_FALSE(refused(leader, term + 1));
     REQUIRE(refused(leader, term));
-    CHECK(world.answer(request)->stage == Handling::Stage::refused);
+    CHECK(world.answer(request)->stage == RequestStatus::Stage::refused);
     CHECK(world.answer(request)->outcome == EntryRefusal::already);
 }
 
@@ -276,7 +276,7 @@ TEST_CASE("agreement: bytes that mean nothing are counted on every channel, and 
     Random random(45);
     ClusterEntry said = entry(MaintenanceSet{id(2), Maintenance::on}, 77);
     said.asked_by = id(2);
-    const wire::Bytes sound[] = {encode(Request(said)), encode(Request(Report{3, 4})),
+    const wire::Bytes sound[] = {encode(Request(said)), encode(Request(ProgressReport{3, 4})),
                                  encode(Answer(Reply{.request = RequestId(77)}))};
     const Channel channels[] = {Channel::ledger, Channel::snapshot, Channel::request,
                                 Channel::reply};
@@ -300,12 +300,12 @@ TEST_CASE("agreement: bytes that mean nothing are counted on every channel, and 
 TEST_CASE("agreement: messages have one form each") {
     Random random(46);
     ClusterEntry said = entry(Invited{newcomer(2)}, 77);
-    const wire::Bytes sound[] = {encode(Request(said)), encode(Request(Report{3, 4}))};
-    const Reply reply{RequestId(9), 8, EntryRefusal::already, Holdup::members_behind};
+    const wire::Bytes sound[] = {encode(Request(said)), encode(Request(ProgressReport{3, 4}))};
+    const Reply reply{RequestId(9), 8, EntryRefusal::already, Blocker::members_behind};
     CHECK(decode_request(sound[0]) == Request(said));
-    CHECK(decode_request(sound[1]) == Request(Report{3, 4}));
+    CHECK(decode_request(sound[1]) == Request(ProgressReport{3, 4}));
     CHECK(decode_answer(encode(Answer(reply))) == Answer(reply));
-    const Answer clock = ClockShown{-1};
+    const Answer clock = ClockReport{-1};
     CHECK(decode_answer(encode(clock)) == clock);
     int taken = 0;
     for (int i = 0; i < 20'000; ++i) {

@@ -1,7 +1,7 @@
 // Whom a member's bus reaches while members come and go, and what a node owes when it begins.
 #include "heartbeat/agreement/bus_peers.hpp"
 
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "tests/unit/agreement/world.hpp"
 #include "tests/unit/ledger/one.hpp"
 
@@ -21,7 +21,7 @@ TEST_CASE("company: a removed member is reached until its removal is over, and a
     bus_peers.follow({member(1), member(2), member(3)}, at(0s));
     bus_peers.follow({member(1), member(2)}, at(1s));
     CHECK(bus_peers.has(member(3)));
-    CHECK_FALSE(bus_peers.let_go(one.ledger, at(60s)));
+    CHECK_FALSE(bus_peers.expire(one.ledger, at(60s)));
     CHECK_MESSAGE(bus_peers.has(member(3)),
                   "its vote may settle its removal, however long that takes");
 
@@ -33,9 +33,9 @@ TEST_CASE("company: a removed member is reached until its removal is over, and a
         }
     }
     REQUIRE_FALSE(one.ledger.takes_part(member(3)));
-    CHECK_FALSE(bus_peers.let_go(one.ledger, at(69s)));
+    CHECK_FALSE(bus_peers.expire(one.ledger, at(69s)));
     CHECK_MESSAGE(bus_peers.has(member(3)), "the word that it was removed may still be on its way");
-    CHECK(bus_peers.let_go(one.ledger, at(70s)));
+    CHECK(bus_peers.expire(one.ledger, at(70s)));
     CHECK_FALSE(bus_peers.has(member(3)));
     CHECK(bus_peers.has(member(2)));
 }
@@ -46,7 +46,7 @@ TEST_CASE("company: one that is a member again is not leaving") {
     bus_peers.follow({member(1), member(4)}, at(0s));
     bus_peers.follow({member(1)}, at(1s));
     bus_peers.follow({member(1), member(4)}, at(2s));
-    CHECK_FALSE(bus_peers.let_go(one.ledger, at(100s)));
+    CHECK_FALSE(bus_peers.expire(one.ledger, at(100s)));
     CHECK(bus_peers.has(member(4)));
 }
 
@@ -78,8 +78,8 @@ TEST_CASE("company: who hears of no coordinator meets who came while it was away
     CHECK(bus_peers.meet(id(4), alone, at(1s)));
     CHECK(bus_peers.has(id(4)));
     CHECK_MESSAGE(bus_peers.meet(id(4), alone, at(9s)), "it beats on");
-    CHECK_FALSE(bus_peers.let_go(alone.ledger(), at(18s)));
-    CHECK_MESSAGE(bus_peers.let_go(alone.ledger(), at(19s)), "it has been silent for ten seconds");
+    CHECK_FALSE(bus_peers.expire(alone.ledger(), at(18s)));
+    CHECK_MESSAGE(bus_peers.expire(alone.ledger(), at(19s)), "it has been silent for ten seconds");
     CHECK_FALSE(bus_peers.has(id(4)));
 }
 
@@ -89,7 +89,7 @@ TEST_CASE("company: one that was met and is a member is let go no more") {
     BusPeers bus_peers = of_three();
     REQUIRE(bus_peers.meet(id(4), alone, at(1s)));
     bus_peers.follow({id(1), id(2), id(3), id(4)}, at(2s));
-    CHECK_FALSE(bus_peers.let_go(alone.ledger(), at(60s)));
+    CHECK_FALSE(bus_peers.expire(alone.ledger(), at(60s)));
     CHECK(bus_peers.has(id(4)));
 }
 
@@ -120,7 +120,7 @@ TEST_CASE("company: who was met is reached on when a coordinator is there, and o
     REQUIRE(world.run_until(5s, [&] { return alone.coordinator() != nobody; }));
     CHECK_MESSAGE(bus_peers.meet(id(4), alone, at(5s)), "it may be the one that leads");
     CHECK_FALSE(bus_peers.meet(id(5), alone, at(5s)));
-    CHECK_FALSE(bus_peers.let_go(alone.ledger(), at(14s)));
+    CHECK_FALSE(bus_peers.expire(alone.ledger(), at(14s)));
 }
 
 TEST_CASE("company: no more are met than a cluster has") {
@@ -130,7 +130,7 @@ TEST_CASE("company: no more are met than a cluster has") {
     for (int number = 4; number < 4 + static_cast<int>(members_max); ++number)
         CHECK(bus_peers.meet(id(number), alone, at(1s)));
     CHECK_FALSE(bus_peers.meet(id(1000), alone, at(1s)));
-    CHECK(bus_peers.let_go(alone.ledger(), at(11s)));
+    CHECK(bus_peers.expire(alone.ledger(), at(11s)));
     CHECK(bus_peers.meet(id(1000), alone, at(11s)));
 }
 
@@ -139,22 +139,22 @@ TEST_CASE("introduction: first the secret, then the boot, then nothing") {
     state.generation = 1;
     SecretDigest secret{};
     secret[0] = std::byte{7};
-    const Oneself oneself{member(2), Incarnation(3), 9, secret};
-    CHECK_MESSAGE(!introduction(state, oneself), "it is no member as far as it knows");
+    const OwnStatus oneself{member(2), Incarnation(3), 9, secret};
+    CHECK_MESSAGE(!next_self_report(state, oneself), "it is no member as far as it knows");
 
     state.members.push_back({.id = member(2), .name = "n2", .invitation = secret});
-    const auto shown = introduction(state, oneself);
+    const auto shown = next_self_report(state, oneself);
     REQUIRE(shown.has_value());
     CHECK(std::get<Joined>(*shown) == Joined{member(2), secret});
-    CHECK_FALSE(introduction(state, {member(2), Incarnation(3), 9, {}}));
+    CHECK_FALSE(next_self_report(state, {member(2), Incarnation(3), 9, {}}));
 
     state.members.front().standing = AgreedMember::Standing::joined;
-    const auto boot = introduction(state, oneself);
+    const auto boot = next_self_report(state, oneself);
     REQUIRE(boot.has_value());
     CHECK(std::get<IncarnationBegun>(*boot) == IncarnationBegun{member(2), Incarnation(3), 9});
     state.members.front().incarnation = Incarnation(3);
     state.members.front().boot_tag = 9;
-    CHECK_FALSE(introduction(state, oneself));
+    CHECK_FALSE(next_self_report(state, oneself));
 }
 
 }  // namespace inquest::test::bus_peers_test

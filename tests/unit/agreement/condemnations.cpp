@@ -50,7 +50,7 @@ TEST_CASE("agreement: whoever appends a condemnation stops granting, until it is
 }
 
 TEST_CASE("agreement: a voter with a bad disk steps down, and grants except to the condemned") {
-    for (const auto space : {SpaceTold::Space::low, SpaceTold::Space::failing}) {
+    for (const auto space : {DiskStatus::Space::low, DiskStatus::Space::failing}) {
         ArmedWorld world;
         const MemberId leader = world.coordinator();
         const MemberId lost = world.follower();
@@ -62,9 +62,9 @@ TEST_CASE("agreement: a voter with a bad disk steps down, and grants except to t
         world.run(10s);
         world.heal();
         world.run(2s);
-        CHECK(world.member(leader.value).told().grants);
+        CHECK(world.member(leader.value).ledger_view().grants);
         CHECK_MESSAGE(world.told(leader, lost) == Stage::appended, "it follows no truncation");
-        world.tell_space(leader, SpaceTold::Space::enough);
+        world.tell_space(leader, DiskStatus::Space::enough);
         CHECK(world.soon_told(lost, std::nullopt));
         CHECK(world.fault() == "");
     }

@@ -69,7 +69,7 @@ class FencedWorld : public ArmedWorld {
 
     /// Tells the others what its devices have answered, as a daemon does.
     void tell(MemberId from) {
-        if (const auto owed = member(from.value).owed_answer()) {
+        if (const auto owed = member(from.value).unrecorded_result()) {
             ClusterEntry::Body body = *owed;
             fate(ask(from, std::move(body)));
         }
@@ -96,7 +96,7 @@ TEST_CASE("agreement: a condemned node is switched off by one order, and a recei
     CHECK(word(world.receipt(lost)) == "power_off");
     world.keep_moving({lost}, 2min);
     CHECK_MESSAGE(world.orders().size() == 1, "nothing is asked twice");
-    CHECK_FALSE(world.member(leader.value).owed_answer().has_value());
+    CHECK_FALSE(world.member(leader.value).unrecorded_result().has_value());
     CHECK(world.soon_told(lost, Stage::proven));
     CHECK(world.fault() == "");
 }
@@ -297,7 +297,7 @@ TEST_CASE("agreement: an order is taken back when nobody waits for it any more")
     REQUIRE(dropped.size() == 1);
     CHECK(dropped.front() == world.orders().front().id);
     world.reply(leader, {world.orders().front().id, FenceStatus::failed, "too late"});
-    CHECK_FALSE(world.member(leader.value).owed_answer().has_value());
+    CHECK_FALSE(world.member(leader.value).unrecorded_result().has_value());
     // The word is taken back: the same attempt goes on, and the device may have acted meanwhile.
     REQUIRE(world.fate(world.ask(leader, ConfirmationRevoked{lost, world.condemnation(lost).index,
                                                              "alice"})) == "accepted");

@@ -88,7 +88,7 @@ TEST_CASE("agreement: a member whose program is too old takes no part, and grant
     CHECK(world.member(old.value).coordinator() == nobody);
     // What it cannot read is not in its log: an acknowledgement would say that it heeds it.
     CHECK(world.member(old.value).ledger().log().last() == last);
-    CHECK(world.member(old.value).told().grants);
+    CHECK(world.member(old.value).ledger_view().grants);
     CHECK(world.heard(old.value).unreadable.empty());
 
     // The others go on without it, and it says why nothing is done that is asked of it.
@@ -96,7 +96,7 @@ TEST_CASE("agreement: a member whose program is too old takes no part, and grant
     REQUIRE(leader != old);
     CHECK(world.fate(world.ask(leader, ArmedSet{Armed::yes})) == "accepted");
     const RequestId request = world.ask(old, ArmedSet{Armed::no});
-    CHECK(world.member(old.value).handling(request)->holdup == Holdup::outdated);
+    CHECK(world.member(old.value).request_status(request)->blocker == Blocker::outdated);
 
     // Started again, as after its upgrade, it follows.
     world.crash(old);

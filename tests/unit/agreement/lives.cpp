@@ -2,7 +2,7 @@
 // members agree on it, all along and in the end.
 #include "tests/unit/lives.hpp"
 
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "tests/unit/agreement/world.hpp"
 
 #include <doctest/doctest.h>
@@ -147,7 +147,7 @@ class Trouble {
     void say_self_fencing(MemberId member) {
         if (!world_.runs(member)) return;
         const Agreement& own = world_.member(member.value);
-        Oneself oneself{.self = member};
+        OwnStatus oneself{.self = member};
         if (const AgreedMember* self = own.state().member(member)) {
             oneself.incarnation = self->incarnation;
             oneself.boot_tag = self->boot_tag;
@@ -155,14 +155,15 @@ class Trouble {
         oneself.watchdog = Watchdog{WatchdogKind::hardware, Trusted::yes, 5s};
         oneself.guests = draw(2) == 0 ? RunningVms::none : RunningVms::some;
         oneself.durable = own.is_durable();
-        const auto owed = introduction(own.state(), oneself);
+        const auto owed = next_self_report(own.state(), oneself);
         if (owed && !std::holds_alternative<IncarnationBegun>(*owed)) world_.ask(member, *owed, 5s);
     }
     /// All stopwatches have run out.
     void wait_long() {
         for (const MemberId observer : world_.running()) {
             Proposals proposals;
-            for (const KnownCondemnation& known : world_.member(observer.value).told().condemned) {
+            for (const KnownCondemnation& known :
+                 world_.member(observer.value).ledger_view().condemned) {
                 if (known.self_fence_wait)
                     proposals.elapsed.push_back(
                         {known.member, known.index, *known.self_fence_wait});
@@ -174,7 +175,8 @@ class Trouble {
     void hear(MemberId member) {
         for (const MemberId observer : world_.running()) {
             Proposals proposals;
-            for (const KnownCondemnation& known : world_.member(observer.value).told().condemned) {
+            for (const KnownCondemnation& known :
+                 world_.member(observer.value).ledger_view().condemned) {
                 if (known.member == member) proposals.acquit.push_back({member, known.index});
             }
             world_.move(observer, proposals);
@@ -308,10 +310,10 @@ class Trouble {
         const auto answer = world_.answer(asked.request);
         if (!answer) return;
         switch (answer->stage) {
-            case Handling::Stage::waiting: life_.fault = "answered as waiting"; return;
-            case Handling::Stage::expired: ++life_.expired; return;
-            case Handling::Stage::refused: ++life_.refused; return;
-            case Handling::Stage::handled: break;
+            case RequestStatus::Stage::waiting: life_.fault = "answered as waiting"; return;
+            case RequestStatus::Stage::expired: ++life_.expired; return;
+            case RequestStatus::Stage::refused: ++life_.refused; return;
+            case RequestStatus::Stage::handled: break;
         }
         ++(answer->outcome == EntryRefusal::none ? life_.handled : life_.refused);
         for (const AgreedMember& member : state.members) {

@@ -186,7 +186,7 @@ TEST_CASE("agreement: a member knows how far its clock of day is from the coordi
     CHECK(world.run_until(5s, [&] { return is_about(75); }));
     world.set_clock(leader, 150);
     CHECK(world.run_until(5s, [&] { return is_about(-75); }));
-    world.inject(other, leader, Channel::reply, encode(Answer(ClockShown{INT64_MIN})));
+    world.inject(other, leader, Channel::reply, encode(Answer(ClockReport{INT64_MIN})));
     CHECK(is_about(-75));
     world.isolate(other);
     CHECK(world.run_until(20s, [&] { return !ahead(); }));
@@ -276,8 +276,8 @@ TEST_CASE("agreement: the next key waits for who has not seen the last one take 
     const RequestId next = world.ask(leader, KeyAdded{key(3)}, 10s);
     world.run(8s);
     if (world.state(lost.value).keys.front().number == KeyNumber{1}) {
-        REQUIRE(world.member(leader.value).handling(next).has_value());
-        CHECK(world.member(leader.value).handling(next)->holdup == Holdup::members_behind);
+        REQUIRE(world.member(leader.value).request_status(next).has_value());
+        CHECK(world.member(leader.value).request_status(next)->blocker == Blocker::members_behind);
     }
     world.heal();
     CHECK(world.fate(next) == "accepted");

@@ -11,14 +11,14 @@ using namespace agreement;
 
 namespace {
 
-using Stage = Handling::Stage;
+using Stage = RequestStatus::Stage;
 using Space = AgreementWorld::Space;
 
-Holdup holdup(const AgreementWorld& world, MemberId member, RequestId request) {
-    const auto handling = world.member(member.value).handling(request);
+Blocker holdup(const AgreementWorld& world, MemberId member, RequestId request) {
+    const auto handling = world.member(member.value).request_status(request);
     REQUIRE(handling.has_value());
     CHECK(handling->stage == Stage::waiting);
-    return handling->holdup;
+    return handling->blocker;
 }
 
 }  // namespace
@@ -34,10 +34,10 @@ TEST_CASE("requests: at any member, handled, with all members' states showing it
         for (int other = 1; other <= 3; ++other) {
             REQUIRE(world.state(other).request(request) != nullptr);
             CHECK(world.state(other).request(request)->index == world.answer(request)->index);
-            CHECK(world.member(other).handling(request)->stage == Stage::handled);
+            CHECK(world.member(other).request_status(request)->stage == Stage::handled);
         }
     }
-    CHECK_FALSE(world.member(1).handling(RequestId(12345)).has_value());
+    CHECK_FALSE(world.member(1).request_status(RequestId(12345)).has_value());
     CHECK(world.fault() == "");
 }
 
@@ -50,7 +50,7 @@ TEST_CASE("requests: a refusal is committed at once, wherever the request is ask
         CHECK(world.fate(request, 1s) == "no-member");
         world.run(100ms);
         CHECK(world.state(1).index == before + 1);
-        CHECK(world.member(number).handling(request)->outcome == EntryRefusal::no_member);
+        CHECK(world.member(number).request_status(request)->outcome == EntryRefusal::no_member);
     }
     CHECK(world.fault() == "");
 }
@@ -70,12 +70,12 @@ TEST_CASE("requests: a removal that would leave too few waits, and is withdrawn"
         CAPTURE(asked.value);
         const RequestId request = world.ask(asked, Removed{other, key(7)}, 3s);
         world.run(2s);
-        CHECK(holdup(world, asked, request) == Holdup::majority_away);
+        CHECK(holdup(world, asked, request) == Blocker::majority_away);
         world.run(2s);
-        const auto handling = world.member(asked.value).handling(request);
+        const auto handling = world.member(asked.value).request_status(request);
         REQUIRE(handling.has_value());
         CHECK(handling->stage == Stage::expired);
-        CHECK_FALSE(handling->handed);
+        CHECK_FALSE(handling->was_sent);
     }
     CHECK(world.state(leads.value).member(other) != nullptr);
     CHECK(world.fate(world.ask(leads, Removed{lost, key(7)}, 5s)) == "accepted");
@@ -135,7 +135,7 @@ TEST_CASE("requests: asked again, they are answered again and done once") {
     world.grow_to(3);
     const RequestId request = world.ask(world.follower(), ArmedSet{Armed::yes});
     CHECK(world.fate(request) == "accepted");
-    const Handling first = *world.answer(request);
+    const RequestStatus first = *world.answer(request);
     const auto asked = world.asked();
     const auto said = std::find_if(asked.begin(), asked.end(),
                                    [&](const auto& one) { return one.request == request; });
@@ -156,12 +156,12 @@ TEST_CASE("requests: without a coordinator they wait and say so, and expire at t
     world.run(2s);
     const RequestId request = world.ask(alone, ArmedSet{Armed::yes}, 3s);
     world.run(2900ms);
-    CHECK(holdup(world, alone, request) == Holdup::no_coordinator);
+    CHECK(holdup(world, alone, request) == Blocker::no_coordinator);
     CHECK_FALSE(world.answer(request).has_value());
     world.run(200ms);
     REQUIRE(world.answer(request).has_value());
     CHECK(world.answer(request)->stage == Stage::expired);
-    CHECK(world.answer(request)->holdup == Holdup::no_coordinator);
+    CHECK(world.answer(request)->blocker == Blocker::no_coordinator);
     // Asked again once it is back, it is handled after all.
     world.heal();
     const auto asked = world.asked();
@@ -180,12 +180,12 @@ TEST_CASE(
     world.isolate(leader);
     const RequestId request = world.ask(leader, ArmedSet{Armed::yes});
     world.run(100ms);
-    CHECK(holdup(world, leader, request) == Holdup::none);
+    CHECK(holdup(world, leader, request) == Blocker::none);
     const RequestId change = world.ask(leader, Invited{newcomer(4)});
     world.run(100ms);
-    CHECK(holdup(world, leader, change) == Holdup::busy);
+    CHECK(holdup(world, leader, change) == Blocker::busy);
     world.run(3s);
-    CHECK(holdup(world, leader, request) == Holdup::no_coordinator);
+    CHECK(holdup(world, leader, request) == Blocker::no_coordinator);
     world.heal();
     CHECK(world.fate(request) == "accepted");
     CHECK(world.fate(change) == "accepted");
@@ -199,7 +199,7 @@ TEST_CASE("requests: one that is not heard is asked for an answer again") {
     world.cut(asks, world.coordinator());
     const RequestId request = world.ask(asks, ArmedSet{Armed::yes});
     world.run(300ms);
-    CHECK(holdup(world, asks, request) == Holdup::no_answer);
+    CHECK(holdup(world, asks, request) == Blocker::no_answer);
     world.heal();
     CHECK(world.fate(request, 2s) == "accepted");
     CHECK(world.fault() == "");
@@ -212,11 +212,11 @@ TEST_CASE("requests: changes of members go one by one, and say so") {
     world.weather.delay_max = 50ms;
     const RequestId first = world.ask(leader, MaintenanceSet{leader, Maintenance::on});
     const RequestId second = world.ask(leader, Invited{newcomer(4)});
-    CHECK(holdup(world, leader, first) == Holdup::none);
-    CHECK(holdup(world, leader, second) == Holdup::busy);
+    CHECK(holdup(world, leader, first) == Blocker::none);
+    CHECK(holdup(world, leader, second) == Blocker::busy);
     CHECK(world.fate(second) == "accepted");
     const RequestId third = world.ask(leader, Removed{id(4), key(2)});
-    CHECK(holdup(world, leader, third) == Holdup::change_pending);
+    CHECK(holdup(world, leader, third) == Blocker::change_pending);
     CHECK(world.fate(third) == "accepted");
     CHECK(world.fault() == "");
 }
@@ -234,7 +234,7 @@ TEST_CASE("requests: so many wait at one member and no more") {
     }
     const RequestId more = world.ask(alone, ArmedSet{Armed::yes}, 5s);
     CHECK(world.fate(more, 1s) == "expired");
-    CHECK(world.answer(more)->holdup == Holdup::busy);
+    CHECK(world.answer(more)->blocker == Blocker::busy);
     world.run(6s);
     for (const RequestId request : requests) CHECK(world.fate(request, 1s) == "expired");
     CHECK_FALSE(world.answer(world.ask(alone, ArmedSet{Armed::yes}, 5s)).has_value());
@@ -257,7 +257,7 @@ TEST_CASE("space: without room a member takes no part, says so, and comes back")
           "accepted");
     world.run(2s);
     CHECK(world.state(number).index == index);
-    CHECK(holdup(world, full, request) == Holdup::no_space);
+    CHECK(holdup(world, full, request) == Blocker::no_space);
     world.tell_space(full, Space::enough);
     CHECK(world.fate(request, 2s) == "accepted");
     CHECK(world.fault() == "");
@@ -269,7 +269,7 @@ TEST_CASE("space: a request at a member without room expires like any other") {
     world.tell_space(id(1), Space::low);
     const RequestId request = world.ask(id(1), ArmedSet{Armed::yes}, 2s);
     CHECK(world.fate(request, 3s) == "expired");
-    CHECK(world.answer(request)->holdup == Holdup::no_space);
+    CHECK(world.answer(request)->blocker == Blocker::no_space);
     CHECK(world.fault() == "");
 }
 

@@ -1,6 +1,6 @@
 // Self-fencing times on their way: what a boot owes to say of itself, what a core is told of it,
 // and who makes receipts of it.
-#include "heartbeat/agreement/introduction.hpp"
+#include "heartbeat/agreement/self_reports.hpp"
 #include "tests/unit/agreement/armed.hpp"
 
 #include <doctest/doctest.h>
@@ -36,7 +36,7 @@ ClusterState state_with_boot() {
 }
 
 /// n2 itself: its watchdog is open, guests run, and all is on its disk.
-Oneself second() {
+OwnStatus second() {
     return {.self = id(2),
             .incarnation = boot,
             .boot_tag = boot_tag,
@@ -107,7 +107,7 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
     enum class Owed : std::uint8_t { nothing, boot, self_fencing, release };
     struct Row {
         const char* why;
-        void (*change)(ClusterState&, Oneself&);
+        void (*change)(ClusterState&, OwnStatus&);
         Owed owed;
     };
     const Row rows[] = {
@@ -180,9 +180,9 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
     for (const Row& row : rows) {
         CAPTURE(row.why);
         ClusterState state = state_with_boot();
-        Oneself oneself = second();
+        OwnStatus oneself = second();
         row.change(state, oneself);
-        const auto said = introduction(state, oneself);
+        const auto said = next_self_report(state, oneself);
         REQUIRE(said.has_value() == (row.owed != Owed::nothing));
         switch (row.owed) {
             case Owed::nothing: break;
@@ -203,38 +203,40 @@ TEST_CASE("introduction: what a boot says of its watchdog, and of its guests onc
 TEST_CASE("introduction: what is owed is accepted, and then it is owed no more") {
     Told told = cluster_of(3);
     told.accept(ArmedSet{Armed::yes});
-    Oneself oneself = second();
+    OwnStatus oneself = second();
     const auto tell = [&] {
-        const auto said = introduction(told.state, oneself);
+        const auto said = next_self_report(told.state, oneself);
         REQUIRE(said.has_value());
         told.accept(*said);
     };
     tell();  // its boot
     tell();  // its self-fencing times
-    CHECK_FALSE(introduction(told.state, oneself).has_value());
+    CHECK_FALSE(next_self_report(told.state, oneself).has_value());
     told.accept(with_lease(told.state, 60s));
-    CHECK_MESSAGE(!introduction(told.state, oneself), "a longer lease is in its terms already");
+    CHECK_MESSAGE(!next_self_report(told.state, oneself), "a longer lease is in its terms already");
     told.accept(with_lease(told.state, 10s));
     tell();
-    CHECK_FALSE(introduction(told.state, oneself).has_value());
+    CHECK_FALSE(next_self_report(told.state, oneself).has_value());
     Condemned said{.member = id(2), .incarnation = boot, .silence = 3s};
     said.witnesses.push_back(id(1));
     said.witnesses.push_back(id(3));
     told.accept(said);
     told.accept(with_lease(told.state, 5s));
-    CHECK_FALSE(introduction(told.state, oneself).has_value());
+    CHECK_FALSE(next_self_report(told.state, oneself).has_value());
     oneself.guests = RunningVms::none;
     tell();
-    CHECK_FALSE(introduction(told.state, oneself).has_value());
+    CHECK_FALSE(next_self_report(told.state, oneself).has_value());
     told.accept(Acquitted{id(2), told.state.member(id(2))->condemnation->index});
     tell();  // the shorter lease, by now
-    CHECK_FALSE(introduction(told.state, oneself).has_value());
+    CHECK_FALSE(next_self_report(told.state, oneself).has_value());
 }
 
 TEST_CASE("agreement: a lease is no longer than timings allow that stand in the log") {
     ArmedWorld world;
     const MemberId leader = world.coordinator();
-    const auto at_most = [&](MemberId at) { return world.member(at.value).told().lease_at_most; };
+    const auto at_most = [&](MemberId at) {
+        return world.member(at.value).ledger_view().lease_at_most;
+    };
     REQUIRE(at_most(leader) == Duration::max());
     // They all write it, and the leader does not hear of that.
     for (const MemberId follower : world.followers()) world.cut(follower, leader);
@@ -258,7 +260,7 @@ TEST_CASE("agreement: a lease is no longer than timings allow that stand in the 
 TEST_CASE("agreement: timings that are truncated shorten no lease any more") {
     ArmedWorld world;
     const MemberId leader = world.coordinator();
-    const auto at_most = [&] { return world.member(leader.value).told().lease_at_most; };
+    const auto at_most = [&] { return world.member(leader.value).ledger_view().lease_at_most; };
     world.isolate(leader);
     world.ask(leader, with_lease(world.state(leader.value), 10s), 1s);
     REQUIRE(at_most() == 10s);
@@ -282,7 +284,7 @@ TEST_CASE("agreement: timings that are truncated shorten no lease any more") {
 TEST_CASE("agreement: of several timings that wait for their turn the shortest lease holds") {
     ArmedWorld world;
     const MemberId behind = world.follower();
-    const auto at_most = [&] { return world.member(behind.value).told().lease_at_most; };
+    const auto at_most = [&] { return world.member(behind.value).ledger_view().lease_at_most; };
     const ledger::Index committed = world.member(behind.value).ledger().committed();
     for (const Duration lease : {60s, 8s, 20s}) {
         const TimingSet set = with_lease(world.state(behind.value), lease);

@@ -103,7 +103,7 @@ void AgreementWorld::isolate(MemberId member) {
     }
 }
 
-void AgreementWorld::tell_space(MemberId member, Space space) { step(member, SpaceTold{space}); }
+void AgreementWorld::tell_space(MemberId member, Space space) { step(member, DiskStatus{space}); }
 
 void AgreementWorld::move(MemberId member, const Proposals& proposals) { step(member, proposals); }
 
@@ -149,7 +149,7 @@ void AgreementWorld::ask_again(MemberId member, const ClusterEntry& said, Durati
     if (runs(member)) step(member, Ask{own, now_ + members_.at(member).clock + within});
 }
 
-std::optional<Handling> AgreementWorld::answer(RequestId request) const {
+std::optional<RequestStatus> AgreementWorld::answer(RequestId request) const {
     const auto known = answers_.find(request);
     return known == answers_.end() ? std::nullopt : std::optional(known->second);
 }
@@ -159,10 +159,10 @@ std::string AgreementWorld::fate(RequestId request, Duration longest) {
     const auto known = answer(request);
     if (!known) return "unanswered";
     switch (known->stage) {
-        case Handling::Stage::waiting: break;
-        case Handling::Stage::handled: return std::string(word(known->outcome));
-        case Handling::Stage::refused: return "refused: " + std::string(word(known->outcome));
-        case Handling::Stage::expired: return "expired";
+        case RequestStatus::Stage::waiting: break;
+        case RequestStatus::Stage::handled: return std::string(word(known->outcome));
+        case RequestStatus::Stage::refused: return "refused: " + std::string(word(known->outcome));
+        case RequestStatus::Stage::expired: return "expired";
     }
     return "waiting";
 }
@@ -376,11 +376,11 @@ void AgreementWorld::carry_out(MemberId id, const StateReplaced&) {
 
 /// Whoever is told that it is handled finds it so in the state.
 void AgreementWorld::carry_out(MemberId id, const Answered& answered) {
-    answers_[answered.request] = answered.handling;
-    if (answered.handling.stage != Handling::Stage::handled) return;
+    answers_[answered.request] = answered.status;
+    if (answered.status.stage != RequestStatus::Stage::handled) return;
     const HandledRequest* shown = members_.at(id).agreement->state().request(answered.request);
-    if (shown == nullptr || shown->outcome != answered.handling.outcome ||
-        shown->index != answered.handling.index)
+    if (shown == nullptr || shown->outcome != answered.status.outcome ||
+        shown->index != answered.status.index)
         violated(id, "answered what its state does not show");
 }
 
@@ -453,7 +453,7 @@ void AgreementWorld::compare_leases(MemberId id) {
             if (agreed.self_fencing) leases_[agreed.id] = agreed.self_fencing->lease;
         }
     }
-    const LedgerTold told = member.agreement->told();
+    const LedgerView told = member.agreement->ledger_view();
     Duration lease = std::min(state.timing.lease, told.lease_at_most);
     const bool condemned = std::any_of(told.condemned.begin(), told.condemned.end(),
                                        [&](const auto& known) { return known.member == id; });
@@ -473,14 +473,14 @@ void AgreementWorld::compare_leases(MemberId id) {
 /// is committed, of no voters that anybody names do so many grant that they block a majority.
 void AgreementWorld::compare_grants(MemberId id) {
     if (condemned_.empty()) return;
-    const LedgerTold named = members_.at(id).agreement->told();
+    const LedgerView named = members_.at(id).agreement->ledger_view();
     if (named.voters.empty()) return;
     for (const auto& [condemned, condemnation] : condemned_) {
         std::size_t granting = 0;
         for (const MemberId voter : named.voters) {
             const auto found = members_.find(voter);
             if (found == members_.end() || found->second.agreement == nullptr) continue;
-            const LedgerTold told = found->second.agreement->told();
+            const LedgerView told = found->second.agreement->ledger_view();
             const auto stands = [&, whom = condemned,
                                  of = condemnation.incarnation](const KnownCondemnation& known) {
                 return known.member == whom && known.incarnation >= of;

@@ -31,7 +31,7 @@ using sim::LedgerDisk;
 
 class AgreementWorld {
  public:
-    using Space = agreement::SpaceTold::Space;
+    using Space = agreement::DiskStatus::Space;
 
     struct Weather {
         Duration delay_max{2ms};
@@ -79,7 +79,7 @@ class AgreementWorld {
     // Requests.
     RequestId ask(MemberId member, ClusterEntry::Body body, Duration within = 20s);
     void ask_again(MemberId member, const ClusterEntry& entry, Duration within = 20s);
-    std::optional<agreement::Handling> answer(RequestId request) const;
+    std::optional<agreement::RequestStatus> answer(RequestId request) const;
     /// Runs until it is answered: "accepted", a refusal's word, "refused: " and one, or "expired".
     std::string fate(RequestId request, Duration longest = 25s);
 
@@ -201,7 +201,7 @@ class AgreementWorld {
     std::uint64_t steps_ = 0;
     std::uint64_t unheard_ = 0;
     std::map<RequestId, ClusterEntry> asked_;
-    std::map<RequestId, agreement::Handling> answers_;
+    std::map<RequestId, agreement::RequestStatus> answers_;
     std::map<std::uint64_t, std::uint64_t> hashes_;  ///< by index
     std::map<RequestId, HandledRequest> handled_;    ///< as first seen on any member
     std::map<MemberId, Condemnation> condemned_;     ///< those that stand, as first seen on any

@@ -28,8 +28,8 @@ struct Proposing {
                 },
             .handling =
                 [this](RequestId) {
-                    return agreement::Handling{.stage = agreement::Handling::Stage::handled,
-                                               .outcome = last};
+                    return agreement::RequestStatus{
+                        .stage = agreement::RequestStatus::Stage::handled, .outcome = last};
                 }};
         for (int i = 0; i < turns; ++i) proposals.press(cluster.told.state, requests);
     }

@@ -43,8 +43,8 @@ agreement::Applied applied(const ClusterEntry& entry, std::uint64_t index,
 }
 
 agreement::Answered handled(const ClusterEntry& entry, std::uint64_t index) {
-    using Stage = agreement::Handling::Stage;
-    return {entry.request, {Stage::handled, agreement::Holdup::none, EntryRefusal::none, index}};
+    using Stage = agreement::RequestStatus::Stage;
+    return {entry.request, {Stage::handled, agreement::Blocker::none, EntryRefusal::none, index}};
 }
 
 Scenario story(const std::string& text) {
@@ -172,19 +172,21 @@ TEST_SUITE("sim.ledger") {
         }
         SUBCASE("refused for what was never so") {
             history.answered(
-                {RequestId(2), {agreement::Handling::Stage::refused, {}, EntryRefusal::already}},
+                {RequestId(2),
+                 {agreement::RequestStatus::Stage::refused, {}, EntryRefusal::already}},
                 faults);
             CHECK(faults.size() == 1);
         }
         SUBCASE("withdrawn, and done") {
-            history.answered({RequestId(2), {agreement::Handling::Stage::expired}}, faults);
+            history.answered({RequestId(2), {agreement::RequestStatus::Stage::expired}}, faults);
             CHECK(faults.empty());
             history.applied(applied(request(2), 6), faults);
             CHECK(faults.size() == 1);
         }
         SUBCASE("unknown, and done") {
             history.answered(
-                {RequestId(2), {.stage = agreement::Handling::Stage::expired, .handed = true}},
+                {RequestId(2),
+                 {.stage = agreement::RequestStatus::Stage::expired, .was_sent = true}},
                 faults);
             history.applied(applied(request(2), 6), faults);
             CHECK(faults.empty());

@@ -50,7 +50,7 @@ struct Heard {
         return [this](const Answer& answer) {
             if (const auto* done = std::get_if<Persisted>(&answer)) {
                 persisted.push_back(done->number);
-            } else if (const auto* told = std::get_if<SpaceTold>(&answer)) {
+            } else if (const auto* told = std::get_if<SpaceChanged>(&answer)) {
                 space.push_back(told->space);
             } else if (const auto* failed = std::get_if<Failed>(&answer)) {
                 failures.push_back(failed->line);

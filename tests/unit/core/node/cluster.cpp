@@ -202,9 +202,9 @@ void Cluster::wake(Host& host) {
     if (host.wakes_at_once >= wakes_at_once_max) FAIL("the node wakes without end");
 }
 
-void Cluster::tell(std::string_view node, const LedgerTold& told) { step(host(node), told); }
+void Cluster::tell(std::string_view node, const LedgerView& told) { step(host(node), told); }
 
-void Cluster::tell_all(const LedgerTold& told) {
+void Cluster::tell_all(const LedgerView& told) {
     for (Host& host : hosts_) {
         if (host.node != nullptr) step(host, told);
     }

@@ -100,8 +100,8 @@ class Cluster {
     void drown(std::string_view node, std::string_view path);
 
     /// What a node's ledger, or that of every node that is on, says from now on.
-    void tell(std::string_view node, const LedgerTold& told);
-    void tell_all(const LedgerTold& told);
+    void tell(std::string_view node, const LedgerView& told);
+    void tell_all(const LedgerView& told);
 
     /// Hands a beat to a node as if it had just come on that path.
     void inject(std::string_view to, std::string_view path, const Beat& beat);

@@ -17,13 +17,13 @@ Electorate among(std::initializer_list<int> numbers) {
     return voters;
 }
 
-LedgerTold armed() {
+LedgerView armed() {
     return {.voters = among({1, 2, 3}), .grants = true, .armed = true, .condemned = {}};
 }
 
 /// The same, with n3's first boot condemned.
-LedgerTold condemned(Stage stage, std::uint32_t boot = 1) {
-    LedgerTold told = armed();
+LedgerView condemned(Stage stage, std::uint32_t boot = 1) {
+    LedgerView told = armed();
     told.condemned.push_back({MemberId(3), Incarnation(boot), entry, stage});
     return told;
 }
@@ -225,7 +225,7 @@ TEST_SUITE("core: condemnations") {
     TEST_CASE("who is heard although a device has switched it off is not called alive") {
         Cluster cluster({});
         cluster.run(2s);
-        LedgerTold told = condemned(Stage::proven);
+        LedgerView told = condemned(Stage::proven);
         told.condemned[0].receipt = Receipt::power_off;
         cluster.tell_all(told);
         cluster.run(1s);

@@ -47,7 +47,7 @@ class Listener {
     void learn(bool grants) {
         learn({.voters = three(), .grants = grants, .armed = false, .condemned = {}});
     }
-    void learn(const LedgerTold& told) {
+    void learn(const LedgerView& told) {
         Actions out;
         node_.step(now_, told, out);
     }
@@ -142,7 +142,7 @@ TEST_SUITE("core: grants") {
         for (const Row& row : rows) {
             CAPTURE(row.why);
             Listener listener;
-            LedgerTold told{.voters = three(), .grants = true, .armed = true, .condemned = {}};
+            LedgerView told{.voters = three(), .grants = true, .armed = true, .condemned = {}};
             told.condemned.push_back({n2, Incarnation(row.condemned), 9, row.stage});
             listener.hear(listener.beat(n2, Sequence(0)));
             listener.hear(listener.beat(n3, Sequence(0)));
@@ -159,7 +159,7 @@ TEST_SUITE("core: grants") {
         Listener listener;
         listener.learn(true);
         const std::vector<Beat> sent = listener.beats();
-        LedgerTold told{.voters = three(), .grants = true, .armed = true, .condemned = {}};
+        LedgerView told{.voters = three(), .grants = true, .armed = true, .condemned = {}};
         told.condemned.push_back({n1, boot, 9, KnownCondemnation::Stage::appended});
         listener.learn(told);
         listener.hear(listener.beat(n2, sent.back().sequence));
@@ -251,7 +251,7 @@ TEST_CASE("in a cluster of 64 every member has its grant on every path within se
     Instant now{};
     Node node(cluster_config(64, 2), {.self = n1, .incarnation = boot, .session = run}, now);
     Actions out;
-    node.step(now, LedgerTold{.voters = three(), .grants = true}, out);
+    node.step(now, LedgerView{.voters = three(), .grants = true}, out);
     for (std::uint16_t peer = 2; peer <= 64; ++peer) {
         const Beat beat{.sender = MemberId(peer), .incarnation = boot, .session = run, .paths = 2};
         node.step(now, BeatHeard{beat, beat.path, now}, out);

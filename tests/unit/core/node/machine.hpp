@@ -39,7 +39,7 @@ inline Electorate three() {
     return voters;
 }
 
-inline LedgerTold armed() {
+inline LedgerView armed() {
     return {.voters = three(), .grants = true, .armed = true, .condemned = {}};
 }
 
@@ -52,8 +52,8 @@ inline KnownCondemnation third(Stage stage, std::optional<Duration> wait,
             .self_fence_wait = wait};
 }
 
-inline LedgerTold condemned(const KnownCondemnation& known) {
-    LedgerTold told = armed();
+inline LedgerView condemned(const KnownCondemnation& known) {
+    LedgerView told = armed();
     told.condemned.push_back(known);
     return told;
 }

@@ -195,7 +195,7 @@ TEST_SUITE("core.restarts") {
             INFO(each.name);
             Cluster cluster({.nodes = 3, .paths = 2});
             const std::uint32_t own = cluster.boot("n3").tag;
-            LedgerTold told;
+            LedgerView told;
             told.boots.push_back(
                 {MemberId(3), Incarnation(each.number), each.floor ? 0 : own + each.tag_ahead});
             if (!each.told_first) cluster.run(5s);
@@ -213,7 +213,7 @@ TEST_SUITE("core.restarts") {
         Cluster cluster({.nodes = 2, .paths = 1});
         cluster.run(5s);
         const Cluster::Boot lost = cluster.boot("n2");
-        LedgerTold told;
+        LedgerView told;
         told.boots.push_back({MemberId(2), Incarnation(1), lost.tag + 1});
         cluster.tell("n1", told);
         cluster.run(5s);

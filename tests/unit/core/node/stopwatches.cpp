@@ -24,8 +24,8 @@ KnownCondemnation known(Stage stage, std::uint64_t index = entry, int member = 3
             .stage = stage};
 }
 
-LedgerTold told(std::initializer_list<KnownCondemnation> condemned) {
-    LedgerTold told;
+LedgerView told(std::initializer_list<KnownCondemnation> condemned) {
+    LedgerView told;
     for (const KnownCondemnation& each : condemned) told.condemned.push_back(each);
     return told;
 }
@@ -120,7 +120,7 @@ TEST_SUITE("core: stopwatches") {
     TEST_CASE("what it survives, and what begins anew") {
         struct Row {
             const char* why;
-            LedgerTold next;                  ///< told at 10 s
+            LedgerView next;                  ///< told at 10 s
             std::optional<Duration> elapsed;  ///< of `entry`, at 15 s
         };
         const Row rows[] = {
@@ -167,7 +167,7 @@ TEST_SUITE("core: stopwatches") {
 
     TEST_CASE("each member has its own") {
         Stopwatches stopwatches = running();
-        LedgerTold all;
+        LedgerView all;
         for (std::size_t i = 0; i < members_max; ++i)
             all.condemned.push_back(known(Stage::committed, entry + i, static_cast<int>(i) + 1));
         stopwatches.follow(all);

@@ -231,7 +231,7 @@ TEST_SUITE("core.keeper") {
 
     TEST_CASE("a keeper's beats earn no grant") {
         Cluster cluster({.nodes = 3, .paths = 1});
-        LedgerTold told;
+        LedgerView told;
         told.grants = true;
         for (const MemberConfig& member : cluster.newest().members)
             told.voters.push_back(member.id);

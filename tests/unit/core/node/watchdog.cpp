@@ -233,7 +233,7 @@ TEST_SUITE("core: length of the lease") {
         for (const Row& row : rows) {
             CAPTURE(row.why);
             Machine machine = leased();
-            LedgerTold told = armed();
+            LedgerView told = armed();
             told.lease_at_most = row.at_most;
             machine.tell(told);
             CHECK(machine.node().lease().length() == row.length);
@@ -252,7 +252,7 @@ TEST_SUITE("core: length of the lease") {
         machine.grants = false;
         machine.run(800ms);
         const std::size_t fed = machine.feeds.size();
-        LedgerTold told = armed();
+        LedgerView told = armed();
         told.lease_at_most = 500ms;
         machine.tell(told);
         machine.run(1s);
