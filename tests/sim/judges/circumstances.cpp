@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 namespace inquest::sim {
 namespace {
@@ -213,10 +214,15 @@ void Circumstances::find_quorum(const World& world) {
         for (std::size_t i = 0; i < able.size(); ++i)
             partners[host] |= cooperate(world, host, able[i]) ? 1U << i : 0;
     }
-    // The largest group of which every two cooperate.
+    // The largest group of which every two cooperate; of two such groups, the coordinator's.
+    const auto leader = std::ranges::find(able, world.coordinator().value_or(hosts_.size()));
+    const unsigned leads = leader == able.end() ? 0 : 1U << (leader - able.begin());
+    const auto rank = [&](unsigned one) {
+        return std::pair(std::popcount(one), (one & leads) != 0);
+    };
     unsigned group = 0;
     for (unsigned tried = (1U << able.size()) - 1; tried > 0; --tried) {
-        bool is_whole = std::popcount(tried) > std::popcount(group);
+        bool is_whole = rank(tried) > rank(group);
         for (std::size_t i = 0; i < able.size() && is_whole; ++i)
             is_whole = (tried >> i & 1) == 0 || (partners[able[i]] & tried) == tried;
         if (is_whole) group = tried;

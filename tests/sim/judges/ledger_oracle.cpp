@@ -34,7 +34,15 @@ constexpr ledger::Index founded{1};
 constexpr int wakes_at_once_max = 50;
 /// Messages of one ledger in so short a time; one that wakes late sends some hundreds at once.
 constexpr Duration storm_watch = 1s;
-constexpr int storm_messages_max = 1000;  ///< above 32 members: for each 16 of them
+constexpr std::int64_t storm_messages_max = 1000;
+
+/// In a large cluster the learners alone may fill that limit: while entries flow, each gets one
+/// batch and one commit index per learner_delay.
+std::int64_t learner_messages_max(std::size_t members) {
+    if (members <= limits_at(1).members) return 0;
+    const auto learners = static_cast<std::int64_t>(members - voters_max);
+    return learners * 2 * (storm_watch / ledger::Settings{}.learner_delay);
+}
 
 std::string_view rule_name(LedgerRule rule) {
     switch (rule) {
@@ -195,9 +203,7 @@ void LedgerOracle::judge_storm(const World& world, std::size_t host, const Ledge
     if (world.now() - of.since >= storm_watch) of = {world.now(), 0};
     for (const ledger::Action& action : step.actions)
         of.messages += std::holds_alternative<ledger::Send>(action) ? 1 : 0;
-    const std::size_t members = world.cluster().members.size();
-    const int shares = members > limits_at(1).members ? static_cast<int>((members + 15) / 16) : 1;
-    if (of.messages > storm_messages_max * shares)
+    if (of.messages > storm_messages_max + learner_messages_max(world.cluster().members.size()))
         broken(world, "no-storm",
                fmt::format("the ledger of {} has sent {} messages within {} ms",
                            world.cluster().members[host].name, of.messages, storm_watch / 1ms));
@@ -368,6 +374,10 @@ void LedgerOracle::judge_duties(const World& world, std::size_t leads) {
         // Nothing acquits whom a device may be switching off now.
         const auto& attempt = member.condemnation->attempt;
         if (attempt && awaits_device(*attempt)) continue;
+        // An abandoned order may still take effect. A new coordinator times it from the start.
+        const auto& abandoned = member.condemnation->abandoned;
+        if (abandoned && world.now() - disturbed_ < order_lifetime(*abandoned) + duties_within)
+            continue;
         if (rests_on_a_cut(*member.condemnation)) continue;
         // A person's wish stands until another member can ask a device. A waiting clone cannot.
         const std::vector<std::size_t> there = community(world, leads);
