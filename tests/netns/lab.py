@@ -69,6 +69,7 @@ def parser() -> argparse.ArgumentParser:
         "nobody: bare nodes to try these commands on (default ledger)",
     )
     up.add_argument("--disk", action="store_true", help="and a path over a disk that all share")
+    up.add_argument("--live", action="store_true", help="with --vms: libvirt can migrate them")
     up.add_argument("--bare", action="store_true", help="nodes without daemons")
     up.add_argument("--proxmox", action="store_true", help="a stand-in for Proxmox VE, not libvirt")
     up.add_argument(
@@ -154,6 +155,7 @@ def do_up(lab: Lab, args: argparse.Namespace) -> None:
         ipv6=args.ipv6,
         disk=args.disk,
         vms=args.vms,
+        live_moves=args.live,
         proxmox=args.proxmox,
         ceph=args.ceph,
         timing=parse_timing(args.timing),

@@ -91,6 +91,8 @@ def test_what_a_person_does_is_no_crash(lab: Lab) -> None:
     await_event(lab, "shut down from inside")
     await_state(lab, "vm1", "stopped")
     stays(lab, 3, lambda: hosts(lab, "vm1"), "it stays off")
+    listed = " ".join(lab.run("n2", "inquest", "vm", "list").out.split())
+    expect("shut down from inside" in listed, f"vm list says why it is off: {listed}")
     expect("crashed" not in story(lab), f"nothing counts as a crash: {story(lab)}")
 
 

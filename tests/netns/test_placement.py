@@ -13,11 +13,20 @@ from fault_points import Running
 from guests import await_boot, expect_no_twins, hosts, ticks
 from laboratory import Lab
 from test_moving import TRICKLE, come_in
+from test_setup import scripted
 from ticker import last_tick
 
 CLUSTER: dict[str, Any] = {"nodes": 3, "vms": 2, "members": "ledger"}
 ON_BRIDGE = """<interface type="bridge"><source bridge="br0"/><model type="virtio"/>
 <rom enabled="no"/></interface></devices>"""
+UPGRADE = "inquest upgrade --no-install"
+SECRET = "0a81f5b2-8403-7b23-c8d6-21ccc2f80d6f"
+DEMANDING = f"""<disk type="file" device="disk"><source file="/srv/keys.luks">
+<encryption format="luks"><secret type="passphrase" uuid="{SECRET}"/></encryption></source>
+<target dev="vdb" bus="virtio"/></disk>
+<interface type="bridge"><source bridge="br0"/><model type="virtio"/>
+<filterref filter="only-web"/></interface></devices>
+<memoryBacking><hugepages/></memoryBacking>"""
 # All nodes of a lab share one kernel. This /proc/meminfo has $1 MiB, less $2 for each guest.
 OWN_MEMORY = r"""
 write() {
@@ -135,13 +144,14 @@ def test_a_restart_and_an_overcommit_need_consent(lab: Lab) -> None:
 
     live = lab.run("n1", "inquest", "vm", "move", "vm1", "n2", "--live")
     expect(live.code == 1 and "it stays on n1" in live.err, f"{live}")
-    for typed in ("inquest vm move vm1 n2", "inquest maintenance on"):
+    for typed in ("inquest vm move vm1 n2", "inquest maintenance on", UPGRADE):
         screen = at_terminal(lab, typed, "n")
         expect("only a restart can move vm1" in screen and "END=1" in screen, screen)
     expect(not ask(lab, "n1", "status")["maintenance"], "nothing has changed")
     expect_at(lab, "vm1", "n1")
     screen = at_terminal(lab, "inquest vm move vm1 n2", "y")
     expect("END=0" in screen, screen)
+    expect("migrating" not in screen, f"a restart is no migration: {screen}")
     expect_at(lab, "vm1", "n2", boot=2)
 
     guard(lab, "n1", "vm2", 600, "--nodes", "n1,n2")
@@ -156,3 +166,43 @@ def test_a_restart_and_an_overcommit_need_consent(lab: Lab) -> None:
     last = lab.run("n2", "inquest", "maintenance", "on", "n3")
     expect(last.code == 0 and "needs the vote of n3" in last.err, f"{last}")
     expect_no_twins(lab)
+
+
+@needs(**CLUSTER, bound=300.0)
+def test_a_node_reports_all_that_it_lacks(lab: Lab) -> None:
+    def obstacles() -> str:
+        return " ".join(lab.run("n1", "inquest", "explain", "vm1").out.split())
+
+    lab.must("n1", "truncate", "-s", "1M", "/srv/keys.luks")
+    lab.write("n1", "vm.xml", hypervisor.domain_xml("vm1").replace("</devices>", DEMANDING))
+    must(lab, "n1", "define", "/etc/inquest/vm.xml")
+    lab.must("n1", "inquest", "vm", "guard", "vm1", "--nodes", "n1,n2")
+    for lack in (SECRET, "only-web", "br0", "huge pages"):
+        eventually(lambda: lack in obstacles(), f"explain names {lack}", seen=obstacles)
+
+    lab.must("n2", "sh", "-c", "ip link add br0 type bridge; ip link set br0 up")
+    lab.write("n2", "secret.xml", f"<secret><uuid>{SECRET}</uuid></secret>")
+    must(lab, "n2", "secret-define", "/etc/inquest/secret.xml")
+    must(lab, "n2", "secret-set-value", SECRET, "--file", "/etc/inquest/secret.xml", "--plain")
+    lab.write("n2", "filter.xml", "<filter name='only-web'/>")
+    must(lab, "n2", "nwfilter-define", "/etc/inquest/filter.xml")
+    refused = lab.run("n1", "inquest", "vm", "move", "vm1", "n2")
+    expect(refused.code == 1, f"n2 still lacks huge pages: {refused}")
+    pages = "MemTotal: 1048576 kB\nMemAvailable: 900000 kB\nHugePages_Free: 64\n"
+    lab.write("n2", "meminfo", pages + "Hugepagesize: 2048 kB\n")
+    lab.must("n2", "mount", "--bind", "/etc/inquest/meminfo", "/proc/meminfo")
+    await_fits(lab, "vm1", "n2")
+
+
+@needs(**CLUSTER, bound=300.0)
+def test_the_wizard_proposes_todays_overcommit(lab: Lab) -> None:
+    """The guest may take about 200 MiB more than n1 has free, which is 20 % of its 1,024 MiB."""
+    own_memory(lab, "n1", 450, 0)
+    guard(lab, "n1", "vm1", 660)
+    eventually(lambda: ask(lab, "n1", "capacity")["rooms"][0]["memory_promised_mib"] > 450,
+               "n1 reports what it has promised")
+    lab.must("n1", "inquest", "disarm")
+    done = scripted(lab, "n1", "watchdog = 'none'")
+    expect("20 % more memory" in " ".join((done.out + done.err).split()), f"{done}")
+    agreed = lab.must("n2", "inquest", "config", "show").out
+    expect("overcommit_percent = 20" in agreed, agreed)

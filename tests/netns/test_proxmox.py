@@ -207,6 +207,7 @@ def test_moves_that_break_off(lab):
     expect(settled(lab, 1) == "n1", "the next guard hands it over")
 
     half_way(lab, "n1", "n3")
+    await_words(lab, "n2", "inquest vm list", "the hand-over hangs")
     lab.kill("n1")
     settled(lab, 2)
 

@@ -155,6 +155,7 @@ vmguard::ListedVm Census::listed(const Context& context, const Context::View& vi
     const bool departs = departures.has(id);
     if (departs) {
         vm.is = paused_departures.has(id) ? Is::paused : Is::running;
+        vm.is_halted = is_of(known.status) == Is::paused || known.status == "finish-migrate";
         // qm's log has no figure for what remains.
         const auto migration = migration_of(id, 300ms);
         if (migration && migration->runs) vm.migration = migration->progress;

@@ -25,6 +25,8 @@ constexpr Duration report_travels = std::chrono::milliseconds(500);
 constexpr Duration report_counts_for = std::chrono::milliseconds(2500);
 /// A migration is aborted when its target has sent no report for this long.
 constexpr Duration target_lost_after = std::chrono::seconds(8);
+/// The pause for the last pages takes under a second. After this time the VM shows as paused.
+constexpr Duration last_pages_take = std::chrono::seconds(3);
 /// Below level 3 a failed move stays wanted, and is tried again.
 constexpr Duration move_tried_again = std::chrono::seconds(30);
 
@@ -37,6 +39,7 @@ Instant target_heard(const LocalVm& vm, const HostContext& host) {
 std::string size_text(std::uint64_t bytes) {
     constexpr double mib = 1024.0 * 1024.0;
     const double size = static_cast<double>(bytes) / mib;
+    if (size < 1 && bytes > 0) return fmt::format("{} KiB", (bytes + 1023) / 1024);
     if (size >= 1024) return fmt::format("{:.1f} GiB", size / 1024);
     return size >= 10 ? fmt::format("{:.0f} MiB", size) : fmt::format("{:.1f} MiB", size);
 }
@@ -50,6 +53,19 @@ std::string progress_text(const std::string& lead, const MigrationProgress& prog
     const Duration left = std::chrono::seconds(seconds < 120 ? seconds : seconds / 60 * 60);
     return fmt::format("{}, {}/s, about {}", said, size_text(progress.bytes_per_second),
                        text(left));
+}
+
+/// The hypervisor pauses a running guest for the last pages, and then ends it. A hand-over that
+/// hangs is an outage, and must not read as `running`.
+void show_hand_over(Decision& decision, const LocalVm& vm, const phase::Migrating& migrating) {
+    decision.state = State::running;
+    if (!vm.is_active() || (vm.domain->is != Is::paused && !vm.domain->is_halted)) return;
+    if (vm.listed >= after(std::max(vm.seen_running, migrating.began), last_pages_take)) {
+        decision.state = State::paused;
+        decision.progress = decision.why + ": the hand-over hangs; check both nodes' hypervisors";
+    } else if (!decision.progress.empty()) {
+        decision.progress += "; the guest is paused for the last pages";
+    }
 }
 
 std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrating& migrating,
@@ -198,14 +214,9 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     const std::string& target = vm.duty->to_node;
     const std::string lead = "migrating to " + (target.empty() ? "another node" : target);
     Decision decision = as_it_is(vm, lead);
-    // The hypervisor pauses the guest for the last pages, and then ends it.
-    if (!vm.note || !vm.note->is_paused) decision.state = State::running;
     if (vm.domain && vm.domain->migration)
         decision.progress = progress_text(lead, *vm.domain->migration);
-    const bool is_in_last_phase =
-        decision.state == State::running && vm.domain && vm.domain->is == Is::paused;
-    if (is_in_last_phase && !decision.progress.empty())
-        decision.progress += "; the guest is paused for the last pages";
+    if (!vm.note || !vm.note->is_paused) show_hand_over(decision, vm, migrating);
     const std::optional<MoveError> abort = reason_to_abort(vm, migrating, host);
     const bool is_settling = !vm.pending.has(VmAction::move) && !migrating.is_abandoned;
     if (!abort || is_settling) return decision;

@@ -77,6 +77,7 @@ struct ListedVm {
     bool has_saved_memory = false;  ///< the hypervisor keeps an image of it for the next start
     std::uint32_t snapshots = 0;    ///< whose metadata only this node has
     std::optional<MigrationProgress> migration{};  ///< of a migration away from here
+    bool is_halted = false;  ///< that migration has stopped the guest, whatever `is` says
 
     friend bool operator==(const ListedVm&, const ListedVm&) = default;
 };

@@ -82,6 +82,7 @@ struct LocalVm {
     std::optional<ListedVm> domain;  ///< nothing: the hypervisor has none of that uuid
     Instant listed;                  ///< when that listing was asked for
     Instant changed;                 ///< a listing from before says nothing any more
+    Instant seen_running;            ///< the last listing in which the guest executed
     bool has_crashed = false;        ///< the last listing of its process has shown that
     LastWrites writes;
     StorageErrors storage;

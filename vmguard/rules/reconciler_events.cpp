@@ -106,6 +106,8 @@ void Reconciler::observe(Care& care, const Listing& listing, const Clocks& now) 
     vm.listed = listing.asked;
     vm.domain = domain == listing.domains.end() ? std::nullopt : std::optional(*domain);
     if (vm.name.empty() && vm.domain) vm.name = vm.domain->name;
+    if (vm.domain && vm.domain->is == Is::running && !vm.domain->is_halted)
+        vm.seen_running = listing.asked;
     if (vm.domain && vm.domain->is == Is::stuck) {
         vm.storage.disks = vm.domain->storage;
         vm.storage.seen = listing.asked;

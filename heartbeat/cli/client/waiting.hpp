@@ -22,6 +22,8 @@ class Waiting {
     void begin_step();
     /// The whole timeout begins again, because the awaited work makes progress.
     void renew();
+    /// Moves the deadline, for time that does not count.
+    void extend(Duration time) { deadline_ += time; }
 
     /// The moment after the deadline, for an answer that comes at it: waits 100 ms. False when that
     /// has passed as well.

@@ -43,16 +43,13 @@ std::optional<wire::ErrorReply> Drain::confirm(Way way, const std::string& what)
 
 std::optional<wire::ErrorReply> Drain::carry_out(std::vector<Move> moves, const std::string& what,
                                                  Stayers& stayers, Waiting& waiting) {
-    const Duration left = waiting.left();
-    if (!mover_.confirm_restarts(moves)) {
+    if (!mover_.confirm_restarts(moves, waiting)) {
         for (const Move& move : moves) {
             if (!move.restart_reason.empty())
                 stayers[move.uuid] = move.vm + " (a restart was declined)";
         }
         std::erase_if(moves, [&](const Move& move) { return stayers.contains(move.uuid); });
     }
-    // The time at a prompt does not count.
-    if (left - waiting.left() > std::chrono::seconds(1)) waiting.renew();
     const auto ended = mover_.run(moves, Mover::Yields::yes, what, waiting);
     if (!ended) return ended.error();
     const Json vms = ask(command_, {.verb = wire::Verb::vms}).value_or(Json::object());

@@ -53,6 +53,13 @@ bool Mover::confirm_restarts(const std::vector<Move>& moves) {
     return true;
 }
 
+bool Mover::confirm_restarts(const std::vector<Move>& moves, Waiting& waiting) {
+    const Clock::time_point asked = Clock::now();
+    const bool is_confirmed = confirm_restarts(moves);
+    waiting.extend(Clock::now() - asked);
+    return is_confirmed;
+}
+
 MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) const {
     const Json* vm = vm_by_uuid(vms, watched.move.uuid);
     if (vm == nullptr) return {Stage::elsewhere, "it is no longer guarded"};
@@ -69,7 +76,8 @@ MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) con
     if (std::exchange(watched.progress, state.text) != state.text) {
         // The guard aborts a migration that takes too long, so this wait ends.
         if (!command_.vm.has_timeout) waiting.renew();
-        if (now >= watched.progress_due) {
+        // Without figures it is only an attempt, which may end in a restart.
+        if (now >= watched.progress_due && state.text.find(':') != std::string::npos) {
             say(watched.move.vm + ": " + state.text + "\n");
             watched.progress_due = now + progress_interval;
         }
@@ -135,8 +143,8 @@ Or<std::vector<EndedMove>> Mover::run(const std::vector<Move>& moves, Yields yie
         again.push_back(one.move);
         again.back().restart_reason = one.state.text;
     }
-    if (again.empty() || !confirm_restarts(again)) return ended;
-    waiting.renew();
+    if (again.empty() || !confirm_restarts(again, waiting)) return ended;
+    if (!command_.vm.has_timeout) waiting.renew();
     Or<std::vector<EndedMove>> restarted = attempt(again, Yields::yes, what, waiting);
     std::erase_if(*ended, wants_restart);
     if (restarted) restarted->insert(restarted->end(), ended->begin(), ended->end());

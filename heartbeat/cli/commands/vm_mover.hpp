@@ -37,6 +37,8 @@ class Mover {
     /// Names the VMs that only a restart can move, and asks once for all of them. False: the person
     /// has said no.
     bool confirm_restarts(const std::vector<Move>& moves);
+    /// The same during a wait. The time at the prompt does not count.
+    bool confirm_restarts(const std::vector<Move>& moves, Waiting& waiting);
 
     /// Asks for the moves, and waits until each has ended. `what` begins a refusal.
     Or<std::vector<EndedMove>> run(const std::vector<Move>& moves, Yields yields,

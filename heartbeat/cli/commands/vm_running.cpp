@@ -46,7 +46,7 @@ Or<Json> await(const Command& command, const Json& before, BlockerOf blocker_of,
             return tl::unexpected(waiting.ended(
                 what,
                 "it is agreed on, and continues without this command: see `inquest explain " +
-                    shell_word(command.vm.name) + "`",
+                    shell_word(text_of(vm == nullptr ? before : *vm, "name")) + "`",
                 wire::Exit::failed));
     }
 }
@@ -275,8 +275,7 @@ wire::Exit run_vm_move(const Command& command) {
     if (const auto edited = node_of_edit(command, what); !edited) return refused(edited.error());
     warn_of_overcommit(name, text_of(*fit, "warning"));
     Move move{text_of(*vm, "uuid"), name, "", to, text_of(*fit, "restart_reason")};
-    if (!mover.confirm_restarts({move})) return refused(restart_declined(what));
-    if (!move.restart_reason.empty()) waiting.renew();  // the time at the prompt does not count
+    if (!mover.confirm_restarts({move}, waiting)) return refused(restart_declined(what));
     if (const std::string target = text_of(*vm, "moving_to");
         !target.empty() && (target != to || flag_of(*vm, "move_cancelled"))) {
         say("cancelling the move of " + name + " to " + target + "\n");

@@ -57,6 +57,18 @@ TEST_CASE("moves: the progress says when the guest is paused for the last pages"
     CHECK(node.seen().why.ends_with("; the guest is paused for the last pages"));
 }
 
+TEST_CASE("moves: a guest whose hand-over hangs does not read as running") {
+    Source node;
+    node.leave();
+    node.wait(20s);
+    node.is = Is::paused;
+    node.wait(1s);
+    CHECK(node.seen().state == wire::VmState::running);
+    node.wait(5s);
+    CHECK(node.seen().state == wire::VmState::paused);
+    CHECK(node.seen().why.starts_with("migrating to"));
+}
+
 TEST_CASE("moves: a restart follows two failures, and only towards a target that reports as fit") {
     Source node;
     node.leave();
