@@ -136,6 +136,14 @@ VmStanding waiting_standing(const VmPicture& picture, const GuardedVm& vm) {
     return {"waiting", why, ""};
 }
 
+/// Empty unless --on-shutdown has stopped the VM.
+std::string stay_off_reason(const GuardedVm& vm) {
+    if (on_shutdown(vm.settings) != OnShutdown::stay_off || vm.failures.empty()) return "";
+    const VmFailure::What what = vm.failures.back().what;
+    if (what != VmFailure::What::shut_down && what != VmFailure::What::destroyed) return "";
+    return fmt::format("it {} (--on-shutdown stay-off)", predicate(what));
+}
+
 VmStanding standing_by_ledger(const VmPicture& picture, const GuardedVm& vm) {
     if (is_owned(picture.state, vm)) return owned_standing(picture, vm);
     if (const MemberId where = picture.view.stray(vm.uuid, picture.now); where != nobody)
@@ -143,7 +151,7 @@ VmStanding standing_by_ledger(const VmPicture& picture, const GuardedVm& vm) {
             as_told(*picture.view.guest(where, vm.uuid, picture.now)).state,
             fmt::format("on {}, to which nobody has given it yet", name_of(picture.state, where)),
             ""};
-    if (vm.wanted == Wanted::stopped) return {"stopped", "", ""};
+    if (vm.wanted == Wanted::stopped) return {"stopped", stay_off_reason(vm), ""};
     return waiting_standing(picture, vm);
 }
 

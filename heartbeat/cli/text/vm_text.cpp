@@ -38,18 +38,10 @@ std::string painted_state(const Screen& screen, const Json& vm) {
     return paint(screen, tone, state);
 }
 
-bool stays_off_after_shutdown(const Json& vm) {
-    if (is_wanted(vm) || text_of(vm, "on_shutdown") != "stay-off") return false;
-    const Json& actions = list_of(vm, "actions");
-    return !actions.empty() && text_of(actions.back(), "what") == word(VmFailure::What::shut_down);
-}
-
 std::string vm_remarks(const Json& vm) {
     std::string text = text_of(vm, "why");
     if (const std::string last = text_of(vm, "last_stop"); text.empty() && !last.empty())
         text = "last stop: " + last;
-    if (text.empty() && stays_off_after_shutdown(vm))
-        text = "shut down from inside (--on-shutdown stay-off)";
     if (const auto age = age_of(vm, "seen_ms"))
         text += (text.empty() ? "" : "; ") + ("last seen " + phrase(*age) + " ago");
     if (const std::string to = text_of(vm, "moving_to"); text.empty() && !to.empty())
