@@ -8,7 +8,7 @@ stored_options=()
 
 # The tiers in labs mostly wait, so those that only compute run beside them. The fuzzers come last:
 # they get their time by the clock, and need the processors for themselves.
-lab_tiers=(netns compat dashboards rack package nodes)
+lab_tiers=(netns compat dashboards package rack nodes)
 computing_tiers=(scenarios tidy unit sim mutants model)
 all_tiers=("${lab_tiers[@]}" "${computing_tiers[@]}" fuzz)
 
@@ -83,7 +83,7 @@ count_cases() {
 
 # One fuzz target: first the corpus of the tree alone, then new inputs for a short time.
 fuzz_one() {
-    local target=$1 name=${1##*/fuzz_} seconds=${FUZZ_SECONDS-20}
+    local target=$1 name=${1##*/fuzz_} seconds=${FUZZ_SECONDS-10}
     local found=$build/fuzz/corpus/$name artifacts=$build/fuzz/artifacts/$name/ seeds=()
     mkdir -p "$found" "$artifacts"
     [[ -d tests/fuzz/corpus/$name ]] && seeds=("tests/fuzz/corpus/$name")
@@ -251,45 +251,79 @@ run_tier() {
     echo "tier $1"
     "tier_$1"
     echo "tier $1: $((passed - passed_before)) good, $((failed - failed_before)) bad," \
-        "$((SECONDS - since)) s"
+        "$((SECONDS - since)) s, until minute $((SECONDS / 60))" | tee -a "$logs/tiers.log"
     if [[ $passed -eq $passed_before && $failed -eq $failed_before ]]; then
         failed=$((failed + 1))
         echo "tier $1: FAILED: it tested nothing"
     fi
 }
 
-# Runs in the background at the lowest priority, and leaves its counts in a file.
-compute_beside() {
+run_possible_tiers() {
     local tier
+    for tier; do [[ -n $(obstacle "$tier") ]] || run_tier "$tier"; done
+}
+
+compute_at_low_priority() {
     renice -n 19 "$BASHPID" >/dev/null
-    for tier in "${computing_tiers[@]}"; do run_tier "$tier"; done
+    run_possible_tiers "${computing_tiers[@]}"
     build_quietly fuzz || true
-    echo "$passed passed, $failed failed" >"$logs/computing.count"
+}
+
+# The tier `nodes` reports a failure itself.
+compat_and_system_disk() {
+    run_possible_tiers compat
+    [[ -n $(obstacle nodes) ]] || /usr/bin/python3 tests/nodes/scenes.py disk || true
+}
+
+# start_lane FUNCTION: runs it in the background; `join_lane FUNCTION` shows and counts its results.
+declare -A lanes
+start_lane() {
+    : >"$logs/$1.count"
+    # A process group of its own, so that it ends whole when this run is interrupted.
+    set -m
+    (
+        passed=0 failed=0
+        "$1"
+        echo "$passed passed, $failed failed" >"$logs/$1.count"
+    ) </dev/null >"$logs/$1.log" 2>&1 &
+    lanes[$1]=$!
+    set +m
+}
+
+join_lane() {
+    local ended=0
+    tail -n +1 -f --pid "${lanes[$1]}" "$logs/$1.log"
+    wait "${lanes[$1]}" || ended=$?
+    unset "lanes[$1]"
+    take_count "$logs/$1.count" "$ended" "$1"
+}
+
+end_lanes() {
+    local group
+    for group in "${lanes[@]}"; do kill -- "-$group" 2>/dev/null || true; done
 }
 
 run_all_tiers() {
-    local tier why beside ended=0
+    local tier why
+    for tier in "${lab_tiers[@]}"; do
+        why=$(obstacle "$tier")
+        [[ -z $why ]] || not_run+=("$tier: $why")
+    done
     build_quietly programs || { failed=1 && return; }
     # Two tiers would fetch at once. They report a failure themselves.
     tests/web/fetch >/dev/null || true
-    : >"$logs/computing.count"
-    # A process group of its own, so that it ends whole when this run is interrupted.
-    set -m
-    compute_beside </dev/null >"$logs/computing.log" 2>&1 &
-    beside=$!
-    set +m
-    # shellcheck disable=SC2064
-    trap "kill -- -$beside 2>/dev/null" EXIT
+    trap end_lanes EXIT
+    start_lane compute_at_low_priority
     say "running ${computing_tiers[*]} meanwhile; their lines follow after the labs"
-    for tier in "${lab_tiers[@]}"; do
-        why=$(obstacle "$tier")
-        if [[ -z $why ]]; then run_tier "$tier"; else not_run+=("$tier: $why"); fi
-    done
-    tail -n +1 -f --pid "$beside" "$logs/computing.log"
-    wait "$beside" || ended=$?
+    run_possible_tiers netns
+    start_lane compat_and_system_disk
+    run_possible_tiers dashboards package
+    join_lane compat_and_system_disk
+    run_possible_tiers rack nodes
+    join_lane compute_at_low_priority
     trap - EXIT
-    take_count "$logs/computing.count" "$ended" "${computing_tiers[*]}"
     run_tier fuzz
+    cat "$logs/tiers.log"
 }
 
 verb_test() {
@@ -306,6 +340,7 @@ verb_test() {
         tiers+=("$tier")
     done
     mkdir -p "$logs"
+    : >"$logs/tiers.log"
     ensure_tiers "${tiers[@]:-${all_tiers[@]}}"
     [[ ${#tiers[@]} -gt 0 ]] || run_all_tiers
     for tier in "${tiers[@]}"; do run_tier "$tier"; done

@@ -86,12 +86,15 @@ def play_all(scenes: dict[str, Scene], disk: Path, medium: Path) -> int:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev nodes", description=__doc__)
-    parser.add_argument("verb", choices=["test", "week"])
+    parser.add_argument("verb", choices=["test", "week", "disk"])
     parser.add_argument("word", nargs="*", help="only scenes with it in their name, or these days")
     parser.add_argument("--smoke", action="store_true", help="only the scenes of ./dev test")
     parser.add_argument("--bin", type=Path, metavar="DIR", help="try the programs of this folder")
     parser.add_argument("--old", type=Path, metavar="DIR", help="the last release's programs")
     args = parser.parse_intermixed_args()
+    if args.verb == "disk":
+        print(f"nodes: the system disk is in {image()}")
+        return 0
     words = SMOKE if args.smoke else args.word or [""]
     scenes = {name: one for name, one in discover().items() if any(w in name for w in words)}
     if args.verb == "week":
