@@ -275,17 +275,19 @@ compat_and_system_disk() {
     [[ -n $(obstacle nodes) ]] || /usr/bin/python3 tests/nodes/scenes.py disk || true
 }
 
+count_lane() {
+    passed=0 failed=0
+    "$1"
+    echo "$passed passed, $failed failed" >"$logs/$1.count"
+}
+
 # start_lane FUNCTION: runs it in the background; `join_lane FUNCTION` shows and counts its results.
 declare -A lanes
 start_lane() {
     : >"$logs/$1.count"
     # A process group of its own, so that it ends whole when this run is interrupted.
     set -m
-    (
-        passed=0 failed=0
-        "$1"
-        echo "$passed passed, $failed failed" >"$logs/$1.count"
-    ) </dev/null >"$logs/$1.log" 2>&1 &
+    count_lane "$1" </dev/null >"$logs/$1.log" 2>&1 &
     lanes[$1]=$!
     set +m
 }
