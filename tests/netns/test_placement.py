@@ -177,13 +177,15 @@ def test_a_node_reports_all_that_it_lacks(lab: Lab) -> None:
     lab.write("n1", "vm.xml", hypervisor.domain_xml("vm1").replace("</devices>", DEMANDING))
     must(lab, "n1", "define", "/etc/inquest/vm.xml")
     lab.must("n1", "inquest", "vm", "guard", "vm1", "--nodes", "n1,n2")
-    for lack in (SECRET, "only-web", "br0", "huge pages"):
+    for lack in (SECRET, "br0", "huge pages"):
         eventually(lambda: lack in obstacles(), f"explain names {lack}", seen=obstacles)
 
     lab.must("n2", "sh", "-c", "ip link add br0 type bridge; ip link set br0 up")
     lab.write("n2", "secret.xml", f"<secret><uuid>{SECRET}</uuid></secret>")
     must(lab, "n2", "secret-define", "/etc/inquest/secret.xml")
     must(lab, "n2", "secret-set-value", SECRET, "--file", "/etc/inquest/secret.xml", "--plain")
+    # A node sends two missing things for each VM at a time.
+    eventually(lambda: "only-web" in obstacles(), "explain names the filter", seen=obstacles)
     lab.write("n2", "filter.xml", "<filter name='only-web'/>")
     must(lab, "n2", "nwfilter-define", "/etc/inquest/filter.xml")
     refused = lab.run("n1", "inquest", "vm", "move", "vm1", "n2")
