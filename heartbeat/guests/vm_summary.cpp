@@ -136,6 +136,14 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
     return {"waiting", why, ""};
 }
 
+/// Empty unless --on-shutdown has stopped the VM.
+std::string stay_off_reason(const GuardedVm& vm) {
+    if (on_shutdown(vm.settings) != OnShutdown::stay_off || vm.failures.empty()) return "";
+    const VmFailure::What what = vm.failures.back().what;
+    if (what != VmFailure::What::shut_down && what != VmFailure::What::destroyed) return "";
+    return fmt::format("it {} (--on-shutdown stay-off)", predicate(what));
+}
+
 VmSummary standing_by_ledger(const VmOverview& overview, const GuardedVm& vm) {
     if (is_owned(overview.state, vm)) return owned_standing(overview, vm);
     if (const MemberId where = overview.view.unowned_runner(vm.uuid, overview.now); where != nobody)
@@ -143,7 +151,7 @@ VmSummary standing_by_ledger(const VmOverview& overview, const GuardedVm& vm) {
             as_reported(*overview.view.vm(where, vm.uuid, overview.now)).state,
             fmt::format("on {}, to which nobody has given it yet", name_of(overview.state, where)),
             ""};
-    if (vm.wanted == Wanted::stopped) return {"stopped", "", ""};
+    if (vm.wanted == Wanted::stopped) return {"stopped", stay_off_reason(vm), ""};
     return waiting_standing(overview, vm);
 }
 

@@ -108,6 +108,8 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
     vm.listed = listing.asked;
     vm.actual = actual == listing.vms.end() ? std::nullopt : std::optional(*actual);
     if (vm.name.empty() && vm.actual) vm.name = vm.actual->name;
+    if (vm.actual && vm.actual->is == Is::running && !vm.actual->is_halted)
+        vm.seen_running = listing.asked;
     if (vm.actual && vm.actual->is == Is::stuck) {
         vm.storage.disks = vm.actual->storage;
         vm.storage.seen = listing.asked;

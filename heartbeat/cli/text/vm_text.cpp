@@ -186,7 +186,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
         {"domain", text_of(vm, "domain")},
     };
     text += "\n";
-    constexpr std::size_t indent = 15;
+    constexpr std::size_t indent = 19;
     for (const auto& [name, value] : lines)
         if (!value.empty())
             text += paragraph(padded(std::string(name) + " ", indent), value, screen.width);
