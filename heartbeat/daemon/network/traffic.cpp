@@ -50,7 +50,7 @@ void Traffic::set_keys(wire::Keyring keyring) {
     leave_pills();
 }
 
-/// What is only appended may never be agreed on.
+/// An entry that is only appended may never be committed, so it gets no pill.
 void Traffic::set_condemned(const LedgerView& told) {
     condemned_.clear();
     for (const KnownCondemnation& known : told.condemned) {

@@ -49,9 +49,9 @@ class Traffic {
     /// The notice of this node's own removal, if one has arrived since the last call.
     std::optional<wire::RemovalNotice> take_dismissal() { return std::exchange(dismissal_, {}); }
 
-    /// Who is condemned is told so on the disks, for as long as that stands.
+    /// Keeps a poison pill on the disks for each condemned member.
     void set_condemned(const LedgerView& told);
-    /// What a disk has said to this node since the last call: that it is condemned.
+    /// The poison pill for this node, if one has been read since the last call.
     std::optional<wire::PoisonPill> take_warning() { return std::exchange(warning_, {}); }
 
     /// Opens every path. A port in use or a denied permission aborts the start (Failure). A missing
