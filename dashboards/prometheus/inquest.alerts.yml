@@ -64,7 +64,7 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.node }} is heard by nobody, and not proven off"
+          summary: "{{ $labels.node }} is lost, and not fenced"
           description: >-
             All others testify that it is silent on every path, so the fault is on its side: power,
             kernel, or all of its links. In an armed cluster its VMs wait for a proof that it is off:
@@ -99,7 +99,7 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.node }} is heard by nobody, and too few can testify to it"
+          summary: "{{ $labels.node }} is silent, and no majority confirms it"
           description: >-
             The cluster cannot call it lost, so its VMs start nowhere. Look at the node, and at those
             who do not testify: `inquest explain {{ $labels.node }}` names them and why (a link of their
@@ -217,7 +217,7 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.cluster }}: a majority is there, and nobody leads it"
+          summary: "{{ $labels.cluster }}: quorate, but without a coordinator"
           description: >-
             Elections fail, so no lost node would be fenced. The voters hear each other's beats, but not
             what they agree over (`inquest doctor` on each voter), or their disks are too slow or full to
@@ -283,7 +283,7 @@ groups:
         for: 2m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.path }}: nobody hears anybody"
+          summary: "{{ $labels.path }} is down on all nodes"
           description: >-
             What all nodes share on this path is at fault: its switch, or for a path of kind disk the
             storage. Nobody is missed, because other paths live; the next one that dies may take the
@@ -503,7 +503,7 @@ groups:
         for: 30m
         labels: {severity: ticket}
         annotations:
-          summary: "Nobody has looked whether {{ $labels.node }} could be switched off"
+          summary: "The fence devices of {{ $labels.node }} have not been checked"
           description: >-
             The members that may ask its devices do not: inquest-fenced does not run there. `inquest
             doctor` on each of them, `systemctl status inquest-fenced`.
@@ -632,7 +632,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "Nobody can say whether {{ $value }} guarded VM(s) run"
+          summary: "The state of {{ $value }} guarded VM(s) is unknown"
           description: >-
             All nodes are there, so they may well be running: libvirt or inquest-guardd of their node does
             not answer. `inquest vm list` says whose; `systemctl status libvirtd inquest-guardd` there.
@@ -646,7 +646,7 @@ groups:
           unless on (cluster) max_over_time(cluster_node:inquest_maintenance:max[1h])
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.vm }} was begun anew {{ $value | printf \"%.0f\" }} times within an hour"
+          summary: "{{ $labels.vm }} was started {{ $value | printf \"%.0f\" }} times within an hour"
           description: >-
             The guest itself ends again and again, or somebody shuts it down inside and it is started
             again: use `inquest vm stop {{ $labels.vm }}` for that. `inquest explain {{ $labels.vm }}` has

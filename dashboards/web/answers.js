@@ -32,7 +32,7 @@ function all_well(members, paths) {
         return {
             word: 'unknown',
             head: 'There is one node.',
-            text: '`inquest invite` brings the next.',
+            text: 'Add another with `inquest invite`.',
         };
     }
     const who = members.length === 2 ? 'Both nodes' : `All ${members.length} nodes`;
@@ -54,7 +54,7 @@ function among_present(picture, members, faults) {
             head: 'Not all is known.',
             text:
                 `What ${listed(silent)} ` +
-                `${silent.length === 1 ? 'hears' : 'hear'} has not been told here yet.`,
+                `${silent.length === 1 ? 'hears' : 'hear'} has not been reported yet.`,
             more: faults,
         };
     }
@@ -88,7 +88,7 @@ export function reachable(status) {
         return {
             word: 'no',
             head: 'No.',
-            text: `${status.node} itself hears nobody on any path, so it accuses nobody. Ask another node.`,
+            text: `${status.node} is isolated and receives no heartbeats. Check from another node.`,
         };
     }
     const faults = status.matrix.faults.map(sentence);
@@ -102,7 +102,7 @@ export function reachable(status) {
         picture.members.filter((name) => !left.includes(name)),
         faults,
     );
-    const without = left.length > 0 ? ` ${listed(left)} left in good order.` : '';
+    const without = left.length > 0 ? ` ${listed(left)} stopped cleanly.` : '';
     return { ...answer, text: answer.text + without };
 }
 
@@ -113,17 +113,17 @@ function obstacles(status) {
     if (!status.quorate) {
         return [
             voters
-                ? `${together} of ${voters} votes hear each other, ${needed} are needed`
-                : 'Too few votes hear each other',
+                ? `${together} of ${voters} votes are present, ${needed} are needed`
+                : 'There is no quorum',
         ];
     }
     return [
-        !status.armed && 'The cluster only observes; `inquest arm` ends that',
-        !status.coordinator && 'Nobody coordinates',
+        !status.armed && 'The cluster only observes; run `inquest arm`',
+        !status.coordinator && 'There is no coordinator',
         voters > 1 &&
             together - 1 < needed &&
             `With one more voter lost, ${together - 1} of ${voters} ` +
-                'votes would be left, and nothing could be decided',
+                'votes would be left, which is no quorum',
     ].filter(Boolean);
 }
 
@@ -148,7 +148,7 @@ function exceptions(status, guests) {
     const closed = rooms.filter((room) => room.trouble && !gone.includes(room.node));
     return [
         unprovable.length > 0 &&
-            `Nothing could prove ${listed(unprovable.map((one) => one.node))} off`,
+            `${listed(unprovable.map((one) => one.node))} cannot be fenced`,
         ...rooms
             .filter((room) => room.stranded.length > 0)
             .map((room) => `Without ${room.node} there is no room for ${listed(room.stranded)}`),
@@ -185,7 +185,7 @@ export function could_fail_over(status, guests) {
         word: 'yes',
         head: 'Yes.',
         text:
-            'Whichever node is lost next can be proven off' +
+            'Every node can be fenced' +
             `${guests.rooms.length > 0 ? `, and ${room} room elsewhere` : ''}.`,
     };
 }
@@ -219,7 +219,7 @@ export function happened(incidents, now) {
         return {
             word: 'unknown',
             head: 'Not known.',
-            text: 'inquestd has told nothing of the past.',
+            text: 'inquestd has sent no history.',
         };
     }
     const recent = incidents.filter(

@@ -160,7 +160,7 @@ export class Panel {
 
     async explain(name) {
         this.about = name;
-        this.open(`Why: ${name}`, element('p', { class: 'why' }, 'All witnesses are being asked.'));
+        this.open(`Why: ${name}`, element('p', { class: 'why' }, 'Loading the evidence.'));
         let content;
         try {
             const told = whole_explanation(await asked(`/api/explain/${encodeURIComponent(name)}`));
@@ -195,7 +195,7 @@ export class Panel {
             const button = element(
                 'button',
                 { type: 'button', class: 'ask' },
-                `Why is ${name} judged so?`,
+                `Explain ${name}`,
             );
             button.addEventListener('click', () => this.explain(name));
             return button;

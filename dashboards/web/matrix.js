@@ -9,10 +9,10 @@ const meanings = {
     degraded: 'heard, but not on every path',
     late: 'overdue',
     silent: 'beats should arrive and do not',
-    frozen: 'its card answers, its software does not',
+    frozen: 'its RDMA adapter answers, its software does not',
     blind: 'the listener itself cannot tell',
     off: 'not in use',
-    unknown: 'no news of this listener',
+    unknown: 'no report from this node',
 };
 
 const named_members_max = 6;

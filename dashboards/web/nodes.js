@@ -10,7 +10,7 @@ function own_standing(status) {
     const reason =
         status.trouble ||
         status.cannot_testify ||
-        (status.isolated ? 'it hears nobody on any path, so it accuses nobody' : '');
+        (status.isolated ? 'it receives no heartbeats on any path' : '');
     return {
         name: status.node,
         verdict: status.isolated ? 'isolated' : 'alive',
@@ -26,15 +26,15 @@ const receipts = {
     storage_cut: 'cut off from all storage',
     rebooted: 'it has booted since',
     self_fence_elapsed: 'its lease and its watchdog have run out',
-    released: 'it has no guests',
-    operator: 'a person has seen it off',
+    released: 'it runs no VMs',
+    operator: 'confirmed by an operator',
 };
 
 function condemned_text({ condemned, self_fence_left_ms: left_ms }) {
     if (!condemned) return '';
     if (condemned.receipt) {
         const by = condemned.receipt === 'power_off' && condemned.switched_by;
-        return `proven off: ${receipts[condemned.receipt] ?? condemned.receipt}${by ? ` by ${by}` : ''}`;
+        return `fenced: ${receipts[condemned.receipt] ?? condemned.receipt}${by ? ` by ${by}` : ''}`;
     }
     return (
         `condemned${condemned.fencing ? `: ${condemned.fencing}` : ''}` +
@@ -47,16 +47,16 @@ const remarks = (node, stranded) =>
         node.reason,
         condemned_text(node),
         node.maintenance && 'in maintenance',
-        node.relayed && 'its beats come through another node',
+        node.relayed && 'its heartbeats are relayed',
         node.config_differs && 'its configuration differs',
         stranded.length > 0 && `without it there is no room for ${listed(stranded)}`,
     ].filter(Boolean);
 
 const fence_words = {
-    ready: 'can be switched off',
-    'later-level': 'can be switched off, not by its first device',
-    unfenceable: 'cannot be switched off',
-    unknown: 'fence devices not seen yet',
+    ready: 'can be fenced',
+    'later-level': 'can be fenced, but not by its first level',
+    unfenceable: 'cannot be fenced',
+    unknown: 'fence devices not checked yet',
     unplanned: 'no fence device',
 };
 

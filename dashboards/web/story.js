@@ -8,8 +8,8 @@ const of_path = {
     fresh: (e) => `${e.observer} hears ${e.peers} on ${e.paths}`,
     late: (e) => `Beats of ${e.peers} are late at ${e.observer} on ${e.paths}`,
     silent: (e) => `${e.observer} no longer hears ${e.peers} on ${e.paths}`,
-    blind: (e) => `${e.observer} cannot tell whether ${e.peers} beats on ${e.paths}`,
-    frozen: (e) => `The memory of ${e.peers} stands still on ${e.paths}`,
+    blind: (e) => `${e.observer} cannot monitor ${e.peers} on ${e.paths}`,
+    frozen: (e) => `The RDMA counter of ${e.peers} has stopped on ${e.paths}`,
 };
 
 const of_kind = {
@@ -19,19 +19,19 @@ const of_kind = {
     member: (e) => `${e.peers}: ${e.from ? `${e.from} → ` : ''}${e.to}`,
     'would-have-failed-over': (e) => `An armed cluster would have condemned ${e.peers} now`,
     'calls-for-condemnation': (e) => `${e.observer} calls for the condemnation of ${e.peers}`,
-    coordinator: (e) => (e.to && e.to !== 'none' ? `${e.to} coordinates` : 'Nobody coordinates'),
-    agreed: (e) => (e.to === 'accepted' ? e.reason : `Put to the vote, and ${e.to}`),
+    coordinator: (e) => (e.to && e.to !== 'none' ? `${e.to} is the coordinator` : 'No coordinator'),
+    agreed: (e) => (e.to === 'accepted' ? e.reason : `Request ${e.to}`),
     lease: (e) =>
-        e.to === 'ended' ? `${e.observer} has no lease any more` : `${e.observer} holds a lease`,
+        e.to === 'ended' ? `${e.observer} has lost its lease` : `${e.observer} holds a lease`,
     watchdog: (e) => `The watchdog of ${e.observer} is ${e.to}`,
-    space: (e) => `Room for the ledger of ${e.observer}: ${e.to}`,
-    configuration: (e) => `${e.observer} follows another configuration`,
+    space: (e) => `Disk space for the ledger of ${e.observer}: ${e.to}`,
+    configuration: (e) => `${e.observer} applied a new configuration`,
     fencing: (e) =>
-        e.to === 'ready' ? `${e.peers} could be switched off` : `Switching off ${e.peers}: ${e.to}`,
+        e.to === 'ready' ? `${e.peers} can be fenced` : `Fencing of ${e.peers}: ${e.to}`,
     leg: (e) =>
         `${e.leg ?? 'A leg'} of ${e.bond ?? 'a bond'} on ${e.observer} is ${e.to.replaceAll('-', ' ')}`,
     flapping: (e) => `${e.peers} on ${e.paths}: ${e.to}`,
-    'last-words': (e) => `The last words of ${e.peers}`,
+    'last-words': (e) => `Last report from ${e.peers}`,
     vm: (e) => (e.to === 'none' ? `A finding on ${e.peers} has ended` : `A VM on ${e.peers} is at risk`),
 };
 

@@ -197,7 +197,7 @@ std::vector<std::string> told(const Timing& before, const Timing& after) {
     tell(sentences, "something may be done about a silent node after", before.condemn_after,
          after.condemn_after);
     tell(sentences, "a node that starts may stay unheard for", before.boot_grace, after.boot_grace);
-    tell(sentences, "a loss of all networks stops nobody for", before.lease, after.lease);
+    tell(sentences, "VMs survive a loss of all networks for", before.lease, after.lease);
     tell(sentences, "a node whose daemon has died is excused for", before.restart_grace,
          after.restart_grace);
     tell(sentences, "a node without a lease is reset within", before.watchdog, after.watchdog);

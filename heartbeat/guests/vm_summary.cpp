@@ -46,8 +46,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     if (member != nullptr && member->condemnation && member->condemnation->requested_by.empty())
         return {"unknown",
                 fmt::format(
-                    "{0} {2}: {1} starts elsewhere as soon as it is proven that {0} runs "
-                    "it no more, see `inquest explain {0}`",
+                    "{0} {2}; {1} starts elsewhere once {0} is fenced (see `inquest explain {0}`)",
                     owner, vm.name,
                     member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
                 ""};
@@ -62,7 +61,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                             "fence off {0}` or `inquest confirm-off {0}` starts it elsewhere",
                             owner),
                 ""};
-    if (room == nullptr) return {"unknown", owner + " owns it, and says nothing of its guests", ""};
+    if (room == nullptr) return {"unknown", owner + " owns it, and does not report its VMs", ""};
     // The owner has its lease, so only its own release or a receipt frees the VM.
     if (room->error == guard_absent || room->error == guard_silent)
         return {"unknown",
@@ -73,7 +72,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     if (!room->ready) return {"unknown", fmt::format("{} owns it, and {}", owner, room->error), ""};
     if (room->incarnation != vm.owner->incarnation)
         return {"unknown", owner + " owns it under an earlier boot, which may still run it", ""};
-    return {"starting", owner + " has just been given it", ""};
+    return {"starting", owner + " is about to start it", ""};
 }
 
 /// "web waits: no node has 4096 MiB free" without what the reader knows already.
@@ -147,10 +146,9 @@ std::string stay_off_reason(const GuardedVm& vm) {
 VmSummary standing_by_ledger(const VmOverview& overview, const GuardedVm& vm) {
     if (is_owned(overview.state, vm)) return owned_standing(overview, vm);
     if (const MemberId where = overview.view.unowned_runner(vm.uuid, overview.now); where != nobody)
-        return {
-            as_reported(*overview.view.vm(where, vm.uuid, overview.now)).state,
-            fmt::format("on {}, to which nobody has given it yet", name_of(overview.state, where)),
-            ""};
+        return {as_reported(*overview.view.vm(where, vm.uuid, overview.now)).state,
+                fmt::format("on {}, which does not own it yet", name_of(overview.state, where)),
+                ""};
     if (vm.wanted == Wanted::stopped) return {"stopped", stay_off_reason(vm), ""};
     return waiting_standing(overview, vm);
 }
@@ -194,9 +192,9 @@ std::string verdict_on(const VmOverview& overview, const GuardedVm& vm,
 
 std::string ownership(const ClusterState& state, const GuardedVm& vm) {
     if (vm.epoch == 0) return "it never had an owner";
-    if (!is_owned(state, vm)) return fmt::format("its last ownership, {}, has ended", vm.epoch);
-    return fmt::format("{} owns it: boot {} of that node, ownership {}",
-                       name_of(state, vm.owner->member), vm.owner->incarnation.value, vm.epoch);
+    if (!is_owned(state, vm)) return fmt::format("it has no owner (last epoch {})", vm.epoch);
+    return fmt::format("{} owns it (incarnation {}, epoch {})", name_of(state, vm.owner->member),
+                       vm.owner->incarnation.value, vm.epoch);
 }
 
 Explanation claim(std::string text) {
@@ -252,30 +250,28 @@ Explanation explain_vm(const VmOverview& overview, const GuardedVm& vm) {
         explanation.because.push_back(
             claim(fmt::format("a node last reported it {} ago", phrase(*summary.since_seen))));
     if (vm.failed_move)
-        explanation.because.push_back(
-            claim(fmt::format("its move to {} has not taken place: {}",
-                              name_of(state, vm.failed_move->to), vm.failed_move->why)));
+        explanation.because.push_back(claim(fmt::format(
+            "its move to {} failed: {}", name_of(state, vm.failed_move->to), vm.failed_move->why)));
     if (!summary.storage.empty())
         explanation.because.push_back(claim("its storage does not answer: " + summary.storage));
     for (const VmFinding& finding : findings_of(state, overview.view, vm, overview.now))
         explanation.because.push_back(claim(finding.what + ": " + finding.remedy));
     Explanation owner = claim(ownership(state, vm));
     owner.rule =
-        "an ownership ends when its owner says that the guest is gone, or when it is proven that "
-        "this boot runs nothing any more; only then another node gets the VM";
+        "another node gets the VM only after its owner has released it, has rebooted or is fenced";
     explanation.because.push_back(std::move(owner));
-    explanation.because.push_back(claim(
-        vm.wanted == Wanted::running ? "it is wanted running"
-                                     : "it is to stay stopped: `inquest vm start` ends that"));
+    explanation.because.push_back(
+        claim(vm.wanted == Wanted::running
+                  ? "its requested state is running"
+                  : "its requested state is stopped; `inquest vm start` starts it"));
     for (const AgreedMember& member : state.members) {
         if (owned && member.id == vm.owner->member) continue;
         explanation.because.push_back(claim(verdict_on(overview, vm, member)));
     }
     for (const VmFailure& failure : vm.failures) {
-        explanation.because.push_back(
-            claim(fmt::format("it {} on {} under ownership {}{}", predicate(failure.what),
-                              name_of(state, failure.member), failure.epoch,
-                              failure.why.empty() ? "" : ": " + failure.why)));
+        explanation.because.push_back(claim(fmt::format(
+            "it {} on {} in epoch {}{}", predicate(failure.what), name_of(state, failure.member),
+            failure.epoch, failure.why.empty() ? "" : ": " + failure.why)));
     }
     return explanation;
 }

@@ -137,14 +137,14 @@ std::string headline(const Incident& incident) {
     const bool has_reason = rank(incident.worst) <= rank(word(Verdict::partitioned));
     const std::string reason = has_reason && !incident.reason.empty() ? ": " + incident.reason : "";
     if (!incident.end && incident.now == word(Verdict::fenced))
-        return fmt::format("{} {} lost, and {} proven off", who, one ? "was" : "were",
+        return fmt::format("{} {} lost, and {} fenced", who, one ? "was" : "were",
                            one ? "is" : "are");
     if (!incident.end)
         return fmt::format("{} {} {}{}", who, one ? "is" : "are", incident.worst, reason);
     return fmt::format(
         "{} {} {} for {}{}", who, one ? "was" : "were", incident.worst,
         phrase(*incident.end - incident.begin),
-        reason.empty() ? fmt::format(", and {} well again", one ? "is" : "are") : reason);
+        reason.empty() ? fmt::format(", and {} recovered", one ? "has" : "have") : reason);
 }
 
 std::string to_json(const Incident& incident) {

@@ -9,8 +9,8 @@ namespace inquest::placement {
 namespace {
 
 std::string_view reason_for(Hold hold) {
-    if (hold == Hold::storm) return "another node was fenced within fence.window";
-    return hold == Hold::same_fate ? "a node that shares its fate is missing too"
+    if (hold == Hold::storm) return "another node may have been fenced within fence.window";
+    return hold == Hold::same_fate ? "another node of its failure domain is missing too"
                                    : "other nodes are missing too";
 }
 
@@ -20,7 +20,7 @@ std::string why_not_proven(const ClusterState& state, const GuardedVm& vm) {
         return fmt::format(
             "waits: the fencing of {0} is held, as {1}; `inquest release {0}` ends the hold",
             owner->name, reason_for(owner->condemnation->hold));
-    return fmt::format("waits: nothing has proven yet that {} does not run it any more",
+    return fmt::format("waits: {} is not fenced yet, and may still run it",
                        owner == nullptr ? "its owner" : owner->name);
 }
 
@@ -49,7 +49,7 @@ std::string describe(const ClusterState& state, const WaitingVm& waiting) {
                 return fmt::format(
                     "has failed more than {} times, and waits for `inquest vm start {}`",
                     vm.settings.restarts.most, shell_word(vm.name));
-            case VmBlocker::pausing: return "has failed, and is tried again in a while";
+            case VmBlocker::pausing: return "has failed, and is restarted after a delay";
             case VmBlocker::drifted: return why_drifted(state, vm);
             case VmBlocker::no_node: return "waits: no node can run it";
             case VmBlocker::awaits_target: return "waits for the node that it has migrated to";

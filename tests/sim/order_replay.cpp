@@ -42,11 +42,12 @@ std::optional<Exported> read_exported(const std::string& file) {
     try {
         const auto json = nlohmann::json::parse(*text);
         if (json.at("inquest-incident") == 1)
-            return Exported{json.at("incident").at("headline"), json.at("cluster.toml"),
-                            json.at("timeline"),
-                            json.at("incident").value("nodes", std::vector<std::string>()),
-                            text->find("its fence devices see it off") != std::string::npos ||
-                                text->find("was granted no lease") != std::string::npos};
+            return Exported{
+                json.at("incident").at("headline"), json.at("cluster.toml"), json.at("timeline"),
+                json.at("incident").value("nodes", std::vector<std::string>()),
+                text->find("its fence devices see it off") != std::string::npos ||
+                    text->find("its fence devices report it off") != std::string::npos ||
+                    text->find("was granted no lease") != std::string::npos};
     } catch (const nlohmann::json::exception&) {
     }
     complain(file, "is no incident of this version", "write one with `inquest incident export`");

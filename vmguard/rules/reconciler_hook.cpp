@@ -20,7 +20,7 @@ std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
     switch (desired.part) {
         case wire::VmPart::foreign:
             return desired.owner.empty() ? "this node has lost it" : desired.owner + " owns it";
-        case wire::VmPart::unowned: return "nobody owns it: see inquest vm start";
+        case wire::VmPart::unowned: return "no node owns it: see inquest vm start";
         case wire::VmPart::stop: return "it is to stay stopped: see inquest vm start";
         case wire::VmPart::leave: return "it moves to another node";
         case wire::VmPart::arrive: return host.leased ? "" : "this node has no lease";
@@ -87,7 +87,7 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
     }
     if (!desired_) return "inquestd has not said yet whose it is: try again in a moment";
     if (found == entries_.end())
-        return "this node's ledger does not know it; if it is guarded no more: " +
+        return "this node's ledger does not know it; if it is no longer guarded: " +
                format_->unmark_command();
     return admit(found->second, question, now);
 }

@@ -145,8 +145,8 @@ std::string switched_off_text(const Json& result) {
                            name, phrase(*age_of(result, "took_ms")));
     if (!receipt.empty())
         return shown + fmt::format(
-                           "{0} runs nothing any more ({1}), and no device has seen it "
-                           "off: see `inquest explain {0}`\n",
+                           "{0} is fenced ({1}), and no device has seen it off: see `inquest "
+                           "explain {0}`\n",
                            name, receipt);
     return shown + fmt::format(
                        "{0} is NOT off: no remaining fence level can power it off now. It remains "

@@ -88,8 +88,7 @@ std::string drawing_now(const Command& command, const Screen& screen) {
 
 std::string status_drawing(const Command& command, const Screen& screen, const Json& status) {
     if (command.json) return line(status) + "\n";
-    return status_text(screen, status) +
-           (command.matrix ? "\n" + matrix_text(screen, status) : faults_text(screen, status));
+    return status_text(screen, status) + (command.matrix ? "\n" + matrix_text(screen, status) : "");
 }
 
 wire::Exit watch_status(const Command& command) {

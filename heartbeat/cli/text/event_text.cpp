@@ -1,5 +1,7 @@
 #include "heartbeat/cli/text/event_text.hpp"
 
+#include "heartbeat/core/settings/phrase.hpp"
+
 #include <cstddef>
 
 namespace inquest::cli {
@@ -9,6 +11,8 @@ constexpr std::size_t time_width = 27;
 constexpr std::size_t name_width = 6;
 constexpr std::size_t event_width = 8;
 constexpr std::size_t change_width = 22;
+/// The columns before the reason fill 85. Pipes are this wide, so `grep` gets one line an event.
+constexpr std::size_t one_line_width_min = 120;
 
 std::string change(const Screen& screen, const Json& event) {
     const std::string from = text_of(event, "from");
@@ -24,13 +28,30 @@ std::string reason_of(const Json& event) {
     return leg + " of " + text_of(event, "bond") + (reason.empty() ? "" : ": " + reason);
 }
 
+/// A VM's XML reaches the ledger in many parts; the entry that follows them tells what changed.
+bool is_definition_part(const Json& event) {
+    return text_of(event, "event") == "agreed" && text_of(event, "to") == "accepted" &&
+           text_of(event, "reason").starts_with("took bytes");
+}
+
+/// No padding, and the reason below the event.
+std::string narrow_text(const Screen& screen, const Json& event, const std::string& peer) {
+    const std::string head = join(
+        {text_of(event, "observer"), text_of(event, "event"), peer, change(screen, event)}, " ");
+    const std::string reason = reason_of(event);
+    return paragraph(text_of(event, "time") + "  ", head, screen.width) +
+           (reason.empty() ? "" : paragraph("    ", reason, screen.width));
+}
+
 }  // namespace
 
 std::string event_text(const Screen& screen, const Json& event) {
+    if (is_definition_part(event)) return "";
     std::string peer = text_of(event, "peer");
     if (const std::string path = text_of(event, "path"); !path.empty()) {
         peer += (peer.empty() ? "" : " on ") + path;
     }
+    if (screen.width < one_line_width_min) return narrow_text(screen, event, peer);
     std::string line = padded(text_of(event, "time"), time_width) + "  " +
                        padded(text_of(event, "observer"), name_width) + "  " +
                        padded(text_of(event, "event"), event_width) + "  " +

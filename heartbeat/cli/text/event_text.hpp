@@ -8,7 +8,8 @@
 
 namespace inquest::cli {
 
-/// Events come one by one, so columns have a fixed least width instead of lining up exactly.
+/// Events come one by one, so columns have a fixed least width instead of lining up exactly. On a
+/// narrow terminal the reason has its own lines. Empty for a part of a VM's XML.
 std::string event_text(const Screen& screen, const Json& event);
 
 /// Is it the message that ends a list of events?

@@ -4,6 +4,7 @@
 #include "heartbeat/core/settings/phrase.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace inquest::cli {
 namespace {
@@ -27,17 +28,27 @@ std::string summary(const Screen& screen, const Json& status) {
         const std::string state = text_of(one, "state");
         if (state == "unfenceable")
             text += paint(screen, Tone::bad,
-                          node + " COULD NOT BE SWITCHED OFF: none of its levels would work") +
+                          node + " CANNOT BE FENCED: none of its levels would work") +
                     "\n";
         else if (state == "later-level")
-            text += node + " would be switched off by a later level only: the first would fail\n";
+            text += node + " can be fenced only by a later level: the first would fail\n";
         else if (state == "unknown")
-            text += "of " + node + " it is not known yet\n";
+            text += "the fence devices of " + node + " have not been checked yet\n";
     }
     for (const Json& one : list_of(status, "fence_warnings"))
         text += paint(screen, Tone::bad, "warning: ") + text_of(one, "what") + "\n  " +
                 text_of(one, "remedy") + "\n";
     return text.empty() ? "" : "\n" + text;
+}
+
+Json sorted_devices(const Json& status) {
+    Json all = list_of(status, "fence");
+    const auto key = [](const Json& one) {
+        return std::tuple(text_of(one, "node"), text_of(one, "device"), text_of(one, "from"));
+    };
+    std::sort(all.begin(), all.end(),
+              [&](const Json& a, const Json& b) { return key(a) < key(b); });
+    return all;
 }
 
 bool is_unfenceable(const Json& status) {
@@ -51,7 +62,7 @@ bool is_unfenceable(const Json& status) {
 std::string fence_status_text(const Screen& screen, const Json& status) {
     Column nodes{"node", {}}, devices{"device", {}}, from{"from", {}}, states{"state", {}},
         ages{"seen", {}}, seen{"what was seen", {}};
-    for (const Json& one : list_of(status, "fence")) {
+    for (const Json& one : sorted_devices(status)) {
         nodes.cells.push_back(text_of(one, "node"));
         devices.cells.push_back(text_of(one, "device"));
         from.cells.push_back(text_of(one, "from"));

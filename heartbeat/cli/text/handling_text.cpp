@@ -87,7 +87,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
         case EntryRefusal::in_maintenance:
             return {"", "the node is in maintenance", "`inquest maintenance off NODE` ends that"};
         case EntryRefusal::no_condemnation:
-            return {"", "the node is not condemned any more: it was heard, or has booted",
+            return {"", "the node is no longer condemned: it was heard, or has booted",
                     "see `inquest explain NODE`"};
         case EntryRefusal::same_kernel: return {"", "that boot is condemned", "reboot the node"};
         case EntryRefusal::condemned:

@@ -46,12 +46,11 @@ std::vector<std::string> silences(const Picture& picture) {
             const bool all = deaf.listeners.size() == deaf.asked && deaf.asked > 1;
             const bool many = deaf.listeners.size() > 1;
             found.push_back(
-                (all ? "nobody here hears "
+                (all ? "no node hears "
                      : joined(deaf.listeners) + (many ? " do" : " does") + " not hear ") +
                 picture.members[speaker] + " on " + picture.paths[path]);
         }
-        if (deaf_count == asked && asked > 0)
-            found = {"nobody here hears anybody on " + picture.paths[path]};
+        if (deaf_count == asked && asked > 0) found = {picture.paths[path] + " is down"};
         sentences.insert(sentences.end(), found.begin(), found.end());
     }
     return sentences;
@@ -73,7 +72,7 @@ std::string blind_sentence(const std::string& listener, const std::string& path,
                " yet in this session";
     }
     return listener + " is blind on " + path + (reason.empty() ? "" : " (" + reason + ")") +
-           ": that is its own side and says nothing of the others";
+           "; the fault is on its own side";
 }
 
 /// Which listeners are blind, on which path and why, one sentence each.

@@ -26,7 +26,7 @@ constexpr std::array<Look, 9> looks{{
     {Mark::late, "◐", "l", "late", Tone::warning, "late: overdue, the limit not yet reached"},
     {Mark::silent, "✕", "S", "SILENT", Tone::bad, "silent: beats should arrive and do not"},
     {Mark::frozen, "◆", "Z", "FROZEN", Tone::bad,
-     "frozen: the card answers, the software does not"},
+     "frozen: the RDMA adapter answers, the software does not"},
     {Mark::blind, "○", "b", "blind", Tone::warning, "blind: the listener itself cannot tell"},
     {Mark::off, "–", "-", "-", Tone::faint, "not in use between the two"},
     {Mark::unknown, "?", "?", "?", Tone::faint, "the listener's view is not known here"},

@@ -154,8 +154,8 @@ std::string why_not_member(const Json& ledger) {
                    ? "a coordinator: " + text_of(ledger, "voters_reached") + " of " +
                          text_of(ledger, "voters") + " voters are reached"
                    : "the cluster to accept the invitation";
-    return "the cluster's ledger, which no member has sent yet (if this node was reset since it "
-           "was invited, none will: `inquest remove` it on a member, and invite it again)";
+    return "the cluster's ledger (after a reset of this node, `inquest remove` it on a member and "
+           "invite it again)";
 }
 
 void add_standing(const Json& ledger, Checks& checks) {

@@ -52,7 +52,7 @@ std::string failovers_text(const Screen& screen, const Past& past) {
 
 std::string closest_text(const Screen& screen, const Past& past, std::optional<Duration> limit) {
     if (past.closest.empty()) return "No node was ever silent on all paths at once.\n";
-    Column when{"when", {}}, who{"node", {}}, length{"heard by nobody here for", {}}, far{"", {}};
+    Column when{"when", {}}, who{"node", {}}, length{"silent for", {}}, far{"", {}};
     for (const Silence& silence : past.closest) {
         when.cells.push_back("  " + wall_phrase(silence.begin));
         who.cells.push_back(clean(silence.peer));

@@ -1,5 +1,6 @@
 #include "heartbeat/cli/text/status_text.hpp"
 
+#include "heartbeat/cli/text/health_text.hpp"
 #include "heartbeat/cli/text/history_text.hpp"
 #include "heartbeat/cli/text/moment.hpp"
 #include "heartbeat/cli/text/table.hpp"
@@ -61,28 +62,30 @@ std::string paths_summary(const Screen& screen, const Json& peer) {
 std::string proof_text(const Json& peer, const Json& stands) {
     const std::string receipt = text_of(stands, "receipt");
     if (receipt == word(Receipt::operator_confirmed))
-        return ", off by the word of " + text_of(stands, "person");
+        return ", confirmed off by " + text_of(stands, "person");
     if (receipt == word(Receipt::self_fence_elapsed))
-        return ", off: its lease and its watchdog have run out";
-    if (receipt == word(Receipt::no_vms)) return ", and has no guests";
+        return ", self-fenced (its lease and its watchdog have run out)";
+    if (receipt == word(Receipt::no_vms)) return ", and runs no VMs";
     const std::string by = text_of(stands, "switched_by");
     if (receipt == word(Receipt::power_off))
         return ", switched off by " + (by.empty() ? "a fence device" : by);
     if (receipt == word(Receipt::storage_cut)) return ", cut off from all storage";
-    std::string text = flag_of(stands, "held") ? ", held" : "";
-    if (const std::string fencing = text_of(stands, "fencing"); !fencing.empty())
-        text += ": " + fencing;
+    std::string text = text_of(stands, "fencing");
+    if (!text.empty())
+        text = "; " + text;
+    else if (flag_of(stands, "held"))
+        text = ", held";
     if (const auto left = age_of(peer, "self_fence_left_ms"))
-        text += ", safe at " + text_of(peer, "safe_at") + " (in " + phrase(*left) + ")";
+        text += "; safe at " + text_of(peer, "safe_at") + " (in " + phrase(*left) + ")";
     return text;
 }
 
-std::string remarks(const Json& peer) {
-    std::string text = text_of(peer, "reason");
+std::string remarks(const Json& status, const Json& peer) {
+    std::string text = own_reason(status, peer);
     const auto add = [&](const char* name, const char* remark) {
         if (flag_of(peer, name)) text += (text.empty() ? "" : "; ") + std::string(remark);
     };
-    add("relayed", "its beats come through another node");
+    add("relayed", "its heartbeats are relayed");
     add("config_differs", "its cluster.toml differs from this node's");
     add("maintenance", "in maintenance");
     if (const Json& stands = object_of(peer, "condemned"); !stands.empty()) {
@@ -101,58 +104,21 @@ std::string since(const Json& status, const Json& peer) {
     return length ? phrase(*length) : written;
 }
 
-/// It has a token, and has not joined: nobody misses it.
-bool is_invited(const Json& peer) { return text_of(peer, "standing") == "invited"; }
-
 std::string role(const Json& peer) {
     const std::string role = text_of(peer, "role");
     if (role.empty() || role == "voter") return flag_of(peer, "votes") ? "" : "no vote";
     return role;
 }
 
-/// "2 of 3 nodes alive, 1 degraded": this node counts as alive unless it hears no one.
-std::string census(const Json& status) {
-    std::size_t alive = flag_of(status, "isolated") ? 0 : 1;
-    std::size_t invited = 0;
-    std::vector<std::pair<std::string, std::size_t>> others;
-    const Json& peers = list_of(status, "peers");
-    for (const Json& peer : peers) {
-        const std::string verdict = text_of(peer, "verdict");
-        if (is_invited(peer)) {
-            ++invited;
-            continue;
-        }
-        if (verdict == "alive") {
-            ++alive;
-            continue;
-        }
-        const auto known = std::find_if(others.begin(), others.end(),
-                                        [&](const auto& other) { return other.first == verdict; });
-        if (known == others.end()) {
-            others.emplace_back(verdict, 1);
-        } else {
-            ++known->second;
-        }
-    }
-    std::string text = std::to_string(alive) + " of " + std::to_string(peers.size() + 1 - invited) +
-                       (peers.size() == invited ? " node alive" : " nodes alive");
-    for (const auto& [verdict, count] : others) {
-        text +=
-            ", " + std::to_string(count) + " " + (verdict.empty() ? "without a verdict" : verdict);
-    }
-    if (invited > 0) text += ", " + std::to_string(invited) + " invited";
-    return text;
-}
-
 const char* armed_text(const Json& status) {
+    if (!flag_of(status, "armed")) return "observing (no failover)";
     const Json& devices = list_of(status, "fence");
     const auto may_work = [](const Json& device) {
         return !device.contains("ready") || device["ready"] != false;
     };
-    if (devices.empty()) return "armed (lost nodes are condemned; there is no fence device)";
-    return std::any_of(devices.begin(), devices.end(), may_work)
-               ? "armed (lost nodes are condemned, and switched off by their fence devices)"
-               : "armed (lost nodes are condemned; no fence device works)";
+    if (devices.empty()) return "armed (no fence device)";
+    return std::any_of(devices.begin(), devices.end(), may_work) ? "armed"
+                                                                 : "armed (no fence device works)";
 }
 
 std::string headline(const Screen& screen, const Json& status) {
@@ -163,19 +129,16 @@ std::string headline(const Screen& screen, const Json& status) {
                          screen.width);
     }
     const bool quorate = flag_of(status, "quorate");
-    const bool armed = flag_of(status, "armed");
     std::string text =
         "Cluster " + paint(screen, Tone::strong, text_of(status, "cluster")) + " seen from " +
         paint(screen, Tone::strong, text_of(status, "node")) + ": " +
         (quorate ? paint(screen, Tone::good, "quorate") : paint(screen, Tone::bad, "NO QUORUM")) +
-        ", " + (armed ? armed_text(status) : "observing (verdicts are only recorded)") + ", " +
-        census(status) + ".";
+        ", " + armed_text(status);
     if (flag_of(status, "ledger")) {
         const std::string coordinator = text_of(status, "coordinator");
-        text +=
-            coordinator.empty() ? " There is no coordinator." : " " + coordinator + " coordinates.";
+        text += coordinator.empty() ? ", no coordinator" : ", coordinator " + coordinator;
     }
-    return paragraph("", text, screen.width);
+    return paragraph("", text + ".", screen.width) + health_text(screen, status);
 }
 
 /// What its own inquestd says of its part in the cluster; a node that was removed says nothing
@@ -222,12 +185,12 @@ std::string lease_text(const Screen& screen, const Json& status) {
     if (*remaining > Duration::zero())
         return paragraph("", "Lease: " + phrase(*remaining) + " of " + phrase(length) + " left.",
                          screen.width);
-    return paragraph(
-        "",
-        paint(screen, Tone::bad, "No lease:") + " fewer than " + count_text(lease, "needed") +
-            " of " + std::to_string(list_of(lease, "grants").size()) +
-            " voters have granted a beat of this node in the last " + phrase(length) + ".",
-        screen.width);
+    return paragraph("",
+                     paint(screen, Tone::bad, "No lease:") + " fewer than " +
+                         count_text(lease, "needed") + " of " +
+                         std::to_string(list_of(lease, "grants").size()) +
+                         " voters have renewed it in the last " + phrase(length) + ".",
+                     screen.width);
 }
 
 /// Nothing where no watchdog is open: then no guarded VM may run here.
@@ -246,14 +209,14 @@ std::string watchdog_text(const Screen& screen, const Json& status) {
                          screen.width);
     const std::string guests = text_of(status, "guests");
     const std::string runs = guests == "none"   ? "no guarded VM runs here"
-                             : guests == "some" ? "guests run"
-                                                : "guests may run";
+                             : guests == "some" ? "VMs run"
+                                                : "VMs may run";
     const std::string within = phrase(age_of(watchdog, "reset_within_ms").value_or(Duration{}));
     const bool is_waived =
         watchdog.contains("enforces_lease") && !flag_of(watchdog, "enforces_lease");
     const std::string end = guests == "none" ? "."
                             : is_waived      ? "; since `inquest disarm` they need no lease."
-                                             : "; without a lease they end within " + within + ".";
+                                             : "; reset within " + within + " of losing the lease.";
     if (flag_of(watchdog, "fed"))
         return paragraph("", "Watchdog: " + text_of(watchdog, "device") + ", fed; " + runs + end,
                          screen.width);
@@ -271,6 +234,20 @@ std::string holder_text(const Screen& screen, const Json& status) {
         screen.width);
 }
 
+std::string own_condemnation(const Json& stands) {
+    const std::string entry = " (entry " + text_of(stands, "entry") + ").";
+    const std::string receipt = text_of(stands, "receipt");
+    if (receipt == word(Receipt::storage_cut))
+        return "it is fenced from its storage" + entry + " Reboot it to rejoin.";
+    if (receipt == word(Receipt::power_off))
+        return "a fence device reported it off" + entry +
+               " Check the device, then reboot this node.";
+    if (const std::string person = text_of(stands, "wished_by"); !person.empty())
+        return person + " requested fencing" + entry;
+    return "the cluster lost contact with it" + entry +
+           " It gets no lease until it is acquitted or reboots.";
+}
+
 std::string own_trouble(const Screen& screen, const Json& status) {
     std::string text;
     if (flag_of(status, "removed")) return text;
@@ -278,26 +255,21 @@ std::string own_trouble(const Screen& screen, const Json& status) {
     if (flag_of(status, "maintenance"))
         text += paragraph("", node + " is in maintenance.", screen.width);
     if (const Json& stands = object_of(status, "condemned"); !stands.empty()) {
-        const std::string person = text_of(stands, "wished_by");
-        const std::string why =
-            person.empty()
-                ? " the others have missed it (entry " + text_of(stands, "entry") +
-                      "), and grant it no lease until they reach it."
-                : " " + person + " wants it switched off (entry " + text_of(stands, "entry") + ").";
-        text +=
-            paragraph("", paint(screen, Tone::bad, node + " is CONDEMNED:") + why, screen.width);
+        text += paragraph(
+            "", paint(screen, Tone::bad, node + " is CONDEMNED:") + " " + own_condemnation(stands),
+            screen.width);
     }
     if (flag_of(status, "isolated")) {
         text += paragraph("",
                           paint(screen, Tone::bad, node + " is ISOLATED:") +
-                              " it hears no one on any path, so it accuses nobody.",
+                              " it receives no heartbeats on any path. Check its network links.",
                           screen.width);
     }
     if (!flag_of(status, "quorate") && !flag_of(status, "isolated")) {
         text += paragraph("",
                           paint(screen, Tone::bad, "No quorum:") + " " +
                               count_text(status, "votes_together") + " of " +
-                              count_text(status, "voters") + " votes hear each other here, " +
+                              count_text(status, "voters") + " votes are present, " +
                               count_text(status, "votes_needed") + " are needed.",
                           screen.width);
     }
@@ -357,17 +329,6 @@ bool is_watchdog_well(const Json& status) {
 
 }  // namespace
 
-std::string faults_text(const Screen& screen, const Json& status) {
-    std::string text;
-    if (!status.is_object() || !status.contains("matrix")) return text;
-    for (const Json& fault : list_of(status["matrix"], "faults")) {
-        if (fault.is_string()) {
-            text += paragraph("  - ", clean(fault.get_ref<const std::string&>()), screen.width);
-        }
-    }
-    return text.empty() ? "" : "\n" + text;
-}
-
 std::string status_text(const Screen& screen, const Json& status) {
     Column peers{"peer", {}}, roles{"role", {}}, verdicts{"verdict", {}}, times{"for", {}},
         paths{"paths", {}}, reasons{"reason", {}};
@@ -377,7 +338,7 @@ std::string status_text(const Screen& screen, const Json& status) {
         verdicts.cells.push_back(paint_word(screen, text_of(peer, "verdict")));
         times.cells.push_back(since(status, peer));
         paths.cells.push_back(paths_summary(screen, peer));
-        reasons.cells.push_back(remarks(peer));
+        reasons.cells.push_back(remarks(status, peer));
     }
     const std::string versions = versions_sentence(status, INQUEST_VERSION);
     return headline(screen, status) + vms_text(screen, status) + lease_text(screen, status) +

@@ -12,10 +12,6 @@ namespace inquest::cli {
 /// The headline, and one line a peer with its verdict, its paths and the reason.
 std::string status_text(const Screen& screen, const Json& status);
 
-/// The daemon's faults, one sentence each with the side that it is on; empty where there is none.
-/// They stand below the matrix too, so only a status without the matrix needs them.
-std::string faults_text(const Screen& screen, const Json& status);
-
 /// No quorum where this node has none or is isolated; degraded where a verdict is anything but
 /// `alive` or `left`, or this node cannot testify; else healthy.
 wire::Exit status_exit(const Json& status);

@@ -7,6 +7,8 @@ namespace inquest::cli {
 namespace {
 
 constexpr std::string_view gap = "  ";
+/// Prose that wraps in a narrower column is hard to read.
+constexpr std::size_t wrapped_column_min = 40;
 
 std::size_t width_of(const Column& column) {
     std::size_t width = columns(column.title);
@@ -22,6 +24,14 @@ bool is_empty(const Column& column) {
 std::string without_trailing_spaces(std::string line) {
     line.erase(line.find_last_not_of(' ') + 1);
     return line + "\n";
+}
+
+std::string row_text(const Screen& screen, const std::string& front, const std::string& last) {
+    if (last.empty()) return without_trailing_spaces(front);
+    if (front.empty() ||
+        columns(front) + std::min(columns(last), wrapped_column_min) <= screen.width)
+        return paragraph(front, last, screen.width);
+    return without_trailing_spaces(front) + paragraph("    ", last, screen.width);
 }
 
 }  // namespace
@@ -48,9 +58,7 @@ std::string table(const Screen& screen, const std::vector<Column>& all_columns) 
     const Column& last = *shown.back();
     std::string text = paint(screen, Tone::faint, titles + last.title) + "\n";
     for (std::size_t r = 0; r < rows; ++r) {
-        const std::string cell = r < last.cells.size() ? last.cells[r] : "";
-        text += cell.empty() ? without_trailing_spaces(lines[r])
-                             : paragraph(lines[r], cell, screen.width);
+        text += row_text(screen, lines[r], r < last.cells.size() ? last.cells[r] : "");
     }
     return text;
 }

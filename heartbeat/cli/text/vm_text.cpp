@@ -170,7 +170,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
         {"uuid", text_of(vm, "uuid")},
         {"wanted", text_of(vm, "wanted")},
         {"goes back to", home.empty() ? "" : home + ", when its maintenance ends"},
-        {"ownership", text_of(vm, "epoch")},
+        {"epoch", text_of(vm, "epoch")},
         {"needs", memory(vm)},
         {"priority", text_of(vm, "priority")},
         {"group", or_none(text_of(vm, "group"), "none")},

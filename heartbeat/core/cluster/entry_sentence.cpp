@@ -19,7 +19,7 @@ std::string false_reports(const AgreedMember* heard) {
     for (const FenceTask& task : heard->condemnation->attempt->tasks) {
         if (task.part.kind == FencePart::Kind::device && task.proves == FenceProof::power &&
             task.result == FenceStatus::done)
-            text += fmt::format("; {} reported it as off: check that device", task.part.device);
+            text += fmt::format("; {} reported it as off, so check that device", task.part.device);
     }
     return text;
 }
@@ -54,30 +54,30 @@ class Teller {
     }
     std::string operator()(const VoteSet& set) const {
         return fmt::format("{} {}", name(set.member),
-                           set.votes == Vote::yes ? "votes" : "votes no more");
+                           set.votes == Vote::yes ? "became a voter" : "is no longer a voter");
     }
     std::string operator()(const Removed& removed) const {
         return fmt::format("removed {}", name(removed.member));
     }
     std::string operator()(const KeyAdded& added) const {
-        return fmt::format("added key {}", added.key.number.value);
+        return fmt::format("added cluster key {}", added.key.number.value);
     }
     std::string operator()(const KeyTakesOver& taking) const {
-        return fmt::format("key {} signs", taking.number.value);
+        return fmt::format("cluster key {} is now active", taking.number.value);
     }
     std::string operator()(const ArmedSet& set) const {
         return set.armed == Armed::yes ? "armed" : "disarmed";
     }
     std::string operator()(const MaintenanceSet& set) const {
-        return fmt::format("maintenance of {} {}{}", name(set.member),
-                           set.maintenance == Maintenance::on ? "on" : "off",
-                           set.keeps_vms ? ", with its VMs left there" : "");
+        return fmt::format("{} {} maintenance mode{}", name(set.member),
+                           set.maintenance == Maintenance::on ? "entered" : "left",
+                           set.keeps_vms ? ", and keeps its VMs" : "");
     }
     std::string operator()(const IncarnationBegun& begun) const {
         const AgreedMember* member = before_.member(begun.member);
         const bool condemned = member != nullptr && member->condemnation;
         return fmt::format("{} began incarnation {}{}", name(begun.member), begun.incarnation.value,
-                           condemned ? ", so the condemned one before it runs no more" : "");
+                           condemned ? ", which proves that the condemned one has ended" : "");
     }
     std::string operator()(const AddressSet& set) const {
         const std::size_t path = set.address.path.value;
@@ -86,7 +86,7 @@ class Teller {
             path < before_.paths.size() ? before_.paths[path].name : "an unknown path");
     }
     std::string operator()(const InvitedAnew& anew) const {
-        return fmt::format("invited {} anew", name(anew.member));
+        return fmt::format("invited {} again", name(anew.member));
     }
     std::string operator()(const Recovered& recovered) const {
         return fmt::format("began generation {} with {} alone, confirmed by {}",
@@ -97,41 +97,42 @@ class Teller {
         if (condemned.is_confirmed_off)
             return (*this)(ConfirmedOff{.member = condemned.member, .person = condemned.person});
         if (!condemned.person.empty())
-            return fmt::format("condemned {}, incarnation {}: {} wants it switched off",
+            return fmt::format("condemned {}, incarnation {}: {} requested fencing",
                                name(condemned.member), condemned.incarnation.value,
                                condemned.person);
         std::vector<std::string> witnesses;
         for (const MemberId witness : condemned.witnesses) witnesses.push_back(name(witness));
         return fmt::format(
-            "condemned {}, incarnation {}: {} for {}, {} testif{}{}{}", name(condemned.member),
+            "condemned {}, incarnation {}: {} for {}, reported by {}{}{}", name(condemned.member),
             condemned.incarnation.value,
             condemned.cause == Cause::no_lease ? "owns VMs and was granted no lease"
                                                : "silent on every path",
-            phrase(condemned.silence), listing(witnesses), witnesses.size() == 1 ? "ies" : "y",
-            condemned.cause == Cause::power_off ? ", and its fence devices see it off" : "",
+            phrase(condemned.silence), listing(witnesses),
+            condemned.cause == Cause::power_off ? "; its fence devices report it off" : "",
             why_held(condemned.hold));
     }
     std::string operator()(const Acquitted& acquitted) const {
-        return fmt::format("acquitted {}: it was heard{}", name(acquitted.member),
+        return fmt::format("acquitted {}: it is reachable again{}", name(acquitted.member),
                            false_reports(before_.member(acquitted.member)));
     }
     std::string operator()(const ConfirmedOff& confirmed) const {
-        return fmt::format("{} is off: {} has given their word", name(confirmed.member),
-                           confirmed.person);
+        return fmt::format("{} is off, confirmed by {}", name(confirmed.member), confirmed.person);
     }
     std::string operator()(const ConfirmationRevoked& withdrawn) const {
-        return fmt::format("{} takes back that {} is off", withdrawn.person,
+        return fmt::format("{} revoked the confirmation that {} is off", withdrawn.person,
                            name(withdrawn.member));
     }
     std::string operator()(const HoldLifted& lifted) const {
         if (lifted.because == HoldLifted::Because::storm_over)
-            return fmt::format("{} is held no more: nobody else was switched off lately",
-                               name(lifted.member));
+            return fmt::format(
+                "fencing of {} resumes: no other node was fenced within fence.window",
+                name(lifted.member));
         return fmt::format("released the condemnation of {} from its hold", name(lifted.member));
     }
     std::string operator()(const HoldSet& set) const {
         if (set.hold == Hold::none)
-            return fmt::format("{} is held no more: the cause has ended", name(set.member));
+            return fmt::format("fencing of {} resumes: the cause of the hold has ended",
+                               name(set.member));
         return fmt::format("rechecked the condemnation of {}{}", name(set.member),
                            why_held(set.hold));
     }
@@ -153,12 +154,11 @@ class Teller {
     }
     std::string operator()(const SelfFenceElapsed& elapsed) const {
         return fmt::format(
-            "{} runs nothing any more: condemned for {}, its lease and its watchdog "
-            "have run out",
+            "{} has self-fenced: condemned for {}, its lease and its watchdog have run out",
             name(elapsed.member), phrase(elapsed.waited));
     }
     std::string operator()(const NoVmsDeclared& declared) const {
-        return fmt::format("{} says that it has no guests", name(declared.member));
+        return fmt::format("{} reports that it runs no VMs", name(declared.member));
     }
     std::string operator()(const FenceDeviceSet& set) const {
         return fmt::format("set fence device {} ({})", set.device.name, set.device.agent);
@@ -167,14 +167,14 @@ class Teller {
         return fmt::format("dropped fence device {}", dropped.name);
     }
     std::string operator()(const FencePlanSet& set) const {
-        return fmt::format("{} is switched off by {}", name(set.member), describe(set.plan));
+        return fmt::format("set fencing levels of {} to {}", name(set.member), describe(set.plan));
     }
     std::string operator()(const StormGuardSet& set) const {
-        return fmt::format("at most {} node{} switched off within {}", set.storm.limit,
-                           set.storm.limit == 1 ? " is" : "s are", text(set.storm.window));
+        return fmt::format("set the fencing limit to {} node{} within {}", set.storm.limit,
+                           set.storm.limit == 1 ? "" : "s", text(set.storm.window));
     }
     std::string operator()(const FenceBegun& begun) const {
-        return fmt::format("attempt {} to switch {} off begins: {}", begun.number,
+        return fmt::format("fencing of {1} started (attempt {0}): {2}", begun.number,
                            name(begun.member), asked_by(begun));
     }
     std::string operator()(const FenceResultRecorded& answered) const {
@@ -182,13 +182,13 @@ class Teller {
         const FenceDevice* known = before_.device(device);
         if (answered.result == FenceStatus::done && known != nullptr &&
             known->proves == FenceProof::storage)
-            return fmt::format("{} has cut {} off from its storage: {} saw it", device,
+            return fmt::format("{} has cut {} off from its storage, confirmed by {}", device,
                                name(answered.member), name(answered.by));
         if (answered.result == FenceStatus::done)
-            return fmt::format("{} has switched {} off: {} saw it", device, name(answered.member),
-                               name(answered.by));
-        return fmt::format("{} has not switched {} off, asked by {}: {}", device,
-                           name(answered.member), name(answered.by), answered.why);
+            return fmt::format("{} has switched {} off, confirmed by {}", device,
+                               name(answered.member), name(answered.by));
+        return fmt::format("{} failed to fence {} (run by {}): {}", device, name(answered.member),
+                           name(answered.by), answered.why);
     }
     std::string operator()(const DefinitionPart& part) const {
         return fmt::format("took bytes {} to {} of the {} of a VM's XML", part.offset,
@@ -199,13 +199,13 @@ class Teller {
         if (!is_new && !guarded.keeps_definition && name(guarded.uuid) != guarded.name)
             return fmt::format("{} is renamed to {}", name(guarded.uuid), guarded.name);
         if (guarded.running)
-            return fmt::format("guards {}, which runs on {}", guarded.name,
+            return fmt::format("{} is now guarded, running on {}", guarded.name,
                                name(guarded.running->member));
-        return is_new ? fmt::format("guards {}, which is stopped", guarded.name)
-                      : fmt::format("guards {} on other terms", guarded.name);
+        return is_new ? fmt::format("{} is now guarded, stopped", guarded.name)
+                      : fmt::format("updated the settings of {}", guarded.name);
     }
     std::string operator()(const VmUnguarded& unguarded) const {
-        return fmt::format("guards {} no more{}", name(unguarded.uuid),
+        return fmt::format("{} is no longer guarded{}", name(unguarded.uuid),
                            unguarded.keeper == nobody
                                ? ""
                                : fmt::format("; {} keeps its definition", name(unguarded.keeper)));
@@ -233,15 +233,15 @@ class Teller {
     }
     std::string operator()(const VmWanted& wanted) const {
         if (wanted.wanted == Wanted::stopped)
-            return fmt::format("{} shall be stopped", name(wanted.uuid));
+            return fmt::format("requested stop of {}", name(wanted.uuid));
         const GuardedVm* vm = before_.vms.vm(wanted.uuid);
         if (vm != nullptr && is_move_under_way(before_, *vm) && wanted.at != vm->at)
             return fmt::format("the move of {} to {} is cancelled", vm->name, name(vm->at));
-        return fmt::format("{} shall run{}", name(wanted.uuid),
+        return fmt::format("requested that {} runs{}", name(wanted.uuid),
                            wanted.at == nobody ? "" : " on " + name(wanted.at));
     }
     std::string operator()(const VmGiven& given) const {
-        return fmt::format("{} belongs to {}, epoch {}", name(given.uuid), name(given.member),
+        return fmt::format("{} is assigned to {}, epoch {}", name(given.uuid), name(given.member),
                            given.epoch);
     }
     std::string operator()(const VmReleased& released) const {
@@ -249,7 +249,7 @@ class Teller {
             return fmt::format("{} migrated from {} to {}", name(released.uuid),
                                name(released.member), name(released.migrated_to));
         return fmt::format("{} has released {}: {}", name(released.member), name(released.uuid),
-                           released.how.empty() ? "its guest is gone there" : released.how);
+                           released.how.empty() ? "it no longer runs there" : released.how);
     }
     std::string operator()(const VmFailed& failed) const {
         return fmt::format("{} {} on {}{}", name(failed.uuid), predicate(failed.what),
@@ -263,12 +263,12 @@ class Teller {
         return fmt::format("placement may overcommit a host's memory by {} %", set.percent);
     }
     std::string operator()(const LevelSet& set) const {
-        return fmt::format("all members run {} or later: its rules count from now on", set.release);
+        return fmt::format("all members run {} or later; its features are enabled", set.release);
     }
     std::string operator()(const VmFollowed& followed) const {
         if (!followed.name.empty())
             return fmt::format("{} is renamed to {}", name(followed.uuid), followed.name);
-        return fmt::format("{} starts from now on as it runs on {}", name(followed.uuid),
+        return fmt::format("updated the definition of {} from {}", name(followed.uuid),
                            name(followed.member));
     }
     std::string operator()(const VmDrifted& drifted) const {
@@ -289,9 +289,10 @@ class Teller {
     static std::string_view why_held(Hold hold) {
         switch (hold) {
             case Hold::none: return "";
-            case Hold::too_many: return "; held, since others are missed with it";
-            case Hold::same_fate: return "; held, since another one of its fate is missed too";
-            case Hold::storm: return "; held, since enough were switched off lately";
+            case Hold::too_many: return "; held, because other nodes are missing too";
+            case Hold::same_fate:
+                return "; held, because another node of its failure domain is missing too";
+            case Hold::storm: return "; held, because fence.limit may be reached";
         }
         return "";
     }
@@ -327,7 +328,7 @@ class Teller {
 
     std::string name(const VmUuid& uuid) const {
         const GuardedVm* vm = before_.vms.vm(uuid);
-        return vm == nullptr ? std::string("a VM that nobody guards") : vm->name;
+        return vm == nullptr ? std::string("an unguarded VM") : vm->name;
     }
 
     const ClusterState& before_;

@@ -27,18 +27,18 @@ std::string told(const ClusterState& state, const FenceTask& task) {
             return task.result == FenceStatus::done
                        ? "its lease and its watchdog have run out"
                        : "its lease and its watchdog must have run out too";
-        case Kind::operator_confirmed: return "a person must give their word";
+        case Kind::operator_confirmed: return "waiting for `inquest confirm-off`";
     }
     switch (task.result) {
         case FenceStatus::awaited:
-            return fmt::format("{} is asked by {}", what, name_of(state, task.by));
+            return fmt::format("{} is being run by {}", what, name_of(state, task.by));
         case FenceStatus::done:
-            return fmt::format("{} has {}, asked by {}", what,
+            return fmt::format("{} has {} (run by {})", what,
                                task.proves == FenceProof::power ? "switched it off"
                                                                 : "cut it off from its storage",
                                name_of(state, task.by));
         case FenceStatus::failed:
-            return fmt::format("{} failed, asked by {}: {}", what, name_of(state, task.by),
+            return fmt::format("{} failed (run by {}): {}", what, name_of(state, task.by),
                                task.why);
     }
     return what;
@@ -52,33 +52,34 @@ bool asks_devices(const FencePlan& plan) {
 std::string why_held(const ClusterState& state, Hold hold) {
     switch (hold) {
         case Hold::none: break;
-        case Hold::too_many: return "no device is asked: others are missed with it";
-        case Hold::same_fate:
-            return "no device is asked: another node that shares its fate is missed too";
+        case Hold::too_many: return "other nodes are missing too";
+        case Hold::same_fate: return "another node of its failure domain is missing too";
         case Hold::storm:
-            return fmt::format(
-                "no device is asked yet: {} node{} switched off within {} is what fence.limit "
-                "allows",
-                state.storm.limit, state.storm.limit == 1 ? "" : "s", text(state.storm.window));
+            return fmt::format("fence.limit ({} node{} within {}) may be reached",
+                               state.storm.limit, state.storm.limit == 1 ? "" : "s",
+                               text(state.storm.window));
     }
     return "";
 }
 
 /// Why none of its devices is asked now.
 std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
-    if (member.fence.levels.empty()) return "no fence device of it is known";
-    if (!asks_devices(member.fence)) return "none of its levels asks a device";
+    if (member.fence.levels.empty()) return "it has no fence device";
+    if (!asks_devices(member.fence)) return "none of its fencing levels has a device";
     const bool is_wished = !member.condemnation->requested_by.empty();
     if (state.armed == Armed::no && !is_wished)
-        return "no device is asked: the cluster is not armed";
-    if (is_spared(state, member) && !is_wished) return "no device is asked: it is in maintenance";
+        return "no fence device is run, because the cluster is not armed";
+    if (is_spared(state, member) && !is_wished)
+        return "no fence device is run, because it is in maintenance";
     if (!is_proof_awaited(state, member))
         return fmt::format(
-            "no device is asked: it owns no guarded VM (`inquest fence off {}` asks one)",
+            "no fence device is run, because it owns no guarded VM (`inquest fence off {}` runs "
+            "one)",
             member.name);
     if (member.enforcement != Enforcement::on && !is_wished)
-        return "it does not enforce its lease, so only a power-off or a person frees its VMs";
-    return "a device is about to be asked";
+        return "it does not enforce its lease, so only a power-off or `inquest confirm-off` frees "
+               "its VMs";
+    return "fencing is about to start";
 }
 
 }  // namespace
@@ -86,7 +87,9 @@ std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
 std::string fence_headline(const ClusterState& state, const AgreedMember& member) {
     if (!member.condemnation || member.condemnation->receipt != Receipt::none) return "";
     const Condemnation& stands = *member.condemnation;
-    if (stands.hold != Hold::none) return why_held(state, stands.hold);
+    if (stands.hold != Hold::none)
+        return fmt::format("fencing is on hold because {}; `inquest release {}` ends the hold",
+                           why_held(state, stands.hold), member.name);
     if (!stands.attempt) return why_nothing(state, member);
     std::string all;
     for (const FenceTask& task : stands.attempt->tasks)
@@ -103,7 +106,7 @@ std::string switched_by(const ClusterState& state, const AgreedMember& member) {
     for (const FenceTask& task : member.condemnation->attempt->tasks) {
         if (task.part.kind != Kind::device) continue;
         all += (all.empty() ? "" : "; ") +
-               fmt::format("{}, asked by {}", word(task.part), name_of(state, task.by));
+               fmt::format("{} (run by {})", word(task.part), name_of(state, task.by));
     }
     return all;
 }
@@ -131,28 +134,28 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
     if (!stands.attempt) {
         told_of.claim = headline;
     } else {
-        told_of.claim = fmt::format("attempt {} to switch it off: level {} of {}", stands.attempts,
+        told_of.claim = fmt::format("fencing attempt {}, level {} of {}", stands.attempts,
                                     stands.attempt->level + 1,
                                     std::max<std::size_t>(member.fence.levels.size(), 1));
         for (const FenceTask& task : stands.attempt->tasks)
             told_of.because.push_back(Explanation{.claim = told(state, task)});
         if (has_ended_in_failure(*stands.attempt))
-            told_of.would_have_changed_it.push_back("one beat of it: no device is at work now");
+            told_of.would_have_changed_it.push_back(
+                "a heartbeat from it, since no fence device is running now");
         if (has_failed(*stands.attempt))
             told_of.rule =
-                "when a device has failed the next level is tried, and behind the last "
-                "one the first again, after a pause";
+                "when a device fails the next level is tried; after the last level and a pause, "
+                "the first is tried again";
         else if (awaits_device(*stands.attempt))
             told_of.rule =
-                "from the entry that begins an attempt on nothing acquits it: the "
-                "device may be at work";
+                "a node cannot be acquitted during an attempt, because the device may still act";
     }
     if (!stands.requested_by.empty())
         told_of.because.push_back(
-            Explanation{.claim = fmt::format("{} wants it switched off", stands.requested_by)});
+            Explanation{.claim = fmt::format("{} requested fencing", stands.requested_by)});
     if (!member.fence.levels.empty())
         told_of.because.push_back(
-            Explanation{.claim = fmt::format("it is switched off by {}", describe(member.fence))});
+            Explanation{.claim = fmt::format("its fencing levels are {}", describe(member.fence))});
     return told_of;
 }
 

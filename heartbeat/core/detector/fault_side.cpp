@@ -97,16 +97,13 @@ std::string sentence(const FaultSide& side, std::size_t path, const Roster& rost
     switch (side.kind) {
         case FaultSide::Kind::none: return "";
         case FaultSide::Kind::everybody:
-            return fmt::format("{}: nobody hears anybody on {}", roster.fate(path), name);
+            return fmt::format("{} is down ({})", name, roster.fate(path));
         case FaultSide::Kind::one_node:
-            return fmt::format("{}'s side: it neither hears nor is heard on {}",
-                               roster.name(side.node), name);
+            return fmt::format("{} is disconnected on {}", roster.name(side.node), name);
         case FaultSide::Kind::hears_nobody:
-            return fmt::format("{}'s receiving side: it hears nobody on {}", roster.name(side.node),
-                               name);
+            return fmt::format("{} receives nothing on {}", roster.name(side.node), name);
         case FaultSide::Kind::heard_by_nobody:
-            return fmt::format("{}'s sending side: nobody hears it on {}", roster.name(side.node),
-                               name);
+            return fmt::format("{} reaches no node on {}", roster.name(side.node), name);
         case FaultSide::Kind::directions: break;
     }
     std::string pairs;

@@ -36,7 +36,7 @@ struct FaultSide {
 /// left out: theirs is another question.
 FaultSide fault_side(std::size_t path, const Matrix& matrix, const Roster& roster, Instant now);
 
-/// `sw-a: nobody hears anybody on lan-a`; empty for `none`.
+/// `lan-a is down (sw-a)`; empty for `none`.
 std::string sentence(const FaultSide& side, std::size_t path, const Roster& roster);
 
 }  // namespace inquest

@@ -169,12 +169,13 @@ std::string PeerEvidence::reason(std::size_t path, Instant now,
     switch (notes.cell.state) {
         case PathState::fresh: return "";
         case PathState::frozen:
-            return fmt::format("its card answers, its software has not moved for {}{}",
-                               phrase(now - notes.pulse.moved()), owed_then(notes.pulse.waits()));
+            return fmt::format(
+                "its RDMA adapter answers, but its software has made no progress for {}{}",
+                phrase(now - notes.pulse.moved()), owed_then(notes.pulse.waits()));
         case PathState::late:
             if (notes.detector && notes.detector->judge(now) == PathState::silent)
                 return fmt::format(
-                    "last beat {} ago, but its software moves: the beats are lost on the way",
+                    "last beat {} ago, but its software runs, so the network drops the beats",
                     silence());
             return notes.detector ? fmt::format("last beat {} ago", silence()) : "";
         case PathState::silent:

@@ -11,12 +11,12 @@ namespace {
 
 std::string_view proof(Receipt receipt) {
     switch (receipt) {
-        case Receipt::none: return "nothing has proven yet that it is off";
-        case Receipt::operator_confirmed: return "a person has given their word that it is off";
+        case Receipt::none: return "it is not fenced yet";
+        case Receipt::operator_confirmed: return "an operator has confirmed that it is off";
         case Receipt::self_fence_elapsed:
-            return "its lease and its watchdog have run out: it runs nothing any more";
-        case Receipt::no_vms: return "it has said itself that it has no guests";
-        case Receipt::power_off: return "a fence device has switched it off, and sees it off";
+            return "it has self-fenced (its lease and its watchdog have run out)";
+        case Receipt::no_vms: return "it has reported that it runs no VMs";
+        case Receipt::power_off: return "a fence device has switched it off and confirmed that";
         case Receipt::storage_cut: return "fence devices have cut it off from all storage";
     }
     return "?";
@@ -171,20 +171,20 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
     switch (known.stage) {
         case Stage::appended:
             leaf.claim = fmt::format(
-                "the coordinator asks for its condemnation (entry {}): a "
-                "majority has not written it yet",
+                "the coordinator has proposed its condemnation (entry {}), which is not committed "
+                "yet",
                 known.index);
             break;
         case Stage::committed:
             leaf.claim = fmt::format(
-                "its incarnation {} is condemned by entry {}: it gets no "
-                "lease any more, and nothing has proven yet that it is off",
+                "its incarnation {} is condemned by entry {}: its lease is not renewed, and it is "
+                "not fenced yet",
                 known.incarnation.value, known.index);
             break;
         case Stage::held:
             leaf.claim = fmt::format(
-                "its incarnation {} is condemned by entry {} and held: others "
-                "are missed with it, or were fenced lately",
+                "its incarnation {} is condemned by entry {} and held: other nodes are missing "
+                "too, or may have been fenced recently",
                 known.incarnation.value, known.index);
             break;
         case Stage::proven:
@@ -194,12 +194,10 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
     }
     if (waits_for_proof(known.stage)) {
         const std::optional<Duration> left = self_fence_left(known, now);
-        leaf.rule = !left ? "it has not committed that it resets itself without a lease, so no "
-                            "waiting proves anything"
+        leaf.rule = !left ? "it has registered no watchdog, so waiting does not fence it"
                           : fmt::format(
-                                "its lease and its watchdog have run out for certain {} "
-                                "after its condemnation is known: {} more by this node's "
-                                "stopwatch",
+                                "its lease and its watchdog run out at most {} after its "
+                                "condemnation is known ({} left on this node's clock)",
                                 phrase(*known.self_fence_wait), phrase(*left));
     }
     if (known.cause == Cause::power_off)
@@ -210,23 +208,23 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
         leaf.because.push_back({.claim = "it owned guarded VMs, and too few voters had reached it "
                                          "for lease + watchdog"});
         leaf.would_have_changed_it.push_back(
-            fmt::format("a beat of {} that shows it to hear enough voters again", name));
+            fmt::format("a heartbeat from {} which shows that it hears enough voters again", name));
     }
     // Only a reboot ends this state: the receipt rules out beats of this incarnation.
     if (contradicts_fence_device(place))
-        leaf.would_have_changed_it.push_back(
-            fmt::format("a reboot of {}: its next boot is a member as before{}", name,
-                        known.receipt == Receipt::power_off ? "; see to the device first" : ""));
+        leaf.would_have_changed_it.push_back(fmt::format(
+            "a reboot of {}, after which it rejoins{}", name,
+            known.receipt == Receipt::power_off ? "; check the fence device first" : ""));
     else if (known.stage == Stage::proven && heard_as(place) == known.incarnation)
         leaf.would_have_changed_it.push_back(
             fmt::format("a reboot of {}, if a fence device was asked and has not answered", name));
     // The verdict's own explanation already names a beat and a new boot.
     if (known.stage == Stage::held)
-        leaf.would_have_changed_it.push_back(fmt::format(
-            "`inquest release {}`, when a person knows that no switch is at fault", name));
+        leaf.would_have_changed_it.push_back(
+            fmt::format("`inquest release {}`, once you know that no switch is at fault", name));
     if (known.stage == Stage::committed || known.stage == Stage::held)
         leaf.would_have_changed_it.push_back(
-            fmt::format("`inquest confirm-off {}`, when a person has seen that it is off", name));
+            fmt::format("`inquest confirm-off {}`, once you have seen that it is off", name));
     return leaf;
 }
 

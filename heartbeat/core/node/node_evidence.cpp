@@ -224,8 +224,8 @@ void Node::stalled(Duration stall, Instant now, Actions& out) {
     Transition told = transition(Transition::Kind::stall, roster_.self(), now);
     told.from = "running";
     told.to = "woke-late";
-    told.reason = fmt::format("woke {} late: testifies nothing for {}", phrase(stall),
-                              phrase(timing_.beat_interval));
+    told.reason =
+        fmt::format("woke {} late; abstains for {}", phrase(stall), phrase(timing_.beat_interval));
     out.push_back(std::move(told));
 }
 

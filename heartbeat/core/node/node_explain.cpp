@@ -17,17 +17,17 @@ namespace inquest {
 namespace {
 
 constexpr const char* not_off =
-    "it is heard, though a fence device has said that it is off: the device does not tell the "
-    "truth, or belongs to another machine";
+    "it sends heartbeats although a fence device reported it off; check that the device works and "
+    "controls this machine";
 
 std::string why_still_fenced(const KnownCondemnation& known) {
     if (known.receipt != Receipt::storage_cut) return not_off;
-    return "it is heard, and fence devices keep it from its storage: reboot it";
+    return "it is up, but fenced from its storage; reboot it";
 }
 
 constexpr const char* two_machines =
-    "two machines run under this name, and one of them is a copy: its beats are refused: switch "
-    "the copy off, or run `inquest reset-node` on it";
+    "two machines run under this name, and the copy's beats are refused; switch the copy off, or "
+    "run `inquest reset-node` on it";
 
 bool is_bad(const Cell& cell) { return cell != off_cell && cell.state != PathState::fresh; }
 
@@ -98,7 +98,8 @@ std::vector<std::string> Node::faults(Instant now) const {
 std::string Node::fault_on(std::size_t path, Instant now) const {
     std::string text = sentence(fault_side(path, matrix_, roster_, now), path, roster_);
     if (!halves_[path].broken) return text;
-    if (text.empty()) text = "this node's side: " + roster_.path_name(path);
+    if (text.empty()) text = roster_.path_name(path) + " is down on this node";
+    if (text.ends_with(')')) return text.insert(text.size() - 1, ", " + halves_[path].reason);
     return fmt::format("{} ({})", text, halves_[path].reason);
 }
 
@@ -119,14 +120,14 @@ std::string Node::verdict_reason(std::size_t place, Instant now) const {
         case Verdict::alive:
             if (has_twin(place)) return two_machines;
             return contradicts_fence_device(place) ? why_still_fenced(*condemnation(place)) : "";
-        case Verdict::left: return "it said goodbye";
+        case Verdict::left: return "stopped cleanly";
         case Verdict::degraded: {
             if (has_twin(place)) return two_machines;
             if (contradicts_fence_device(place)) return why_still_fenced(*condemnation(place));
-            if (finding.restarting) return "daemon-restart: its daemon has died, it runs on";
+            if (finding.restarting) return "daemon-restart: inquestd has died, the node is up";
             std::string text = faults(place, now);
             if (!text.empty()) return text;
-            return peer.well_since ? "well again, not yet for long" : unsettled(place, now);
+            return peer.well_since ? "recovering" : unsettled(place, now);
         }
         case Verdict::partitioned: {
             const std::vector<std::string> deaf = names(finding.not_hearing, roster_);
@@ -137,15 +138,15 @@ std::string Node::verdict_reason(std::size_t place, Instant now) const {
                                hearing.size() == 1 ? "does" : "do");
         }
         case Verdict::suspect:
-            return finding.quorate ? "nobody hears it, " + last : "no quorum here, " + last;
+            return finding.quorate ? "no heartbeat, " + last : "no quorum here, " + last;
         case Verdict::lost:
-            return fmt::format("{}nobody hears it, {} of {} voters say so, {}{}",
-                               peer.pronounced == Verdict::hung
-                                   ? "it is powered and its card answers, its software stands "
-                                     "still; "
-                                   : "",
-                               finding.not_hearing_votes, finding.voters, last,
-                               peer.refused_as.empty() ? "" : "; its beats come and are refused");
+            return fmt::format(
+                "{}{} of {} voters report it silent, {}{}",
+                peer.pronounced == Verdict::hung
+                    ? "its RDMA adapter answers, but its software makes no progress; "
+                    : "",
+                finding.not_hearing_votes, finding.voters, last,
+                peer.refused_as.empty() ? "" : "; its beats arrive and are refused");
         case Verdict::hung:
         case Verdict::held:
         case Verdict::fenced: break;  // made of a verdict, and none of their own
@@ -202,28 +203,26 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
     Explanation root;
     const bool restarting = peer.verdict == Verdict::degraded && peer.finding.restarting;
     root.claim = restarting ? fmt::format(
-                                  "{} is degraded: its daemon has died, and its keeper says "
-                                  "that it runs on.",
+                                  "{} is degraded: its inquestd has died, but its keeper reports "
+                                  "that the node is up.",
                                   name)
                  : peer.verdict == Verdict::degraded
                      ? degraded_headline(name, where, peer.well_since.has_value(), timing_)
                      : headline(peer.finding, peer.pronounced, name, roster_);
     if (const auto since = peer.evidence.frozen_since(); since && peer.pronounced == Verdict::hung)
         root.claim = fmt::format(
-            "{} is hung: it is powered and its card answers, but its software has not moved for "
-            "{}.",
+            "{} is hung: its RDMA adapter answers, but its software has made no progress for {}.",
             name, phrase(now - *since));
     root.instant = peer.since;
     root.age = now - peer.since;
     root.rule = rule_of(peer.finding, peer.pronounced, timing_);
     if (restarting) {
         root.rule = fmt::format(
-            "a keeper's beats count as heard for restart_grace, {}, once in {}; they earn no lease",
+            "a keeper's heartbeats count for restart_grace, {}, once in {}; they renew no lease",
             phrase(timing_.restart_grace), phrase(supervisor_rest));
     } else if (peer.verdict == Verdict::degraded && where.empty() && peer.well_since) {
-        root.rule =
-            fmt::format("a node that was missed is called alive when it has been well for {}",
-                        phrase(timing_.path_limit));
+        root.rule = fmt::format("a node is alive again after {} without a fault",
+                                phrase(timing_.path_limit));
     }
     root.would_have_changed_it = changers(peer.finding, peer.pronounced, name, roster_, timing_);
 
@@ -232,8 +231,9 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
         const PeerEvidence& evidence = peer.evidence;
         Explanation refused;
         refused.claim = fmt::format(
-            "its beats come and are refused: they say {}, and {}.{} has been heard; its boot file "
-            "was lost or restored: write `incarnation = {}` into it and restart its inquestd",
+            "its beats arrive and are refused: they say {}, and {}.{} has been heard; its boot "
+            "file was lost or restored, so write `incarnation = {}` into it and restart its "
+            "inquestd",
             peer.refused_as, evidence.incarnation().value, evidence.session().value,
             evidence.incarnation().value + 1);
         root.because.push_back(std::move(refused));
@@ -244,7 +244,7 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
     }
     if (peer.verdict == Verdict::partitioned && !where.empty()) {
         Explanation side;
-        side.claim = "where the fault is: " + where;
+        side.claim = "network fault: " + where;
         root.because.push_back(std::move(side));
     }
     if (is_condemned(place, peer.evidence.incarnation())) {
@@ -280,13 +280,13 @@ Explanation Node::explain_witness(std::size_t observer, std::size_t place, Insta
     }
     if (!here && !matrix_.current(observer, now)) {
         witness.claim = view.left ? fmt::format("{} has left and does not count", who)
-                                  : fmt::format("{} is not heard any more and does not count", who);
+                                  : fmt::format("{} is unreachable and does not count", who);
         return witness;
     }
     const Incarnation newest = peers_[place].evidence.incarnation();
     const Testimony testimony = matrix_.says(observer, place, newest, now);
     witness.claim = fmt::format("{} {}", who, testimony_words(testimony, claim.testimony));
-    if (claim.left) witness.claim += "; its goodbye arrived there";
+    if (claim.left) witness.claim += "; it saw the clean stop";
     witness.instant = claim.heard_at;
     if (claim.heard_at) witness.age = now - *claim.heard_at;
     for (std::size_t path = 0; path < claim.cells.size(); ++path) {
@@ -304,15 +304,15 @@ Explanation Node::explain_self(Instant now) const {
     root.instant = self_since_;
     root.age = now - self_since_;
     if (self_verdict_ == Verdict::isolated) {
-        root.claim = fmt::format("{} (this node) is isolated: it hears nobody on any path.", name);
+        root.claim =
+            fmt::format("{} (this node) is isolated: it receives no heartbeats on any path.", name);
         root.rule =
-            "a node that hears nobody cannot tell its own deafness from the loss of all others: it "
-            "accuses nobody";
-        root.would_have_changed_it = {"one beat of anybody, on any path"};
+            "an isolated node declares no other node lost, because the fault may be its own";
+        root.would_have_changed_it = {"a heartbeat from any node, on any path"};
     } else {
         root.claim = fmt::format("{} (this node) runs: incarnation {}, session {}.", name,
                                  identity_.incarnation.value, identity_.session.value);
-        root.rule = fmt::format("its side has {} of {} votes, needed {}: {}", votes,
+        root.rule = fmt::format("its partition has {} of {} votes, needed {}: {}", votes,
                                 roster_.voters(), votes_needed(roster_.voters()),
                                 has_quorum(votes, roster_.voters()) ? "quorate" : "no quorum");
     }
@@ -324,11 +324,12 @@ Explanation Node::explain_self(Instant now) const {
         if (!on_path(path)) continue;
         const LocalHalf& half = halves_[path];
         Explanation leaf;
-        leaf.claim = half.broken ? fmt::format("{}: {}", roster_.path_name(path), half.reason)
-                     : half.heard_anyone
-                         ? fmt::format("{}: newest beat of anybody {} ago", roster_.path_name(path),
-                                       phrase(now - half.last_heard_anyone))
-                         : fmt::format("{}: nobody heard yet", roster_.path_name(path));
+        leaf.claim =
+            half.broken ? fmt::format("{}: {}", roster_.path_name(path), half.reason)
+            : half.heard_anyone
+                ? fmt::format("{}: last heartbeat received {} ago", roster_.path_name(path),
+                              phrase(now - half.last_heard_anyone))
+                : fmt::format("{}: no heartbeat received yet", roster_.path_name(path));
         root.because.push_back(std::move(leaf));
     }
     if (stalls_.count > 0) {

@@ -12,9 +12,8 @@ namespace inquest {
 namespace {
 
 std::string told_of(const GrantHeld& grant, const std::string& name, const Reading& now) {
-    if (!grant.sent) return fmt::format("{} has granted no beat of this session", name);
-    return fmt::format("{} has granted a beat that left {} ago", name,
-                       phrase(at_most_between(*grant.sent, now)));
+    if (!grant.sent) return fmt::format("{} has not renewed it since inquestd started", name);
+    return fmt::format("{} renewed it {} ago", name, phrase(at_most_between(*grant.sent, now)));
 }
 
 std::string told_over_disk(std::uint64_t condemnation) {
@@ -86,10 +85,9 @@ void Node::judge_lease(Instant now, Actions& out) {
     told.to = word;
     told.facts = fmt::format("length={}", phrase(lease_.length()));
     if (!holds)
-        told.reason = lease_ended_by_ != 0
-                          ? told_over_disk(lease_ended_by_)
-                          : fmt::format("no blocking set of voters has granted a beat for {}",
-                                        phrase(lease_.length()));
+        told.reason = lease_ended_by_ != 0 ? told_over_disk(lease_ended_by_)
+                                           : fmt::format("too few voters have renewed it for {}",
+                                                         phrase(lease_.length()));
     else
         lease_ended_by_ = 0;
     lease_word_ = word;
@@ -115,16 +113,16 @@ Explanation Node::explain_lease(Instant now) const {
     const LeaseReport report = report_lease(now);
     const Reading reading{now, raw_ + (now - woke_)};
     Explanation leaf;
-    leaf.claim =
-        !report.remaining ? "it has no lease: its ledger names no voters that could grant one"
-        : *report.remaining > Duration::zero()
-            ? fmt::format("its lease lasts {} more", phrase(*report.remaining))
-        : lease_ended_by_ != 0 ? told_over_disk(lease_ended_by_) + ": it has no lease"
-                               : "it has no lease: too few voters have granted its beats lately";
+    leaf.claim = !report.remaining
+                     ? "it has no lease: its ledger names no voters that could grant one"
+                 : *report.remaining > Duration::zero()
+                     ? fmt::format("its lease expires in {}", phrase(*report.remaining))
+                 : lease_ended_by_ != 0 ? told_over_disk(lease_ended_by_) + ": it has no lease"
+                                        : "it has no lease: too few voters have renewed it";
     if (!report.remaining) return leaf;
     leaf.rule = fmt::format(
-        "a lease ends {} after the newest beat that {} of {} voters have granted: the others are "
-        "no majority",
+        "a lease expires {} after the last heartbeat that {} of {} voters have acknowledged; the "
+        "rest cannot form a majority",
         phrase(report.length), blocking(report.grants.size()), report.grants.size());
     for (const GrantHeld& grant : lease_.grants(reading)) {
         const auto place = roster_.place(grant.voter);
@@ -132,7 +130,7 @@ Explanation Node::explain_lease(Instant now) const {
             place ? roster_.name(*place) : fmt::format("member-{}", grant.voter.value);
         Explanation voter;
         voter.claim = grant.voter == identity_.self && grant.sent
-                          ? name + " (this node) grants its own beats"
+                          ? name + " (this node) renews it continuously"
                           : told_of(grant, name, reading);
         leaf.because.push_back(std::move(voter));
     }

@@ -151,8 +151,7 @@ void Node::judge_self(Instant now, Actions& out) {
     told.from = word(before);
     told.to = word(verdict);
     if (verdict == Verdict::isolated) {
-        told.reason = all_broken ? "every path is broken on this side: accuses nobody"
-                                 : "hears nobody on any path: accuses nobody";
+        told.reason = all_broken ? "all local links are down" : "no heartbeats on any path";
     }
     out.push_back(std::move(told));
 }

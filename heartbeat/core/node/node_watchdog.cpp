@@ -43,8 +43,9 @@ void Node::judge_watchdog(Instant now, Actions& out) {
     told.facts =
         fmt::format("reset_within={} guests={}", phrase(watchdog_->reset_within), word(guests_));
     if (!may)
-        told.reason = fmt::format("no lease, and guests may run: this machine is reset within {}",
-                                  phrase(watchdog_->reset_within));
+        told.reason =
+            fmt::format("no lease, and VMs may be running; this machine is reset within {}",
+                        phrase(watchdog_->reset_within));
     watchdog_->starved_since = may ? std::nullopt : std::optional(watchdog_->fed_at);
     out.push_back(std::move(told));
 }
@@ -71,9 +72,9 @@ Explanation Node::explain_watchdog(Instant now) const {
                                   "its watchdog has not been fed for {}: it is reset within "
                                   "{} of the last feed",
                                   phrase(*report.starved_for), phrase(report.reset_within));
-    leaf.rule =
-        fmt::format("a watchdog is fed while there is a lease, or no guest; guests here: {}",
-                    word(report.guests));
+    leaf.rule = fmt::format(
+        "the watchdog is fed while the node has a lease or runs no guarded VM (VMs here: {})",
+        word(report.guests));
     return leaf;
 }
 

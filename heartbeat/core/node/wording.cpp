@@ -31,63 +31,59 @@ Explanation explain_cell(const Cell& cell, const std::string& path, const std::s
 std::string_view testimony_words(Testimony now, Testimony made) {
     switch (now) {
         case Testimony::hears: return "hears it";
-        case Testimony::doubts: return "is not sure: no path is fresh, and not all are silent yet";
-        case Testimony::silent: return "testifies that it does not hear it on any path";
+        case Testimony::doubts:
+            return "is undecided, as no path is fresh and not all have timed out";
+        case Testimony::silent: return "reports it silent on every path";
         case Testimony::none: break;
     }
-    if (made == Testimony::silent)
-        return "does not testify: it woke late, its silence does not count";
-    if (made == Testimony::hears) return "does not testify: what it heard is too long ago";
-    return "does not testify: it is blind on every path to it";
+    if (made == Testimony::silent) return "abstains, because it has stalled itself";
+    if (made == Testimony::hears) return "abstains, because its last heartbeat from it is too old";
+    return "abstains, because it is blind on every path to it";
 }
 
 std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timing) {
     const int needed = votes_needed(finding.voters);
     switch (verdict) {
-        case Verdict::alive: return "every observer hears it on every path that is switched on";
+        case Verdict::alive: return "every node hears it on every enabled path";
         case Verdict::degraded:
-            return "somebody hears it, and another path is late, silent or blind: an alert, never "
-                   "a "
-                   "failover";
+            return "a node that is heard while a path is late, silent or blind raises an alert, "
+                   "and never causes a failover";
         case Verdict::partitioned:
-            return "a member hears it and another testifies that it does not: a cut network, never "
-                   "a "
+            return "a node that only some members hear has a network fault, which is never a "
                    "reason to fence";
         case Verdict::lost:
             return fmt::format(
-                "nobody in a quorate component hears it on any path, and a majority of all voters "
-                "testifies so ({} of {}, needed {})",
+                "a node is lost when no node of the quorate partition hears it and a majority of "
+                "all voters reports it silent ({} of {}, needed {})",
                 finding.not_hearing_votes, finding.voters, needed);
         case Verdict::suspect:
             if (!finding.doubting.empty()) {
                 return fmt::format(
-                    "no path is fresh, and the limit of {} is not yet reached everywhere",
+                    "no path is fresh, and the timeout of {} has not expired on every node",
                     phrase(timing.path_limit));
             }
             if (!finding.quorate) {
                 return fmt::format(
-                    "nobody here hears it, but this side has {} of {} votes and needs {}: it "
-                    "accuses nobody",
+                    "a partition without quorum declares no node lost (this one has {} of {} votes "
+                    "and needs {})",
                     finding.votes_together, finding.voters, needed);
             }
-            return fmt::format(
-                "nobody here hears it, but only {} of {} votes testify so, needed {}",
-                finding.not_hearing_votes, finding.voters, needed);
-        case Verdict::left: return "it said goodbye, and has not been heard since";
+            return fmt::format("only {} of {} voters report it silent, and {} are needed",
+                               finding.not_hearing_votes, finding.voters, needed);
+        case Verdict::left: return "it announced a clean stop, and has been silent since";
         case Verdict::unknown:
             return fmt::format("too little evidence yet; the wait ends after boot_grace, {}",
                                phrase(timing.boot_grace));
-        case Verdict::isolated: return "this node hears nobody: it accuses nobody";
+        case Verdict::isolated: return "an isolated node declares no other node lost";
         case Verdict::hung:
             return fmt::format(
-                "a lost node whose memory is read over RDMA and has not changed for {}: powered, "
-                "and no use to its guests",
+                "a lost node is hung when its memory, read over RDMA, has not changed for {}",
                 phrase(std::max(timing.path_limit, timing.pulse_limit)));
         case Verdict::held:
-            return "a lost node is condemned, and nothing switches it off while others are missed "
-                   "with it: that is seldom their own fault";
+            return "fencing is on hold while several nodes are missing, because that points to a "
+                   "shared cause";
         case Verdict::fenced:
-            return "a receipt says that the condemned incarnation runs nothing any more";
+            return "a node is fenced when a receipt proves that its condemned boot can run no VM";
     }
     return "?";
 }
@@ -97,59 +93,55 @@ std::vector<std::string> changers(const Finding& finding, Verdict verdict, const
     const int needed = votes_needed(finding.voters);
     switch (verdict) {
         case Verdict::alive:
-            return {fmt::format("more than {} without a beat on one path would make it degraded",
-                                phrase(2 * timing.beat_interval))};
+            return {
+                fmt::format("more than {} without a heartbeat on one path would make it degraded",
+                            phrase(2 * timing.beat_interval))};
         case Verdict::degraded:
             if (finding.restarting)
-                return {fmt::format("a new daemon on it, heard on every path for {}, would make it "
-                                    "alive",
-                                    phrase(timing.path_limit)),
-                        fmt::format("the end of restart_grace, {}, without one would make it "
-                                    "suspect or lost",
-                                    phrase(timing.restart_grace))};
-            return {
-                fmt::format("{} with beats on every path, at every observer, would make it alive",
+                return {fmt::format(
+                            "a restarted inquestd, heard on every path for {}, would make it alive",
                             phrase(timing.path_limit)),
-                fmt::format("a member testifying that it hears nothing of {} would make it "
-                            "partitioned",
+                        fmt::format(
+                            "no restart within restart_grace, {}, would make it suspect or lost",
+                            phrase(timing.restart_grace))};
+            return {
+                fmt::format("{} of heartbeats on every path, at every node, would make it alive",
+                            phrase(timing.path_limit)),
+                fmt::format("a node that reports {} silent on every path would make it partitioned",
                             name)};
         case Verdict::partitioned:
             return {
-                fmt::format("if {} heard a beat of {} on any path, it would be degraded",
+                fmt::format("if {} heard {} on any path, it would be degraded",
                             listing(names(finding.not_hearing, roster)), name),
                 fmt::format("if {} stopped hearing it too, it would be lost, with {} of {} votes",
-                            finding.hearing.empty() ? "the member that passes its beats on"
+                            finding.hearing.empty() ? "the relaying member"
                                                     : listing(names(finding.hearing, roster)),
                             needed, finding.voters)};
         case Verdict::lost: {
             const int spare = finding.not_hearing_votes - needed + 1;
-            return {
-                fmt::format("one beat of {}, heard by anybody on any path, would clear it", name),
-                spare == 1
-                    ? "one vote fewer against it would leave no majority: it would be suspect"
-                    : fmt::format("{} votes fewer against it would leave no majority: it would "
-                                  "be suspect",
-                                  spare)};
+            return {fmt::format("a heartbeat from {} on any path would clear the verdict", name),
+                    spare == 1
+                        ? "with one vote fewer against it, it would only be suspect"
+                        : fmt::format("with {} votes fewer against it, it would only be suspect",
+                                      spare)};
         }
         case Verdict::suspect:
-            return {fmt::format("a beat of {} would make it degraded", name),
+            return {fmt::format("a heartbeat from {} would make it degraded", name),
                     finding.quorate
-                        ? fmt::format("{} of {} votes testifying to its silence would make it lost",
+                        ? fmt::format("{} of {} voters reporting it silent would make it lost",
                                       needed, finding.voters)
-                        : fmt::format("only a side with {} of {} votes can say more", needed,
-                                      finding.voters)};
-        case Verdict::left:
-            return {fmt::format("a beat of a new session of {} would bring it back", name)};
+                        : fmt::format("only a partition with {} of {} votes can declare it lost",
+                                      needed, finding.voters)};
+        case Verdict::left: return {fmt::format("{} rejoins when its inquestd starts", name)};
         case Verdict::unknown:
-            return {fmt::format("a beat of {} would make it alive", name),
-                    "the end of boot_grace without one would make it suspect or lost"};
-        case Verdict::isolated: return {"a beat of anybody"};
+            return {fmt::format("a heartbeat from {} would make it alive", name),
+                    "no heartbeat within boot_grace would make it suspect or lost"};
+        case Verdict::isolated: return {"a heartbeat from any node"};
         case Verdict::hung:
         case Verdict::held:
-        case Verdict::fenced:
-            return {
-                fmt::format("one beat of {}, heard by anybody on any path, would clear it", name),
-                fmt::format("a new boot of {} would prove that the one before is gone", name)};
+            return {fmt::format("a heartbeat from {} on any path would clear the verdict", name),
+                    fmt::format("{} rejoins after it boots", name)};
+        case Verdict::fenced: return {fmt::format("{} rejoins after it boots", name)};
     }
     return {};
 }
@@ -157,47 +149,46 @@ std::vector<std::string> changers(const Finding& finding, Verdict verdict, const
 std::string degraded_headline(const std::string& name, const std::string& faults, bool well,
                               const Timing& timing) {
     if (!faults.empty()) {
-        return fmt::format("{} is degraded: it runs, but not every path carries its beats; {}.",
-                           name, faults);
+        return fmt::format("{} is degraded: it is up, but {}.", name, faults);
     }
-    if (!well) return fmt::format("{} is degraded: it runs and is heard, not on every path.", name);
-    return fmt::format("{} is degraded: heard on every path again, but not for {} yet.", name,
+    if (!well) return fmt::format("{} is degraded: it is up, but not heard on every path.", name);
+    return fmt::format("{} is degraded: all paths have recovered, less than {} ago.", name,
                        phrase(timing.path_limit));
 }
 
 std::string headline(const Finding& finding, Verdict verdict, const std::string& name,
                      const Roster& roster) {
-    const std::string hearing = finding.hearing.empty() ? "a member that passes its beats on"
-                                                        : listing(names(finding.hearing, roster));
+    const std::string hearing =
+        finding.hearing.empty() ? "a relaying member" : listing(names(finding.hearing, roster));
     switch (verdict) {
         case Verdict::degraded: break;  // has a sentence of its own, above
         case Verdict::alive:
             return fmt::format("{} is alive: heard on every path by {}.", name, hearing);
         case Verdict::suspect:
             return fmt::format(
-                "{} is suspect: nobody here hears it, and that is not enough to say more.", name);
+                "{} is suspect: its heartbeats have stopped, but no majority has confirmed that.",
+                name);
         case Verdict::partitioned:
             return fmt::format(
-                "{} is partitioned: {} {} it, {} {} not. The network is cut; the node runs.", name,
+                "{} is partitioned: {} {} it, {} {} not. The node is up; check the network.", name,
                 hearing, finding.hearing.size() <= 1 ? "hears" : "hear",
                 listing(names(finding.not_hearing, roster)),
                 finding.not_hearing.size() == 1 ? "does" : "do");
         case Verdict::lost:
             return fmt::format(
-                "{} is lost: {} of {} voters testify that they hear nothing of it, and nobody "
-                "hears it.",
-                name, finding.not_hearing_votes, finding.voters);
-        case Verdict::left: return fmt::format("{} has left: it said goodbye.", name);
+                "{} is lost: {} of {} voters report it silent, and no node hears it.", name,
+                finding.not_hearing_votes, finding.voters);
+        case Verdict::left: return fmt::format("{} has left: it stopped cleanly.", name);
         case Verdict::unknown:
-            return fmt::format("{} is unknown: too little has been heard of it yet.", name);
+            return fmt::format("{} is unknown: there is too little evidence yet.", name);
         case Verdict::isolated: return fmt::format("{} is isolated.", name);
         case Verdict::hung:
             return fmt::format(
-                "{} is hung: it is powered and its card answers, but its software does not move.",
-                name);
-        case Verdict::held: return fmt::format("{} is lost, condemned, and held.", name);
+                "{} is hung: its RDMA adapter answers, but its software makes no progress.", name);
+        case Verdict::held:
+            return fmt::format("{} is lost and condemned, and its fencing is on hold.", name);
         case Verdict::fenced:
-            return fmt::format("{} is fenced: it is known to run nothing any more.", name);
+            return fmt::format("{} is fenced: its VMs can safely start elsewhere.", name);
     }
     return "";
 }
@@ -205,10 +196,10 @@ std::string headline(const Finding& finding, Verdict verdict, const std::string&
 Explanation explain_last_beat(std::optional<Instant> last, const std::string& name, Instant now) {
     Explanation heard;
     if (!last) {
-        heard.claim = fmt::format("nobody here has ever heard a beat of {}", name);
+        heard.claim = fmt::format("no node of this partition has ever heard {}", name);
         return heard;
     }
-    heard.claim = fmt::format("the last beat of {} that anybody here heard", name);
+    heard.claim = fmt::format("last heartbeat from {}", name);
     heard.instant = last;
     heard.age = now - *last;
     return heard;
@@ -222,9 +213,8 @@ Explanation explain_failover(Instant due, const Timing& timing, bool armed, Inst
         next.claim =
             now < due ? fmt::format("it is condemned after {}, in {}", silence, phrase(due - now))
                       : fmt::format(
-                            "this node has called for its condemnation after {}, "
-                            "{} ago: only the coordinator can ask for it, and a "
-                            "majority must write it",
+                            "this node has called for its condemnation after {}, {} ago; the "
+                            "coordinator must propose it, and a majority must commit it",
                             silence, phrase(now - due));
         return next;
     }
