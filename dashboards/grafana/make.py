@@ -131,11 +131,11 @@ DASHBOARDS = {
         Panel("table", "Nodes", 24, "What each node says of itself.", {
             "majority": f"inquest_quorate {NODE}",
             "coordinates": f"inquest_coordinator {NODE}",
-            "hears nobody": f"inquest_isolated {NODE}",
+            "isolated": f"inquest_isolated {NODE}",
             "lease left (s)": f"inquest_lease_remaining_seconds {NODE}",
             "watchdog": f"(inquest_watchdog_open + inquest_watchdog_fed) {NODE}",
         }, columns={"majority": NO_YES, "coordinates": NONE | {"yes": "green"},
-                    "hears nobody": NONE | {"yes": "red"}, "watchdog": WATCHDOG}),
+                    "isolated": NONE | {"yes": "red"}, "watchdog": WATCHDOG}),
         Panel("lines", "Guarded VMs by state", 12, "Each VM is counted once.",
               {"{{state}}":
                f"sum by (state) (max by (vm, state) (inquest_vm_state {MAJORITY})) > 0"},
@@ -196,7 +196,7 @@ DASHBOARDS = {
         Panel("lines", "Directions not heard, by path", 12,
               "All at once: the switch. As many as a node has peers: that node.",
               {"{{path}}": f"sum by (path) (1 - inquest_path_up {HERE})"}),
-        Panel("lines", "Leases", 12, "At 0 a node may run no guarded VM any more.",
+        Panel("lines", "Leases", 12, "At 0 a node may run no guarded VM.",
               {"{{node}}": f"inquest_lease_remaining_seconds {NODE}"}, unit="s"),
         Panel("timeline", "Guarded VMs", 24, "As members with a majority know them.",
               {"{{vm}}": f"max by (vm) ({VM_STATE} {MAJORITY})"}, height=10, words=VM_STATES,
@@ -206,11 +206,11 @@ DASHBOARDS = {
                "max by (node, device, result) ("
                f"{new_in('$__rate_interval', 'inquest_fence_attempts_total')} {HERE})"},
               empty="No device was asked"),
-        Panel("bars", "Guarded VMs begun anew", 12, "Each time that a VM was given to a node.",
+        Panel("bars", "Starts of guarded VMs", 12, "Each time that a VM was given to a node.",
               {"{{vm}}": "max by (vm) (increase(inquest_vm_starts_total[$__rate_interval])"
                          f" {HERE}) > 0"}, empty="No VM was started"),
         Panel("bars", "Stalls", 24,
-              "Time in which a node's inquestd did not run. It accuses nobody then.",
+              "Time in which a node's inquestd did not run. It abstains from verdicts then.",
               {"{{node}}":
                f"increase(inquest_scheduling_gap_seconds_total[$__rate_interval]) {NODE}"},
               unit="s"),

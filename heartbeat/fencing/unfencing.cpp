@@ -260,7 +260,9 @@ std::string Unfencing::error() const {
             holds_starts_ || (level_ >= 3 && access(device) == Access::doubtful);
         if (!is_lifted_soon)
             return fmt::format(
-                "its storage may be cut off: {} unfences it when no guarded VM runs here", name);
+                "its storage access is not confirmed yet; {} unfences it when no guarded VM runs "
+                "here",
+                name);
         if (!holds_starts_ && has_lost_vm_)
             return "its storage may still be cut off: a VM that it has lost has not ended here; "
                    "reboot the node if that lasts";

@@ -128,7 +128,7 @@ def it_is_kept(lab: Lab, _: Watchers) -> None:
     said = subprocess.run(replay, capture_output=True, text=True, timeout=120)
     then, otherwise = said.stdout.split("\nwith condemn_after=25s:\n")
     expect("n3 was lost after" in then, f"played again: {said}")
-    witnessed = "fence devices see it off" in exported
+    witnessed = "fence devices report it off" in exported
     expect(("silence alone" if witnessed else "condemned after") in then, f"and its end: {said}")
     expect("condemned after" not in otherwise, f"with more patience nobody is: {said}")
     replay[-1] = "condemn_after=2s"

@@ -48,7 +48,7 @@ def switched_off_by_its_bmc(lab: Lab, stage: Stage) -> tuple[str, str]:
     await_all(lab, "alive", [*ALL, "n4"])
     said = [event["reason"] for event in events(lab, "n1") if event["event"] == "agreed"]
     by = next(text for text in reversed(said) if text.startswith("bmc-n3 has switched n3 off"))
-    return f"{by.partition(':')[0]}; n3 {power}", ""
+    return f"{by.partition(',')[0]}; n3 {power}", ""
 
 
 def with_bmc(shown: str, bmc: Bmc) -> str:

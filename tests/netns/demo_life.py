@@ -145,9 +145,9 @@ def guest_ends_with_its_lease(lab: Lab, stage: Stage) -> tuple[str, str]:
         )
         eventually(lambda: receipt(lab, "n3") == "self_fence_elapsed", "n1 takes it for off")
         guard.die()
-    stage.events("condemned n3|n3 runs nothing|n3: fenced", 3)
+    stage.events("condemned n3|n3 has self-fenced|n3: fenced", 3)
     proven = next(
-        e["time"] for e in reversed(events(lab, "n1")) if "n3 runs nothing any more" in e["reason"]
+        e["time"] for e in reversed(events(lab, "n1")) if "n3 has self-fenced" in e["reason"]
     )
     proven_at = datetime.datetime.fromisoformat(proven.replace("Z", "+00:00")).timestamp()
     order = "reset, then taken for off" if mux.cut_at < proven_at else "taken for off too early"

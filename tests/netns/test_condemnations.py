@@ -70,7 +70,7 @@ def test_lost_node_is_condemned_until_it_boots(lab: Lab) -> None:
     await_acquitted(lab, "n3", "n1", "n2", "n3")
     await_all(lab, "alive")
     expect(
-        any("so the condemned one before it runs no more" in text for text in agreed(lab, "n1")),
+        any("proves that the condemned one has ended" in text for text in agreed(lab, "n1")),
         "a new boot proves that the old one is gone",
     )
 
@@ -84,7 +84,7 @@ def test_node_that_was_cut_off_is_acquitted_when_it_is_heard(lab: Lab) -> None:
     lab.heal_all()
     await_acquitted(lab, "n3", "n1", "n2", "n3")
     await_all(lab, "alive")
-    expect("acquitted n3: it was heard" in agreed(lab, "n1"), "and that is told")
+    expect("acquitted n3: it is reachable again" in agreed(lab, "n1"), "and that is told")
     eventually(lambda: status(lab, "n3")["lease_remaining_ms"] > 0, "n3 holds a lease again")
 
 

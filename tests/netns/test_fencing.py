@@ -29,6 +29,11 @@ RACK = {"nodes": 4, "members": "nobody", "profile": "fast"}
 LEVELS = '["{}", "operator"]'
 
 
+def status_words(lab: Lab, node: str) -> str:
+    """`inquest status` without its line breaks."""
+    return " ".join(lab.run(node, "inquest", "status").out.split())
+
+
 def ready(lab: Lab, machines: dict[str, Bmc], levels: str = LEVELS) -> None:
     make_fenced_cluster(lab, machines, levels)
     await_all(lab, "alive", members(lab))
@@ -73,8 +78,8 @@ def test_fence_a_cut_off_node_is_switched_off_by_its_bmc(lab: Lab) -> None:
         done = next(i for i, text in enumerate(said) if text.startswith("bmc-n3 has switched n3"))
         expect(order == sorted(order) and order[-1] < done, f"each after the one before: {said}")
         text = lab.run("n2", "inquest", "explain", "n3").out
-        expect("a fence device has switched it off, and sees it off" in text, f"why: {text}")
-        expect("switched off by bmc-n3, asked by" in lab.run("n1", "inquest", "status").out, "who")
+        expect("a fence device has switched it off and confirmed" in text, f"why: {text}")
+        expect("switched off by bmc-n3 (run by" in status_words(lab, "n1"), "who")
         machines["n3"].power = True
         lab.heal_all()
         lab.start("n3")
@@ -117,7 +122,7 @@ def test_fence_off_is_a_persons_wish_and_a_device_fulfils_it(lab: Lab) -> None:
         machines["n3"].pull_out()
         failed = lab.run("n1", "inquest", "fence", "off", "n3", "--yes")
         expect(failed.code == 1 and "n3 is NOT off" in failed.out, f"no device could: {failed}")
-        expect("bmc-n3 has not switched n3 off" in failed.out, f"and why: {failed.out}")
+        expect("bmc-n3 failed to fence n3" in failed.out, f"and why: {failed.out}")
         await_all(lab, "alive", members(lab))
         free(lab, "n3", "it goes on as a member")
 
@@ -174,14 +179,14 @@ def test_fence_a_dead_bmc_is_told_of_and_a_person_ends_the_wait(lab: Lab) -> Non
         machines["n3"].pull_out()
         lab.kill("n3")
         eventually(
-            lambda: any("bmc-n3 has not switched n3 off" in said for said in agreed(lab, "n1")),
+            lambda: any("bmc-n3 failed to fence n3" in said for said in agreed(lab, "n1")),
             "the device's failure is agreed on",
             bound=120.0,
         )
         text = lab.run("n1", "inquest", "explain", "n3").out
-        expect("bmc-n3 failed, asked by" in text, f"explain says what failed: {text}")
+        expect("bmc-n3 failed (run by" in text, f"explain says what failed: {text}")
         expect("inquest confirm-off n3" in text, f"and what ends it: {text}")
-        expect("bmc-n3 failed" in lab.run("n2", "inquest", "status").out, "status says so too")
+        expect("bmc-n3 failed" in status_words(lab, "n2"), "status says so too")
         stays(
             lab,
             2.0,
@@ -195,7 +200,7 @@ def test_fence_a_dead_bmc_is_told_of_and_a_person_ends_the_wait(lab: Lab) -> Non
         again = lab.run("n1", "inquest", "confirm-off", "n3", "--revoke")
         expect(again.code == 1, f"there is nothing to take back: {again.out}")
         expect_one_error(again.err, "no manual confirmation")
-        expect(any("takes back that n3 is off" in said for said in agreed(lab, "n1")), "an event")
+        expect(any("revoked the confirmation that n3" in said for said in agreed(lab, "n1")), "an event")
 
 
 @needs(**RACK, bound=420.0)
@@ -277,7 +282,7 @@ def test_fence_that_would_not_work_is_told_before_it_is_needed(lab: Lab) -> None
             expect("bmc-n3 from" in told[-1]["reason"], f"with what was seen: {told[-1]}")
         table = lab.run("n2", "inquest", "fence", "status")
         expect(table.code == 3, f"no good health: {table.code}")
-        expect("n3 COULD NOT BE SWITCHED OFF" in table.out, f"in plain words: {table.out}")
+        expect("n3 CANNOT BE FENCED" in table.out, f"in plain words: {table.out}")
         armed = lab.run("n1", "inquest", "arm")
         expect(armed.code == 1, "nobody arms this by mistake")
         expect_one_error(armed.err, "bmc-n3 could not switch n3 off")

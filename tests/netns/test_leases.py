@@ -72,7 +72,7 @@ def test_leases_end_as_foretold_and_come_back(lab: Lab) -> None:
     expect(warned[0]["state"] == "warning", f"and doctor: {warned}")
     text = lab.run("n1", "inquest", "explain", "n1").out
     expect("has no lease" in text, f"explain says so: {text}")
-    expect("n2 has granted" in text, f"and names who had granted it: {text}")
+    expect("n2 last renewed it" in text, f"and names who had granted it: {text}")
     both_switches_forward(lab)
     await_leases(lab, *ALL)
     await_all(lab, "alive")

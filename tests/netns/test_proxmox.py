@@ -92,7 +92,7 @@ def test_unfit_vms_and_a_backup(lab):
     lab.must("n1", "inquest", "vm", "guard", "vm1")
     await_words(lab, "n1", "cat /etc/pve/qemu-server/101.conf", "onboot: 0")
     stale_lock = "qm set 101 --lock backup; qm start 101 --skiplock 1; qm unlock 101"
-    expect("nobody owns it" in said(lab, "n1", stale_lock), "a lock alone is no backup")
+    expect("no node owns it" in said(lab, "n1", stale_lock), "a lock alone is no backup")
     power.launch(lab.record(), "n1", "sh -c 'vzdump 101; echo ended $?'", "/tmp/backup")
     eventually(lambda: hosts(lab, "vm1"), "the backup of the stopped VM runs")
     lab.must("n2", "inquest", "vm", "start", "101")

@@ -130,7 +130,7 @@ def test_keys_rotate_by_reloads(lab: Lab) -> None:
     since = {node: len(events(lab, node)) for node in STAY}
     steps = (
         ((OLD_KEY, NEW_KEY), "key 2 added"),
-        ((NEW_KEY, OLD_KEY), "key 2 signs"),
+        ((NEW_KEY, OLD_KEY), "key 2 is now active"),
         ((NEW_KEY,), "key 1 removed"),
     )
     for keys, words in steps:

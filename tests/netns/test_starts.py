@@ -99,7 +99,7 @@ def test_lost_boot_file_is_refused_and_explained(lab: Lab) -> None:
         lambda: [w for w in [lab.run("n1", "inquest", "explain", "n2").out] if "refused" in w],
         "explain on n1 says that n2's beats are refused",
     )
-    expect("incarnation = 3" in told[0], f"and what to write into the boot file: {told[0]}")
+    expect("incarnation = 3" in " ".join(told[0].split()), f"and what to write: {told[0]}")
 
 
 @needs()

@@ -48,7 +48,7 @@ def terms(lab: Lab, observer: str, node: str) -> dict | None:
 def receipt_time(lab: Lab, observer: str, node: str) -> float:
     """When the observer learnt that the node runs nothing any more, by the clock of day."""
     for event in events(lab, observer):
-        if event["event"] == "agreed" and f"{node} runs nothing any more" in event["reason"]:
+        if event["event"] == "agreed" and f"{node} has self-fenced" in event["reason"]:
             return datetime.fromisoformat(event["time"].replace("Z", "+00:00")).timestamp()
     raise AssertionError(f"{observer} knows of no proof for {node}")
 
@@ -95,7 +95,7 @@ def test_guests_do_not_outlive_their_lease(lab: Lab) -> None:
         safe = next(p for p in status(lab, "n1")["peers"] if p["name"] == "n3")
         expect(safe["self_fence_left_ms"] > 0, f"n1 says when it is safe: {safe}")
         text = lab.must("n1", "inquest", "explain", "n3").out
-        expect("run out for certain" in text, f"and explains it: {text}")
+        expect("run out at most" in text, f"and explains it: {text}")
         mux = muxes["n3"]
         eventually(lambda: mux.cut_at is not None, "the watchdog resets n3", bound=60)
         expect(not mux.problem, mux.problem)

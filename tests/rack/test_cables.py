@@ -29,7 +29,7 @@ def each_leg(rack: Rack, breaks: Callable[[str, str], None], own_words: str) -> 
             breaks(node, leg)
             for other in nodes:
                 if other != node:
-                    named(rack, other, node, leg, f"{node}'s side")
+                    named(rack, other, node, leg, f"{node} is disconnected")
             named(rack, node, node, own_words.format(leg=leg, card=card))
             rack.heal()
             await_all(rack, "alive", nodes)

@@ -48,7 +48,7 @@ def expect_no_accusation(rack: Rack, node: str) -> None:
 def expect_side(rack: Rack, observer: str, node: str, leg: str) -> None:
     """The observer says that the fault is the node's, and on which leg."""
     said = explained(rack, observer, node)
-    expect(f"{node}'s side" in said and leg in said, f"{observer} names {node} and {leg}: {said}")
+    expect(f"{node} is disconnected" in said and leg in said, f"{observer} names both: {said}")
     expect("state=broken" not in rack.log(observer), f"{observer} finds no fault in itself")
 
 

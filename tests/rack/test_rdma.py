@@ -52,7 +52,7 @@ def test_who_hangs_is_told_from_who_is_off(rack: Rack) -> None:
     rack.must("n3", "pkill", "-STOP", "-x", "inquestd")
     await_verdict(rack, ["n1", "n2"], "n3", "hung")
     said = explained(rack, "n1", "n3")
-    expect("its card answers, but its software has not moved for" in said, f"n1 says why: {said}")
+    expect("answers, but its software has made no progress for" in said, f"n1 says why: {said}")
     eventually(lambda: "peer=n3 last-words: " in rack.log("n1"), "its last lines are read")
     await_all(rack, "alive", rack.state().node_names(), bound=180)
 

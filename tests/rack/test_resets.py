@@ -70,4 +70,4 @@ def test_guests_do_not_outlive_the_lease(rack: Rack) -> None:
     expect(was_reset_by_watchdog(rack, "n3"), "its watchdog has reset it")
     rack.heal()
     await_back(rack, "n3", "n1")
-    expect(any("n3 runs nothing any more" in said for said in agreed(rack, "n1")), "that is told")
+    expect(any("n3 has self-fenced" in said for said in agreed(rack, "n1")), "that is told")

@@ -29,13 +29,13 @@ def switch_rebooted(world: World, begin: datetime) -> None:
     lasts = timedelta(seconds=187)
     world.incidents.append(incident(begin, lasts, ["n1", "n2", "n3"], "degraded",
                                     "n2 and n3 were degraded for 3min: "
-                                    "sw-a: nobody hears anybody on leg-a"))
+                                    "leg-a is down (sw-a)"))
     for name in ("n2", "n3"):
         world.events += [
             event(begin, "path", name, "late", was="fresh", path="leg-a"),
             event(begin + timedelta(seconds=0.3), "path", name, "silent", was="late", path="leg-a"),
             event(begin + timedelta(seconds=0.4), "verdict", name, "degraded", was="alive",
-                  reason="sw-a: nobody hears anybody on leg-a"),
+                  reason="leg-a is down (sw-a)"),
             event(begin + lasts - timedelta(seconds=4), "path", name, "fresh", was="silent",
                   path="leg-a"),
             event(begin + lasts, "verdict", name, "alive", was="degraded")]
@@ -49,7 +49,7 @@ def healthy(now: datetime) -> World:
     start = now - timedelta(days=5)
     world.events += [event(start, "path", "n3", "silent", path=path) for path in PATHS]
     world.events.append(event(start, "verdict", "n3", "lost", was="suspect",
-                              reason="nobody hears it, 2 of 3 voters say so"))
+                              reason="2 of 3 voters report it silent"))
     return world
 
 
@@ -67,7 +67,7 @@ def leg_dead(now: datetime) -> World:
     for other in ("n1", "n2"):
         world.states[other, "n3", "leg-b"] = "silent"
         world.states["n3", other, "leg-b"] = "blind"
-    fault = "n3's leg-b: it neither hears nor is heard"
+    fault = "n3 is disconnected on leg-b"
     world.verdicts["n3"] = ("degraded", fault)
     world.since = begin
     world.faults.append(fault)
@@ -82,7 +82,7 @@ def leg_dead(now: datetime) -> World:
 def switch_off(now: datetime) -> World:
     world = rack(now)
     begin = now - timedelta(seconds=95)
-    fault = "sw-a: nobody hears anybody on leg-a"
+    fault = "leg-a is down (sw-a)"
     for one in world.members:
         for other in world.members:
             world.states[one, other, "leg-a"] = "silent"
@@ -100,7 +100,7 @@ def death(now: datetime, begin: datetime) -> World:
     """n3 loses its power at `begin`, is switched off, and boots 70 s later."""
     world = rack(now)
     past = (now - begin).total_seconds()
-    reason = "nobody hears it, 2 of 3 voters say so"
+    reason = "2 of 3 voters report it silent"
     script: list[tuple[float, dict]] = []
 
     def then(after: float, *what: object, **more: object) -> None:
@@ -113,7 +113,7 @@ def death(now: datetime, begin: datetime) -> World:
     then(3, "agreed", "n1", "accepted",
          reason="condemned n3, incarnation 1: silent on every path for 3s, n1 and n2 testify")
     then(3.1, "agreed", "n1", "accepted", reason="attempt 1 to switch n3 off begins: bmc-n3 by n1")
-    then(9, "agreed", "n1", "accepted", reason="bmc-n3 has switched n3 off: n1 saw it")
+    then(9, "agreed", "n1", "accepted", reason="bmc-n3 has switched n3 off, confirmed by n1")
     then(9.1, "verdict", "n3", "fenced", was="lost", reason=reason)
     then(9.2, "agreed", "n1", "accepted", reason="web2 belongs to n1, epoch 2")
     then(9.3, "agreed", "n1", "accepted", reason="build belongs to n2, epoch 2")
@@ -127,12 +127,12 @@ def death(now: datetime, begin: datetime) -> World:
         return world
     world.since = begin
     if past < 71:
-        by = "bmc-n3, asked by n1"
+        by = "bmc-n3 (run by n1)"
         world.verdicts["n3"] = ("fenced" if past >= 9 else "lost", reason)
         if past >= 9:
             world.condemned["n3"] = condemnation(begin, receipt="power_off", by=by)
         elif past >= 3:
-            world.condemned["n3"] = condemnation(begin, fencing="bmc-n3 is asked by n1")
+            world.condemned["n3"] = condemnation(begin, fencing="bmc-n3 is being run by n1")
         world.incidents.append(incident(begin, None, ["n3"], "lost", "n3 is lost"))
     else:
         world.incidents.append(incident(begin, timedelta(seconds=71), ["n3"], "lost",
@@ -142,7 +142,7 @@ def death(now: datetime, begin: datetime) -> World:
         if vm.name in moved and past >= 9:
             vm.owner, vm.state = moved[vm.name], "running" if past >= 14 else "starting"
         elif vm.name in moved:
-            vm.state, vm.why = "unknown", "n3 is lost: it starts elsewhere as soon as n3 is off"
+            vm.state, vm.why = "unknown", "n3 is lost: it starts elsewhere once n3 is fenced"
     return world
 
 
@@ -172,11 +172,11 @@ def many(now: datetime) -> World:
     world.states["n12", "n20", "lan-a"] = world.states["n12", "n20", "lan-b"] = "silent"
     world.states["n12", "n20", "ib"] = "silent"
     world.verdicts = {
-        "n7": ("degraded", "n7 neither hears nor is heard on lan-b"),
+        "n7": ("degraded", "n7 is disconnected on lan-b"),
         "n20": ("partitioned", "cut n20->n12 on lan-a, lan-b and ib"),
         "n26": ("degraded", "beats are late on ib at all others"),
-        "n29": ("lost", "nobody hears it, 4 of 5 voters say so")}
-    world.condemned["n29"] = condemnation(now, fencing="bmc-n29 is asked by n1")
+        "n29": ("lost", "4 of 5 voters report it silent")}
+    world.condemned["n29"] = condemnation(now, fencing="bmc-n29 is being run by n1")
     for vm in world.vms:
         if vm.owner == "n29":
             vm.state, vm.why = "unknown", "n29 is lost"
@@ -196,7 +196,7 @@ def observing(now: datetime) -> World:
 
 def no_quorum(now: datetime) -> World:
     world = rack(now)
-    reason = "nobody hears it, too few can testify"
+    reason = "no quorum here, last beat 9s ago"
     world.verdicts = {"n2": ("suspect", reason), "n3": ("suspect", reason)}
     world.isolated, world.lease_ms = True, 11_400
     world.since = now - timedelta(seconds=19)

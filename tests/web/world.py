@@ -164,15 +164,15 @@ def explain(world: World, name: str, now: datetime) -> dict | None:
         if vm.name == name:
             where = f"on {vm.owner}" if vm.owner else "nowhere: no node owns it"
             told = leaf(f"{name} is {vm.state} {where}")
-            told["because"] = [leaf(vm.why)] if vm.why else [leaf("it is wanted running")]
+            told["because"] = [leaf(vm.why)] if vm.why else [leaf("it should be running")]
             return {"vm": name, "state": vm.state, "observer": world.members[0], **told}
     if name not in world.members:
         return None
     told = copy.deepcopy(SAMPLES["explain"])
     verdict, reason = world.verdicts.get(name, ("alive", ""))
     if world.is_gone(name):
-        told["rule"] = "nobody hears it on any path, and a majority of all voters says so"
-        told["would_have_changed_it"] = ["one beat on any path, heard by anybody"]
+        told["rule"] = "a node is lost when a majority of all voters reports it silent"
+        told["would_have_changed_it"] = ["a heartbeat on any path"]
         told["because"][0]["age_ms"] = 20_000
     others = [each for each in world.members if each != name]
     claim = f"{name} is {verdict}: {reason or 'heard on every path by all others'}."

@@ -168,7 +168,8 @@ std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host)
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     if (!vm.desired)
-        return rule::no_action(vm, "its mark says that it is guarded; the ledger does not");
+        return rule::no_action(vm,
+                               "it is marked as guarded, but this node's ledger does not list it");
     Decision decision = rule::by_part(vm, host, context);
     if (decision.record && host.write_error) decision.why = *host.write_error;
     // Memory that was saved before this run must never be restored.

@@ -2,6 +2,7 @@
 
 #include "heartbeat/cli/client/client.hpp"
 #include "heartbeat/cli/client/event_reading.hpp"
+#include "heartbeat/cli/text/event_text.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
 #include "heartbeat/core/node/transition.hpp"
@@ -58,7 +59,7 @@ LastEvents last_events(const std::filesystem::path& run, Wall until, Wall now) {
     std::deque<std::string> lines;
     const auto done = each_event_since(*client, back, [&](const Json& event) {
         const auto time = reboot_reason::parse_wall(text_of(event, "time"));
-        if (!time || *time > until || *time < until - before) return;
+        if (!time || *time > until || *time < until - before || is_definition_part(event)) return;
         if (lines.size() == events_max) lines.pop_front();
         lines.push_back(told(event));
     });

@@ -28,12 +28,6 @@ std::string reason_of(const Json& event) {
     return leg + " of " + text_of(event, "bond") + (reason.empty() ? "" : ": " + reason);
 }
 
-/// A VM's XML reaches the ledger in many parts; the entry that follows them tells what changed.
-bool is_definition_part(const Json& event) {
-    return text_of(event, "event") == "agreed" && text_of(event, "to") == "accepted" &&
-           text_of(event, "reason").starts_with("took bytes");
-}
-
 /// No padding, and the reason below the event.
 std::string narrow_text(const Screen& screen, const Json& event, const std::string& peer) {
     const std::string head = join(
@@ -59,6 +53,11 @@ std::string event_text(const Screen& screen, const Json& event) {
                        padded(change(screen, event), change_width) + "  " + reason_of(event);
     line.erase(line.find_last_not_of(' ') + 1);
     return line + "\n";
+}
+
+bool is_definition_part(const Json& event) {
+    return text_of(event, "event") == "agreed" && text_of(event, "to") == "accepted" &&
+           text_of(event, "reason").starts_with("took bytes");
 }
 
 bool is_end(const Json& event) { return flag_of(event, "end"); }

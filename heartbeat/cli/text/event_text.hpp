@@ -12,6 +12,9 @@ namespace inquest::cli {
 /// narrow terminal the reason has its own lines. Empty for a part of a VM's XML.
 std::string event_text(const Screen& screen, const Json& event);
 
+/// A VM's XML reaches the ledger in many parts; the entry that follows them tells what changed.
+bool is_definition_part(const Json& event);
+
 /// Is it the message that ends a list of events?
 bool is_end(const Json& event);
 

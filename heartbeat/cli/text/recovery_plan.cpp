@@ -47,8 +47,8 @@ std::string must_be_off(const RecoveryPlan& plan) {
 }
 
 std::string afterwards(const RecoveryPlan& plan) {
-    if (plan.left_out.empty()) return "a new key signs";
-    return "a new key signs, which the others do not have. A node that returns learns of its "
+    if (plan.left_out.empty()) return "a new key is used";
+    return "a new key is used, which the others do not have. A node that returns learns of its "
            "removal as soon as it hears this node: run `inquest reset-node` on it and invite it "
            "again. Reset them one by one, before two of them can meet without this node";
 }

@@ -69,9 +69,9 @@ class Teller {
         return set.armed == Armed::yes ? "armed" : "disarmed";
     }
     std::string operator()(const MaintenanceSet& set) const {
-        return fmt::format("{} {} maintenance mode{}", name(set.member),
-                           set.maintenance == Maintenance::on ? "entered" : "left",
-                           set.keeps_vms ? ", and keeps its VMs" : "");
+        return fmt::format("maintenance of {} {}{}", name(set.member),
+                           set.maintenance == Maintenance::on ? "started" : "ended",
+                           set.keeps_vms ? ", with its VMs left there" : "");
     }
     std::string operator()(const IncarnationBegun& begun) const {
         const AgreedMember* member = before_.member(begun.member);
@@ -174,7 +174,7 @@ class Teller {
                            set.storm.limit == 1 ? "" : "s", text(set.storm.window));
     }
     std::string operator()(const FenceBegun& begun) const {
-        return fmt::format("fencing of {1} started (attempt {0}): {2}", begun.number,
+        return fmt::format("attempt {} to switch {} off begins: {}", begun.number,
                            name(begun.member), asked_by(begun));
     }
     std::string operator()(const FenceResultRecorded& answered) const {
@@ -233,15 +233,15 @@ class Teller {
     }
     std::string operator()(const VmWanted& wanted) const {
         if (wanted.wanted == Wanted::stopped)
-            return fmt::format("requested stop of {}", name(wanted.uuid));
+            return fmt::format("{} is requested to stop", name(wanted.uuid));
         const GuardedVm* vm = before_.vms.vm(wanted.uuid);
         if (vm != nullptr && is_move_under_way(before_, *vm) && wanted.at != vm->at)
             return fmt::format("the move of {} to {} is cancelled", vm->name, name(vm->at));
-        return fmt::format("requested that {} runs{}", name(wanted.uuid),
+        return fmt::format("{} is requested to run{}", name(wanted.uuid),
                            wanted.at == nobody ? "" : " on " + name(wanted.at));
     }
     std::string operator()(const VmGiven& given) const {
-        return fmt::format("{} is assigned to {}, epoch {}", name(given.uuid), name(given.member),
+        return fmt::format("{} belongs to {}, epoch {}", name(given.uuid), name(given.member),
                            given.epoch);
     }
     std::string operator()(const VmReleased& released) const {

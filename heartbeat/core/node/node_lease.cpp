@@ -12,8 +12,9 @@ namespace inquest {
 namespace {
 
 std::string told_of(const GrantHeld& grant, const std::string& name, const Reading& now) {
-    if (!grant.sent) return fmt::format("{} has not renewed it since inquestd started", name);
-    return fmt::format("{} renewed it {} ago", name, phrase(at_most_between(*grant.sent, now)));
+    if (!grant.sent) return fmt::format("{} has not renewed it in this session", name);
+    return fmt::format("{} last renewed it {} ago", name,
+                       phrase(at_most_between(*grant.sent, now)));
 }
 
 std::string told_over_disk(std::uint64_t condemnation) {

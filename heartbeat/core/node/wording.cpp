@@ -46,8 +46,8 @@ std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timin
     switch (verdict) {
         case Verdict::alive: return "every node hears it on every enabled path";
         case Verdict::degraded:
-            return "a node that is heard while a path is late, silent or blind raises an alert, "
-                   "and never causes a failover";
+            return "a late, silent or blind path raises an alert, but no failover while the node "
+                   "is heard";
         case Verdict::partitioned:
             return "a node that only some members hear has a network fault, which is never a "
                    "reason to fence";

@@ -60,7 +60,7 @@ std::vector<std::string> differences(const wire::Keyring& before, const wire::Ke
         if (is != was) told.push_back(fmt::format("key {} {}", id, is ? "added" : "removed"));
     }
     if (before.signing() != now.signing())
-        told.push_back(fmt::format("key {} signs", now.signing().value));
+        told.push_back(fmt::format("key {} is now active", now.signing().value));
     return told;
 }
 

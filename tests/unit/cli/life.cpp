@@ -326,7 +326,7 @@ TEST_SUITE("cli life") {
             {"they hear nothing of it", ledger_of_n4("joined", voting),
              status_of_n4("fresh", "silent"), true, "no heartbeats arrive at n1"},
             {"the ledger has not come", ledger_of_n4("none", ""), status_of_n4("fresh", "fresh"),
-             false, "the cluster's ledger, which no member has sent yet"},
+             false, "the cluster's ledger (after a reset"},
             {"the daemon knows better", ledger_of_n4("none", R"(,"trouble":"port 7741 is taken")"),
              status_of_n4("fresh", "fresh"), false, "port 7741 is taken"},
             {"invited, and nobody leads", ledger_of_n4("invited", ""),

@@ -51,24 +51,24 @@ TEST_SUITE("cli watchdog text") {
         };
         const Row rows[] = {
             {"fed, with guests", "{}",
-             "Watchdog: iTCO_wdt, 4s, fed; guests run; without a lease they end within 9s.\n"},
+             "Watchdog: iTCO_wdt, 4s, fed; VMs run; reset within 9s of losing the lease.\n"},
             {"nobody has said what runs", R"({"guests":"unknown"})",
-             "Watchdog: iTCO_wdt, 4s, fed; guests may run; without a lease they end within 9s.\n"},
+             "Watchdog: iTCO_wdt, 4s, fed; VMs may run; reset within 9s of losing the lease.\n"},
             {"nor has the daemon, which is an older one", R"({"guests":null})",
-             "Watchdog: iTCO_wdt, 4s, fed; guests may run; without a lease they end within 9s.\n"},
+             "Watchdog: iTCO_wdt, 4s, fed; VMs may run; reset within 9s of losing the lease.\n"},
             {"a word of a newer one", R"({"guests":"frozen"})",
-             "Watchdog: iTCO_wdt, 4s, fed; guests may run; without a lease they end within 9s.\n"},
+             "Watchdog: iTCO_wdt, 4s, fed; VMs may run; reset within 9s of losing the lease.\n"},
             {"watchdog-mux takes longer",
              R"({"watchdog":{"device":"watchdog-mux, 10s","reset_within_ms":81000}})",
-             "Watchdog: watchdog-mux, 10s, fed; guests run; without a lease they end within "
-             "1m21s.\n"},
+             "Watchdog: watchdog-mux, 10s, fed; VMs run; reset within 1m21s of losing the "
+             "lease.\n"},
             {"starved, with guests", R"({"watchdog":{"fed":false,"starved_for_ms":2500}})",
-             "Watchdog not fed: no lease, and guests run: this machine is reset within 9s of the "
-             "last feed.\n"},
+             "Watchdog not fed: no lease, and VMs run: this machine is reset within 9s of the last "
+             "feed.\n"},
             {"starved, and nobody knows of guests",
              R"({"guests":"unknown","watchdog":{"fed":false,"starved_for_ms":2500}})",
-             "Watchdog not fed: no lease, and guests may run: this machine is reset within 9s of "
-             "the last feed.\n"},
+             "Watchdog not fed: no lease, and VMs may run: this machine is reset within 9s of the "
+             "last feed.\n"},
             {"none is open", R"({"watchdog":{"open":false,"fed":false,"reset_within_ms":null}})",
              ""},
             {"it cannot be opened",
@@ -86,8 +86,8 @@ TEST_SUITE("cli watchdog text") {
     TEST_CASE("with no guests a fed watchdog is told, and that none run") {
         const std::string text = said_with(R"({"guests":"none"})");
         CHECK(text.starts_with("Watchdog: iTCO_wdt, 4s, fed; no guarded VM runs here"));
-        CHECK(text.find("guests run") == std::string::npos);
-        CHECK(text.find("guests may run") == std::string::npos);
+        CHECK(text.find("VMs run") == std::string::npos);
+        CHECK(text.find("VMs may run") == std::string::npos);
     }
 
     TEST_CASE("on a terminal a starved watchdog stands out") {
@@ -133,25 +133,27 @@ TEST_SUITE("cli condemned text") {
         const Row rows[] = {
             {"nothing has, and nothing will", "{}", "condemned at 2026-11-22T09:59:53Z"},
             {"a person's word", R"({"receipt":"operator","person":"root"})",
-             "condemned at 2026-11-22T09:59:53Z, off by the word of root"},
+             "condemned at 2026-11-22T09:59:53Z, confirmed off by root"},
             {"its own reset", R"({"receipt":"self_fence_elapsed"})",
-             "condemned at 2026-11-22T09:59:53Z, off: its lease and its watchdog have run out"},
+             "condemned at 2026-11-22T09:59:53Z, self-fenced (its lease and its watchdog have run "
+             "out)"},
             {"its own word", R"({"receipt":"released"})",
-             "condemned at 2026-11-22T09:59:53Z, and has no guests"},
+             "condemned at 2026-11-22T09:59:53Z, and runs no VMs"},
             {"a device", R"({"receipt":"power_off"})",
              "condemned at 2026-11-22T09:59:53Z, switched off by a fence device"},
             {"devices of another kind", R"({"receipt":"storage_cut"})",
              "condemned at 2026-11-22T09:59:53Z, cut off from all storage"},
             {"a proof of a later version is none that is known", R"({"receipt":"prayer"})",
              "condemned at 2026-11-22T09:59:53Z"},
-            {"a device is at it", R"({"fencing":"bmc-n2 is asked by n1"})",
-             "condemned at 2026-11-22T09:59:53Z: bmc-n2 is asked by n1"},
-            {"no device may be", R"({"held":true,"fencing":"no device is asked yet"})",
-             "condemned at 2026-11-22T09:59:53Z, held: no device is asked yet"},
+            {"a device is at it", R"({"fencing":"bmc-n2 is being run by n1"})",
+             "condemned at 2026-11-22T09:59:53Z; bmc-n2 is being run by n1"},
+            {"no device may be", R"({"held":true,"fencing":"fencing is on hold"})",
+             "condemned at 2026-11-22T09:59:53Z; fencing is on hold"},
             {"it is waited for", R"({"held":true})", "condemned at 2026-11-22T09:59:53Z, held"},
             {"who is proven off is not waited for any more",
              R"({"held":true,"receipt":"self_fence_elapsed"})",
-             "condemned at 2026-11-22T09:59:53Z, off: its lease and its watchdog have run out"},
+             "condemned at 2026-11-22T09:59:53Z, self-fenced (its lease and its watchdog have run "
+             "out)"},
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);
@@ -161,12 +163,12 @@ TEST_SUITE("cli condemned text") {
 
     TEST_CASE("when its own reset will be a proof") {
         CHECK(remark("{}", waiting) ==
-              "condemned at 2026-11-22T09:59:53Z, safe at 2026-11-22T10:00:32.500000Z (in 32.5s)");
+              "condemned at 2026-11-22T09:59:53Z; safe at 2026-11-22T10:00:32.500000Z (in 32.5s)");
         CHECK(remark(R"({"held":true})", waiting) ==
-              "condemned at 2026-11-22T09:59:53Z, held, safe at 2026-11-22T10:00:32.500000Z "
-              "(in 32.5s)");
+              "condemned at 2026-11-22T09:59:53Z, held; safe at 2026-11-22T10:00:32.500000Z (in "
+              "32.5s)");
         CHECK(remark(R"({"receipt":"prayer"})", waiting) ==
-              "condemned at 2026-11-22T09:59:53Z, safe at 2026-11-22T10:00:32.500000Z (in 32.5s)");
+              "condemned at 2026-11-22T09:59:53Z; safe at 2026-11-22T10:00:32.500000Z (in 32.5s)");
     }
 
     TEST_CASE("nobody waits for what has been proven") {
@@ -185,7 +187,7 @@ TEST_SUITE("cli condemned text") {
  "maintenance":true,"condemned":{"time":"2026-11-22T09:59:53Z","receipt":"released"}})"));
         CHECK(status_text(pipe, reply)
                   .find("no beat for 7s; in maintenance; condemned at 2026-11-22T09:59:53Z, and "
-                        "has no guests\n") != std::string::npos);
+                        "runs no VMs\n") != std::string::npos);
     }
 }
 

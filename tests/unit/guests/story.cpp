@@ -122,7 +122,7 @@ TEST_CASE("guest story: one word and one reason") {
          },
          "failed", "inquest vm start vm1"},
         {"its owner is silent", [](Scene& scene) { scene.told.accept(given(1, 1)); }, "unknown",
-         "says nothing", 6s},
+         "does not report its VMs", 6s},
         {"its owner is condemned",
          [](Scene& scene) {
              scene.told.accept(given(1, 3));
@@ -135,7 +135,7 @@ TEST_CASE("guest story: one word and one reason") {
              scene.tell(3, {seen(State::running)});
              condemn(scene.told.told, 3);
          },
-         "unknown", "n3 is lost: vm1 starts elsewhere"},
+         "unknown", "n3 is lost; vm1 starts elsewhere"},
         {"it has migrated in, and has no owner yet",
          [](Scene& scene) { scene.tell(2, {seen(State::paused, "", 0)}); }, "paused", "on n2"},
         {"its owner runs it, and does not know yet that it owns it",

@@ -500,7 +500,7 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
         {"somebody's own VM", {Operation::prepare, mail, false}, ""},
         {"one that only its mark tells",
          {Operation::prepare, mail, true},
-         "this node's ledger does not know it; if it is guarded no more: virsh metadata DOMAIN "
+         "this node's ledger does not know it; if it is no longer guarded: virsh metadata DOMAIN "
          "urn:inquest:guarded --config --remove"},
         {"the wrong node", {Operation::prepare, web, true}, "n2 owns it"},
         {"defined anew without its mark", {Operation::prepare, web, false}, "n2 owns it"},

@@ -561,17 +561,17 @@ TEST_CASE("sentences: what an entry says, in the words of before it") {
          "lease 30s, restart_grace 3s, watchdog 10s, margin 500ms, "
          "pulse_limit 1s"},
         {Invited{newcomer(4)}, "invited n4 as member 4"},
-        {anew(newcomer(3)), "invited n3 anew"},
+        {anew(newcomer(3)), "invited n3 again"},
         {Joined{id(2), {}}, "n2 joined"},
-        {VoteSet{id(2), Vote::yes}, "n2 votes"},
-        {VoteSet{id(2), Vote::no}, "n2 votes no more"},
+        {VoteSet{id(2), Vote::yes}, "n2 became a voter"},
+        {VoteSet{id(2), Vote::no}, "n2 is no longer a voter"},
         {Removed{id(3), key(200)}, "removed n3"},
         {Removed{id(9), key(200)}, "removed member 9"},
-        {KeyAdded{key(2)}, "added key 2"},
-        {KeyTakesOver{KeyNumber{2}}, "key 2 signs"},
+        {KeyAdded{key(2)}, "added cluster key 2"},
+        {KeyTakesOver{KeyNumber{2}}, "cluster key 2 is now active"},
         {ArmedSet{Armed::yes}, "armed"},
         {ArmedSet{Armed::no}, "disarmed"},
-        {MaintenanceSet{id(2), Maintenance::on}, "maintenance of n2 on"},
+        {MaintenanceSet{id(2), Maintenance::on}, "maintenance of n2 started"},
         {IncarnationBegun{id(2), Incarnation(4), 1}, "n2 began incarnation 4"},
     };
     for (const Said& said : all) CHECK(sentence(entry(said.body), told.state) == said.expect);

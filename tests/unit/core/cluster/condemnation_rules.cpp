@@ -148,7 +148,7 @@ TEST_CASE("condemnation rules: a person's word is taken back, and nothing else i
     CHECK_MESSAGE(word(told.tell(ConfirmationRevoked{id(3), index, "bob"})) == "no-word",
                   "what the node has said itself is not a person's to take back");
     CHECK(sentence(entry(ConfirmationRevoked{id(3), index, "bob"}), told.state) ==
-          "bob takes back that n3 is off");
+          "bob revoked the confirmation that n3 is off");
 }
 
 TEST_CASE("condemnation rules: another kernel ends it, and the same one does not") {
@@ -197,20 +197,20 @@ TEST_CASE("sentences: what a condemnation says") {
     Told told = armed_cluster(3);
     Condemned said = condemned(3, {1, 2});
     CHECK(sentence(entry(said), told.state) ==
-          "condemned n3, incarnation 4: silent on every path for 3s, n1 and n2 testify");
+          "condemned n3, incarnation 4: silent on every path for 3s, reported by n1 and n2");
     said.hold = Hold::too_many;
-    CHECK(
-        sentence(entry(said), told.state) ==
-        "condemned n3, incarnation 4: silent on every path for 3s, n1 and n2 testify; held, since "
-        "others are missed with it");
+    CHECK(sentence(entry(said), told.state) ==
+          "condemned n3, incarnation 4: silent on every path for 3s, reported by n1 and n2; held, "
+          "because other nodes are missing too");
     told.accept(said);
-    CHECK(sentence(entry(Acquitted{id(3), 1}), told.state) == "acquitted n3: it was heard");
+    CHECK(sentence(entry(Acquitted{id(3), 1}), told.state) ==
+          "acquitted n3: it is reachable again");
     CHECK(sentence(entry(ConfirmedOff{id(3), 1, "alice"}), told.state) ==
-          "n3 is off: alice has given their word");
+          "n3 is off, confirmed by alice");
     CHECK(sentence(entry(HoldLifted{id(3), 1}), told.state) ==
           "released the condemnation of n3 from its hold");
     CHECK(sentence(entry(IncarnationBegun{id(3), Incarnation(5), 9U}), told.state) ==
-          "n3 began incarnation 5, so the condemned one before it runs no more");
+          "n3 began incarnation 5, which proves that the condemned one has ended");
 }
 
 }  // namespace inquest::test::condemnation_rules_test

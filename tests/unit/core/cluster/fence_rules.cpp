@@ -141,7 +141,7 @@ TEST_CASE("fence rules: a wish is no part of a storm, and needs more than a node
     CHECK_MESSAGE(!std::as_const(told.state).member(id(3))->condemnation.has_value(),
                   "its next boot is a member as before");
     CHECK(sentence(entry(wish()), told.state) ==
-          "condemned n3, incarnation 4: alice wants it switched off");
+          "condemned n3, incarnation 4: alice requested fencing");
 }
 
 TEST_CASE("fence rules: nobody is acquitted whom a device may be switching off") {

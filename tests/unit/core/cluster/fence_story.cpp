@@ -18,31 +18,31 @@ TEST_CASE("fence story: one sentence for each stage") {
         std::string expect;
     };
     const Row rows[] = {
-        {"nothing is known to switch it off", {}, [](Told&) {}, "no fence device of it is known"},
-        {"nothing but waiting", {"self"}, [](Told&) {}, "none of its levels asks a device"},
-        {"condemned a moment ago", {"bmc-n3"}, [](Told&) {}, "a device is about to be asked"},
+        {"nothing is known to switch it off", {}, [](Told&) {}, "it has no fence device"},
+        {"nothing but waiting", {"self"}, [](Told&) {}, "none of its fencing levels has a device"},
+        {"condemned a moment ago", {"bmc-n3"}, [](Told&) {}, "fencing is about to start"},
         {"the cluster observes",
          {"bmc-n3"},
          [](Told& told) { told.accept(ArmedSet{Armed::no}); },
-         "no device is asked: the cluster is not armed"},
+         "no fence device is run, because the cluster is not armed"},
         {"asked",
          {"bmc-n3"},
          [](Told& told) { told.accept(begin(told, 0, {id(1)})); },
-         "bmc-n3 is asked by n1"},
+         "bmc-n3 is being run by n1"},
         {"one of two is done",
          {"pdu-a+pdu-b"},
          [](Told& told) {
              told.accept(begin(told, 0, {id(1), id(2)}));
              told.accept(answer(told, 0, id(1)));
          },
-         "pdu-a has switched it off, asked by n1; pdu-b is asked by n2"},
+         "pdu-a has switched it off (run by n1); pdu-b is being run by n2"},
         {"failed",
          {"bmc-n3"},
          [](Told& told) {
              told.accept(begin(told, 0, {id(1)}));
              told.accept(answer(told, 0, id(1), FenceStatus::failed));
          },
-         "bmc-n3 failed, asked by n1: the device does not answer"},
+         "bmc-n3 failed (run by n1): the device does not answer"},
         {"proven",
          {"bmc-n3"},
          [](Told& told) {
@@ -73,9 +73,8 @@ TEST_CASE("fence story: who has done it, and for whom") {
     const auto member = [&]() -> const AgreedMember& {
         return *std::as_const(told.state).member(id(3));
     };
-    CHECK(fence_headline(told.state, member()) == "a device is about to be asked");
-    CHECK(explain_fence(told.state, member())->because.front().claim ==
-          "alice wants it switched off");
+    CHECK(fence_headline(told.state, member()) == "fencing is about to start");
+    CHECK(explain_fence(told.state, member())->because.front().claim == "alice requested fencing");
     told.accept(begin(told, 0, {id(1), id(2)}));
     told.accept(answer(told, 0, id(1)));
     CHECK(switched_by(told.state, member()) == "");
@@ -85,7 +84,7 @@ TEST_CASE("fence story: who has done it, and for whom") {
         told.accept(begin(told, 0, {id(2), id(1)}));
         told.accept(answer(told, 0, id(2)));
         told.accept(answer(told, 1, id(1)));
-        CHECK(switched_by(told.state, member()) == "pdu-a, asked by n2; pdu-b, asked by n1");
+        CHECK(switched_by(told.state, member()) == "pdu-a (run by n2); pdu-b (run by n1)");
     }
     SUBCASE("a person was faster, and no device has") {
         told.accept(ConfirmedOff{id(3), condemnation(told).index, "bob"});
@@ -115,10 +114,10 @@ TEST_CASE("fence story: the tree names the attempt, its level and each device") 
     told.accept(begin(told, 1, {id(2), id(1)}));
     const auto tree = explain_fence(told.state, *std::as_const(told.state).member(id(3)));
     REQUIRE(tree.has_value());
-    CHECK(tree->claim == "attempt 2 to switch it off: level 2 of 3");
+    CHECK(tree->claim == "fencing attempt 2, level 2 of 3");
     REQUIRE(tree->because.size() == 3);
-    CHECK(tree->because[0].claim == "pdu-a is asked by n2");
-    CHECK(tree->because[2].claim == "it is switched off by bmc-n3, then pdu-a+pdu-b, then self");
+    CHECK(tree->because[0].claim == "pdu-a is being run by n2");
+    CHECK(tree->because[2].claim == "its fencing levels are bmc-n3, then pdu-a+pdu-b, then self");
 }
 
 }  // namespace inquest::test::fence_story_test

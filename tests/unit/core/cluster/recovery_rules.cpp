@@ -197,7 +197,7 @@ TEST_CASE("cluster rules: so many recoveries are remembered, the newest of them"
 
 TEST_CASE("cluster rules: what they say to people") {
     const ClusterState state = with_one_invited().state;
-    CHECK(sentence(entry(anew(4)), state) == "invited n4 anew");
+    CHECK(sentence(entry(anew(4)), state) == "invited n4 again");
     CHECK(sentence(entry(recovered(2)), state) ==
           "began generation 2 with n2 alone, confirmed by root");
 }

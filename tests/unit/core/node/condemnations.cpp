@@ -231,7 +231,8 @@ TEST_SUITE("core: condemnations") {
         cluster.run(1s);
         CHECK(word(cluster.verdict("n1", "n3")) == "degraded");
         const NodeReport report = cluster.report("n1");
-        CHECK(report.peers.back().reason.starts_with("it is heard, though a fence device"));
+        CHECK(
+            report.peers.back().reason.starts_with("it sends heartbeats although a fence device"));
         told.condemned[0].receipt = Receipt::no_vms;
         cluster.tell_all(told);
         cluster.run(1s);
@@ -252,8 +253,7 @@ TEST_SUITE("core: condemnations") {
         cluster.tell_all(condemned(Stage::held));
         cluster.run(100ms);
         CHECK(said() == Verdict::held);
-        CHECK(cluster.explain("n1", "n3").find("n3 is lost, condemned, and held.") !=
-              std::string::npos);
+        CHECK(cluster.explain("n1", "n3").find("its fencing is on hold.") != std::string::npos);
         cluster.tell_all(condemned(Stage::proven));
         cluster.run(100ms);
         CHECK(said() == Verdict::fenced);

@@ -118,7 +118,8 @@ TEST_SUITE("core.explain") {
         cluster.power_off("n4");
         cluster.run(5s);
         CHECK(cluster.explain("n1", "n2").find("relayed by n2") != std::string::npos);
-        CHECK(cluster.explain("n1", "n2").find("is not heard any more") != std::string::npos);
+        CHECK(cluster.explain("n1", "n2").find("is unreachable and does not count") !=
+              std::string::npos);
         check_complete(cluster, "n1", "n3", Verdict::partitioned);
         cluster.stall("n2", 2s);
         cluster.run(2005ms);

@@ -32,7 +32,7 @@ TEST_SUITE("core.own_faults") {
         CHECK(cluster.story("n2", "n3") == "degraded");
         CHECK(cluster.reason("n1", "n2").find("eth0: no carrier") != std::string::npos);
         for (const char* observer : {"n2", "n3"}) {
-            CHECK(cluster.reason(observer, "n1").find("n1's side") != std::string::npos);
+            CHECK(cluster.reason(observer, "n1").find("n1 is disconnected") != std::string::npos);
         }
         CHECK_FALSE(cluster.ever(Verdict::suspect));
         CHECK_FALSE(cluster.ever(Verdict::partitioned));

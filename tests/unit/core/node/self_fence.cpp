@@ -123,12 +123,12 @@ TEST_SUITE("core: self-fence") {
         machine.tell(condemned(third(Stage::committed, std::nullopt)));
         machine.run(2s);
         CHECK_FALSE(left().has_value());
-        CHECK(machine.explain("n3").find("no waiting proves anything") != std::string::npos);
+        CHECK(machine.explain("n3").find("waiting does not fence it") != std::string::npos);
         machine.tell(condemned(third(Stage::committed, 5s)));
         REQUIRE(left().has_value());
         CHECK_MESSAGE(*left() <= 3100ms, "it has been known for so long");
         CHECK(*left() >= 3s);
-        CHECK(machine.explain("n3").find("by this node's stopwatch") != std::string::npos);
+        CHECK(machine.explain("n3").find("left on this node's clock") != std::string::npos);
         machine.run(5s);
         CHECK(left() == Duration::zero());
         KnownCondemnation proven = third(Stage::proven, 5s);
@@ -140,7 +140,7 @@ TEST_SUITE("core: self-fence") {
               std::string::npos);
         proven.receipt = Receipt::no_vms;
         machine.tell(condemned(proven));
-        CHECK(machine.explain("n3").find("it has said itself that it has no guests") !=
+        CHECK(machine.explain("n3").find("it has reported that it runs no VMs") !=
               std::string::npos);
     }
 }

@@ -204,7 +204,8 @@ TEST_SUITE("core.keeper") {
             for (const char* observer : {"n1", "n2"}) {
                 CHECK(cluster.verdict(observer, "n3") == Verdict::degraded);
                 CHECK(cluster.reason(observer, "n3").starts_with("daemon-restart"));
-                CHECK(cluster.explain(observer, "n3").find("its keeper says") != std::string::npos);
+                CHECK(cluster.explain(observer, "n3").find("its keeper reports") !=
+                      std::string::npos);
             }
             keeping.come_back();
             keeping.run(3s);
