@@ -165,7 +165,7 @@ TEST_CASE("unfencing: below level 3 a cut is lifted only without VMs") {
     CHECK(node.look().empty());
     CHECK(node.alerts == std::vector<std::string>{"cut-off"});
     CHECK(node.access().error() ==
-          "its storage may be cut off: san unfences it when no guarded VM runs here");
+          "its storage access is not confirmed yet; san unfences it when no guarded VM runs here");
 
     StorageNode next_run(2, 3, 4, node.access().saved());
     CHECK(next_run.look() == "on");
