@@ -85,7 +85,8 @@ Step Rehearsal::conclude() const {
     });
     if (bad == steps_.end())
         return Conclude{AgentOutcome::ready, "all steps before the power-off passed"};
-    return Conclude{AgentOutcome::failed, fmt::format("{}: {}", bad->step, bad->why)};
+    const std::string step = bad->step + ": ";
+    return Conclude{AgentOutcome::failed, bad->why.starts_with(step) ? bad->why : step + bad->why};
 }
 
 }  // namespace inquest::fence

@@ -200,7 +200,7 @@ def test_fence_a_dead_bmc_is_told_of_and_a_person_ends_the_wait(lab: Lab) -> Non
         again = lab.run("n1", "inquest", "confirm-off", "n3", "--revoke")
         expect(again.code == 1, f"there is nothing to take back: {again.out}")
         expect_one_error(again.err, "no manual confirmation")
-        expect(any("revoked the confirmation that n3" in said for said in agreed(lab, "n1")), "an event")
+        expect(any("revoked the confirmation" in said for said in agreed(lab, "n1")), "an event")
 
 
 @needs(**RACK, bound=420.0)

@@ -168,7 +168,7 @@ std::string vm_text(const Screen& screen, const Json& vm) {
     const std::string home = text_of(vm, "home");
     const std::vector<std::pair<const char*, std::string>> lines{
         {"uuid", text_of(vm, "uuid")},
-        {"wanted", text_of(vm, "wanted")},
+        {"requested", text_of(vm, "wanted")},
         {"goes back to", home.empty() ? "" : home + ", when its maintenance ends"},
         {"epoch", text_of(vm, "epoch")},
         {"needs", memory(vm)},
