@@ -138,7 +138,7 @@ std::string Node::verdict_reason(std::size_t place, Instant now) const {
                                hearing.size() == 1 ? "does" : "do");
         }
         case Verdict::suspect:
-            return finding.quorate ? "no heartbeat, " + last : "no quorum here, " + last;
+            return finding.quorate ? "not responding, " + last : "no quorum here, " + last;
         case Verdict::lost:
             return fmt::format(
                 "{}{} of {} voters report it silent, {}{}",

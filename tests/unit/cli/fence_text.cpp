@@ -41,10 +41,12 @@ TEST_SUITE("cli fence text") {
                 {"node":"n3","state":"unfenceable"},{"node":"n4","state":"later-level"},
                 {"node":"n5","state":"unknown"}])");
         CHECK(fence_status_text(screen, all) ==
-              "node  device  from  state  seen      what was seen\nn2    bmc-n2  n1    ready  1.5s "
-              "ago  on\n\nn3 CANNOT BE FENCED: none of its levels would work\nn4 can be fenced "
-              "only by a later level: the first would fail\nthe fence devices of n5 have not been "
-              "checked yet\n");
+              "node  device  from  state  seen      what was seen\n"
+              "n2    bmc-n2  n1    ready  1.5s ago  on\n"
+              "\n"
+              "n3 CANNOT BE FENCED: none of its levels would work\n"
+              "n4 can be fenced only by a later level: the first would fail\n"
+              "the fence devices of n5 have not been checked yet\n");
         CHECK(fence_status_exit(all) == wire::Exit::degraded);
     }
 

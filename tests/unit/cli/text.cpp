@@ -55,24 +55,32 @@ Json status() {
 
 TEST_SUITE("cli text") {
     TEST_CASE("status fits on one screen and names the worst path") {
-        CHECK(
-            status_text(pipe, status()) ==
-            "Cluster lab seen from n1: quorate, observing (no failover).\nn3 is degraded; all 3 "
-            "nodes are up.\n\npeer  role     verdict   for    paths                    reason\nn2  "
-            "           alive     1m05s  2/2 fresh\nn3    witness  degraded  2s     1/2 fresh, "
-            "lan-b silent  cut n3->n1 on lan-b; its cluster.toml differs from this node's\n");
+        CHECK(status_text(pipe, status()) ==
+              "Cluster lab seen from n1: quorate, observing (no failover).\n"
+              "n3 is degraded; all 3 nodes are up.\n"
+              "\n"
+              "peer  role     verdict   for    paths                    reason\n"
+              "n2             alive     1m05s  2/2 fresh\n"
+              "n3    witness  degraded  2s     1/2 fresh, lan-b silent  cut n3->n1 on lan-b; its "
+              "cluster.toml differs from this node's\n");
     }
 
     TEST_CASE("the matrix in a pipe is words") {
-        CHECK(
-            matrix_text(pipe, status()) ==
-            "Who hears whom: a row listens, a column speaks.\n\n         | n1            | n2      "
-            "      | n3\n         | lan-a  lan-b  | lan-a  lan-b  | lan-a  lan-b\nn1 hears |       "
-            "\\       | fresh  fresh  | fresh  SILENT\nn2 hears | blind  fresh  |       \\       | "
-            "blind  fresh\nn3 hears | ?             | ?             | ?              out of date, "
-            "3.1s old\n\n  fresh   fresh: heard in time\n  SILENT  silent: beats should arrive and "
-            "do not\n  blind   blind: the listener itself cannot tell\n\n  - n1 does not hear n3 "
-            "on lan-b\n  - n2 is blind on lan-a (link-down); the fault is on its own side\n");
+        CHECK(matrix_text(pipe, status()) ==
+              "Who hears whom: a row listens, a column speaks.\n"
+              "\n"
+              "         | n1            | n2            | n3\n"
+              "         | lan-a  lan-b  | lan-a  lan-b  | lan-a  lan-b\n"
+              "n1 hears |       \\       | fresh  fresh  | fresh  SILENT\n"
+              "n2 hears | blind  fresh  |       \\       | blind  fresh\n"
+              "n3 hears | ?             | ?             | ?              out of date, 3.1s old\n"
+              "\n"
+              "  fresh   fresh: heard in time\n"
+              "  SILENT  silent: beats should arrive and do not\n"
+              "  blind   blind: the listener itself cannot tell\n"
+              "\n"
+              "  - n1 does not hear n3 on lan-b\n"
+              "  - n2 is blind on lan-a (link-down); the fault is on its own side\n");
     }
 
     TEST_CASE("the matrix on a terminal is marks") {
