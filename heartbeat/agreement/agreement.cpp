@@ -169,7 +169,8 @@ void Agreement::on(Step& step, const Ask& ask) {
 
 void Agreement::on(Step& step, const Proposals& proposals) {
     if (!coordinates() || !replica_.has_committed_own_term()) return;
-    condemnations_.propose({{step, proposals, power_, orders_}, attempts_, tail_, vms_, followers_});
+    condemnations_.propose(
+        {{step, proposals, power_, orders_}, attempts_, tail_, vms_, followers_});
 }
 
 void Agreement::on(Step& step, const Contacts& contacts) {

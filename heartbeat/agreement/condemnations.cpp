@@ -56,7 +56,8 @@ void record_expired_watchdogs(const Round& round) {
     }
 }
 
-/// True if the member is heard, and only an abandoned order or its next report delays the acquittal.
+/// True if the member is heard, and only an abandoned order or its next report delays the
+/// acquittal.
 bool awaits_acquittal(const Round& round, MemberId member, const FenceWaits& waits) {
     const AcquitProposal* heard = heard_again(round, member);
     if (heard == nullptr) return false;
@@ -129,7 +130,8 @@ void Condemnations::on_snapshot(Instant now) {
 }
 
 void Condemnations::forget_removed(const ClusterState& state) {
-    std::erase_if(boots_known_, [&](const auto& one) { return state.member(one.first) == nullptr; });
+    std::erase_if(boots_known_,
+                  [&](const auto& one) { return state.member(one.first) == nullptr; });
 }
 
 }  // namespace inquest::agreement

@@ -44,7 +44,8 @@ bool Leadership::ignores(const Replica& replica, const ledger::Message& message)
     if (!ledger::is_request(message) || !ledger::contains(replica.contacts.lost, message.from))
         return false;
     const Duration patience = elections_awaited * replica.settings.ledger.election_max;
-    if (replica.coordinator() == nobody && replica.now >= after(replica.coordinator_since, patience))
+    if (replica.coordinator() == nobody &&
+        replica.now >= after(replica.coordinator_since, patience))
         last_resort_ = message.from;
     return message.from != last_resort_;
 }

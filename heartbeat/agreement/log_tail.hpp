@@ -1,7 +1,8 @@
 // The entries that are appended and not applied yet, as far as they already bind this node: a
 // condemnation stops its grants, and a shorter lease limits them (docs/internals/safety.md).
 //
-// The caller scans after every step, and hands view() to the core before any acknowledgement leaves.
+// The caller scans after every step, and hands view() to the core before any acknowledgement
+// leaves.
 #pragma once
 
 #include "heartbeat/agreement/replica.hpp"

@@ -1,5 +1,5 @@
-// A follower's reports to the coordinator: the index that it has applied durably, and the level that
-// its program reads. The reply carries the coordinator's time of day.
+// A follower's reports to the coordinator: the index that it has applied durably, and the level
+// that its program reads. The reply carries the coordinator's time of day.
 //
 // The coordinator drops keys and gives votes because of a report. So a node reports only what no
 // crash can undo, and nothing while it lacks a key or while its heartbeats are refused.

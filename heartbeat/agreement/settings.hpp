@@ -9,7 +9,8 @@
 
 namespace inquest::agreement {
 
-/// Sees each step of the Raft log before its actions are carried out. The simulator's judges use it.
+/// Sees each step of the Raft log before its actions are carried out. The simulator's judges use
+/// it.
 class LedgerObserver {
  public:
     virtual ~LedgerObserver() = default;
