@@ -618,9 +618,10 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} guarded VM(s) stand still: their disks do not answer"
+          summary: "{{ $value }} guarded VM(s) are paused"
           description: >-
-            The storage is at fault, or one node's way to it. They go on by themselves when it answers. If
+            `inquest vm list` has the cause: a person, a migration whose hand-over hangs, or a disk that
+            does not answer. After a storage fault they resume by themselves when it answers. If
             only one node has the trouble, `inquest maintenance on NODE` has its VMs run elsewhere.
           runbook_url: docs/reference/alerts.md#inquestvmspaused
 

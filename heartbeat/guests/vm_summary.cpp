@@ -138,6 +138,7 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
 /// Empty unless --on-shutdown has stopped the VM.
 std::string stay_off_reason(const GuardedVm& vm) {
     if (on_shutdown(vm.settings) != OnShutdown::stay_off || vm.failures.empty()) return "";
+    if (vm.failures.back().epoch != vm.epoch) return "";
     const VmFailure::What what = vm.failures.back().what;
     if (what != VmFailure::What::shut_down && what != VmFailure::What::destroyed) return "";
     return fmt::format("it {} (--on-shutdown stay-off)", predicate(what));

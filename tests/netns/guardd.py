@@ -125,7 +125,7 @@ class Seen:
 @dataclass(frozen=True)
 class GuardStatus:
     guests: str
-    trouble: str
+    error: str
     memory_mib: int
     memory_free_mib: int
     vcpus: int

@@ -207,7 +207,7 @@ def test_moves_that_break_off(lab):
     expect(settled(lab, 1) == "n1", "the next guard hands it over")
 
     half_way(lab, "n1", "n3")
-    await_words(lab, "n2", "inquest vm list", "the hand-over hangs")
+    await_words(lab, "n2", "inquest vm list", "paused for the hand-over")
     lab.kill("n1")
     settled(lab, 2)
 

@@ -161,8 +161,10 @@ Listing DomainLister::take(const Connection& connection) {
         if (starts_up && seen.handover) seen.is = Is::paused;
         follow_migration(seen, launched.contains(seen.uuid), listing.asked);
         // QEMU stops the guest to send the last pages, and libvirt resumes it if that fails.
-        if (seen.migration && seen.is == Is::paused && reason == VIR_DOMAIN_PAUSED_MIGRATION)
+        if (seen.migration && seen.is == Is::paused && reason == VIR_DOMAIN_PAUSED_MIGRATION) {
             seen.is = Is::running;
+            seen.is_halted = true;
+        }
         listing.vms.push_back(std::move(seen));
     }
     virDomainStatsRecordListFree(records);

@@ -63,7 +63,8 @@ void show_hand_over(Decision& decision, const LocalVm& vm, const phase::Migratin
     if (!vm.is_active() || (vm.actual->is != Is::paused && !vm.actual->is_halted)) return;
     if (vm.listed >= after(std::max(vm.seen_running, migrating.began), last_pages_take)) {
         decision.state = State::paused;
-        decision.progress = decision.why + ": the hand-over hangs; check both nodes' hypervisors";
+        decision.progress =
+            decision.why + ": paused for the hand-over; if that lasts, check both hypervisors";
     } else if (!decision.progress.empty()) {
         decision.progress += "; the guest is paused for the last pages";
     }

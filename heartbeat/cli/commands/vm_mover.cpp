@@ -20,6 +20,11 @@ constexpr std::chrono::seconds progress_interval{5};
 /// A guard resumes an arrived VM well within this time. After it, a person has paused the VM.
 constexpr std::chrono::seconds resume_time{10};
 
+bool is_paused_by_hand(const Json& vm) {
+    return text_of(vm, "state") == "paused" &&
+           text_of(vm, "why").find("paused for the hand-over") == std::string::npos;
+}
+
 }  // namespace
 
 Mover::Mover(const Command& command) : command_(command), has_terms_(cluster_level(command) >= 3) {}
@@ -73,14 +78,15 @@ MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) con
         return {Stage::waiting, watched.move.vm + " to resume on " + watched.move.to};
     }
     if (state.stage != Stage::migrating) return state;
-    if (std::exchange(watched.progress, state.text) != state.text) {
-        // The guard aborts a migration that takes too long, so this wait ends.
-        if (!command_.vm.has_timeout) waiting.renew();
-        // Without figures it is only an attempt, which may end in a restart.
-        if (now >= watched.progress_due && state.text.find(':') != std::string::npos) {
-            say(watched.move.vm + ": " + state.text + "\n");
-            watched.progress_due = now + progress_interval;
-        }
+    // The guard aborts a migration that takes too long, so this wait ends.
+    if (std::exchange(watched.progress, state.text) != state.text && !command_.vm.has_timeout)
+        waiting.renew();
+    // Without figures it is only an attempt, which may end in a restart.
+    const bool has_figures = state.text.find(':') != std::string::npos;
+    if (has_figures && state.text != watched.printed && now >= watched.progress_due) {
+        say(watched.move.vm + ": " + state.text + "\n");
+        watched.printed = state.text;
+        watched.progress_due = now + progress_interval;
     }
     return {Stage::waiting, watched.move.vm + " to leave " + watched.move.from};
 }
@@ -91,7 +97,7 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
     std::vector<Watched> open;
     for (const Move& move : moves) {
         const Json* vm = vm_by_uuid(before, move.uuid);
-        open.push_back({move, vm != nullptr && text_of(*vm, "state") == "paused"});
+        open.push_back({move, vm != nullptr && is_paused_by_hand(*vm)});
         if (move.is_under_way) continue;
         const wire::VmWantChange change{
             .vm = move.vm,

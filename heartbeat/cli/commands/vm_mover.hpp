@@ -49,6 +49,7 @@ class Mover {
         Move move;
         bool was_paused = false;
         std::string progress{};
+        std::string printed{};
         std::chrono::steady_clock::time_point progress_due{};
         std::optional<std::chrono::steady_clock::time_point> paused_since{};
     };

@@ -91,7 +91,8 @@ void Oracle::Memory::judge_loss(const World& world, std::size_t host, std::size_
     const Ear& own = of.ears[peer];
     const auto complain = [&](std::size_t member, Duration age) {
         // The ledger has shown since that those beats are not the member's.
-        if (Facts::is_another_boot(world, host, own.of, own.incarnation, own.boot_tag)) return;
+        const Ear& ear = facts.host(member).ears[peer];
+        if (Facts::is_another_boot(world, host, ear.of, ear.incarnation, ear.boot_tag)) return;
         broken(world, Rule::no_false_loss,
                fmt::format("{} says {} is lost, which {} heard {:.1f} ms ago", name(host),
                            name(peer), name(member), in_ms(age)));

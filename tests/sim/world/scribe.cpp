@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 /// Messages that wait while the daemon does not come to read them.
 constexpr std::size_t inbox_room = 1024;
 
-/// The timings of DESIGN's table. The log is kept short, so that a minute sees snapshots.
+/// The default timings. The log is kept short, so that a minute sees snapshots.
 agreement::Settings settings_of(const Timing& timing, MemberId self, std::uint64_t seed) {
     agreement::Settings settings;
     settings.ledger = {.self = self,
