@@ -26,13 +26,13 @@ Definitions read_definitions(const std::filesystem::path& state,
     return all;
 }
 
-std::string write_definition(const std::filesystem::path& state, const VmUuid& uuid,
-                             const std::optional<Definition>& definition) {
+std::optional<std::string> write_definition(const std::filesystem::path& state, const VmUuid& uuid,
+                                            const std::optional<Definition>& definition) {
     const std::filesystem::path file = state / "definitions" / uuid_text(uuid);
-    std::string error = definition ? files::write_private(file, to_text(*definition)) : "";
+    auto error = definition ? files::write_private(file, to_text(*definition)) : std::nullopt;
     // An outdated record would name outdated disks.
     std::error_code ignored;
-    if (!definition || !error.empty()) std::filesystem::remove(file, ignored);
+    if (!definition || error) std::filesystem::remove(file, ignored);
     return error;
 }
 

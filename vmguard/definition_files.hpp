@@ -15,8 +15,8 @@ namespace inquest::vmguard {
 Definitions read_definitions(const std::filesystem::path& state,
                              const std::function<void(const std::string&)>& log);
 
-/// Nothing removes the record. Returns why that failed; empty: it did not.
-std::string write_definition(const std::filesystem::path& state, const VmUuid& uuid,
-                             const std::optional<Definition>& definition);
+/// Without a `definition` it removes the record. Returns the error, if any.
+std::optional<std::string> write_definition(const std::filesystem::path& state, const VmUuid& uuid,
+                                            const std::optional<Definition>& definition);
 
 }  // namespace inquest::vmguard

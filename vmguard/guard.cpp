@@ -60,17 +60,16 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
                        act_soon();
                    },
                .log = log_}),
-      hook_(
-          io, settings.run / "guard-hook.sock",
-          [this](const HookQuestion& question) {
-              const std::string why =
-                  hypervisor_->answer(question, [this](const HookQuestion& asked) {
-                      return reconciler_.answer(asked, read_clocks());
-                  });
-              if (!why.empty())
-                  log_(fmt::format("vm={} hook=refused why=\"{}\"", uuid_text(question.uuid), why));
-              return why;
-          }),
+      hook_(io, settings.run / "guard-hook.sock",
+            [this](const HookQuestion& question) {
+                auto refusal = hypervisor_->answer(question, [this](const HookQuestion& asked) {
+                    return reconciler_.answer(asked, read_clocks());
+                });
+                if (refusal)
+                    log_(fmt::format("vm={} hook=refused why=\"{}\"", uuid_text(question.uuid),
+                                     *refusal));
+                return refusal;
+            }),
       timer_(io) {
     hypervisor_->look();
     act_soon();

@@ -5,6 +5,8 @@
 #include "vmguard/guard.hpp"
 #include "vmguard/life_probe.hpp"
 
+#include <optional>
+
 namespace inquest::vmguard {
 namespace {
 
@@ -38,19 +40,18 @@ std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
 
 /// The addresses come last, since Ceph may take long.
 void Guard::probe(const Tasks::Probe& probe) {
-    const auto conclude = [this, uuid = probe.uuid](const std::string& life) {
+    const auto conclude = [this, uuid = probe.uuid](const std::optional<std::string>& life) {
         reconciler_.probed(uuid, life, read_clocks());
         act_soon();
     };
-    lanes_.take("images " + uuid_text(probe.uuid),
-                [this, probe, conclude, find = hypervisor_->image_finder()] {
-                    const std::string veto =
-                        ceph::veto_of(ceph::ask_images(find(probe.definition), ceph_patience));
-                    return [this, veto, conclude, addresses = probe.addresses] {
-                        if (!veto.empty() || addresses.empty()) return conclude(veto);
-                        probe_life(io_, addresses, conclude);
-                    };
-                });
+    lanes_.take("images " + uuid_text(probe.uuid), [this, probe, conclude,
+                                                    find = hypervisor_->image_finder()] {
+        const auto veto = ceph::veto_of(ceph::ask_images(find(probe.definition), ceph_patience));
+        return [this, veto, conclude, addresses = probe.addresses] {
+            if (veto || addresses.empty()) return conclude(veto);
+            probe_life(io_, addresses, conclude);
+        };
+    });
 }
 
 void Guard::check_images(const VmUuid& uuid, const std::string& definition) {

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include <optional>
+
 namespace inquest::vmguard {
 namespace {
 
@@ -38,10 +40,11 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const auto& check : tasks.write_checks) {
         std::vector<domain::Disk> disks = hypervisor_->host_disks(check.first);
         disks.insert(disks.end(), check.second.begin(), check.second.end());
-        writes_.check(check.first, disks, [this, uuid = check.first](const std::string& pending) {
-            reconciler_.checked_writes(uuid, pending, read_clocks());
-            act_soon();
-        });
+        writes_.check(check.first, disks,
+                      [this, uuid = check.first](const std::optional<std::string>& pending) {
+                          reconciler_.checked_writes(uuid, pending, read_clocks());
+                          act_soon();
+                      });
     }
     for (const VmUuid& uuid : tasks.flushed) writes_.forget(uuid);
     for (const auto& save : tasks.saves) {
@@ -56,7 +59,7 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const auto& record : tasks.definitions) {
         lanes_.take("definitions", [this, record, state = state_] {
             return [this, error = write_definition(state, record.first, record.second)] {
-                if (!error.empty()) log_(fmt::format("definition=unwritten why=\"{}\"", error));
+                if (error) log_(fmt::format("definition=unwritten why=\"{}\"", *error));
             };
         });
     }

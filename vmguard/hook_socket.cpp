@@ -58,8 +58,8 @@ void HookSocket::receive(const Asker& asker) {
                               return;
                           const auto question = parse_question(text);
                           if (!question) return;
-                          const std::string why = answer_(*question);
-                          const std::string answer = why.empty() ? "yes" : "no " + why;
+                          const auto refusal = answer_(*question);
+                          const std::string answer = refusal ? "no " + *refusal : "yes";
                           service::send(fd, answer);
                       });
 }

@@ -22,8 +22,8 @@ std::optional<HookQuestion> parse_question(std::string_view text);
 
 class HookSocket {
  public:
-    /// Why it is refused; empty: it may begin.
-    using Answer = std::function<std::string(const HookQuestion&)>;
+    /// Returns the reason for a refusal, or nothing to admit the operation.
+    using Answer = std::function<std::optional<std::string>(const HookQuestion&)>;
 
     /// Throws Failure where the socket cannot be made.
     HookSocket(boost::asio::io_context& io, std::filesystem::path path, Answer answer);

@@ -175,7 +175,7 @@ std::vector<Question> questions_for(const std::vector<std::string>& addresses) {
 class Round : public std::enable_shared_from_this<Round> {
  public:
     Round(asio::io_context& io, std::vector<Question> questions,
-          std::function<void(const std::string&)> done)
+          std::function<void(const std::optional<std::string>&)> done)
         : io_(io), timer_(io), questions_(std::move(questions)), done_(std::move(done)) {}
 
     void begin() {
@@ -193,7 +193,7 @@ class Round : public std::enable_shared_from_this<Round> {
     void ask() {
         if (!done_) return;
         if (sockets_.empty()) return end("its probe addresses are invalid or cannot be probed");
-        if (times_++ == asked_times) return end("");
+        if (times_++ == asked_times) return end(std::nullopt);
         for (std::size_t i = 0; i < sockets_.size(); ++i) {
             const Question& question = *asked_[i];
             // Whom no route leads to is silent.
@@ -230,7 +230,7 @@ class Round : public std::enable_shared_from_this<Round> {
         listen(place);
     }
 
-    void end(const std::string& life) {
+    void end(const std::optional<std::string>& life) {
         timer_.cancel();
         for (const auto& socket : sockets_) socket->cancel();
         std::exchange(done_, nullptr)(life);
@@ -239,7 +239,7 @@ class Round : public std::enable_shared_from_this<Round> {
     asio::io_context& io_;
     asio::steady_timer timer_;
     std::vector<Question> questions_;
-    std::function<void(const std::string&)> done_;
+    std::function<void(const std::optional<std::string>&)> done_;
     std::vector<std::unique_ptr<asio::posix::stream_descriptor>> sockets_;
     std::vector<const Question*> asked_;  ///< [place of its socket]
     int times_ = 0;
@@ -248,7 +248,7 @@ class Round : public std::enable_shared_from_this<Round> {
 }  // namespace
 
 void probe_life(asio::io_context& io, const std::vector<std::string>& addresses,
-                std::function<void(const std::string&)> done) {
+                std::function<void(const std::optional<std::string>&)> done) {
     std::make_shared<Round>(io, questions_for(addresses), std::move(done))->begin();
 }
 

@@ -5,13 +5,14 @@
 #include <boost/asio/io_context.hpp>
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace inquest::vmguard {
 
-/// `done` is called once: with what has answered, or empty.
+/// `done` is called once: with the reason for a veto, or with nothing after silence.
 void probe_life(boost::asio::io_context& io, const std::vector<std::string>& addresses,
-                std::function<void(const std::string&)> done);
+                std::function<void(const std::optional<std::string>&)> done);
 
 }  // namespace inquest::vmguard

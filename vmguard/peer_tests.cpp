@@ -33,12 +33,13 @@ std::vector<wire::MigrationPeer> PeerTests::begin_due(Instant now) {
     return due;
 }
 
-void PeerTests::finish(const wire::MigrationPeer& peer, const std::string& error, Instant now) {
+void PeerTests::finish(const wire::MigrationPeer& peer, const std::optional<std::string>& error,
+                       Instant now) {
     const auto found = tests_.find(peer);
     if (found == tests_.end()) return;
-    found->second = {
-        .due = after(now, error.empty() ? good_peer_tested_each : bad_peer_tested_each),
-        .error = error};
+    found->second = {.due = after(now, error ? bad_peer_tested_each : good_peer_tested_each),
+                     .has_result = true,
+                     .error = error};
 }
 
 void PeerTests::repeat() {
@@ -48,7 +49,7 @@ void PeerTests::repeat() {
 std::vector<wire::PeerConnection> PeerTests::results() const {
     std::vector<wire::PeerConnection> all;
     for (const auto& [peer, test] : tests_) {
-        if (test.error) all.push_back({peer.node, *test.error});
+        if (test.has_result) all.push_back({peer.node, test.error.value_or("")});
     }
     return all;
 }

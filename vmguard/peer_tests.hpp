@@ -18,8 +18,9 @@ class PeerTests {
     void follow(const wire::DesiredState& desired);
     /// The peers to test now; `finish` is to follow for each.
     std::vector<wire::MigrationPeer> begin_due(Instant now);
-    /// `error`: empty if the hypervisors have connected.
-    void finish(const wire::MigrationPeer& peer, const std::string& error, Instant now);
+    /// `error`: nothing if the hypervisors have connected.
+    void finish(const wire::MigrationPeer& peer, const std::optional<std::string>& error,
+                Instant now);
     /// A move has failed, so the results may be outdated.
     void repeat();
     std::vector<wire::PeerConnection> results() const;
@@ -28,6 +29,7 @@ class PeerTests {
     struct Test {
         Instant due;
         bool is_running = false;
+        bool has_result = false;
         std::optional<std::string> error;
     };
     std::map<wire::MigrationPeer, Test> tests_;

@@ -9,14 +9,6 @@
 #include <iterator>
 
 namespace inquest::vmguard {
-namespace {
-
-std::optional<std::string> write_file(const std::filesystem::path& file, const std::string& text) {
-    const std::string error = files::write_private(file, text);
-    return error.empty() ? std::nullopt : std::optional(error);
-}
-
-}  // namespace
 
 RecordStore::RecordStore(const std::filesystem::path& folder)
     : folder_(folder), lock_(folder / "guardd.lock", "inquest-guardd") {
@@ -34,11 +26,11 @@ RecordStore::RecordStore(const std::filesystem::path& folder)
 }
 
 std::optional<std::string> RecordStore::write(const VmRecords& records) const {
-    return write_file(folder_ / "guard.notes", to_text(records));
+    return files::write_private(folder_ / "guard.notes", to_text(records));
 }
 
 std::optional<std::string> RecordStore::write(const domain::Claims& claims) const {
-    return write_file(folder_ / "guard.disks", to_text(claims));
+    return files::write_private(folder_ / "guard.disks", to_text(claims));
 }
 
 bool RecordStore::mark_idle(bool is_idle) const {
@@ -46,7 +38,7 @@ bool RecordStore::mark_idle(bool is_idle) const {
     std::error_code error;
     // inquestd removes the file too, when the guard reports a VM.
     if (std::filesystem::exists(file, error) == is_idle && !error) return true;
-    if (is_idle) return files::write_private(file, "").empty();
+    if (is_idle) return !files::write_private(file, "");
     // inquest-holder has the lock while it feeds the watchdog on the strength of this file.
     const Descriptor lock = files::try_lock(file);
     return lock.is_open() && std::filesystem::remove(file, error);

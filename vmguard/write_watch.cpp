@@ -19,7 +19,7 @@ std::string write_lane(const VmUuid& uuid) { return "writes " + uuid_text(uuid);
 
 }  // namespace
 
-WriteWatch::WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Callback log)
+WriteWatch::WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Log log)
     : records_(run / "guard.open"), lanes_(lanes), log_(std::move(log)) {}
 
 std::vector<VmUuid> WriteWatch::recorded_vms() const {
@@ -46,8 +46,8 @@ void WriteWatch::record(const ListedVm& vm) {
         return [this, uuid, error = records.update(uuid_text(uuid), pid)] {
             Recording& last = recordings_[uuid];
             last.is_running = false;
-            if (std::exchange(last.error, error) != error && !error.empty())
-                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", uuid_text(uuid), error));
+            if (std::exchange(last.error, error) != error && error)
+                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", uuid_text(uuid), *error));
         };
     });
 }
@@ -60,12 +60,13 @@ void WriteWatch::forget(const VmUuid& uuid) {
 }
 
 void WriteWatch::check(const VmUuid& uuid, const std::vector<domain::Disk>& disks,
-                       const Callback& done) {
+                       const Checked& done) {
     lanes_.take(write_lane(uuid), [records = records_, vm = uuid_text(uuid), disks, done] {
         const auto recorded = records.read(vm);
-        const std::string pending = recorded ? writes::pending_writes(*recorded, disks)
-                                             : "the record of its open disks cannot be read";
-        if (pending.empty()) records.remove(vm);
+        const std::optional<std::string> pending =
+            recorded ? writes::pending_writes(*recorded, disks)
+                     : "the record of its open disks cannot be read";
+        if (!pending) records.remove(vm);
         return [done, pending] { done(pending); };
     });
 }

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,16 +17,18 @@ namespace inquest::vmguard {
 
 class WriteWatch {
  public:
-    using Callback = std::function<void(const std::string&)>;
+    using Log = std::function<void(const std::string&)>;
+    /// Receives the reason why a write may still land, or nothing if none can.
+    using Checked = std::function<void(const std::optional<std::string>&)>;
 
     /// `run`: the guard's folder below /run.
-    WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Callback log);
+    WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Log log);
 
     /// The VMs whose writes an earlier guard has not seen end.
     std::vector<VmUuid> recorded_vms() const;
     void follow(const ListedVm& vm, Instant now);
-    /// `done` gets the reason why a write may still land, or an empty text.
-    void check(const VmUuid& uuid, const std::vector<domain::Disk>& disks, const Callback& done);
+    /// Pre: the VM's QEMU has ended.
+    void check(const VmUuid& uuid, const std::vector<domain::Disk>& disks, const Checked& done);
     /// Its writes have ended without a check.
     void forget(const VmUuid& uuid);
 
@@ -34,14 +37,14 @@ class WriteWatch {
         ListedVm vm;  ///< as listed then
         Instant due;
         bool is_running = false;
-        std::string error;  ///< as logged last
+        std::optional<std::string> error;  ///< as logged last
     };
 
     void record(const ListedVm& vm);
 
     writes::OpenDiskRecords records_;
     StorageLanes& lanes_;
-    Callback log_;
+    Log log_;
     std::map<VmUuid, Recording> recordings_;
 };
 

@@ -54,12 +54,13 @@ FileText read_private(const std::filesystem::path& file) {
     return std::move(*text).value_or("");
 }
 
-std::string write_private(const std::filesystem::path& file, std::string_view text) {
+std::optional<std::string> write_private(const std::filesystem::path& file, std::string_view text) {
     std::error_code error;
     std::filesystem::create_directories(file.parent_path(), error);
     if (error) return trouble(file.parent_path(), error);
     const Result<void> written = write_whole(file, text, Readers::owner);
-    return written ? "" : trouble(file, written.error());
+    if (written) return std::nullopt;
+    return trouble(file, written.error());
 }
 
 }  // namespace inquest::files

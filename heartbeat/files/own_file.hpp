@@ -30,7 +30,7 @@ using FileText = tl::expected<std::string, std::string>;
 /// For the guard's records and firmware state: a missing file reads as an empty one.
 FileText read_private(const std::filesystem::path& file);
 
-/// Makes the folders too; only the owner may read the file. Returns the error, or an empty text.
-std::string write_private(const std::filesystem::path& file, std::string_view text);
+/// Makes the folders too; only the owner may read the file. Returns the error, if any.
+std::optional<std::string> write_private(const std::filesystem::path& file, std::string_view text);
 
 }  // namespace inquest::files

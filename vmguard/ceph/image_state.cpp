@@ -6,7 +6,7 @@ namespace inquest::ceph {
 
 using Is = ImageState::Is;
 
-std::string veto_of(const std::vector<ImageState>& images) {
+std::optional<std::string> veto_of(const std::vector<ImageState>& images) {
     for (const ImageState& state : images) {
         const std::string& name = state.image.name;
         if (state.is == Is::silent) return "Ceph does not answer for " + name;
@@ -16,7 +16,7 @@ std::string veto_of(const std::vector<ImageState>& images) {
         if (!state.here.empty() && !state.image.is_mapped)
             return state.here.front() + " (this node) has " + name + " open";
     }
-    return "";
+    return std::nullopt;
 }
 
 bool is_shut_out(const std::vector<ImageState>& images) {

@@ -4,6 +4,7 @@
 #include "vmguard/domain/rbd_image.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,9 +29,9 @@ struct ImageState {
     bool may_break_locks = true;
 };
 
-/// Why the VM must not start now; empty proves nothing. A start that is bound to fail has no veto,
-/// since its failure sends the VM to another node.
-std::string veto_of(const std::vector<ImageState>& images);
+/// Why the VM must not start now. The lack of a veto proves nothing. A start that is bound to fail
+/// has no veto, since its failure sends the VM to another node.
+std::optional<std::string> veto_of(const std::vector<ImageState>& images);
 
 /// Of a VM whose QEMU lives: all images answer, and one has lost its watcher. A client that Ceph
 /// has blocked never watches or writes again.

@@ -34,19 +34,19 @@ ConsoleStore::ConsoleStore(const std::filesystem::path& state, std::string_view 
     synced_ = state / "synced" / name;
 }
 
-std::string ConsoleStore::save(const std::string& own) const {
+std::optional<std::string> ConsoleStore::save(const std::string& own) const {
     if (copy_.empty() && has_console_password(xml_))
         return fmt::format(
             "its console would stay shut, as it has no disk on a shared file system: mount one at "
             "{} on each node",
             shared_.string());
-    if (copy_.empty() || own.empty()) return "";
+    if (copy_.empty() || own.empty()) return std::nullopt;
     const files::FileText copy = files::read_private(copy_);
     if (!copy) return copy.error();
     // A console that was started shut here keeps its password in the copy.
     const std::string passwords = console_passwords(own, *copy);
-    std::string error = passwords == *copy ? "" : files::write_private(copy_, passwords);
-    if (error.empty() && files::read_private(synced_) != copy_digest(passwords))
+    auto error = passwords == *copy ? std::nullopt : files::write_private(copy_, passwords);
+    if (!error && files::read_private(synced_) != copy_digest(passwords))
         error = files::write_private(synced_, copy_digest(passwords));
     return error;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,7 +16,7 @@ class ConsoleStore {
 
     /// `own` are the passwords that libvirt has on this node, as console_passwords() returns them.
     /// Returns the error, if any. A password without shared storage is one.
-    std::string save(const std::string& own) const;
+    std::optional<std::string> save(const std::string& own) const;
     bool has_copy() const;
     bool has_place() const { return !copy_.empty(); }
 

@@ -108,11 +108,11 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
         if (!disk.is_written()) continue;
         const domain::Identity identity = storage::identify(disk.source);
         const std::string name = disk.source.path.empty() ? text_of(disk.source) : disk.source.path;
-        if (const std::string error = storage::read_error(disk.source); !error.empty())
+        if (const auto error = storage::read_error(disk.source))
             faults.push_back({What::no_answer,
                               fmt::format("this node cannot read its disk {}: {}; check the "
                                           "node's connection to the storage",
-                                          disk.target, error),
+                                          disk.target, *error),
                               vm.uuid});
         if (domain::is_agreed(identity, vm.disks))
             storages.insert(identity.storage);

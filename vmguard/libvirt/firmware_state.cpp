@@ -50,7 +50,7 @@ FirmwareState::FirmwareState(const fs::path& state, std::string_view xml)
     }
 }
 
-std::string FirmwareState::save() const {
+std::optional<std::string> FirmwareState::save() const {
     for (const Part& part : parts_) {
         if (folder_.empty())
             return fmt::format(
@@ -62,22 +62,22 @@ std::string FirmwareState::save() const {
         if (own->empty() || own == copy) continue;
         // QEMU writes the NVRAM in place: the next second saves what is being written now.
         if (own != files::read_private(part.own)) continue;
-        std::string error;
+        std::optional<std::string> error;
         // This node has not started from that copy, which may have the only keys of the guest.
         if (!copy->empty() && files::read_private(part.synced) != digest_text(*copy))
             error = files::write_private(part.copy.string() + ".replaced", *copy);
-        if (error.empty()) error = files::write_private(part.copy, *own);
-        if (error.empty()) error = files::write_private(part.synced, digest_text(*own));
-        if (!error.empty()) return error;
+        if (!error) error = files::write_private(part.copy, *own);
+        if (!error) error = files::write_private(part.synced, digest_text(*own));
+        if (error) return error;
     }
-    return "";
+    return std::nullopt;
 }
 
-std::string FirmwareState::restore() const {
+std::optional<std::string> FirmwareState::restore() const {
     std::error_code ignored;
     if (!parts_.empty() && folder_ != shared_ && fs::exists(fs::symlink_status(shared_, ignored)))
         return shared_.string() + " has its NVRAM and TPM state, and is not mounted: mount it";
-    if (folder_.empty()) return "";
+    if (folder_.empty()) return std::nullopt;
     for (const Part& part : parts_) {
         const files::FileText copy = files::read_private(part.copy),
                               own = files::read_private(part.own);
@@ -85,14 +85,14 @@ std::string FirmwareState::restore() const {
         const std::string synced = files::read_private(part.synced).value_or("");
         // No other node has saved since this one did, so its own file is at least as new.
         if (copy->empty() || (!own->empty() && synced == digest_text(*copy))) continue;
-        std::string error;
+        std::optional<std::string> error;
         if (!own->empty() && own != copy && synced != digest_text(*own))
             error = files::write_private(part.synced.string() + ".replaced", *own);
-        if (error.empty()) error = files::write_private(part.own, *copy);
-        if (error.empty()) error = files::write_private(part.synced, digest_text(*copy));
-        if (!error.empty()) return error;
+        if (!error) error = files::write_private(part.own, *copy);
+        if (!error) error = files::write_private(part.synced, digest_text(*copy));
+        if (error) return error;
     }
-    return "";
+    return std::nullopt;
 }
 
 std::string FirmwareState::missing() const {

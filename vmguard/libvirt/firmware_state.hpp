@@ -6,6 +6,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,9 +24,9 @@ class FirmwareState {
 
     bool has_place() const { return !folder_.empty(); }
 
-    /// These two return why it failed; empty: it did not.
-    std::string save() const;
-    std::string restore() const;
+    /// Both return the error, if any.
+    std::optional<std::string> save() const;
+    std::optional<std::string> restore() const;
 
     /// "NVRAM and TPM", as far as this node finds no copy of them; empty: nothing is missing.
     std::string missing() const;

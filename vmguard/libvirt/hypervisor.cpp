@@ -29,19 +29,23 @@ constexpr unsigned started_at_once = 4;
 /// A start that has waited longer is not begun: what it rests on may have changed.
 constexpr Duration start_worth = std::chrono::seconds(30);
 
-std::string error_unless(bool done) { return done ? "" : libvirt_error(); }
+std::optional<std::string> error_unless(bool done) {
+    if (done) return std::nullopt;
+    return libvirt_error();
+}
 
 // ---- Actions ------------------------------------------------------------------------------------
 
 /// Succeeds if the domain is off or does not exist.
-std::string destroy(const Domain& domain) {
-    if (!domain) return is_no_such_domain() ? "" : libvirt_error();
-    if (virDomainDestroy(domain.get()) == 0) return "";
-    const std::string error = libvirt_error();
-    return virDomainIsActive(domain.get()) == 0 ? "" : error;
+std::optional<std::string> destroy(const Domain& domain) {
+    if (!domain) return error_unless(is_no_such_domain());
+    if (virDomainDestroy(domain.get()) == 0) return std::nullopt;
+    std::string error = libvirt_error();
+    if (virDomainIsActive(domain.get()) == 0) return std::nullopt;
+    return error;
 }
 
-std::string set_mark(const Domain& domain, const char* element) {
+std::optional<std::string> set_mark(const Domain& domain, const char* element) {
     const bool active = virDomainIsActive(domain.get()) == 1;
     const bool persistent = virDomainIsPersistent(domain.get()) == 1;
     const unsigned where = (active ? VIR_DOMAIN_AFFECT_LIVE : VIR_DOMAIN_AFFECT_CURRENT) |
@@ -53,18 +57,19 @@ std::string set_mark(const Domain& domain, const char* element) {
 
 /// The disks of an active domain have gone on since its image was saved, unless libvirt is just
 /// restoring it. The state is read last, so that a save that has just ended keeps its image.
-std::string discard_stale_memory(const Domain& domain) {
+std::optional<std::string> discard_stale_memory(const Domain& domain) {
     int state = 0, reason = 0;
     if (virDomainHasManagedSaveImage(domain.get(), 0) != 1 ||
         virDomainGetState(domain.get(), &state, &reason, 0) != 0)
-        return "";
+        return std::nullopt;
     const bool is_in_use = state == VIR_DOMAIN_PAUSED && (reason == VIR_DOMAIN_PAUSED_STARTING_UP ||
                                                           reason == VIR_DOMAIN_PAUSED_SAVE);
-    return state == VIR_DOMAIN_SHUTOFF || is_in_use ? "" : discard_saved_memory(domain.get());
+    if (state == VIR_DOMAIN_SHUTOFF || is_in_use) return std::nullopt;
+    return discard_saved_memory(domain.get());
 }
 
 /// An image that cannot be removed must not keep the guest paused.
-std::string resume(const Domain& domain) {
+std::optional<std::string> resume(const Domain& domain) {
     discard_stale_memory(domain);
     int state = 0;
     if (virDomainGetState(domain.get(), &state, nullptr, 0) != 0) return libvirt_error();
@@ -73,26 +78,25 @@ std::string resume(const Domain& domain) {
     return error_unless(virDomainResume(domain.get()) == 0);
 }
 
-std::string secure(const Domain& domain) {
-    const std::string error = set_mark(domain, mark_element);
+std::optional<std::string> secure(const Domain& domain) {
+    auto error = set_mark(domain, mark_element);
     const bool is_transient = virDomainIsPersistent(domain.get()) == 0;
-    if (!error.empty() || is_transient) return error;
+    if (error || is_transient) return error;
     constexpr int no = 0;
     if (virDomainSetAutostart(domain.get(), no) != 0) return libvirt_error();
     return discard_stale_memory(domain);
 }
 
-std::string carried_out(const Connection& connection, const ActionRequest& request,
-                        const std::filesystem::path& state) {
+std::optional<std::string> carried_out(const Connection& connection, const ActionRequest& request,
+                                       const std::filesystem::path& state) {
     if (request.action == VmAction::hand_back && !request.definition.empty()) {
-        if (std::string error = libvirt_define(connection, request, state); !error.empty())
-            return error;
+        if (auto error = libvirt_define(connection, request, state)) return error;
     }
     const Domain domain = domain_of(connection, request.uuid);
     if (request.action == VmAction::destroy) return destroy(domain);
     const bool is_unguarded =
         request.action == VmAction::hand_back || request.action == VmAction::undefine;
-    if (!domain && is_unguarded && is_no_such_domain()) return "";
+    if (!domain && is_unguarded && is_no_such_domain()) return std::nullopt;
     if (!domain) return libvirt_error();
     switch (request.action) {
         case VmAction::shut_down: return error_unless(virDomainShutdown(domain.get()) == 0);
@@ -108,7 +112,7 @@ std::string carried_out(const Connection& connection, const ActionRequest& reque
         case VmAction::abort_move:
         case VmAction::destroy: break;
     }
-    return "";
+    return std::nullopt;
 }
 
 // ---- Candidates ---------------------------------------------------------------------------------
@@ -139,17 +143,16 @@ std::string adopt_firmware(const FirmwareState& firmware, Guarded guarded) {
     const std::string note = firmware.note();
     if (note.empty() || !firmware.has_place()) return note;
     const bool has_no_copy = guarded == Guarded::not_yet || !firmware.missing().empty();
-    const std::string error = has_no_copy ? firmware.save() : "";
-    return error.empty() ? note : "Its firmware state (NVRAM, TPM) cannot be saved: " + error;
+    const auto error = has_no_copy ? firmware.save() : std::nullopt;
+    if (!error) return note;
+    return "Its firmware state (NVRAM, TPM) cannot be saved: " + *error;
 }
 
 std::string adopt_passwords(const ConsoleStore& store, const std::string& own, Guarded guarded) {
     const bool has_no_copy = guarded == Guarded::not_yet || !store.has_copy();
-    const std::string error = has_no_copy && store.has_place() ? store.save(own) : "";
-    return error.empty() ? store.note()
-                         : "Its console stays shut after a failover, as its password cannot be "
-                           "saved: " +
-                               error;
+    const auto error = has_no_copy && store.has_place() ? store.save(own) : std::nullopt;
+    if (!error) return store.note();
+    return "Its console stays shut after a failover, as its password cannot be saved: " + *error;
 }
 
 VmUuid uuid_defined_in(const std::string& definition) {
@@ -238,7 +241,8 @@ void LibvirtHypervisor::follow_events(const Connection& connection,
     follow(VIR_DOMAIN_EVENT_ID_REBOOT, +rebooted);
 }
 
-std::string LibvirtHypervisor::answer(const HookQuestion& question, const Rules& rules) {
+std::optional<std::string> LibvirtHypervisor::answer(const HookQuestion& question,
+                                                     const Rules& rules) {
     HookQuestion asked = question;
     asked.precedes_own_start = !launches_->has(question.uuid);
     return rules(asked);
@@ -262,18 +266,20 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
     const auto job = [dispatcher = dispatcher_, lister = lister_, request, requested,
                       settings = settings_, launches = launches_, migrations = migrations_](
                          const Connection& connection, const std::string& error) {
-        ActionResult result = result_of(request, error);
+        ActionResult result;
         const bool is_late =
             request.action == VmAction::start && read_clocks().now >= after(requested, start_worth);
         if (is_late)
             result = result_of(request, "libvirt timed out");
-        else if (connection && request.action == VmAction::start)
+        else if (!connection)
+            result = result_of(request, error);
+        else if (request.action == VmAction::start)
             result = libvirt_start(connection, request, settings.state, *launches);
-        else if (connection && request.action == VmAction::move)
+        else if (request.action == VmAction::move)
             result = libvirt_move(connection, request, settings.move, *migrations);
-        else if (connection && request.action == VmAction::abort_move)
+        else if (request.action == VmAction::abort_move)
             result = libvirt_abort_move(connection, request, *migrations);
-        else if (connection)
+        else
             result = result_of(request, carried_out(connection, request, settings.state));
         if (request.action == VmAction::move) migrations->end(request.uuid);
         if (request.action == VmAction::move || request.action == VmAction::abort_move)
@@ -321,16 +327,16 @@ void LibvirtHypervisor::examine(const std::vector<Examined>& vms,
 Hypervisor::StorageJob LibvirtHypervisor::connection_test(const std::string& address) const {
     return [uri = peer_uri(settings_.move, address)] {
         const auto connection = connect_to_peer(uri);
-        return connection ? std::string() : connection.error();
+        return connection ? std::nullopt : std::optional(connection.error());
     };
 }
 
 Hypervisor::StorageJob LibvirtHypervisor::firmware_saver(const std::string& definition) const {
     return [definition, state = settings_.state,
             passwords = lister_->passwords(uuid_defined_in(definition))] {
-        const std::string firmware = FirmwareState(state, definition).save();
-        const std::string console = ConsoleStore(state, definition).save(passwords);
-        return firmware.empty() ? console : firmware;
+        const auto firmware = FirmwareState(state, definition).save();
+        const auto console = ConsoleStore(state, definition).save(passwords);
+        return firmware ? firmware : console;
     };
 }
 

@@ -17,6 +17,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace inquest::vmguard {
@@ -33,7 +34,7 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Callbacks callbacks);
     ~LibvirtHypervisor() override;
 
-    std::string answer(const HookQuestion& question, const Rules& rules) override;
+    std::optional<std::string> answer(const HookQuestion& question, const Rules& rules) override;
     void look() override;
     void carry_out(const ActionRequest& request) override;
     void find(const std::string& name) override;

@@ -146,8 +146,8 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     if (!there) return failed_move(request, there.error(), Cause::needs_restart);
     // libvirt refuses a VM that the target still has under an earlier name.
     if (const Domain old = domain_of(*there, request.uuid)) {
-        std::string error = rename_inactive(old.get(), virDomainGetName(domain.get()));
-        if (!error.empty()) return failed_move(request, std::move(error));
+        if (auto error = rename_inactive(old.get(), virDomainGetName(domain.get())))
+            return failed_move(request, std::move(*error));
     }
     if (!migrations.launch(request.uuid)) return aborted_move(request);
     if (!set_handover(domain.get(), Handover{request.epoch, false}))

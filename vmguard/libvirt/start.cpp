@@ -21,25 +21,27 @@ bool has_met_a_lock() {
     return virGetLastErrorCode() == VIR_ERR_RESOURCE_BUSY || says_locked(virGetLastErrorMessage());
 }
 
-std::string keep_aside(virDomainPtr domain, const ActionRequest& request,
-                       const std::filesystem::path& state) {
+std::optional<std::string> keep_aside(virDomainPtr domain, const ActionRequest& request,
+                                      const std::filesystem::path& state) {
     if (!request.keeps_replaced || is_same_definition(request.replaces, request.definition))
-        return "";
+        return std::nullopt;
     const std::string name = fmt::format("{}.{}.xml", file_stem_of(domain), std::time(nullptr));
     return files::write_private(state / "replaced" / name, request.replaces);
 }
 
 }  // namespace
 
-std::string discard_saved_memory(virDomainPtr domain) {
+std::optional<std::string> discard_saved_memory(virDomainPtr domain) {
     const bool has_saved_memory = virDomainHasManagedSaveImage(domain, 0) == 1;
-    return has_saved_memory && virDomainManagedSaveRemove(domain, 0) != 0 ? libvirt_error() : "";
+    if (has_saved_memory && virDomainManagedSaveRemove(domain, 0) != 0) return libvirt_error();
+    return std::nullopt;
 }
 
-std::string rename_inactive(virDomainPtr domain, const std::string& name) {
-    if (name == virDomainGetName(domain) || virDomainIsActive(domain) != 0) return "";
-    if (std::string error = discard_saved_memory(domain); !error.empty()) return error;
-    return virDomainRename(domain, name.c_str(), 0) == 0 ? "" : libvirt_error();
+std::optional<std::string> rename_inactive(virDomainPtr domain, const std::string& name) {
+    if (name == virDomainGetName(domain) || virDomainIsActive(domain) != 0) return std::nullopt;
+    if (auto error = discard_saved_memory(domain)) return error;
+    if (virDomainRename(domain, name.c_str(), 0) == 0) return std::nullopt;
+    return libvirt_error();
 }
 
 ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
@@ -66,7 +68,7 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     const std::string xml =
         ConsoleStore(state, request.definition).unmasked(passwords_of(before.get()));
     ActionResult result =
-        result_of(request, before ? rename_inactive(before.get(), name_of(xml)) : "");
+        result_of(request, before ? rename_inactive(before.get(), name_of(xml)) : std::nullopt);
     if (result.error) return result;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
     if (domain) result.defined = definition_of(domain.get()).value_or("");
@@ -81,20 +83,21 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     return result;
 }
 
-std::string libvirt_define(const Connection& connection, const ActionRequest& request,
-                           const std::filesystem::path& state) {
+std::optional<std::string> libvirt_define(const Connection& connection,
+                                          const ActionRequest& request,
+                                          const std::filesystem::path& state) {
     const Domain before = domain_of(connection, request.uuid);
     if (!before && !is_no_such_domain()) return libvirt_error();
     if (before && virDomainIsActive(before.get()) != 0) return "it has just been started";
-    std::string error = FirmwareState(state, request.definition).restore();
+    std::optional<std::string> error = FirmwareState(state, request.definition).restore();
     ActionRequest replacing = request;
     replacing.keeps_replaced = true;
-    if (error.empty() && before) error = keep_aside(before.get(), replacing, state);
-    if (!error.empty()) return error;
+    if (!error && before) error = keep_aside(before.get(), replacing, state);
+    if (error) return error;
     const std::string xml =
         ConsoleStore(state, request.definition).unmasked(passwords_of(before.get()));
     if (before) error = rename_inactive(before.get(), name_of(xml));
-    if (!error.empty()) return error;
+    if (error) return error;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
     // The disks have gone on since a memory was saved here.
     return domain ? discard_saved_memory(domain.get()) : libvirt_error();

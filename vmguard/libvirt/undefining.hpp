@@ -5,6 +5,7 @@
 #include "vmguard/libvirt/connection.hpp"
 
 #include <filesystem>
+#include <optional>
 #include <string>
 
 namespace inquest::vmguard {
@@ -14,7 +15,7 @@ namespace inquest::vmguard {
 void undefine_guarded(const std::string& uri, const std::filesystem::path& folder);
 
 /// The same for one domain, whose XML goes to `folder`/NAME.`suffix`. Returns the error, if any.
-std::string undefine(const Domain& domain, const std::filesystem::path& folder,
-                     const std::string& suffix);
+std::optional<std::string> undefine(const Domain& domain, const std::filesystem::path& folder,
+                                    const std::string& suffix);
 
 }  // namespace inquest::vmguard

@@ -50,7 +50,7 @@ Surveyed Context::read() {
     if (began < tried_) return cluster;
     tried_ = began;
     if (cluster)
-        view_ = {*cluster, marks, began, ""};
+        view_ = {*cluster, marks, began, std::nullopt};
     else
         view_.error = cluster.error();
     was_read_.notify_all();
@@ -67,7 +67,7 @@ Surveyed Context::fresh() const {
     const Instant since = boot_now() - std::chrono::milliseconds(50);
     View seen = view(since, std::chrono::seconds(5));
     if (seen.read >= since) return std::move(seen.cluster);
-    return tl::unexpected(seen.error.empty() ? "/etc/pve does not answer" : seen.error);
+    return tl::unexpected(seen.error.value_or("/etc/pve does not answer"));
 }
 
 }  // namespace inquest::proxmox

@@ -43,7 +43,7 @@ class Context {
         Survey cluster;  ///< the last one that could be read
         Keys marks;      ///< of the arrivals
         Instant read;    ///< when that reading began
-        std::string error = "/etc/pve has not answered yet";
+        std::optional<std::string> error = "/etc/pve has not answered yet";
     };
 
     void follow(const wire::DesiredState& desired);

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <fcntl.h>
 #include <net/if.h>
+#include <optional>
 #include <set>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -28,19 +29,20 @@ bool is_mounted(const std::string& path) {
            (found.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
 }
 
-/// Why this node cannot use the storage; empty: it can.
-std::string storage_fault(const Survey& cluster, const std::string& name) {
-    if (!cluster.storages.contains(name))
-        return name == "local" ? "" : "does not exist; add it with `pvesm add`";
+/// Why this node cannot use the storage; nothing if it can.
+std::optional<std::string> storage_fault(const Survey& cluster, const std::string& name) {
+    if (!cluster.storages.contains(name)) {
+        if (name == "local") return std::nullopt;
+        return "does not exist; add it with `pvesm add`";
+    }
     const Keys& storage = cluster.storages.at(name);
     const std::string nodes = value_of(storage, "nodes");
     if (!nodes.empty() && ("," + nodes + ",").find("," + cluster.self + ",") == std::string::npos)
         return "is limited to " + nodes + "; add this node with `pvesm set " + name + " --nodes`";
     if (is_on(storage, "disable")) return "is disabled; run `pvesm set " + name + " --disable 0`";
     const std::string mount = mount_point(storage);
-    return mount.empty() || is_mounted(mount)
-               ? ""
-               : "is not mounted at " + mount + "; see `pvesm status`";
+    if (mount.empty() || is_mounted(mount)) return std::nullopt;
+    return "is not mounted at " + mount + "; see `pvesm status`";
 }
 
 /// 0: the VM uses none.
@@ -59,13 +61,13 @@ void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& 
     };
     const auto read = [&](const domain::Source& source) {
         if (is_absent(source.path)) return add(What::no_file, source.path);
-        if (const std::string error = storage::read_error(source); !error.empty())
+        if (const auto error = storage::read_error(source))
             add(What::no_answer,
-                source.path + " cannot be read (" + error + "); check its storage on this node");
+                source.path + " cannot be read (" + *error + "); check its storage on this node");
     };
     for (const std::string& name : vm.storages) {
-        if (const std::string fault = storage_fault(cluster, name); !fault.empty()) {
-            add(What::unusable, "the storage " + name + " " + fault);
+        if (const auto fault = storage_fault(cluster, name)) {
+            add(What::unusable, "the storage " + name + " " + *fault);
             continue;
         }
         for (auto [file, end] = vm.image_files.equal_range(name); file != end; ++file)

@@ -12,6 +12,7 @@
 #include "vmguard/proxmox/upkeep.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -26,33 +27,38 @@ constexpr const char* backup_start = "backup";
 /// Between the hook and the scope qm activates the VM's volumes.
 constexpr Duration permit_lasts = 2min;
 
-std::string run_qmp(const std::string& id, const char* command) {
+std::optional<std::string> run_qmp(const std::string& id, const char* command) {
     const auto done = qmp(id, command);
-    return done ? "" : done.error();
+    if (done) return std::nullopt;
+    return done.error();
 }
 
-std::string destroy(const std::string& id) {
+std::optional<std::string> destroy(const std::string& id) {
     permits.clear(id);
-    if (const auto qemu = Qemu::of(id)) return qemu->end() ? "" : "its QEMU does not end";
+    if (const auto qemu = Qemu::of(id)) {
+        if (qemu->end()) return std::nullopt;
+        return "its QEMU does not end";
+    }
     // The rules repeat this request while a start is under way, or a process exits.
     std::this_thread::sleep_for(100ms);
-    return "";
+    return std::nullopt;
 }
 
-std::string resume(const std::string& id) {
+std::optional<std::string> resume(const std::string& id) {
     const std::string status = qmp(id, "query-status").value_or("");
     // The source has finished when its kernel has the last bytes. `cont` would succeed too early.
     if (status == "inmigrate") return "the last of its memory has not arrived yet";
-    std::string error = run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
-    if (!error.empty()) return error;
+    std::optional<std::string> error =
+        run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
+    if (error) return error;
     arrivals.clear(id);
     interruptions.clear(id);
-    return "";
+    return std::nullopt;
 }
 
 /// The rules repeat a failed request after a second, and each qm takes as long.
-std::string slowly(std::string error) {
-    std::this_thread::sleep_for(error.empty() ? 500ms : 10s);
+std::optional<std::string> slowly(std::optional<std::string> error) {
+    std::this_thread::sleep_for(error ? 10s : 500ms);
     return error;
 }
 
@@ -60,7 +66,9 @@ std::string slowly(std::string error) {
 vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& request,
                               MoveControl* move) {
     const std::string id = id_of(request.uuid);
-    const auto done = [&](const std::string& error) { return vmguard::result_of(request, error); };
+    const auto done = [&](const std::optional<std::string>& error) {
+        return vmguard::result_of(request, error);
+    };
     switch (request.action) {
         case VmAction::start: break;
         case VmAction::shut_down: return done(run_qmp(id, "system_powerdown"));
@@ -104,7 +112,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("arrivals", [](Context& context) { watch_arrivals(context); });
     }
 
-    std::string answer(const vmguard::HookQuestion& question, const Rules& rules) override {
+    std::optional<std::string> answer(const vmguard::HookQuestion& question,
+                                      const Rules& rules) override {
         using Operation = vmguard::HookQuestion::Operation;
         const std::string id = id_of(question.uuid);
         vmguard::HookQuestion asked = question;
@@ -115,8 +124,8 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         }
         asked.precedes_own_start = true;
         if (question.operation == Operation::migrate) return admit_migration(asked, rules);
-        std::string why = rules(asked);
-        if (why.empty() && question.operation == Operation::backup && permits.set(id, backup_start))
+        std::optional<std::string> why = rules(asked);
+        if (!why && question.operation == Operation::backup && permits.set(id, backup_start))
             revoke_after_start(id, backup_start);
         return why;
     }
@@ -187,7 +196,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
 
     /// The EFI and TPM state are volumes, like disks.
     StorageJob firmware_saver(const std::string&) const override {
-        return [] { return ""; };
+        return [] { return std::nullopt; };
     }
     Adoption firmware_adopter(const std::string&, vmguard::Guarded) const override {
         return [] { return std::vector<std::string>(); };
@@ -221,19 +230,19 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
     /// The hook has seen that this very start waits for the VM's memory, and is asked only once.
-    std::string admit_migration(vmguard::HookQuestion question, const Rules& rules) {
+    std::optional<std::string> admit_migration(vmguard::HookQuestion question, const Rules& rules) {
         const std::string id = id_of(question.uuid);
         const auto desired = context_->desired_of(id);
         question.migration_epoch = desired ? desired->epoch : 0;
         question.ticket = 1;
-        std::string why = rules(question);
+        std::optional<std::string> why = rules(question);
         question.operation = vmguard::HookQuestion::Operation::prepare;
-        if (why.empty()) why = rules(question);
-        if (!why.empty() || !desired) return why;
+        if (!why) why = rules(question);
+        if (why || !desired) return why;
         if (!permit_arrival(id, desired->epoch))
             return "a QEMU of it is here, or /run is not writable";
         revoke_after_start(id, incoming_start);
-        return "";
+        return std::nullopt;
     }
 
     /// qm holds the VM's lock from the hook to the scope, so no other start can use the permit. It

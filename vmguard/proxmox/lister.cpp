@@ -51,7 +51,7 @@ HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>
 
 std::string hold_of(const Context::View& view, const wire::DesiredState& desired, Instant now) {
     const Survey& cluster = view.cluster;
-    if (!view.error.empty()) return view.error;
+    if (view.error) return *view.error;
     if (now - view.read > survey_lasts)
         return "/etc/pve does not answer: see `systemctl status pve-cluster`";
     if (!desired.node.empty() && cluster.node_named(desired.node) != cluster.self)
@@ -65,7 +65,7 @@ std::string hold_of(const Context::View& view, const wire::DesiredState& desired
 
 }  // namespace
 
-std::string VmLister::find_processes(const std::set<std::string>& guarded) {
+std::optional<std::string> VmLister::find_processes(const std::set<std::string>& guarded) {
     for (auto& [id, known] : known_) {
         if (!known.qemu || !known.qemu->ends_within({})) continue;
         known.qemu.reset();
@@ -103,7 +103,7 @@ std::string VmLister::find_processes(const std::set<std::string>& guarded) {
         const bool is_kept = known.powered_off && boot_now() - *known.powered_off >= qmeventd_takes;
         known.end = is_kept ? End::shut_down : End::unknown;
     }
-    return "";
+    return std::nullopt;
 }
 
 vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& view,
@@ -170,7 +170,7 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
 vmguard::Listing VmLister::take(const Context& context, Instant asked) {
     vmguard::Listing listing{.asked = asked};
     const std::set<std::string> guarded = asserted_ids();
-    if (std::string error = find_processes(guarded); !error.empty()) {
+    if (auto error = find_processes(guarded)) {
         listing.error = std::move(error);
         return listing;
     }

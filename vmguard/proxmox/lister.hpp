@@ -29,7 +29,7 @@ class VmLister {
     };
 
     /// Returns the error, if any.
-    std::string find_processes(const std::set<std::string>& guarded);
+    std::optional<std::string> find_processes(const std::set<std::string>& guarded);
     vmguard::ListedVm listed(const Context& context, const Context::View& view,
                              const std::string& id);
 

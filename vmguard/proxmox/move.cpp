@@ -98,8 +98,9 @@ void clear_departure(const std::string& id) {
     paused_departures.clear(id);
 }
 
-/// What keeps Proxmox VE from migrating the VM now; empty: nothing.
-std::string hindrance(const Surveyed& cluster, const std::string& id, const std::string& node) {
+/// What keeps Proxmox VE from migrating the VM now, if anything does.
+std::optional<std::string> hindrance(const Surveyed& cluster, const std::string& id,
+                                     const std::string& node) {
     if (!cluster) return cluster.error();
     const Guest& guest = cluster->guest(id);
     if (!cluster->is_quorate) return "corosync has no quorum; see `pvecm status`";
@@ -112,7 +113,8 @@ std::string hindrance(const Surveyed& cluster, const std::string& id, const std:
     std::error_code error;
     std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
     std::filesystem::remove(mark_file(id), error);
-    return error ? mark_file(id) + ": " + error.message() : "";
+    if (error) return mark_file(id) + ": " + error.message();
+    return std::nullopt;
 }
 
 /// One `qm migrate`.
@@ -162,8 +164,8 @@ class Move {
     Failure take_lock() {
         for (const Instant began = boot_now(); is_wanted(); std::this_thread::sleep_for(200ms)) {
             const Surveyed cluster = context_.fresh();
-            std::string why = hindrance(cluster, id_, desired_.to_node);
-            if (why.empty()) {
+            std::optional<std::string> why = hindrance(cluster, id_, desired_.to_node);
+            if (!why) {
                 target_ = cluster->node_named(desired_.to_node);
                 lock_ = lock_vm(id_, 1s);
                 if (lock_.is_open()) return std::nullopt;
@@ -172,7 +174,7 @@ class Move {
             const bool is_own =
                 cluster && value_of(cluster->guest(id_).settings, "lock") == "migrate";
             if (boot_now() - began >= (is_own ? own_lock_passes : hindrance_passes))
-                return MoveFailure{Cause::cancelled, why};
+                return MoveFailure{Cause::cancelled, *why};
         }
         return aborted();
     }

@@ -16,26 +16,26 @@ fs::path assertion_file(const std::string& id) {
     return "/etc/systemd/system/" + id + ".scope.d/inquest.conf";
 }
 
-std::string keep_file(const fs::path& file, const std::string& text) {
-    if (files::read_private(file) == text) return "";
+std::optional<std::string> keep_file(const fs::path& file, const std::string& text) {
+    if (files::read_private(file) == text) return std::nullopt;
     std::error_code ignored;
     fs::create_directories(file.parent_path(), ignored);
-    return files::write_own_file(file, text, files::Readers::everybody).value_or("");
+    return files::write_own_file(file, text, files::Readers::everybody);
 }
 
 }  // namespace
 
-std::string install_hook_script() {
+std::optional<std::string> install_hook_script() {
     constexpr const char* script = "/var/lib/vz/snippets/inquest";
     static const std::string hook =
         fs::read_symlink("/proc/self/exe").replace_filename("inquest-hook");
     if (::access(hook.c_str(), X_OK) != 0) return hook + " is missing: reinstall inquest-guardd";
-    const std::string error = keep_file(script, "#!/bin/sh\nexec '" + hook + "' \"$@\"\n");
+    auto error = keep_file(script, "#!/bin/sh\nexec '" + hook + "' \"$@\"\n");
     if (::access(script, X_OK) != 0) ::chmod(script, 0755);
     return error;
 }
 
-std::string add_assertion(const std::string& id) {
+std::optional<std::string> add_assertion(const std::string& id) {
     return keep_file(assertion_file(id), "[Unit]\nAssertPathExists=/run/inquest/starts/%N\n");
 }
 
@@ -55,7 +55,7 @@ std::set<std::string> asserted_ids() {
 }
 
 bool Flags::set(const std::string& id, const std::string& text) const {
-    return keep_file(folder_ + id, text).empty();
+    return !keep_file(folder_ + id, text);
 }
 
 void Flags::clear(const std::string& id) const { ::unlink((folder_ + id).c_str()); }

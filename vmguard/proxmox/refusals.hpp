@@ -4,15 +4,16 @@
 //   the assertion     systemd creates the VM's scope only while a permit exists
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 namespace inquest::proxmox {
 
-/// Each returns why it failed; empty: it is done.
-std::string install_hook_script();
-std::string add_assertion(const std::string& id);
+/// Both return the error, if any.
+std::optional<std::string> install_hook_script();
+std::optional<std::string> add_assertion(const std::string& id);
 
 void remove_assertion(const std::string& id);
 /// The IDs that have one.

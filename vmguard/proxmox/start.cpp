@@ -23,18 +23,19 @@ constexpr const char* start_in_perl =
     "shift});";
 
 /// Why the VM cannot start here at all.
-std::string obstacle(const Survey& cluster, const vmguard::ActionRequest& request,
-                     const std::string& id) {
+std::optional<std::string> obstacle(const Survey& cluster, const vmguard::ActionRequest& request,
+                                    const std::string& id) {
     if (cluster.guest(id).settings.empty()) return "Proxmox VE has no VM " + id + " any more";
     // `qm start` would only ask the HA, and report success.
     if (cluster.in_ha.contains(id)) return ha_conflict(id);
-    if (cluster.guest(id).node == cluster.self) return "";
+    if (cluster.guest(id).node == cluster.self) return std::nullopt;
     const Assessment vm = assess(cluster, id);
     for (const domain::Disk& disk : vm.summary.disks) {
         if (domain::is_another_disk(storage::identify(disk.source), request.disks))
             return disk.source.path + " is another disk on this node";
     }
-    return vm.ties.empty() ? "" : vm.ties.front();
+    if (vm.ties.empty()) return std::nullopt;
+    return vm.ties.front();
 }
 
 /// A task that holds a lock word may live as long as its node does. A migration has ended with its
@@ -51,8 +52,7 @@ class Start {
     vmguard::ActionResult run() const {
         const Surveyed cluster = context_.fresh();
         if (!cluster) return later(cluster.error());
-        if (const std::string why = obstacle(*cluster, request_, id_); !why.empty())
-            return finished(why);
+        if (const auto why = obstacle(*cluster, request_, id_)) return finished(why);
         const Guest& guest = cluster->guest(id_);
         const std::string lock = value_of(guest.settings, "lock");
         if (!lock.empty() && !is_stale(lock, *cluster, guest))
@@ -62,22 +62,21 @@ class Start {
         if (departures.has(id_) || !drops_mark(*cluster))
             return later("its last move is not cleared up");
         if (Qemu::of(id_)) return later("a QEMU of it is still there");
-        if (const std::string why = add_assertion(id_); !why.empty()) return finished(why);
+        if (const auto why = add_assertion(id_)) return finished(why);
         switch (way_to_start(*cluster, context_.desired()->off, allowed_here(*cluster))) {
             case StartWay::none: return later("corosync has no quorum");
             case StartWay::lower_votes: return lower_votes(*cluster);
             case StartWay::in_place: return start_unfiled(*cluster);
             case StartWay::ordinary: break;
         }
-        if (const std::string why = fetch_file(context_, *cluster, id_); !why.empty())
-            return later(why);
+        if (const auto why = fetch_file(context_, *cluster, id_)) return later(*why);
         return permitted({"qm", "start", id_});
     }
 
  private:
     using Kind = vmguard::ActionError::Kind;
 
-    vmguard::ActionResult finished(const std::string& error) const {
+    vmguard::ActionResult finished(const std::optional<std::string>& error) const {
         return vmguard::result_of(request_, error);
     }
     /// No fault of the VM: the guard tries again.
@@ -105,10 +104,10 @@ class Start {
     vmguard::ActionResult lower_votes(const Survey& cluster) const {
         const std::string votes = std::to_string(votes_present(cluster));
         context_.log("corosync=expected votes=" + votes + " why=\"every missing node is fenced\"");
-        const std::string why = Task({"pvecm", "expected", votes}).finish();
-        if (why.empty()) return later("waiting for corosync's quorum");
+        const auto why = Task({"pvecm", "expected", votes}).finish();
+        if (!why) return later("waiting for corosync's quorum");
         return allowed_here(cluster).start_without_quorum ? start_unfiled(cluster)
-                                                          : finished("pvecm expected: " + why);
+                                                          : finished("pvecm expected: " + *why);
     }
 
     /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
@@ -153,7 +152,8 @@ vmguard::ActionResult start(Context& context, const vmguard::ActionRequest& requ
     return Start(context, request).run();
 }
 
-std::string fetch_file(const Context& context, const Survey& cluster, const std::string& id) {
+std::optional<std::string> fetch_file(const Context& context, const Survey& cluster,
+                                      const std::string& id) {
     const Guest& guest = cluster.guest(id);
     if (guest.node != cluster.self) {
         std::error_code error;
@@ -161,7 +161,8 @@ std::string fetch_file(const Context& context, const Survey& cluster, const std:
         if (error) return "cannot move its file from " + guest.node + ": " + error.message();
         context.log("vm=" + id + " file=moved from=" + guest.node);
     }
-    return guest.settings.contains("lock") ? Task({"qm", "unlock", id}).finish() : "";
+    if (guest.settings.contains("lock")) return Task({"qm", "unlock", id}).finish();
+    return std::nullopt;
 }
 
 }  // namespace inquest::proxmox

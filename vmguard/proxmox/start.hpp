@@ -3,6 +3,7 @@
 
 #include "vmguard/proxmox/context.hpp"
 
+#include <optional>
 #include <string>
 
 namespace inquest::proxmox {
@@ -12,7 +13,8 @@ inline constexpr const char* own_start = "start";
 
 vmguard::ActionResult start(Context& context, const vmguard::ActionRequest& request);
 
-/// Moves the VM's file into this node's folder. Returns why that failed; empty: it is here.
-std::string fetch_file(const Context& context, const Survey& cluster, const std::string& id);
+/// Moves the VM's file into this node's folder. Returns the error, if any.
+std::optional<std::string> fetch_file(const Context& context, const Survey& cluster,
+                                      const std::string& id);
 
 }  // namespace inquest::proxmox

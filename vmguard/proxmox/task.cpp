@@ -46,9 +46,9 @@ bool Task::goes_on(Duration time) {
     return child_ != 0;
 }
 
-std::string Task::finish() {
+std::optional<std::string> Task::finish() {
     while (goes_on(std::chrono::milliseconds(200))) continue;
-    if (status_ == 0) return "";
+    if (status_ == 0) return std::nullopt;
     std::string last = "systemd-run has failed";
     std::istringstream lines(output_);
     for (std::string line; std::getline(lines, line);) {

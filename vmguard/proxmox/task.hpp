@@ -5,6 +5,7 @@
 #include "heartbeat/base/descriptor.hpp"
 #include "heartbeat/base/time.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <sys/types.h>
@@ -26,8 +27,8 @@ class Task {
         return output_.find(words) != std::string::npos;
     }
     const std::string& output() const { return output_; }
-    /// Waits for its end. Returns why it failed; empty: it has not. qm's exit codes mean nothing.
-    std::string finish();
+    /// Waits for its end. Returns the error, if any. qm's exit codes mean nothing.
+    std::optional<std::string> finish();
 
  private:
     pid_t child_ = 0;

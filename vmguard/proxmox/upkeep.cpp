@@ -13,47 +13,45 @@
 namespace inquest::proxmox {
 
 vmguard::HookState keep_refusals(const Context& context) {
-    std::string error = install_hook_script();
+    std::optional<std::string> error = install_hook_script();
     if (const auto desired = context.desired()) {
         for (const wire::DesiredVm& vm : desired->vms) {
-            if (error.empty() && !id_of(vm.uuid).empty()) error = add_assertion(id_of(vm.uuid));
+            if (!error && !id_of(vm.uuid).empty()) error = add_assertion(id_of(vm.uuid));
         }
     }
-    return error.empty() ? vmguard::HookState{}
-                         : vmguard::HookState{vmguard::HookState::Is::failed, error};
+    if (!error) return {};
+    return {vmguard::HookState::Is::failed, *error};
 }
 
-std::string secure(Context& context, const std::string& id) {
+std::optional<std::string> secure(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
     if (!cluster) return cluster.error();
-    if (std::string error = add_assertion(id); !error.empty()) return error;
+    if (auto error = add_assertion(id)) return error;
     const Guest& guest = cluster->guest(id);
     std::vector<std::string> words{"qm", "set", id, "--onboot", "0"};
-    if (guest.node != cluster->self) return "";
+    if (guest.node != cluster->self) return std::nullopt;
     if (!guest.settings.contains("hookscript"))
         words.insert(words.end(), {"--hookscript", our_hook_script});
     else if (!is_on(guest.settings, "onboot"))
-        return "";
+        return std::nullopt;
     if (!cluster->is_quorate || guest.settings.contains("lock"))
         return "its file cannot be changed now";
     return Task(words).finish();
 }
 
-std::string unmark(Context& context, const std::string& id) {
+std::optional<std::string> unmark(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
     if (!cluster) return cluster.error();
     if (context.desired_of(id)) return "it is guarded again";
     const Guest& guest = cluster->guest(id);
     if (guest.node == cluster->self && value_of(guest.settings, "hookscript") == our_hook_script) {
-        if (std::string why = Task({"qm", "set", id, "--delete", "hookscript"}).finish();
-            !why.empty())
-            return why;
+        if (auto why = Task({"qm", "set", id, "--delete", "hookscript"}).finish()) return why;
     }
     std::error_code ignored;
     std::filesystem::remove(mark_file(id), ignored);
     for (const Flags& flags : {arrivals, departed, unfiled, interruptions}) flags.clear(id);
     remove_assertion(id);
-    return "";
+    return std::nullopt;
 }
 
 bool Sweeper::lasts(const std::string& name, bool holds, Duration span) {
@@ -76,7 +74,7 @@ void Sweeper::sweep(Context& context) {
                                  context.has_part(id, wire::VmPart::leave)) &&
                                 !departures.has(id) && Qemu::of(id) && lock_vm(id, {}).is_open();
         if (lasts("file " + id, is_pending, is_locked ? 5s : 1s) &&
-            fetch_file(context, cluster, id).empty())
+            !fetch_file(context, cluster, id))
             unfiled.clear(id);
     }
 }

@@ -4,6 +4,7 @@
 #include "vmguard/proxmox/context.hpp"
 
 #include <map>
+#include <optional>
 #include <string>
 
 namespace inquest::proxmox {
@@ -11,9 +12,9 @@ namespace inquest::proxmox {
 /// Puts the hook script and the assertions in place. Touches no file of /etc/pve.
 vmguard::HookState keep_refusals(const Context& context);
 
-/// Each returns why it failed; empty: it is done.
-std::string secure(Context& context, const std::string& id);
-std::string unmark(Context& context, const std::string& id);
+/// Both return the error, if any.
+std::optional<std::string> secure(Context& context, const std::string& id);
+std::optional<std::string> unmark(Context& context, const std::string& id);
 
 /// Clears up what stands for longer than any ordinary step. One thread at a time.
 class Sweeper {

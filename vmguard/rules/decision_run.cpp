@@ -2,6 +2,7 @@
 #include "vmguard/rules/decision_parts.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace inquest::vmguard::rule {
 namespace {
@@ -76,13 +77,13 @@ std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) 
                              vm.has_text() && (!vm.text.probes.empty() || may_use_ceph(vm, host));
     if (!needs_probe) return std::nullopt;
     const LifeProbe& probe = stopped->probe;
-    const bool is_alive = probe.answered && !probe.life.empty();
+    const bool is_alive = probe.answered && probe.life;
     const Instant counts_until =
         probe.answered ? after(*probe.answered, is_alive ? veto_lasts : silence_lasts) : Instant();
     const bool is_due = host.now >= counts_until;
     if (is_alive)
         return Decision{
-            .state = State::vetoed, .why = probe.life, .probe = is_due, .again = counts_until};
+            .state = State::vetoed, .why = *probe.life, .probe = is_due, .again = counts_until};
     if (is_due)
         return Decision{.state = State::absent, .why = "it is about to start", .probe = true};
     return std::nullopt;

@@ -43,8 +43,8 @@ class Follower {
     /// The VM is guarded no more.
     void forget(const VmUuid& uuid, Tasks& tasks);
     void written(const LocalVm& vm, const std::string& defined);
-    /// `error`: why the firmware state is not saved; empty: it is.
-    void saved(const std::string& error);
+    /// `error`: why the firmware state is not saved; nothing if it is.
+    void saved(const std::optional<std::string>& error);
 
     /// A start of the VM as it is; its definition is not checked yet.
     ActionRequest start(const Format& format, const LocalVm& vm) const;
@@ -84,7 +84,7 @@ class Follower {
     Instant proposed_at_;
     Instant save_begun_;
     bool is_saving_ = false;
-    std::string save_error_;
+    std::optional<std::string> save_error_;
 };
 
 }  // namespace inquest::vmguard

@@ -166,11 +166,11 @@ struct ActionResult {
     bool has_error(ActionError::Kind kind) const { return error && error->kind == kind; }
 };
 
-/// For a back end whose call returns a message only if it fails.
-inline ActionResult result_of(const ActionRequest& request, std::string message,
+/// A success if there is no `error`.
+inline ActionResult result_of(const ActionRequest& request, std::optional<std::string> error,
                               ActionError::Kind kind = ActionError::Kind::failed) {
-    if (message.empty()) return {request.action, request.uuid};
-    return {request.action, request.uuid, ActionError{kind, std::move(message)}};
+    if (!error) return {request.action, request.uuid};
+    return {request.action, request.uuid, ActionError{kind, std::move(*error)}};
 }
 
 /// A VM that `inquest vm guard` asks about.
@@ -246,9 +246,9 @@ class Hypervisor {
     /// For a hypervisor whose refusals and clean-ups depend on the ledger.
     virtual void follow(const wire::DesiredState& /*desired*/) {}
 
-    /// Returns why the hook's question is refused, which `rules` decide.
-    using Rules = std::function<std::string(const HookQuestion&)>;
-    virtual std::string answer(const HookQuestion& question, const Rules& rules) {
+    /// Returns the reason for a refusal, or nothing to admit the operation. `rules` decide.
+    using Rules = std::function<std::optional<std::string>(const HookQuestion&)>;
+    virtual std::optional<std::string> answer(const HookQuestion& question, const Rules& rules) {
         return rules(question);
     }
 
@@ -269,7 +269,7 @@ class Hypervisor {
 
     /// A job that may wait for storage. The guard runs it on another thread, where it may outlive
     /// the hypervisor.
-    using StorageJob = std::function<std::string()>;
+    using StorageJob = std::function<std::optional<std::string>()>;
     /// Saves the VM's NVRAM, TPM state and console passwords where other nodes find them. Returns
     /// the error, if any.
     virtual StorageJob firmware_saver(const std::string& definition) const = 0;

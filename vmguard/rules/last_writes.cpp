@@ -11,14 +11,14 @@ constexpr Duration write_check_pause = std::chrono::milliseconds(500);
 
 std::string LastWrites::reason() const {
     return "its process is gone, but " +
-           (pending_.empty() ? "its storage has not confirmed the last writes yet" : pending_);
+           pending_.value_or("its storage has not confirmed the last writes yet");
 }
 
 void LastWrites::expect() {
     may_land_ = true;
     if (check_ == Check::running) check_ = Check::outdated;
     next_check_ = {};
-    pending_.clear();
+    pending_.reset();
 }
 
 bool LastWrites::begin_check(Instant now) {
@@ -27,11 +27,11 @@ bool LastWrites::begin_check(Instant now) {
     return true;
 }
 
-void LastWrites::checked(const std::string& pending, Instant now) {
+void LastWrites::checked(const std::optional<std::string>& pending, Instant now) {
     const bool counts = check_ == Check::running;
     check_ = Check::none;
     if (!counts) return;
-    may_land_ = !pending.empty();
+    may_land_ = pending.has_value();
     pending_ = pending;
     next_check_ = after(now, write_check_pause);
 }

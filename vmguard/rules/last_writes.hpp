@@ -4,6 +4,7 @@
 
 #include "heartbeat/base/time.hpp"
 
+#include <optional>
 #include <string>
 
 namespace inquest::vmguard {
@@ -18,8 +19,8 @@ class LastWrites {
     void expect();
     /// True if a check is to start now; `checked` ends it. Pre: the VM has no process.
     bool begin_check(Instant now);
-    /// `pending`: why a write may still land; empty: none can.
-    void checked(const std::string& pending, Instant now);
+    /// `pending`: why a write may still land; nothing if none can.
+    void checked(const std::optional<std::string>& pending, Instant now);
     Instant next_check() const { return next_check_; }
 
  private:
@@ -28,7 +29,7 @@ class LastWrites {
     bool may_land_ = false;
     Check check_ = Check::none;
     Instant next_check_;
-    std::string pending_;
+    std::optional<std::string> pending_;
 };
 
 }  // namespace inquest::vmguard

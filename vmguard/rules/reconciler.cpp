@@ -185,7 +185,8 @@ void Reconciler::records_written(const std::optional<std::string>& error, const 
     writing_.reset();
 }
 
-void Reconciler::probed(const VmUuid& uuid, const std::string& life, const Clocks& now) {
+void Reconciler::probed(const VmUuid& uuid, const std::optional<std::string>& life,
+                        const Clocks& now) {
     auto* stopped = std::get_if<phase::Stopped>(&entry(uuid).vm.phase);
     if (stopped != nullptr && stopped->probe.is_pending) stopped->probe = {false, now.now, life};
     next_ = now.now;

@@ -47,15 +47,16 @@ class Reconciler {
     void done(const ActionResult& result, const Clocks& now);
     /// Tasks::records is on disk, unless `error` says why not.
     void records_written(const std::optional<std::string>& error, const Clocks& now);
-    /// `life`: what answered at the guest's addresses, or Ceph's veto; empty: neither.
-    void probed(const VmUuid& uuid, const std::string& life, const Clocks& now);
+    /// `life`: what answered at the guest's addresses, or Ceph's veto, if any.
+    void probed(const VmUuid& uuid, const std::optional<std::string>& life, const Clocks& now);
     void checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now);
     void identified(const domain::Source& source, const domain::Identity& identity,
                     const Clocks& now);
-    /// `pending`: why a write of its ended process may still land; empty: none can.
-    void checked_writes(const VmUuid& uuid, const std::string& pending, const Clocks& now);
-    /// `error`: why its firmware state is not saved; empty: it is.
-    void saved(const VmUuid& uuid, const std::string& error, const Clocks& now);
+    /// `pending`: why a write of its ended process may still land; nothing if none can.
+    void checked_writes(const VmUuid& uuid, const std::optional<std::string>& pending,
+                        const Clocks& now);
+    /// `error`: why its firmware state is not saved; nothing if it is.
+    void saved(const VmUuid& uuid, const std::optional<std::string>& error, const Clocks& now);
 
     /// The result of the Tasks::examination of that number.
     void examined(std::uint64_t number, const ExaminedFaults& found, const Clocks& now);
@@ -88,8 +89,8 @@ class Reconciler {
     Instant next_step() const { return next_; }
 
     wire::GuardStatus status(const Clocks& now) const;
-    /// The reason for a refusal; empty: admitted. An admitted VM counts as running from now on.
-    std::string answer(const HookQuestion& question, const Clocks& now);
+    /// The reason for a refusal, if any. An admitted VM counts as running from now on.
+    std::optional<std::string> answer(const HookQuestion& question, const Clocks& now);
 
  private:
     struct Entry {
@@ -131,10 +132,10 @@ class Reconciler {
     // reconciler_hand_back.cpp
     void hand_back(const Clocks& now, Tasks& tasks);
     std::vector<std::uint64_t> handed_back() const;
-    /// Why a VM that was unguarded may not start here yet; empty: nothing of the kind.
-    std::string hand_back_refusal(const VmUuid& uuid) const;
+    /// Why a VM that was unguarded may not start here yet, if that is so.
+    std::optional<std::string> hand_back_refusal(const VmUuid& uuid) const;
     // reconciler_hook.cpp
-    std::string admit(Entry& entry, const HookQuestion& question, const Clocks& now);
+    std::optional<std::string> admit(Entry& entry, const HookQuestion& question, const Clocks& now);
     // reconciler_shutdown.cpp
     bool is_handing_over(const HostContext& host) const;
     void expire_enrollments(Instant now);

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 namespace inquest::vmguard {
 namespace {
@@ -27,12 +28,14 @@ void Reconciler::identified(const domain::Source& source, const domain::Identity
     next_ = now.now;
 }
 
-void Reconciler::saved(const VmUuid& uuid, const std::string& error, const Clocks& now) {
+void Reconciler::saved(const VmUuid& uuid, const std::optional<std::string>& error,
+                       const Clocks& now) {
     entry(uuid).follower.saved(error);
     next_ = now.now;
 }
 
-void Reconciler::checked_writes(const VmUuid& uuid, const std::string& pending, const Clocks& now) {
+void Reconciler::checked_writes(const VmUuid& uuid, const std::optional<std::string>& pending,
+                                const Clocks& now) {
     entry(uuid).vm.writes.checked(pending, now.now);
     next_ = now.now;
 }

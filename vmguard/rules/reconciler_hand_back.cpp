@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <optional>
+
 namespace inquest::vmguard {
 namespace {
 
@@ -48,8 +50,8 @@ std::vector<std::uint64_t> Reconciler::handed_back() const {
     return done;
 }
 
-std::string Reconciler::hand_back_refusal(const VmUuid& uuid) const {
-    if (!desired_) return "";
+std::optional<std::string> Reconciler::hand_back_refusal(const VmUuid& uuid) const {
+    if (!desired_) return std::nullopt;
     const auto found = entries_.find(uuid);
     for (const wire::HandBack& unguarded : desired_->hand_backs) {
         if (unguarded.uuid != uuid ||
@@ -60,7 +62,7 @@ std::string Reconciler::hand_back_refusal(const VmUuid& uuid) const {
         return fmt::format("it was unguarded, and {} keeps it",
                            unguarded.keeper.empty() ? "a node that has left" : unguarded.keeper);
     }
-    return "";
+    return std::nullopt;
 }
 
 }  // namespace inquest::vmguard

@@ -1,6 +1,8 @@
 // The answers to the hook. A guarded VM starts only by a permit (permit.hpp).
 #include "vmguard/rules/reconciler.hpp"
 
+#include <optional>
+
 namespace inquest::vmguard {
 namespace {
 
@@ -11,8 +13,8 @@ bool is_awaited_migration(const HookQuestion& question, const wire::DesiredVm& d
            question.ticket != 0;
 }
 
-/// Why every start of the VM is refused here; empty: this node may run it.
-std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
+/// Why every start of the VM is refused here; nothing if this node may run it.
+std::optional<std::string> refusal_to_start(const LocalVm& vm, const HostContext& host) {
     if (!vm.desired) return "this node's ledger does not know it";
     const wire::DesiredVm& desired = *vm.desired;
     if (vm.is_desired_stale()) return "this node's ledger lags: try again in a moment";
@@ -23,7 +25,9 @@ std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
         case wire::VmPart::unowned: return "no node owns it: see inquest vm start";
         case wire::VmPart::stop: return "it is to stay stopped: see inquest vm start";
         case wire::VmPart::leave: return "it moves to another node";
-        case wire::VmPart::arrive: return host.leased ? "" : "this node has no lease";
+        case wire::VmPart::arrive:
+            if (host.leased) return std::nullopt;
+            return "this node has no lease";
         case wire::VmPart::run: break;
     }
     if (vm.is_ending(desired.since)) return "this node has given it back";
@@ -31,7 +35,7 @@ std::string refusal_to_start(const LocalVm& vm, const HostContext& host) {
     if (!host.leased) return "this node has no lease";
     if (host.shutdown_began && !vm.pending.has(VmAction::start))
         return "this node is shutting down";
-    return "";
+    return std::nullopt;
 }
 
 /// The hypervisor may continue the owner's own guest: it ends the VM and starts it again for a
@@ -48,7 +52,7 @@ bool continues_own_vm(const LocalVm& vm, const HostContext& host) {
 
 /// The guard's own start asks too, while its permit is unused.
 bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
-    if (!refusal_to_start(vm, host).empty() || vm.desired->part != wire::VmPart::run) return false;
+    if (refusal_to_start(vm, host) || vm.desired->part != wire::VmPart::run) return false;
     const auto* starting = vm.in<phase::Starting>();
     return vm.in<phase::Saved>() != nullptr ||
            (starting != nullptr && starting->restores && has_permit);
@@ -56,13 +60,13 @@ bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
 
 }  // namespace
 
-std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) {
+std::optional<std::string> Reconciler::answer(const HookQuestion& question, const Clocks& now) {
     const auto found = entries_.find(question.uuid);
-    if (std::string refusal = hand_back_refusal(question.uuid); !refusal.empty()) return refusal;
+    if (auto refusal = hand_back_refusal(question.uuid)) return refusal;
     const bool is_named = found != entries_.end() && found->second.vm.desired;
     // The list of guarded VMs counts until the first DesiredState.
     const bool is_guarded = question.marked || is_named || (question.listed && !desired_);
-    if (!is_guarded) return "";
+    if (!is_guarded) return std::nullopt;
     switch (question.operation) {
         case HookQuestion::Operation::migrate:
             if (handing_over_) return "this node is shutting down";
@@ -72,16 +76,16 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
             found->second.permit =
                 Permit(Permit::Operation::incoming_migration, found->second.vm.desired->since,
                        now.now, question.ticket);
-            return "";
+            return std::nullopt;
         case HookQuestion::Operation::restore:
             if (is_named &&
                 may_restore(found->second.vm, host_context(now),
                             found->second.permit.is_unused() && !question.precedes_own_start))
-                return "";
+                return std::nullopt;
             return "its disks have gone on since its memory was saved";
         case HookQuestion::Operation::backup:
             if (has_daemon_ && is_named && found->second.vm.desired->part == wire::VmPart::unowned)
-                return "";
+                return std::nullopt;
             return "it is not stopped: back it up in snapshot mode, or after inquest vm stop";
         case HookQuestion::Operation::prepare: break;
     }
@@ -94,22 +98,23 @@ std::string Reconciler::answer(const HookQuestion& question, const Clocks& now) 
 
 /// libvirt asks twice for a VM that migrates in: `migrate`, then `prepare`. A start asks only the
 /// second. A start that is refused leaves the permit to the operation that it was given for.
-std::string Reconciler::admit(Entry& entry, const HookQuestion& question, const Clocks& now) {
+std::optional<std::string> Reconciler::admit(Entry& entry, const HookQuestion& question,
+                                             const Clocks& now) {
     const HostContext host = host_context(now);
-    const std::string refusal = refusal_to_start(entry.vm, host);
-    if (!refusal.empty()) return refusal;
+    if (auto refusal = refusal_to_start(entry.vm, host)) return refusal;
     const wire::DesiredVm& desired = *entry.vm.desired;
     if (desired.part == wire::VmPart::arrive) {
         const bool is_admitted = is_awaited_migration(question, desired) &&
                                  entry.permit.use(Permit::Operation::incoming_migration,
                                                   desired.since, now.now, question.ticket);
-        return is_admitted ? "" : desired.owner + " owns it";
+        if (is_admitted) return std::nullopt;
+        return desired.owner + " owns it";
     }
     if (continues_own_vm(entry.vm, host)) {
         entry.vm.apply(event::Started{});
         entry.vm.changed = now.now;
         entry.vm.writes.expect();
-        return "";
+        return std::nullopt;
     }
     if (!entry.vm.pending.has(VmAction::start)) {
         const std::string why = decide_on(entry, host).why;
@@ -118,7 +123,8 @@ std::string Reconciler::admit(Entry& entry, const HookQuestion& question, const 
     const bool is_own_start =
         !question.precedes_own_start &&
         entry.permit.use(Permit::Operation::own_start, desired.since, now.now);
-    return is_own_start ? "" : "inquest is starting it already";
+    if (is_own_start) return std::nullopt;
+    return "inquest is starting it already";
 }
 
 }  // namespace inquest::vmguard

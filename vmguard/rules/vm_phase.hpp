@@ -19,7 +19,7 @@ namespace inquest::vmguard {
 struct LifeProbe {
     bool is_pending = false;
     std::optional<Instant> answered{};
-    std::string life{};  ///< what the probe has found; empty: nothing answers
+    std::optional<std::string> life{};  ///< the sign of life that the probe has found
 };
 
 /// Why a move does not go on.

@@ -3,14 +3,15 @@
 
 #include "vmguard/domain/disks.hpp"
 
+#include <optional>
 #include <string>
 
 namespace inquest::storage {
 
 /// Reads one block past the cache from a shared file or a device with a WWN, and waits for it.
 /// It opens no other source: to open a DRBD device, say, can change its role.
-/// Returns the system's words for a failure of the storage; empty for any other result.
-std::string read_error(const domain::Source& source);
+/// Returns the error message for a failure of the storage, and nothing for any other result.
+std::optional<std::string> read_error(const domain::Source& source);
 
 /// False for an errno that a healthy storage gives too: a missing file, a reservation, a lock.
 bool is_storage_failure(int error);

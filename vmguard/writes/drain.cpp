@@ -36,10 +36,10 @@ std::string still_writing(const std::string& path) {
 
 /// A storage that no longer has the disk, or refuses it to this node, refuses the writes too. After
 /// a timeout or an I/O error nothing is known.
-std::string after_error(const std::string& path, int error) {
+std::optional<std::string> after_error(const std::string& path, int error) {
     constexpr std::array refusals{ENOENT, ENOTDIR,  ESTALE, EACCES,    EPERM,
                                   ENXIO,  ENOTCONN, ENODEV, ENOMEDIUM, ECONNABORTED};
-    if (std::count(refusals.begin(), refusals.end(), error) > 0) return "";
+    if (std::count(refusals.begin(), refusals.end(), error) > 0) return std::nullopt;
     return path + " cannot be checked (" + std::generic_category().message(error) + ")";
 }
 
@@ -61,13 +61,13 @@ class AsOwnerOf {
     AsOwnerOf& operator=(const AsOwnerOf&) = delete;
 };
 
-std::string check_lock(const std::string& path, LockState state) {
+std::optional<std::string> check_lock(const std::string& path, LockState state) {
     switch (state) {
         case LockState::released: break;
         case LockState::orphaned: return still_writing(path);
         case LockState::unreadable: return "/proc/locks cannot be read";
     }
-    return "";
+    return std::nullopt;
 }
 
 std::string inode_name(const struct stat& file) {
@@ -79,7 +79,7 @@ std::string inode_name(const struct stat& file) {
 
 /// The counter leaves out requests that wait in the queue, so a read has to pass the queue first.
 /// A read that fails has passed it too.
-std::string check_device_queue(const std::string& path, dev_t device) {
+std::optional<std::string> check_device_queue(const std::string& path, dev_t device) {
     const Descriptor disk(::open(path.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
     if (!disk.is_open()) return after_error(path, errno);
     constexpr std::size_t block_bytes = 4096;
@@ -89,25 +89,28 @@ std::string check_device_queue(const std::string& path, dev_t device) {
                            std::to_string(minor(device)) + "/inflight");
     unsigned long reads = 0, writes = 0;
     if (!(counters >> reads >> writes)) return "sysfs has no request count for " + path;
-    return writes == 0 ? "" : still_writing(path);
+    if (writes == 0) return std::nullopt;
+    return still_writing(path);
 }
 
 /// A FUSE file system such as GlusterFS keeps QEMU's lock itself, until the kernel releases the
 /// file. If the lock is held, perhaps by another node, an idle connection is evidence as well.
-std::string check_fuse_lock(const std::string& path, const Descriptor& file, dev_t device) {
+std::optional<std::string> check_fuse_lock(const std::string& path, const Descriptor& file,
+                                           dev_t device) {
     struct flock lock {};
     lock.l_type = F_WRLCK;
     lock.l_start = write_lock_byte;
     lock.l_len = 1;
-    if (::fcntl(file.get(), F_OFD_GETLK, &lock) == 0 && lock.l_type == F_UNLCK) return "";
+    if (::fcntl(file.get(), F_OFD_GETLK, &lock) == 0 && lock.l_type == F_UNLCK) return std::nullopt;
     std::ifstream counter("/sys/fs/fuse/connections/" + std::to_string(minor(device)) + "/waiting");
     unsigned long waiting = 0;
-    return counter >> waiting && waiting == 0 ? "" : still_writing(path);
+    if (counter >> waiting && waiting == 0) return std::nullopt;
+    return still_writing(path);
 }
 
 /// On network file systems SIGKILL also ends the wait for a synchronous direct write, and the lock
 /// with it. A buffered read there first waits for all direct I/O on the inode.
-std::string check_shared_file(const OpenDisk& disk, dev_t device) {
+std::optional<std::string> check_shared_file(const OpenDisk& disk, dev_t device) {
     const Descriptor file(::open(disk.path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open()) return after_error(disk.path, errno);
     ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
@@ -118,14 +121,14 @@ std::string check_shared_file(const OpenDisk& disk, dev_t device) {
     if (::fstatfs(file.get(), &system) != 0) return after_error(disk.path, errno);
     if (system.f_type == CEPH_SUPER_MAGIC) return await_acknowledgements(osd_ports, check_limit);
     const bool hides_lock = system.f_type == FUSE_SUPER_MAGIC && disk.locked_inode.empty();
-    return hides_lock ? check_fuse_lock(disk.path, file, device) : "";
+    return hides_lock ? check_fuse_lock(disk.path, file, device) : std::nullopt;
 }
 
-std::string check_disk(const OpenDisk& disk) {
+std::optional<std::string> check_disk(const OpenDisk& disk) {
     const bool has_lock = !disk.locked_inode.empty();
-    std::string why = has_lock ? check_lock(disk.path, lock_state(disk.locked_inode)) : "";
-    if (why.empty()) why = unfinished_smb_writes(disk.path);
-    if (!why.empty()) return why;
+    auto why = has_lock ? check_lock(disk.path, lock_state(disk.locked_inode)) : std::nullopt;
+    if (!why) why = unfinished_smb_writes(disk.path);
+    if (why) return why;
     std::optional<AsOwnerOf> owner;
     if (::access(disk.path.c_str(), R_OK) != 0 && errno == EACCES) owner.emplace(disk.path);
     struct stat found {};
@@ -133,31 +136,31 @@ std::string check_disk(const OpenDisk& disk) {
     if (S_ISREG(found.st_mode) && storage::is_shared(disk.path))
         why = check_shared_file(disk, found.st_dev);
     owner.reset();
-    if (has_lock || !why.empty()) return why;
+    if (has_lock || why) return why;
     why = check_lock(disk.path, lock_state(inode_name(found)));
-    return why.empty() && S_ISBLK(found.st_mode) ? check_device_queue(disk.path, found.st_rdev)
-                                                 : why;
+    return !why && S_ISBLK(found.st_mode) ? check_device_queue(disk.path, found.st_rdev) : why;
 }
 
-std::string check_source(const domain::Source& named, const OpenDisks& recorded) {
+std::optional<std::string> check_source(const domain::Source& named, const OpenDisks& recorded) {
     using Kind = domain::Source::Kind;
     const domain::Source source =
         named.kind == Kind::volume ? storage::behind_volume("/", named) : named;
     if (source.kind == Kind::network) return unsent_data(source);
-    if ((source.kind != Kind::file && source.kind != Kind::block) || source.path.empty()) return "";
+    if ((source.kind != Kind::file && source.kind != Kind::block) || source.path.empty())
+        return std::nullopt;
     std::error_code ignored;
     const std::string path = std::filesystem::weakly_canonical(source.path, ignored);
     const auto is_it = [&](const OpenDisk& disk) {
         return disk.path == path || disk.path == source.path;
     };
-    return std::any_of(recorded.begin(), recorded.end(), is_it) ? ""
-                                                                : check_disk({source.path, ""});
+    if (std::any_of(recorded.begin(), recorded.end(), is_it)) return std::nullopt;
+    return check_disk({source.path, ""});
 }
 
 /// A device without a name is covered if the record has a device for each one of the definition.
 /// Otherwise the writes of every dead QEMU count as this VM's.
-std::string check_unnamed_devices(const OpenDisks& recorded,
-                                  const std::vector<domain::Disk>& defined) {
+std::optional<std::string> check_unnamed_devices(const OpenDisks& recorded,
+                                                 const std::vector<domain::Disk>& defined) {
     std::ptrdiff_t devices = 0, unnamed = 0;
     for (const domain::Disk& disk : defined) {
         if (!disk.is_written() || disk.source.kind != domain::Source::Kind::block) continue;
@@ -166,18 +169,19 @@ std::string check_unnamed_devices(const OpenDisks& recorded,
     }
     const auto is_device = [](const OpenDisk& disk) { return disk.path.starts_with("/dev/"); };
     if (unnamed == 0 || std::count_if(recorded.begin(), recorded.end(), is_device) >= devices)
-        return "";
+        return std::nullopt;
     return check_lock("a disk of an ended QEMU, which may be this VM's", state_of_all_locks());
 }
 
-std::string check_once(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
+std::optional<std::string> check_once(const OpenDisks& recorded,
+                                      const std::vector<domain::Disk>& defined) {
     for (const OpenDisk& disk : recorded) {
-        if (std::string why = check_disk(disk); !why.empty()) return why;
+        if (auto why = check_disk(disk)) return why;
     }
     for (const domain::Disk& disk : defined) {
         if (!disk.is_written()) continue;
         for (const domain::Source& source : {disk.source, disk.mirror}) {
-            if (std::string why = check_source(source, recorded); !why.empty()) return why;
+            if (auto why = check_source(source, recorded)) return why;
         }
     }
     return check_unnamed_devices(recorded, defined);
@@ -185,10 +189,11 @@ std::string check_once(const OpenDisks& recorded, const std::vector<domain::Disk
 
 }  // namespace
 
-std::string pending_writes(const OpenDisks& recorded, const std::vector<domain::Disk>& defined) {
+std::optional<std::string> pending_writes(const OpenDisks& recorded,
+                                          const std::vector<domain::Disk>& defined) {
     const auto end = std::chrono::steady_clock::now() + check_limit;
-    std::string why = check_once(recorded, defined);
-    while (!why.empty() && std::chrono::steady_clock::now() < end) {
+    std::optional<std::string> why = check_once(recorded, defined);
+    while (why && std::chrono::steady_clock::now() < end) {
         std::this_thread::sleep_for(check_interval);
         why = check_once(recorded, defined);
     }

@@ -4,15 +4,17 @@
 #include "vmguard/domain/disks.hpp"
 #include "vmguard/writes/open_disks.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace inquest::writes {
 
-/// Returns why a write may still land; empty: none can. `recorded` has the stronger evidence; disks
-/// of the definition that it lacks are checked by their paths. A device may have none.
+/// Returns why a write may still land, or nothing if none can. `recorded` is the stronger evidence.
+/// Disks of the definition that it lacks are checked by path, though a device may have no path.
 ///
 /// Blocks for as long as the storage hangs, and otherwise for less than a second.
-std::string pending_writes(const OpenDisks& recorded, const std::vector<domain::Disk>& defined);
+std::optional<std::string> pending_writes(const OpenDisks& recorded,
+                                          const std::vector<domain::Disk>& defined);
 
 }  // namespace inquest::writes

@@ -59,19 +59,20 @@ std::vector<std::string> OpenDiskRecords::vms() const {
     return names;
 }
 
-std::string OpenDiskRecords::update(const std::string& vm, int pid) const {
+std::optional<std::string> OpenDiskRecords::update(const std::string& vm, int pid) const {
     const std::optional<OpenDisks> disks = open_disks_of(pid);
     if (!disks) {
         std::error_code error;
         const fs::path program = fs::read_symlink("/proc/" + std::to_string(pid) + "/exe", error);
         const bool is_gone = program.empty() && (error == std::errc::no_such_file_or_directory ||
                                                  error == std::errc::no_such_process);
-        return is_gone ? "" : "cannot list the open files of process " + std::to_string(pid);
+        if (is_gone) return std::nullopt;
+        return "cannot list the open files of process " + std::to_string(pid);
     }
     std::string text;
     for (const OpenDisk& disk : *disks)
         text += (disk.locked_inode.empty() ? no_lock : disk.locked_inode) + " " + disk.path + "\n";
-    if (!text.empty() && files::read_private(folder_ / vm) == text) return "";
+    if (!text.empty() && files::read_private(folder_ / vm) == text) return std::nullopt;
     return files::write_private(folder_ / vm, text);
 }
 

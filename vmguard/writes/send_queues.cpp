@@ -92,7 +92,7 @@ std::optional<SendQueues> send_queues(Ports ports) {
 
 }  // namespace
 
-std::string await_acknowledgements(Ports ports, std::chrono::milliseconds patience) {
+std::optional<std::string> await_acknowledgements(Ports ports, std::chrono::milliseconds patience) {
     const auto end = std::chrono::steady_clock::now() + patience;
     std::optional<SendQueues> awaited = send_queues(ports);
     while (awaited && !awaited->empty()) {
@@ -109,7 +109,8 @@ std::string await_acknowledgements(Ports ports, std::chrono::milliseconds patien
                        before.second.acknowledged_bytes + before.second.queued_bytes;
         });
     }
-    return awaited && awaited->empty() ? "" : "the kernel lists no TCP connections (tcp_diag)";
+    if (awaited && awaited->empty()) return std::nullopt;
+    return "the kernel lists no TCP connections (tcp_diag)";
 }
 
 }  // namespace inquest::writes

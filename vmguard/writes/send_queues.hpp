@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace inquest::writes {
@@ -20,7 +21,7 @@ struct Ports {
 inline constexpr Ports osd_ports{6800, 7568};
 
 /// Waits until the peers at those ports have acknowledged all that this node has queued for them by
-/// now. Returns why they have not within `patience`; empty: they have.
-std::string await_acknowledgements(Ports ports, std::chrono::milliseconds patience);
+/// now. Returns an error if they have not done so within `patience`.
+std::optional<std::string> await_acknowledgements(Ports ports, std::chrono::milliseconds patience);
 
 }  // namespace inquest::writes

@@ -26,14 +26,16 @@ bool has_orphaned_handle(std::istream& table, const std::string& file_name) {
     return false;
 }
 
-std::string unfinished_smb_writes(const std::string& path) {
+std::optional<std::string> unfinished_smb_writes(const std::string& path) {
     const std::string file = "/proc/fs/cifs/open_files";
     std::ifstream table(file);
     // Without the module no share is mounted.
-    if (!table) return errno == ENOENT ? "" : file + " cannot be read";
+    if (!table && errno == ENOENT) return std::nullopt;
+    if (!table) return file + " cannot be read";
     if (has_orphaned_handle(table, std::filesystem::path(path).filename()))
         return "the SMB server has not answered all writes to " + path;
-    return table.bad() ? file + " cannot be read" : "";
+    if (table.bad()) return file + " cannot be read";
+    return std::nullopt;
 }
 
 }  // namespace inquest::writes

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <istream>
+#include <optional>
 #include <string>
 
 namespace inquest::writes {
@@ -12,7 +13,7 @@ namespace inquest::writes {
 /// whose process has ended.
 bool has_orphaned_handle(std::istream& table, const std::string& file_name);
 
-/// Why the SMB client may still write to that file; empty: it does not.
-std::string unfinished_smb_writes(const std::string& path);
+/// Why the SMB client may still write to that file; nothing if it cannot.
+std::optional<std::string> unfinished_smb_writes(const std::string& path);
 
 }  // namespace inquest::writes

@@ -52,7 +52,7 @@ bool has_unsent_data(std::istream& table, const domain::Source& source) {
     return false;
 }
 
-std::string unsent_data(const domain::Source& source) {
+std::optional<std::string> unsent_data(const domain::Source& source) {
     for (const std::string file : {"/proc/net/tcp", "/proc/net/tcp6"}) {
         std::ifstream table(file);
         // A kernel without IPv6 lacks the second.
@@ -60,7 +60,7 @@ std::string unsent_data(const domain::Source& source) {
         if (has_unsent_data(table, source))
             return "the kernel still sends its writes to " + domain::text_of(source);
     }
-    return "";
+    return std::nullopt;
 }
 
 }  // namespace inquest::writes

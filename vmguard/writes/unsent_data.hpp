@@ -5,6 +5,7 @@
 #include "vmguard/domain/disks.hpp"
 
 #include <istream>
+#include <optional>
 #include <string>
 
 namespace inquest::writes {
@@ -13,7 +14,7 @@ namespace inquest::writes {
 /// data for a port that serves this source.
 bool has_unsent_data(std::istream& table, const domain::Source& source);
 
-/// Why this node may still send data to that source; empty: it does not.
-std::string unsent_data(const domain::Source& source);
+/// Why this node may still send data to that source; nothing if it cannot.
+std::optional<std::string> unsent_data(const domain::Source& source);
 
 }  // namespace inquest::writes

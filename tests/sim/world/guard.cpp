@@ -21,10 +21,12 @@ constexpr Duration turn_time = 100us;
 }  // namespace
 
 Guard::Guard()
-    : hypervisor_([this](const vmguard::HookQuestion& question, Moment now) -> std::string {
-          if (reconciler_) return reconciler_->answer(question, clocks(now));
-          return question.marked ? "inquest-guardd does not run" : "";
-      }) {}
+    : hypervisor_(
+          [this](const vmguard::HookQuestion& question, Moment now) -> std::optional<std::string> {
+              if (reconciler_) return reconciler_->answer(question, clocks(now));
+              if (question.marked) return "inquest-guardd does not run";
+              return std::nullopt;
+          }) {}
 
 Clocks Guard::clocks(Moment now) const {
     return {clock_.since_boot(now), clock_.realtime(now), clock_.raw(now)};
@@ -147,7 +149,10 @@ void Guard::check_writes(const vmguard::Tasks& tasks, const Clocks& here) {
     for (const auto& [uuid, disks] : tasks.write_checks) {
         const bool is_pending = hypervisor_.has_late_writes(uuid);
         if (!is_pending) writers_.erase(uuid);
-        reconciler_->checked_writes(uuid, is_pending ? "its storage holds writes" : "", here);
+        reconciler_->checked_writes(
+            uuid,
+            is_pending ? std::optional<std::string>("its storage holds writes") : std::nullopt,
+            here);
     }
 }
 

@@ -84,7 +84,8 @@ struct Host {
         if (tasks.records) guard.records_written(std::nullopt, now());
         for (const auto& source : tasks.sources)
             guard.identified(source, identity_of(source), now());
-        for (const auto& check : tasks.write_checks) guard.checked_writes(check.first, "", now());
+        for (const auto& check : tasks.write_checks)
+            guard.checked_writes(check.first, std::nullopt, now());
         for (const auto& [uuid, record] : tasks.definitions)
             records[uuid] = parse_definition(to_text(record.value())).value();
         for (const wire::DefinitionProposal& proposal : tasks.proposals) {
@@ -320,9 +321,10 @@ TEST_CASE("following: a start refuses a local file in the place of the agreed di
     }
     host.end();
     host.pass(1s);
-    CHECK(wrong_disk(host.started, identity_of).empty());
+    CHECK_FALSE(wrong_disk(host.started, identity_of));
     const auto unmounted = [](const domain::Source&) { return identity_of({.path = "/local"}); };
-    CHECK(wrong_disk(host.started, unmounted).starts_with("file /srv/base is another disk"));
+    CHECK(
+        wrong_disk(host.started, unmounted).value().starts_with("file /srv/base is another disk"));
 }
 
 TEST_CASE("offer: names what hinders a domain, and what other nodes would lack") {

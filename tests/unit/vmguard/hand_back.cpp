@@ -13,7 +13,7 @@ void unguard(GuardWorld& node, const std::string& keeper) {
     node.reconciler.receive(node.duty, node.now());
 }
 
-std::string hook(GuardWorld& node) {
+std::optional<std::string> hook(GuardWorld& node) {
     return node.reconciler.answer({HookQuestion::Operation::prepare, web, node.marked}, node.now());
 }
 
@@ -64,7 +64,7 @@ TEST_CASE("hand back: the keeper defines a stopped VM, and only unmarks a runnin
         CHECK(node.last.definition == (runs ? "" : node.xml));
         CHECK(is_reported(node));
         node.marked = false;
-        CHECK(hook(node).empty());
+        CHECK_FALSE(hook(node));
     }
 }
 

@@ -72,7 +72,7 @@ TEST_CASE("disk reads: only a failure of the storage counts") {
     for (const int error : {0, ENOENT, EACCES, EINVAL, EBADE, EBUSY})
         CHECK_FALSE(is_storage_failure(error));
     const Tree host;
-    CHECK(read_error({.kind = domain::Source::Kind::file, .path = host.root / "absent"}).empty());
+    CHECK_FALSE(read_error({.kind = domain::Source::Kind::file, .path = host.root / "absent"}));
 }
 
 }  // namespace inquest::storage::host_memory_test

@@ -29,7 +29,8 @@ void check_that_it_counts(const GuardWorld& node) {
 }
 
 void let_writes_end(GuardWorld& node) {
-    node.pending_writes = "";
+    node.pending_writes.reset();
+    node.write_check_hangs = false;
     node.settle(100);
 }
 
@@ -77,7 +78,7 @@ TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
 
 TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated") {
     GuardWorld node = running();
-    node.pending_writes.reset();
+    node.write_check_hangs = true;
     node.is = Is::off;
     node.settle(300);
     check_that_it_counts(node);
@@ -86,13 +87,13 @@ TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated")
 
 TEST_CASE("last writes: a check says nothing of a process that began after it") {
     GuardWorld node;
-    node.pending_writes.reset();
+    node.write_check_hangs = true;
     node.say(Part::foreign, 4, 1h);
     for (int copy = 0; copy < 2; ++copy) {
         node.is = Is::running;
         node.settle();
     }
-    node.reconciler.checked_writes(web, "", node.now());
+    node.reconciler.checked_writes(web, std::nullopt, node.now());
     node.settle();
     check_that_it_counts(node);
     CHECK(node.write_checks == 2);
@@ -138,12 +139,13 @@ TEST_CASE("last writes: a target admits no migration beside them") {
     using Operation = HookQuestion::Operation;
     node.reconciler.answer({Operation::migrate, web, true, false, 4, 7}, node.now());
     CHECK(node.reconciler.answer({Operation::prepare, web, true, false, 4, 7}, node.now())
+              .value()
               .ends_with(held));
 }
 
 TEST_CASE("last writes: a live migration has flushed them, and waits for no check") {
     GuardWorld node = running();
-    node.pending_writes.reset();
+    node.write_check_hangs = true;
     node.say(Part::leave, 4, 1h);
     node.settle();
     CHECK(node.seen().state == State::gone);

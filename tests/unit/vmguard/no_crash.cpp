@@ -29,9 +29,7 @@ struct Owner : GuardWorld {
         for (const auto& one : reconciler.status(now()).failures) all.push_back(one.what);
         return all;
     }
-    bool admits(Operation operation) {
-        return reconciler.answer({operation, web, true}, now()).empty();
-    }
+    bool admits(Operation operation) { return !reconciler.answer({operation, web, true}, now()); }
     bool finds(Fault what) const {
         return std::ranges::count(fitness.faults, what, &wire::VmFault::what) > 0;
     }

@@ -12,7 +12,7 @@ using Part = wire::VmPart;
 bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch = 0,
             std::uint64_t ticket = 817) {
     const HookQuestion question{operation, web, true, false, migration_epoch, ticket};
-    return node.reconciler.answer(question, node.now()).empty();
+    return !node.reconciler.answer(question, node.now());
 }
 
 GuardWorld starting() {

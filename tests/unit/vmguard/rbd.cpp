@@ -50,7 +50,7 @@ TEST_CASE("rbd: the state of an image vetoes a start, or shows that its guest is
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
-        CHECK(ceph::veto_of({row.state}).empty() != row.vetoes);
+        CHECK(ceph::veto_of({row.state}).has_value() == row.vetoes);
         CHECK(ceph::is_shut_out({row.state}) == row.is_shut_out);
         CHECK(ceph::finding_of(row.state).empty() == (row.state.is == Is::ready));
     }
@@ -66,7 +66,7 @@ TEST_CASE("rbd: a VM without a probe address waits for Ceph's answer too") {
     world.settle();
     CHECK(world.seen().state == wire::VmState::vetoed);
     CHECK_FALSE(world.was(VmAction::start));
-    world.life.clear();
+    world.life.reset();
     world.clock += 2s;
     world.settle();
     CHECK(world.was(VmAction::start));

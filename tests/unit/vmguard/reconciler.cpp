@@ -88,7 +88,7 @@ TEST_CASE("a sign of life is heeded until it ends, or a person says so") {
     world.say(Part::run, 4, 1h);
     world.settle();
     CHECK(world.seen().why == "192.0.2.7 answers");
-    SUBCASE("it ends") { world.life.clear(); }
+    SUBCASE("it ends") { world.life.reset(); }
     SUBCASE("a person says so") {
         world.vetoes = wire::Vetoes::overridden;
         world.say(Part::run, 4, 1h);
@@ -285,7 +285,7 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
         world.say(Part::arrive, 4, 1h);
         for (const auto asked :
              {HookQuestion::Operation::migrate, HookQuestion::Operation::prepare})
-            CHECK(world.reconciler.answer({asked, web, true, false, 4, 7}, world.now()) == "");
+            CHECK_FALSE(world.reconciler.answer({asked, web, true, false, 4, 7}, world.now()));
         world.is = Is::paused;
         world.handover = row.handover;
         world.settle();
@@ -474,16 +474,16 @@ TEST_CASE("before inquestd has spoken nobody is told to take a mark away") {
     using Operation = HookQuestion::Operation;
     CHECK(world.reconciler.answer({Operation::prepare, mail, true}, world.now()) ==
           "inquestd has not said yet whose it is: try again in a moment");
-    CHECK(world.reconciler.answer({Operation::prepare, mail, false}, world.now()).empty());
+    CHECK_FALSE(world.reconciler.answer({Operation::prepare, mail, false}, world.now()));
 }
 
 TEST_CASE("what was guarded before the boot is refused until inquestd says whose it is") {
     GuardWorld world;
     using Operation = HookQuestion::Operation;
     for (const Operation operation : {Operation::prepare, Operation::migrate, Operation::restore})
-        CHECK_FALSE(world.reconciler.answer({operation, mail, false, true}, world.now()).empty());
+        CHECK(world.reconciler.answer({operation, mail, false, true}, world.now()));
     world.say(Part::foreign, 4);
-    CHECK(world.reconciler.answer({Operation::prepare, mail, false, true}, world.now()).empty());
+    CHECK_FALSE(world.reconciler.answer({Operation::prepare, mail, false, true}, world.now()));
 }
 
 TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
@@ -494,10 +494,10 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
     struct Row {
         const char* why;
         HookQuestion question;
-        std::string answer;
+        std::optional<std::string> answer;
     };
     const Row rows[] = {
-        {"somebody's own VM", {Operation::prepare, mail, false}, ""},
+        {"somebody's own VM", {Operation::prepare, mail, false}, std::nullopt},
         {"one that only its mark tells",
          {Operation::prepare, mail, true},
          "this node's ledger does not know it; if it is no longer guarded: virsh metadata DOMAIN "
@@ -514,10 +514,10 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
         CHECK(world.reconciler.answer(row.question, world.now()) == row.answer);
     }
     world.say(Part::run, 5);
-    CHECK_FALSE(world.reconciler.answer({.uuid = web}, world.now()).empty());
+    CHECK(world.reconciler.answer({.uuid = web}, world.now()));
     world.settle();
     REQUIRE(world.done == std::vector{VmAction::start});
-    CHECK(world.reconciler.answer({.uuid = web}, world.now()).empty());
+    CHECK_FALSE(world.reconciler.answer({.uuid = web}, world.now()));
 }
 
 TEST_CASE("what a VM of another node is started from is here before it is needed") {
@@ -590,7 +590,7 @@ TEST_CASE("a libvirt that asks no hook is noticed") {
     world.say(Part::run, 4);
     world.settle();
     SUBCASE("it asks") {
-        CHECK(world.reconciler.answer({.uuid = web}, world.now()).empty());
+        CHECK_FALSE(world.reconciler.answer({.uuid = web}, world.now()));
         world.finish(VmAction::start);
         CHECK(world.seen().why.empty());
     }

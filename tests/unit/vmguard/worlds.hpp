@@ -80,7 +80,7 @@ class GuardWorld {
             reconciler.checked_images(check.first, shut_out, now());
         for (const auto& check : tasks.write_checks) {
             ++write_checks;
-            if (pending_writes) reconciler.checked_writes(check.first, *pending_writes, now());
+            if (!write_check_hangs) reconciler.checked_writes(check.first, pending_writes, now());
         }
         if (tasks.examination && faults)
             reconciler.examined(tasks.examination->number, wire::Fitness{*faults}, now());
@@ -94,9 +94,9 @@ class GuardWorld {
     }
 
     /// The hypervisor has done it, or `error` says why not.
-    void finish(VmAction action, const std::string& error = "") {
+    void finish(VmAction action, const std::optional<std::string>& error = std::nullopt) {
         clock += 1ms;
-        if (error.empty()) {
+        if (!error) {
             if (action == VmAction::start || action == VmAction::resume) is = ListedVm::Is::running;
             if (action == VmAction::start && end == ListedVm::End::saved) end = {};
             if (action == VmAction::destroy) is = ListedVm::Is::off;
@@ -142,7 +142,7 @@ class GuardWorld {
     std::string xml = xml_of(web);
     std::optional<MigrationProgress> migration;
     std::vector<std::string> probes;
-    std::string life;  ///< what answers at its addresses
+    std::optional<std::string> life;  ///< what answers at its addresses
     ShutOut shut_out = ShutOut::no;
     std::optional<ListedVm::Is> is;
     bool marked = true;
@@ -154,7 +154,8 @@ class GuardWorld {
     /// What an examination finds; nothing: it hangs.
     std::optional<std::vector<wire::VmFault>> faults = std::vector<wire::VmFault>();
     wire::Fitness fitness;
-    std::optional<std::string> pending_writes = "";  ///< what a check finds; nothing: it hangs
+    std::optional<std::string> pending_writes;  ///< what a check finds
+    bool write_check_hangs = false;
     int write_checks = 0;
     bool records_fail = false;
     bool holds = false;  ///< the hypervisor takes its time

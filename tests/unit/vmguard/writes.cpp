@@ -40,13 +40,13 @@ TEST_CASE("writes: a file that the kernel keeps open without a descriptor is fou
     lock.l_len = 1;
     REQUIRE(::fcntl(image.get(), F_OFD_SETLK, &lock) == 0);
     const OpenDiskRecords records(path + ".records");
-    REQUIRE(records.update("web", ::getpid()) == "");
+    REQUIRE_FALSE(records.update("web", ::getpid()));
     CHECK(records.vms() == std::vector<std::string>{"web"});
     OpenDisks recorded = records.read("web").value();
     std::erase_if(recorded, [&](const OpenDisk& disk) { return disk.path != path; });
     REQUIRE(recorded.size() == 1);
     // A living process that holds the lock is another VM on a shareable disk.
-    CHECK(pending_writes(recorded, {}) == "");
+    CHECK_FALSE(pending_writes(recorded, {}));
 
     // A mapping keeps the open file, as an io_uring request does.
     void* const mapping = ::mmap(nullptr, 1, PROT_READ, MAP_SHARED, image.get(), 0);
@@ -55,13 +55,13 @@ TEST_CASE("writes: a file that the kernel keeps open without a descriptor is fou
     CHECK(pending_writes(recorded, {}) == "the kernel still has writes for " + path);
     // The guard has never seen that QEMU, and the definition does not name the device.
     const domain::Disk unnamed{.source = {.kind = domain::Source::Kind::block}};
-    CHECK(pending_writes({}, {unnamed}).ends_with("which may be this VM's"));
-    CHECK(pending_writes({{"/dev/null", "00:00:0"}}, {unnamed}) == "");
+    CHECK(pending_writes({}, {unnamed}).value().ends_with("which may be this VM's"));
+    CHECK_FALSE(pending_writes({{"/dev/null", "00:00:0"}}, {unnamed}));
     ::munmap(mapping, 1);
-    CHECK(pending_writes(recorded, {}) == "");
+    CHECK_FALSE(pending_writes(recorded, {}));
 
     std::filesystem::remove(path);
-    CHECK(pending_writes(recorded, {}) == "");
+    CHECK_FALSE(pending_writes(recorded, {}));
     std::filesystem::remove_all(path + ".records");
 }
 
@@ -115,14 +115,14 @@ TEST_CASE("writes: an open connection counts until the bytes queued before are a
     REQUIRE(::connect(client.get(), named, length) == 0);
     const Descriptor server(::accept(listener.get(), nullptr, nullptr));
     const Ports port{ntohs(address.sin_port), ntohs(address.sin_port)};
-    CHECK(await_acknowledgements(port, 0ms) == "");
+    CHECK_FALSE(await_acknowledgements(port, 0ms));
 
     std::string block(64 * 1024, 'x');
     const auto fill = [&] {
         while (::send(client.get(), block.data(), block.size(), MSG_DONTWAIT) > 0) continue;
     };
     fill();
-    CHECK(await_acknowledgements(port, 20ms).ends_with("has not acknowledged all data"));
+    CHECK(await_acknowledgements(port, 20ms).value().ends_with("has not acknowledged all data"));
     // Other VMs keep the connection busy, so its queue is never empty.
     const std::jthread traffic([&](const std::stop_token& stop) {
         while (!stop.stop_requested()) {
@@ -130,7 +130,7 @@ TEST_CASE("writes: an open connection counts until the bytes queued before are a
             fill();
         }
     });
-    CHECK(await_acknowledgements(port, 30s) == "");
+    CHECK_FALSE(await_acknowledgements(port, 30s));
 }
 
 }  // namespace inquest::writes::writes_test

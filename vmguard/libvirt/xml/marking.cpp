@@ -89,12 +89,13 @@ std::string too_long(std::size_t bytes) {
                        definition_bytes_max, bytes);
 }
 
-/// Why the text is no domain; empty: it is one.
-std::string mistake_in(const XmlDocument& read) {
+/// Why the text is no domain; nothing if it is one.
+std::optional<std::string> mistake_in(const XmlDocument& read) {
     if (!read.parsed)
         return fmt::format("its XML does not parse: {} at byte {}", read.parsed.description(),
                            read.parsed.offset);
-    return std::string_view(read.root.name()) == "domain" ? "" : "its XML describes no domain";
+    if (std::string_view(read.root.name()) == "domain") return std::nullopt;
+    return "its XML describes no domain";
 }
 
 }  // namespace
@@ -116,8 +117,7 @@ std::optional<Handover> parse_handover(std::string_view element) {
 tl::expected<std::string, std::string> startable(std::string_view xml, const VmUuid& uuid) {
     if (xml.size() > definition_bytes_max) return tl::unexpected(too_long(xml.size()));
     const XmlDocument read(xml);
-    const std::string mistake = mistake_in(read);
-    if (!mistake.empty()) return tl::unexpected(mistake);
+    if (const auto mistake = mistake_in(read)) return tl::unexpected(*mistake);
     const std::string_view said = read.root.child_value("uuid");
     if (parse_uuid(said) != uuid)
         return tl::unexpected(fmt::format("its XML has the uuid \"{}\", not its own", said));
@@ -149,7 +149,8 @@ std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) {
     return targets;
 }
 
-std::string wrong_disk(const ActionRequest& start, const domain::Identify& identify) {
+std::optional<std::string> wrong_disk(const ActionRequest& start,
+                                      const domain::Identify& identify) {
     for (const domain::Disk& disk : domain::disks_of(start.definition)) {
         if (disk.is_written() && domain::is_another_disk(identify(disk.source), start.disks))
             return fmt::format(
@@ -157,7 +158,7 @@ std::string wrong_disk(const ActionRequest& start, const domain::Identify& ident
                 "if the disk was replaced, run `inquest vm guard` again",
                 domain::text_of(disk.source));
     }
-    return "";
+    return std::nullopt;
 }
 
 wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
@@ -170,11 +171,11 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
         return found;
     }
     const XmlDocument read(candidate.definition);
-    std::string mistake = mistake_in(read);
+    std::optional<std::string> mistake = mistake_in(read);
     const auto uuid = parse_uuid(read.root.child_value("uuid"));
-    if (mistake.empty() && !uuid) mistake = "its XML has no uuid";
-    if (!mistake.empty()) {
-        found.problems.push_back(mistake);
+    if (!mistake && !uuid) mistake = "its XML has no uuid";
+    if (mistake) {
+        found.problems.push_back(*mistake);
         return found;
     }
     found.uuid = *uuid;

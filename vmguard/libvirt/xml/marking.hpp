@@ -38,8 +38,8 @@ std::string as_guarded(std::string_view xml);
 /// The targets whose last writes may outlast the guest in the host's cache.
 std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks);
 
-/// Why that start would use another disk than the agreed one; empty: nothing says so.
-std::string wrong_disk(const ActionRequest& start, const domain::Identify& identify);
+/// An error if the start is known to use a disk other than the agreed one.
+std::optional<std::string> wrong_disk(const ActionRequest& start, const domain::Identify& identify);
 
 /// The answer to whoever would have it guarded: all that hinders it, and its XML as the ledger is
 /// to have it. The piece of it is that from `offset` on.
