@@ -1,5 +1,5 @@
-// The guard's questions to the world outside: signs of life before a start, the state of RBD
-// images, and the connections to other hypervisors.
+// The guard's external checks: signs of life before a start, the state of RBD images, and the
+// connections to other hypervisors.
 #include "heartbeat/service/clocks.hpp"
 #include "vmguard/ceph/asking.hpp"
 #include "vmguard/guard.hpp"
@@ -65,7 +65,7 @@ void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
     });
 }
 
-/// Beside the hypervisor's examination, which a silent Ceph must not hold up.
+/// Runs apart from the hypervisor's examination, which an unresponsive Ceph must not delay.
 void Guard::examine_images() {
     if (read_clocks().now < images_due_) return;
     auto vms = reconciler_.to_examine();

@@ -47,7 +47,7 @@ Destination destination(const Address& address) {
     return to;
 }
 
-/// One way of asking for one address.
+/// One probe method for one address.
 struct Question {
     std::string address;
     std::string way;
@@ -141,7 +141,7 @@ std::optional<Question> arp_on(const Interface& interface, const std::string& ad
     return question;
 }
 
-/// On every link that the address belongs to.
+/// Adds an ARP probe on every link that the address belongs to.
 void add_arp(std::vector<Question>& questions, const std::string& address, const in_addr& wanted) {
     ifaddrs* list = nullptr;
     if (::getifaddrs(&list) != 0) return;
@@ -196,7 +196,7 @@ class Round : public std::enable_shared_from_this<Round> {
         if (times_++ == asked_times) return end(std::nullopt);
         for (std::size_t i = 0; i < sockets_.size(); ++i) {
             const Question& question = *asked_[i];
-            // Whom no route leads to is silent.
+            // An address without a route counts as silent.
             (void)!::sendto(sockets_[i]->native_handle(), question.packet.data(),
                             question.packet.size(), MSG_DONTWAIT, question.to.get(),
                             question.to.length);

@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A device that nobody has seen for so long may be anything: some probes in a row were missed.
+/// A probe result expires after this long: several probes in a row have been missed by then.
 constexpr Duration counts_for = 5min;
 
 bool is_planned(const ClusterState& state, MemberId by, MemberId target, const std::string& name) {
@@ -35,7 +35,7 @@ std::string name_of(const ClusterState& state, MemberId member) {
     return known != nullptr ? known->name : fmt::format("member-{}", member.value);
 }
 
-/// Each failure once, as "bmc-n3 from n1: timed out".
+/// Lists each failure once, as "bmc-n3 from n1: timed out".
 class Failures {
  public:
     void add(const std::string& device, const std::string& from, const std::string& why) {
@@ -53,7 +53,7 @@ class Failures {
 void FenceView::take(MemberId by, const wire::FenceDeviceReport& report, const ClusterState& state,
                      Instant now) {
     if (!is_planned(state, by, report.target, report.device)) return;
-    // Nothing is older than this clock, or than anybody cares for.
+    // Limit an age to one year, and to the age of this node's clock.
     const auto ago = [&](Duration length) {
         return now - std::min(length, std::min(now.time_since_epoch(), Duration(24h * 366)));
     };

@@ -12,12 +12,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Three quarters to five quarters of it, so that nodes and devices do not march in step.
+/// Varied by 25 % either way, so that the probes of nodes and devices do not coincide.
 constexpr Duration probe_interval = 60s;
-/// After a start, and after a change of the plans.
+/// The first probe runs within this time after a start, or after a change of the plans.
 constexpr Duration first_within = 5s;
 
-/// Each device of each plan that this node may ask; once, however often a plan names it.
+/// The devices that this node may probe. Each appears once, however often a plan names it.
 std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {
     std::vector<Fenceability> wanted;
     for (const AgreedMember& member : state.members) {

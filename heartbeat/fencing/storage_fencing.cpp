@@ -6,7 +6,7 @@
 namespace inquest::fencing {
 namespace {
 
-/// What is due and blocked is looked at again this often: a lease may begin without an event.
+/// Retry interval for blocked work: a lease may begin without an event.
 constexpr Duration poll_interval = std::chrono::seconds(1);
 
 }  // namespace

@@ -17,7 +17,7 @@ constexpr std::string_view restored_line = "in ";
 constexpr std::string_view doubtful_line = "doubtful ";
 constexpr std::string_view heeded_line = "heeded ";
 
-/// Each try is an entry, so a device that keeps failing is tried more slowly after so many.
+/// Each attempt adds a ledger entry, so retries slow down after this many failures.
 constexpr std::uint32_t quick_tries = 12;
 constexpr Duration end_reported_within = std::chrono::seconds(30);
 
@@ -25,7 +25,7 @@ std::string first_line(Incarnation incarnation) {
     return fmt::format("incarnation {}", incarnation.value);
 }
 
-/// Another timeout does not make it another device.
+/// Identifies a device. The key does not depend on the timeout.
 std::string key_of(const FenceDevice& device, const AgreedMember& member) {
     wire::AgentCall call = wire::call_of(device, member.id, member.name);
     call.timeout = fence_timeout_default;
@@ -48,7 +48,7 @@ Unfencing::Unfencing(MemberId self, Incarnation incarnation, std::string_view sa
     while (!saved.empty()) {
         const std::string_view line = saved.substr(0, saved.find('\n'));
         saved.remove_prefix(std::min(line.size() + 1, saved.size()));
-        // What was lifted for an earlier boot says nothing of this one.
+        // Unfencing that was recorded in an earlier boot does not count for this one.
         if (std::exchange(is_first, false) && line != first_line(incarnation)) return;
         if (line.starts_with(restored_line))
             access_[std::string(line.substr(restored_line.size()))] = Access::restored;
@@ -91,7 +91,7 @@ void Unfencing::attempted(std::uint64_t index) {
     if (index <= heeded_) return;
     heeded_ = index;
     for (Device& device : devices_) {
-        // A device that is new beside VMs must stay unknown: see lift().
+        // A device that was added while VMs run must stay unknown: see lift().
         if (access(device) != Access::unknown) doubt(device);
     }
 }
@@ -149,8 +149,8 @@ void Unfencing::step(const Context& context, StepWriter& out) {
     }
 }
 
-/// Begins only while nothing runs here and this boot owns nothing: then no guard can have been told
-/// to start anything. A VM that is given to this node afterwards waits.
+/// The hold begins only while no VM runs here and this boot owns none, so the guard cannot have a
+/// start pending. A VM that is assigned to this node afterwards waits.
 void Unfencing::hold_starts(const Context& context) {
     if (has_access())
         holds_starts_ = false;
@@ -162,7 +162,7 @@ void Unfencing::hold_starts(const Context& context) {
 }
 
 void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
-    // A node whose state is old may be cut for a good reason.
+    // A node with an outdated state may have been fenced for a good reason.
     if (device.needs_alert && out.confirm(context)) {
         device.needs_alert = false;
         device.has_alerted = true;
@@ -180,8 +180,8 @@ void Unfencing::check(Device& device, const Context& context, StepWriter& out) {
             out.run(DeviceCommand::Action::status, device.settings, *context.state.member(self_));
 }
 
-/// A device that is new beside VMs is not ordered on: the first SCSI reservation would lock out the
-/// VMs of the other nodes.
+/// A device that was added while VMs run gets no `on` command: the first SCSI reservation would
+/// lock out the VMs of the other nodes.
 void Unfencing::lift(Device& device, const Context& context, StepWriter& out) {
     const ClusterState& state = context.state;
     const AgreedMember& self = *state.member(self_);
@@ -232,7 +232,7 @@ void Unfencing::take_status(Device& device, const CommandResult& result, Instant
     if (access(device) == Access::restored) device.due = now + check_interval;
 }
 
-/// After a failure the order stays open in the ledger until it must be over.
+/// After a failure the order stays open in the ledger until the command must have ended.
 void Unfencing::take_lift(Device& device, const CommandResult& result, Instant now,
                           StepWriter& out) {
     device.command.reset();

@@ -53,7 +53,7 @@ tl::unexpected<wire::Complaint> needs_upgrade(std::string_view feature) {
                    "finish the upgrade first: `inquest status` shows the versions");
 }
 
-/// The settings that a person chooses. `known`: the VM, if it is guarded already.
+/// The settings that the user chooses. `known`: the VM, if it is guarded already.
 tl::expected<VmSettings, wire::Complaint> options_of(const wire::VmGuardChange& change,
                                                      const ClusterState& state,
                                                      const GuardedVm* known) {
@@ -202,7 +202,7 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
     return next_entry(std::move(next));
 }
 
-/// Its owner may let it go while it runs; everybody else only when nobody owns it.
+/// The owner may unguard a running VM. Other nodes may unguard it only while it has no owner.
 VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& state,
                    const ThisBoot& here) {
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));

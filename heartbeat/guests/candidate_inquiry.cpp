@@ -5,9 +5,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A question or a piece that was lost is asked for again.
+/// Retry interval, in case a request or a piece of the answer is lost.
 constexpr Duration ask_again = 500ms;
-/// Somebody may change the domain: what was told is not asked for again for so long.
+/// An answer is cached for only this long, because the user may edit the VM.
 constexpr Duration fresh_for = 1s;
 
 }  // namespace
@@ -34,11 +34,11 @@ std::optional<wire::CandidateRequest> CandidateInquiry::due(Instant now) {
     return wire::CandidateRequest{name_, static_cast<std::uint32_t>(so_far_.definition.size())};
 }
 
-/// A piece of another definition than those before it: the domain was changed meanwhile, and all is
-/// asked for anew.
+/// A piece with a different digest means that the VM was edited meanwhile. The transfer then starts
+/// again.
 void CandidateInquiry::take(const wire::CandidateFound& piece, Instant now) {
     if (piece.name != name_ || whole_) return;
-    // A slow guard answers a repeated question twice.
+    // A slow guard answers a repeated request twice.
     if (piece.digest == so_far_.digest && piece.offset < so_far_.definition.size()) return;
     const bool goes_on = piece.offset == so_far_.definition.size() &&
                          (piece.offset == 0 || piece.digest == so_far_.digest);

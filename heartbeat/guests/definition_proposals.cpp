@@ -40,8 +40,8 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
     if (!stands(state, proposal)) return false;
     const GuardedVm& vm = *state.vms.vm(proposal.uuid);
     const Incarnation boot = vm.owner->incarnation;
-    // The guard repeats an agreed `unreachable`, a moment late. Going back to `changing` for the
-    // same disks would make the two marks chase each other.
+    // The guard reports an agreed `unreachable` with a short delay. Going back to `changing` for
+    // the same disks would make the mark flap between the two.
     const bool is_marked =
         vm.drift.what == proposal.drift ||
         (vm.drift.what == VmDrift::What::unreachable && proposal.drift == VmDrift::What::changing);
@@ -57,8 +57,8 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
         (!name.empty() && state.level < 3) ||
         proposal.definition.size() > limits_at(state.level).definition_bytes_of_vm;
     if (proposal.definition.empty() || is_agreed || needs_level) return false;
-    // The state has room for few texts that arrive: a node sends one at a time, and gives way where
-    // others have pushed its text out.
+    // The state holds only a few incomplete definitions. A node sends one at a time, and backs off
+    // if those of other nodes have evicted its own.
     const auto sends = [](const auto& one) { return one.second.sends_definition; };
     if (!open.sends_definition && std::any_of(open_.begin(), open_.end(), sends)) return true;
     auto next = next_to_follow(state.vms, {vm.uuid,

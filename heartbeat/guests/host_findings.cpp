@@ -16,7 +16,8 @@ namespace {
 
 using What = wire::VmFault::What;
 
-/// A habit harms a VM wherever it runs; what is lacking only where it may.
+/// True if the node lacks something, which matters only where the VM may run. The other faults harm
+/// a VM wherever it runs.
 bool is_lacking(What what) {
     switch (what) {
         case What::no_network:
@@ -48,7 +49,7 @@ bool is_lacking(What what) {
     return false;
 }
 
-/// The first few: the same has to be done for all.
+/// Names only the first few: the remedy is the same for all.
 std::string listed(std::vector<std::string> names) {
     constexpr std::size_t named_max = 4;
     const std::size_t others = names.size() > named_max ? names.size() - named_max + 1 : 0;
@@ -172,7 +173,7 @@ std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const Clust
         if (vm == nullptr || (is_lacking(fault.what) && !is_allowed_on(*vm, self))) continue;
         // The failure of a start is named below, and a move asks before it restarts a VM.
         if (fault.what == What::resting || fault.what == What::needs_restart) continue;
-        // A person who names the nodes has looked at their devices.
+        // A user who restricts the VM to named nodes has checked their devices.
         if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
         Affected& affected = causes[{fault.what, fault.about}];
         affected.back_end = &domain::back_end_of(vm->settings.definition.text());
@@ -189,7 +190,8 @@ std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const Clust
             });
         const bool has_it = vm.owner && vm.owner->member == self;
         if (failed == vm.failures.rend() || has_it) continue;
-        // A lack matters only while the node rests from it; after that the examination speaks.
+        // A missing resource counts only while the node backs off from the VM. After that the
+        // examination reports it.
         const bool rests = std::ranges::any_of(fitness.faults, [&](const wire::VmFault& fault) {
             return fault.vm == vm.uuid && fault.what == What::resting;
         });

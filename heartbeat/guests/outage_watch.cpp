@@ -13,16 +13,16 @@
 namespace inquest::guests {
 namespace {
 
-/// The guard's default; the ledger does not know what a node's own file sets instead.
+/// The guard's default. The ledger does not know whether a node's own file overrides it.
 constexpr Duration usual_shutdown_timeout = std::chrono::seconds(60);
 
-/// By the terms that the member has committed, or else by those that the settings ask of it.
+/// Uses the self-fencing terms that the member has committed, or else the cluster's settings.
 Duration own_reset_time(const ClusterState& state, const AgreedMember& member) {
     const SelfFencing asked{{.reset_within = state.timing.watchdog}, state.timing.lease};
     return self_fence_wait(member.self_fencing.value_or(asked), state.timing.margin);
 }
 
-/// The parts of a level run side by side. A person's word has no bound, and adds nothing.
+/// The parts of a level run in parallel. A manual confirmation has no time limit, and adds nothing.
 Duration level_time(const ClusterState& state, const AgreedMember& member,
                     const FenceLevel& level) {
     Duration longest = has_itself(level) ? own_reset_time(state, member) : Duration::zero();
@@ -63,7 +63,8 @@ std::string outage_text(const VmOverview& overview, const GuardedVm& vm, Duratio
 
 }  // namespace
 
-/// An owner that is heard and gets no grants is condemned last, when its lease has ended.
+/// Worst case: an owner that still sends heartbeats but gets no grants is condemned only after its
+/// lease has ended.
 Duration outage_bound(const ClusterState& state) {
     const Timing& timing = state.timing;
     const Duration detection =

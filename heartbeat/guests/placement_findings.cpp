@@ -1,4 +1,4 @@
-// The guard's faults as placement takes them: one finding for each cause, with its VMs.
+// Converts the guard's faults for placement: one finding for each cause, with its VMs.
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/guests/host_findings.hpp"
 #include "heartbeat/wire/local/fault_effect.hpp"
@@ -56,7 +56,7 @@ class Causes {
         std::set<std::string>& texts = texts_[kind];
         if (texts.size() < causes_of_a_kind_max) texts.insert(text);
         if (!texts.contains(text)) text = "see `inquest doctor` there";
-        // One obstacle of a kind decides as well as several, and a second one helps a person.
+        // Placement needs only one obstacle of each kind. A second one helps the user.
         if (++counts_[{kind, vm}] <= 2) vms_[{kind, std::move(text), number}].insert(vm);
     }
 

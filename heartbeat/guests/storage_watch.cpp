@@ -5,7 +5,7 @@
 namespace inquest::guests {
 namespace {
 
-/// "disk vda of web does not answer", and how many more; empty: nobody complains there.
+/// "disk vda of web does not answer", and how many more; empty if the member reports no such disk.
 std::string complaint(const ClusterState& state, const VmView& view, MemberId member, Instant now) {
     if (!view.names_silent_disk(member, now)) return "";
     std::string first;
@@ -23,7 +23,7 @@ std::string complaint(const ClusterState& state, const VmView& view, MemberId me
                        : fmt::format("{} and disks of {} other VMs do not answer", first, others);
 }
 
-/// Another member that has the same trouble; nullptr: none has.
+/// Another member with the same storage fault, or nullptr.
 const AgreedMember* fellow_sufferer(const ClusterState& state, const VmView& view, MemberId member,
                                     Instant now) {
     for (const AgreedMember& other : state.members) {

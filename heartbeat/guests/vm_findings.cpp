@@ -92,7 +92,7 @@ VmFinding of_remark(const ClusterState& state, const GuardedVm& vm, const std::s
     return {};
 }
 
-/// A person has guarded both where they ran, or a migration has ended beside the other one.
+/// Two VMs of a group can share a node if both were guarded there, or if a migration ended there.
 std::optional<VmFinding> of_group(const ClusterState& state, const GuardedVm& vm) {
     if (vm.settings.group.empty()) return std::nullopt;
     const auto mate = std::ranges::find_if(state.vms.list, [&](const GuardedVm& other) {
@@ -113,8 +113,8 @@ VmFinding of_wrong_node(const ClusterState& state, const GuardedVm& vm) {
             "move it with `inquest vm move`; its next start is on an allowed node", false};
 }
 
-/// Without agreed disks no node notices wrong files under their names, and no storage cut frees the
-/// VM. A VM that was guarded at level 0 gets them when it runs.
+/// Without agreed disks no node detects a wrong file under the same name, and storage fencing
+/// cannot free the VM. A VM that was guarded at level 0 gets them when it runs.
 std::optional<VmFinding> of_unknown_disks(const ClusterState& state, const GuardedVm& vm) {
     if (state.level < 1 || !vm.settings.disks.empty()) return std::nullopt;
     const std::string_view definition = vm.settings.definition.text();
@@ -133,7 +133,7 @@ std::optional<VmFinding> of_unknown_disks(const ClusterState& state, const Guard
         false};
 }
 
-/// Those that need no look into the definition: the watch asks for them every second.
+/// The findings that need no parsing of the definition. They are computed every second.
 std::vector<VmFinding> quick_findings(const ClusterState& state, const VmView& view,
                                       const GuardedVm& vm, Instant now) {
     std::vector<VmFinding> findings;

@@ -19,7 +19,7 @@ VmSummary as_reported(const wire::VmStatus& seen) {
     using State = wire::VmState;
     const std::string& why = seen.why;
     switch (seen.state) {
-        // Its owner has it, and is about to begin, or to say that it has ended.
+        // The owner is about to start the VM, or to report its end.
         case State::absent: return {"starting", why, seen.storage};
         case State::gone: return {"stopping", why, seen.storage};
         case State::starting:
@@ -36,8 +36,8 @@ VmSummary as_reported(const wire::VmStatus& seen) {
 VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     const MemberId id = vm.owner->member;
     const std::string owner = name_of(overview.state, id);
-    // Whoever is lost has said "running" a moment ago, and that may be true or not. A node that a
-    // person has switched off is heard until it is off.
+    // The last report of a lost node says "running", which may no longer be true. A node that the
+    // user has switched off sends heartbeats until it is off.
     const AgreedMember* member = overview.state.member(id);
     if (member != nullptr && member->condemnation && member->condemnation->hold != Hold::none)
         return {"unknown",
@@ -51,7 +51,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                     member->condemnation->cause == Cause::no_lease ? "has no lease" : "is lost"),
                 ""};
     const wire::VmStatus* seen = overview.view.vm(id, vm.uuid, overview.now);
-    // An owner whose ledger lags may have the guest without knowing that it owns it.
+    // An owner whose ledger lags may run the VM without knowing that it owns it.
     const bool is_unclaimed = seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state);
     if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_reported(*seen);
     const VmView::Room* room = overview.view.room(id, overview.now);
@@ -75,7 +75,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     return {"starting", owner + " is about to start it", ""};
 }
 
-/// "web waits: no node has 4096 MiB free" without what the reader knows already.
+/// The reason in "web waits: no node has 4096 MiB free", without the parts that the reader knows.
 std::string reason_of(const VmOverview& overview, const GuardedVm& vm,
                       const placement::WaitingVm& waiting) {
     const std::string text = describe(overview.state, waiting).substr(vm.name.size() + 1);
@@ -92,7 +92,7 @@ std::string last_reason(const ClusterState& state, const GuardedVm& vm) {
     return fmt::format("; on {}: {}", name_of(state, last->member), last->why);
 }
 
-/// The hardest obstacle of each host. The hosts that come nearest are named first.
+/// The most serious obstacle of each host. The hosts that are closest to fitting come first.
 std::string obstacles_of_hosts(const VmOverview& overview, const GuardedVm& vm) {
     constexpr std::size_t named_max = 4;
     std::multimap<placement::Obstacle::Kind, std::string, std::greater<>> all;
@@ -176,7 +176,7 @@ VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
     return summary;
 }
 
-/// All that stands against that member. A witness needs no second reason.
+/// All obstacles of that member. A witness needs no second reason.
 std::string verdict_on(const VmOverview& overview, const GuardedVm& vm,
                        const AgreedMember& member) {
     placement::Obstacles all = overview.fit.obstacles(vm, member.id);

@@ -8,7 +8,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Members tell it each second.
+/// A report expires after this long. Members send one each second.
 constexpr Duration counts_for = 5s;
 
 bool counts(Instant seen, Instant now) { return now - seen <= counts_for; }
@@ -17,7 +17,7 @@ bool counts(Instant seen, Instant now) { return now - seen <= counts_for; }
 
 void VmView::take(MemberId by, const wire::HypervisorReport& status, Instant now) {
     MemberReport& report = reports_[by];
-    // What the boot before has said is over.
+    // Drop the reports of the member's previous boot.
     if (report.room.incarnation != status.incarnation) report.vms.clear();
     report.room = {status.incarnation,     status.ready, status.error, status.memory_mib,
                    status.memory_free_mib, status.vcpus, now};

@@ -1,4 +1,4 @@
-// Obstacles as people read them.
+// Formats placement obstacles for users.
 #include "heartbeat/placement/fit.hpp"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// Why a VM waits, as people read it.
+// Formats the reason why a VM waits for a node.
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/placement/plans.hpp"

@@ -33,8 +33,8 @@ struct ImageState {
 /// has no veto, since its failure sends the VM to another node.
 std::optional<std::string> veto_of(const std::vector<ImageState>& images);
 
-/// Of a VM whose QEMU lives: all images answer, and one has lost its watcher. A client that Ceph
-/// has blocked never watches or writes again.
+/// For a VM whose QEMU runs: true if all images answer, and one has lost its watcher. A client that
+/// Ceph has blocked never watches or writes again.
 bool is_shut_out(const std::vector<ImageState>& images);
 
 /// A finding, `; ` and its remedy; empty: all is well.

@@ -43,7 +43,7 @@ std::optional<std::string> ConsoleStore::save(const std::string& own) const {
     if (copy_.empty() || own.empty()) return std::nullopt;
     const files::FileText copy = files::read_private(copy_);
     if (!copy) return copy.error();
-    // A console that was started shut here keeps its password in the copy.
+    // A console that was started locked here keeps its password in the copy.
     const std::string passwords = console_passwords(own, *copy);
     auto error = passwords == *copy ? std::nullopt : files::write_private(copy_, passwords);
     if (!error && files::read_private(synced_) != copy_digest(passwords))

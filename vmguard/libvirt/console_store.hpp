@@ -20,8 +20,8 @@ class ConsoleStore {
     bool has_copy() const;
     bool has_place() const { return !copy_.empty(); }
 
-    /// The XML to define, with the newest passwords. A console whose password is not at hand is
-    /// shut.
+    /// The XML to define, with the newest passwords. A console whose password is not available is
+    /// locked.
     std::string unmasked(const std::string& own) const;
     /// For `doctor`: a finding with its remedy; empty if there is none.
     std::string finding(const std::string& own) const;

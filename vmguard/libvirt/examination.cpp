@@ -89,7 +89,7 @@ bool lacks_rbd_driver() {
            !matches_a_file("/usr/lib/*/qemu/block-rbd.so");
 }
 
-/// Only a PCI device is looked for.
+/// Checks only PCI devices.
 What device_fault(const std::string& name) {
     const std::string address = name.substr(name.rfind(' ') + 1);
     const bool is_missing =
@@ -145,7 +145,7 @@ std::optional<What> fault_of(virConnectPtr connection, const Need& need) {
     return std::nullopt;
 }
 
-/// What QEMU refuses of it, of whatever VM.
+/// Why QEMU refuses this machine, whichever VM uses it.
 std::optional<wire::VmFault> fault_of(virConnectPtr connection, const Machine& machine) {
     const auto said = [](const std::string& text) { return text.empty() ? nullptr : text.c_str(); };
     const char* const emulator = said(machine.emulator);

@@ -26,7 +26,7 @@ namespace {
 
 constexpr unsigned ended_at_once = 8;
 constexpr unsigned started_at_once = 4;
-/// A start that has waited longer is not begun: what it rests on may have changed.
+/// A start that has been queued for longer is dropped: its preconditions may have changed.
 constexpr Duration start_worth = std::chrono::seconds(30);
 
 std::optional<std::string> error_unless(bool done) {
@@ -55,7 +55,7 @@ std::optional<std::string> set_mark(const Domain& domain, const char* element) {
                                              where) == 0);
 }
 
-/// The disks of an active domain have gone on since its image was saved, unless libvirt is just
+/// A managed save image of an active domain is older than its disks, unless libvirt is just
 /// restoring it. The state is read last, so that a save that has just ended keeps its image.
 std::optional<std::string> discard_stale_memory(const Domain& domain) {
     int state = 0, reason = 0;

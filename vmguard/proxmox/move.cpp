@@ -25,7 +25,7 @@ using Failure = std::optional<MoveFailure>;
 constexpr Duration standstill_max = 8s;
 /// After corosync has lost the target, Inquest may still hear it; ssh would wait for ever.
 constexpr Duration silence_max = 2min;
-/// A move waits so long for a lock or for corosync.
+/// A move waits this long for a lock or for corosync.
 constexpr Duration hindrance_passes = 5s;
 /// The lock of an earlier migration lasts until the Sweeper has cleared it.
 constexpr Duration own_lock_passes = 15s;

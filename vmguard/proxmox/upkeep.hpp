@@ -16,7 +16,7 @@ vmguard::HookState keep_refusals(const Context& context);
 std::optional<std::string> secure(Context& context, const std::string& id);
 std::optional<std::string> unmark(Context& context, const std::string& id);
 
-/// Clears up what stands for longer than any ordinary step. One thread at a time.
+/// Cleans up leftovers that last longer than any ordinary step. One thread at a time.
 class Sweeper {
  public:
     void sweep(Context& context);

@@ -13,7 +13,7 @@ using Drift = VmDrift::What;
 using Remark = wire::VmRemark::What;
 
 constexpr Duration repeated_after = std::chrono::milliseconds(900);
-/// In one step: they share a socket with the guard's other reports.
+/// The limit for one step: proposals share a socket with the guard's other reports.
 constexpr std::size_t proposals_max = 8;
 constexpr const char* being_agreed = "the cluster is agreeing on its new definition";
 
@@ -195,8 +195,8 @@ void Follower::propose(LocalVm& vm, const Step& step) {
     vm.holds.unsure = definition_.unsure;
 }
 
-/// Each second while the VM runs, and once more after its end. A VM that migrates takes its state
-/// along.
+/// Saves each second while the VM runs, and once more after its end. A live migration carries the
+/// state itself.
 void Follower::save_firmware(const LocalVm& vm, const Step& step) {
     const bool runs = look_.actual.is == ListedVm::Is::running;
     if (runs) ran_ = step.now;

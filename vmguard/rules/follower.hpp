@@ -19,9 +19,9 @@
 
 namespace inquest::vmguard {
 
-/// For another node to find a new disk.
+/// How long another node has to find a new disk.
 inline constexpr Duration reach_patience = std::chrono::seconds(5);
-/// A release or a move waits so long for the new definition. It waits for the mark without limit.
+/// A release or a move waits this long for the new definition, and without limit for the mark.
 inline constexpr Duration agreement_patience = std::chrono::seconds(15);
 
 class Follower {
@@ -40,7 +40,7 @@ class Follower {
 
     /// Also sets the VM's `holds`. Pre: it has a desired state.
     void step(LocalVm& vm, const Step& step);
-    /// The VM is guarded no more.
+    /// The VM is no longer guarded.
     void forget(const VmUuid& uuid, Tasks& tasks);
     void written(const LocalVm& vm, const std::string& defined);
     /// `error`: why the firmware state is not saved; nothing if it is.

@@ -195,7 +195,7 @@ struct Examined {
     std::vector<AgreedDisk> disks{};  ///< as agreed
     std::string live{};               ///< its definition as it runs here; empty: it does not
 };
-/// Nothing: the hypervisor has not answered to the end.
+/// Nothing if the hypervisor did not complete the examination.
 using ExaminedFaults = std::optional<wire::Fitness>;
 inline constexpr unsigned examinations_max = 16;
 /// The guard runs at most this many migrations at a time.

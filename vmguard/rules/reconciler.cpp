@@ -162,7 +162,7 @@ void Reconciler::receive(const wire::DefinitionPiece& piece, const Clocks& now) 
     if (text.complete || piece.offset != text.definition.size()) return;
     text.definition += piece.definition;
     text.complete = text.definition.size() == piece.definition_bytes;
-    // Pieces of two that differ do not fit together.
+    // The digest differs if the pieces belong to different definitions.
     if (text.complete && wire::definition_digest(text.definition, text.probes) != text.digest)
         text = {};
     entry.fetched = {};

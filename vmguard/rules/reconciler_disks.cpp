@@ -1,5 +1,5 @@
-// The reconciler's look at all disks of this node: which belong to guarded VMs, which other domains
-// write them, and which of the disks that other nodes ask about are here too.
+// Tracks all disks of this node: which belong to guarded VMs, which other domains write them, and
+// which of the disks that other nodes ask about are here too.
 #include "vmguard/rules/overflow.hpp"
 #include "vmguard/rules/reconciler.hpp"
 

@@ -15,7 +15,7 @@
 
 namespace inquest::vmguard {
 
-/// The question whether the guest answers elsewhere, before a start.
+/// The probe before a start, which checks whether the guest answers elsewhere.
 struct LifeProbe {
     bool is_pending = false;
     std::optional<Instant> answered{};
@@ -142,7 +142,7 @@ struct MigrationFailed {
     MoveError error{};
     Instant now{};
 };
-/// The migration of an old move runs no more.
+/// The migration of an earlier move has ended.
 struct MigrationEnded {};
 struct MoveGivenUp {
     MoveError error{};

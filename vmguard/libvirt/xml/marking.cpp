@@ -15,16 +15,16 @@ namespace {
 
 using Problems = std::vector<std::string>;
 
-/// Only what bypasses the host's cache is on the disk when the guest's process ends: all else may
-/// still be written while the guest runs elsewhere. librbd's cache is in QEMU's own memory;
+/// Only writes that bypass the host's cache are on the disk when the guest's process ends. Others
+/// may still be written while the guest runs elsewhere. librbd's cache is in QEMU's own memory, but
 /// `unsafe` ignores flushes there too.
 bool bypasses_cache(const domain::Disk& disk) {
     if (disk.source.protocol == "rbd") return disk.cache != "unsafe";
     return disk.cache == "none" || disk.cache == "directsync";
 }
 
-/// Where nothing is said QEMU would cache writes, and tell the guest of a storage that is away for
-/// a moment, which ends its file systems. Nobody has chosen that.
+/// Sets safe defaults. Without them QEMU caches writes, and passes a short storage outage to the
+/// guest as an I/O error, which breaks its file systems.
 void settle_driver(pugi::xml_node disk) {
     pugi::xml_node driver = disk.child("driver");
     if (!driver) {

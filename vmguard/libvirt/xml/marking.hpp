@@ -1,8 +1,8 @@
-// What the XML of a domain says that matters to its guard: whether it can be started on any node,
-// and whether it would write after its node is lost.
+// Checks the XML of a domain: whether it can be started on any node, and whether it would write
+// after its node is lost.
 //
-// Pure. libvirt's own format (libvirt.org/formatdomain.html) is taken as it is; only the mark that
-// it is guarded is added, and the cache of a disk where nothing is said about it.
+// Pure. libvirt's format (libvirt.org/formatdomain.html) is kept. Only the guard's mark is added,
+// and the cache mode of a disk that has none.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
@@ -25,13 +25,13 @@ inline constexpr const char* mark_element = "<guarded/>";
 
 /// The element in the namespace handover_uri.
 std::string to_text(const Handover& handover);
-/// Nothing where the element is none.
+/// Nothing if the text is not a handover element.
 std::optional<Handover> parse_handover(std::string_view element);
 
 /// The XML that this VM is to be defined as, with its mark; or why it must not be started.
 tl::expected<std::string, std::string> startable(std::string_view xml, const VmUuid& uuid);
 
-/// An edited definition as the ledger is to have it: marked, and with disks that bypass the host's
+/// An edited definition as the ledger will store it: marked, and with disks that bypass the host's
 /// cache whatever the edit says.
 std::string as_guarded(std::string_view xml);
 
@@ -41,8 +41,8 @@ std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks);
 /// An error if the start is known to use a disk other than the agreed one.
 std::optional<std::string> wrong_disk(const ActionRequest& start, const domain::Identify& identify);
 
-/// The answer to whoever would have it guarded: all that hinders it, and its XML as the ledger is
-/// to have it. The piece of it is that from `offset` on.
+/// The answer to `inquest vm guard`: all problems of the VM, and the piece from `offset` on of the
+/// XML that the ledger will store.
 wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset);
 
 }  // namespace inquest::vmguard
