@@ -1,5 +1,6 @@
 #include "heartbeat/cli/commands/vm_mover.hpp"
 
+#include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
 #include "heartbeat/cli/client/catching_up.hpp"
@@ -88,7 +89,8 @@ MoveState Mover::follow(Watched& watched, const Json& vms, Waiting& waiting) con
         watched.printed = state.text;
         watched.progress_due = now + progress_interval;
     }
-    return {Stage::waiting, watched.move.vm + " to leave " + watched.move.from};
+    return {Stage::waiting, fmt::format("the migration of {} from {} to {}", watched.move.vm,
+                                        watched.move.from, watched.move.to)};
 }
 
 Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields yields,
@@ -127,12 +129,11 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
         }
         if (open.empty()) return ended;
         if (!waiting.goes_on(blocker))
-            return tl::unexpected(waiting.ended(
-                what,
-                fmt::format("it is agreed on, and continues without this command: see `inquest "
-                            "explain {}`",
-                            open.front().move.vm),
-                wire::Exit::failed));
+            return tl::unexpected(
+                waiting.ended(what,
+                              "the move continues without this command; see `inquest explain " +
+                                  shell_word(open.front().move.vm) + "`",
+                              wire::Exit::failed));
     }
 }
 

@@ -43,11 +43,11 @@ Or<Json> await(const Command& command, const Json& before, BlockerOf blocker_of,
             vm == nullptr ? reply.error().error.what : blocker_of(*vm);
         if (!blocker) return *vm;
         if (!waiting.goes_on(*blocker))
-            return tl::unexpected(waiting.ended(
-                what,
-                "it is agreed on, and continues without this command: see `inquest explain " +
-                    shell_word(text_of(vm == nullptr ? before : *vm, "name")) + "`",
-                wire::Exit::failed));
+            return tl::unexpected(
+                waiting.ended(what,
+                              "the cluster continues without this command; see `inquest explain " +
+                                  shell_word(text_of(vm == nullptr ? before : *vm, "name")) + "`",
+                              wire::Exit::failed));
     }
 }
 
