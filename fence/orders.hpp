@@ -1,8 +1,8 @@
-// Carries out what inquestd orders: begins an order when its turn has come, runs the agents that
-// its plan asks for, keeps its time, and gives its one last answer.
+// Runs the fence requests (orders) of inquestd. It starts each when the schedule allows, runs the
+// agent calls of its plan, enforces its timeout, and sends exactly one final result.
 //
-// It decides nothing about nodes. It does see to it that an answer of `off` is a proof, that no
-// order lasts longer than it may, and that nothing of it runs any more once it is answered.
+// It makes no decision about nodes. It guarantees that a result of `off` is verified, that no order
+// outlasts its timeout, and that no process of an order survives its result.
 #pragma once
 
 #include "fence/plans.hpp"

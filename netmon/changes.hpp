@@ -20,8 +20,8 @@ struct Change {
 
 /// The core's event for `change`, whose reason it borrows.
 inline Event event_of(const Change& change) {
-    if (change.good) return LocalHalfGood{change.path};
-    return LocalHalfBroken{change.path, change.reason};
+    if (change.good) return LocalSideGood{change.path};
+    return LocalSideBroken{change.path, change.reason};
 }
 
 /// Remembers what was said of every path, so that only news are told.

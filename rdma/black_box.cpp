@@ -17,7 +17,7 @@ char shown(std::byte byte) {
 
 }  // namespace
 
-void write_down(std::string_view line, std::span<std::byte> area) {
+void record_log_line(std::string_view line, std::span<std::byte> area) {
     const auto text = area.subspan(header_bytes);
     std::uint64_t written = wire::load_u64(area.data());
     for (const char letter : line.substr(0, std::min(box_line_bytes_max, text.size() - 1)))

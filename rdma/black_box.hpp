@@ -18,7 +18,7 @@ namespace inquest::rdma {
 inline constexpr std::size_t box_line_bytes_max = 300;
 
 /// Pre: the area has room for a few lines. Whoever reads meanwhile may see half a line.
-void write_down(std::string_view line, std::span<std::byte> area);
+void record_log_line(std::string_view line, std::span<std::byte> area);
 
 /// The newest `most` lines, oldest first; any bytes are answered. What is no text is shown as '?'.
 std::vector<std::string> read_box(std::span<const std::byte> area, std::size_t most);

@@ -99,8 +99,8 @@ void CardPath::show(PulseBytes pulse) {
     if (line_ != nullptr) std::copy(pulse.begin(), pulse.end(), line_->shown.bytes.begin());
 }
 
-void CardPath::write_down(std::string_view line) {
-    if (line_ != nullptr) rdma::write_down(line, line_->shown.box());
+void CardPath::record_log_line(std::string_view line) {
+    if (line_ != nullptr) rdma::record_log_line(line, line_->shown.box());
 }
 
 void CardPath::want_last_words(MemberId of) {

@@ -65,7 +65,7 @@ class CardPath {
 
     /// What the others read here from now on: the pulse, and the last of all lines.
     void show(PulseBytes pulse);
-    void write_down(std::string_view line);
+    void record_log_line(std::string_view line);
     /// Has a peer's last lines read, as soon as its memory answers.
     void want_last_words(MemberId of);
 

@@ -59,7 +59,8 @@ void Guard::check_images(const VmUuid& uuid, const std::string& definition) {
                                               find = hypervisor_->image_finder()] {
         const bool is_out = ceph::is_shut_out(ceph::ask_images(find(definition), ceph_patience));
         return [this, uuid, is_out] {
-            reconciler_.checked_images(uuid, is_out ? ShutOut::yes : ShutOut::no, read_clocks());
+            reconciler_.checked_images(uuid, is_out ? Blocklisted::yes : Blocklisted::no,
+                                       read_clocks());
             act_soon();
         };
     });

@@ -14,7 +14,7 @@ constexpr Duration bad_peer_tested_each = std::chrono::minutes(1);
 void PeerTests::follow(const wire::DesiredState& desired) {
     const bool owns =
         std::any_of(desired.vms.begin(), desired.vms.end(), [](const wire::DesiredVm& vm) {
-            return vm.part == wire::VmPart::run || vm.part == wire::VmPart::leave;
+            return vm.goal == wire::VmGoal::run || vm.goal == wire::VmGoal::leave;
         });
     std::map<wire::MigrationPeer, Test> kept;
     for (const wire::MigrationPeer& peer : desired.peers) {

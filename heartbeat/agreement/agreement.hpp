@@ -32,7 +32,7 @@ namespace inquest::agreement {
 /// Counts the messages that were dropped since the start.
 struct Refusals {
     std::uint64_t malformed = 0;
-    std::uint64_t not_for_us = 0;  ///< from a stranger, or meant for the coordinator
+    std::uint64_t not_for_us = 0;  ///< from a non-member, or meant for the coordinator
 };
 
 class Agreement {

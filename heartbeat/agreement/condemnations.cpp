@@ -11,8 +11,8 @@ namespace {
 
 using Round = Condemnations::Context;
 
-bool knows_its_losses(const Round& round, MemberId member) {
-    return round.vms.knows_its_losses(round.fencing.step.replica(), round.followers, member);
+bool has_applied_vm_losses(const Round& round, MemberId member) {
+    return round.vms.has_applied_vm_losses(round.fencing.step.replica(), round.followers, member);
 }
 
 /// Null unless the core hears the condemned member again.
@@ -37,7 +37,7 @@ void acquit_heard_members(const Round& round) {
     Step& step = round.fencing.step;
     if (!step.replica().is_all_committed()) return;
     for (const AcquitProposal& proposal : round.fencing.proposals.acquit) {
-        if (!knows_its_losses(round, proposal.member)) continue;
+        if (!has_applied_vm_losses(round, proposal.member)) continue;
         if (round.attempts.has_manual_fence_due(round.fencing, proposal.member)) continue;
         step.propose_if_valid(acquittal(round, proposal));
     }
@@ -49,7 +49,7 @@ void record_expired_watchdogs(const Round& round) {
     Step& step = round.fencing.step;
     for (const ElapsedProposal& proposal : round.fencing.proposals.elapsed) {
         const bool is_heard = heard_again(round, proposal.member) != nullptr;
-        if (is_heard && knows_its_losses(round, proposal.member)) continue;
+        if (is_heard && has_applied_vm_losses(round, proposal.member)) continue;
         if (!step.replica().is_all_committed()) continue;
         step.propose_if_valid(step.replica().own_entry(
             SelfFenceElapsed{proposal.member, proposal.condemnation, proposal.waited}));
@@ -63,7 +63,7 @@ bool awaits_acquittal(const Round& round, MemberId member, const FenceWaits& wai
     if (heard == nullptr) return false;
     const Replica& replica = round.fencing.step.replica();
     const EntryRefusal refusal = check(replica.state, acquittal(round, *heard));
-    if (knows_its_losses(round, member)) return refusal == EntryRefusal::too_soon;
+    if (has_applied_vm_losses(round, member)) return refusal == EntryRefusal::too_soon;
     return (refusal == EntryRefusal::none || refusal == EntryRefusal::too_soon) &&
            waits.ended < reports_missed_max * replica.settings.report_interval;
 }
@@ -75,8 +75,10 @@ void Condemnations::propose(const Context& context) const {
     acquit_heard_members(context);
     record_expired_watchdogs(context);
     for (const CondemnProposal& one : proposals.condemn) condemn(context, one, Cause::silence);
-    for (const CondemnProposal& one : proposals.if_off) condemn(context, one, Cause::power_off);
-    for (const CondemnProposal& one : proposals.if_owner) condemn(context, one, Cause::no_lease);
+    for (const CondemnProposal& one : proposals.condemn_if_off)
+        condemn(context, one, Cause::power_off);
+    for (const CondemnProposal& one : proposals.condemn_if_owner)
+        condemn(context, one, Cause::no_lease);
     context.attempts.advance(context.fencing, [&](MemberId member, const FenceWaits& waits) {
         return awaits_acquittal(context, member, waits);
     });
@@ -84,7 +86,7 @@ void Condemnations::propose(const Context& context) const {
 
 /// The bus announces a new boot before its first heartbeat. The silence of the previous boot must
 /// not count against it.
-bool Condemnations::has_had_time(const Replica& replica, MemberId member) const {
+bool Condemnations::is_boot_old_enough(const Replica& replica, MemberId member) const {
     const auto known = boots_known_.find(member);
     const Instant since = known == boots_known_.end() ? older_boots_known_ : known->second;
     return replica.now >= after(since, replica.state.timing.condemn_after);
@@ -94,7 +96,7 @@ bool Condemnations::has_evidence(const Context& context, const AgreedMember& mem
                                  const CondemnProposal& proposal, Cause cause) const {
     const Replica& replica = context.fencing.step.replica();
     switch (cause) {
-        case Cause::silence: return has_had_time(replica, member.id);
+        case Cause::silence: return is_boot_old_enough(replica, member.id);
         case Cause::power_off:
             return owns_any(replica.state, member.id) &&
                    context.fencing.power.is_off_since(replica.state, member,
@@ -102,7 +104,7 @@ bool Condemnations::has_evidence(const Context& context, const AgreedMember& mem
         case Cause::no_lease: break;
     }
     // Without a coordinator the member could neither report a new boot nor follow the voters.
-    return owns_any(replica.state, member.id) && has_had_time(replica, member.id) &&
+    return owns_any(replica.state, member.id) && is_boot_old_enough(replica, member.id) &&
            replica.now >= after(replica.coordinator_since, own_report_time);
 }
 

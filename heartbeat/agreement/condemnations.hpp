@@ -33,7 +33,7 @@ class Condemnations {
     void forget_removed(const ClusterState& state);
 
  private:
-    bool has_had_time(const Replica& replica, MemberId member) const;
+    bool is_boot_old_enough(const Replica& replica, MemberId member) const;
     bool has_evidence(const Context& context, const AgreedMember& member,
                       const CondemnProposal& proposal, Cause cause) const;
     void condemn(const Context& context, const CondemnProposal& proposal, Cause cause) const;

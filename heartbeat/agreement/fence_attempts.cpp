@@ -79,7 +79,7 @@ FenceWaits FenceAttempts::waits_of(const AgreedMember& target, Instant now) {
     if (!condemnation.attempt) return waits;
     const FenceAttempt& attempt = *condemnation.attempt;
     waits.begun = known_for(attempt.index, now);
-    const bool is_void = !awaits_device(attempt) && !proves_itself(target);
+    const bool is_void = !awaits_device(attempt) && !can_self_fence(target);
     if (is_void || has_failed(attempt) || is_complete(attempt))
         waits.ended = elapsed(attempt.index, Since::ended, now);
     return waits;
@@ -96,21 +96,21 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
                                                       const FenceWaits& waits) const {
     const Replica& replica = context.step.replica();
     const Condemnation& condemnation = *target.condemnation;
-    // A frozen member sends heartbeats, but never learns of its order. It comes last, whatever its
-    // probes have said.
-    const auto gets_orders = [&](MemberId member) { return replica.is_responsive(member); };
+    // A member with a full or hung state disk, or too old a release, still sends heartbeats but
+    // never learns of its order. So it comes last, whatever its probes have reported.
+    const auto is_responsive = [&](MemberId member) { return replica.is_responsive(member); };
     FenceExecutors executors;
     for (const bool is_first : {true, false}) {
-        for (const MemberId member : context.proposals.fit) {
-            if (gets_orders(member) == is_first) executors.push_back(member);
+        for (const MemberId member : context.proposals.executors) {
+            if (is_responsive(member) == is_first) executors.push_back(member);
         }
     }
     std::vector<DeviceProbe> probes = probes_;
-    for (DeviceProbe& probe : probes) probe.ready = probe.ready && gets_orders(probe.by);
-    const FenceContext means{executors, probes, context.power.level_off(replica, target)};
+    for (DeviceProbe& probe : probes) probe.ready = probe.ready && is_responsive(probe.by);
+    const FenceContext planning{executors, probes, context.power.level_off(replica, target)};
     auto begun = context.orders.is_in_boot_grace(replica, condemnation)
                      ? std::nullopt
-                     : next_fence(replica.state, target, means, waits);
+                     : next_fence(replica.state, target, planning, waits);
     const auto age = holds_.last_fence_age(replica.state, condemnation.index, replica.now);
     std::optional<ClusterEntry> entry;
     if (begun) {

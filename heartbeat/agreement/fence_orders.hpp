@@ -1,8 +1,10 @@
-// The orders to this node's own fence devices. An attempt in the state names the member that runs
-// each device, so a change of coordinator neither loses nor repeats an order.
+// Issues this node's fence orders. An order is one request to inquest-fenced to run a device. An
+// attempt in the state names the member that runs each device, so a change of coordinator neither
+// loses nor repeats an order.
 //
-// A stale state may hold an attempt whose target has long been well. So an order leaves only while
-// the state is confirmed as current, and the caller commits a NoChange while needs_barrier().
+// A stale state may hold an attempt whose target has long since recovered. So an order is issued
+// only while the state is confirmed as current, and the caller commits a NoChange while
+// needs_barrier().
 #pragma once
 
 #include "heartbeat/agreement/step.hpp"

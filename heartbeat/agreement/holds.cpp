@@ -20,9 +20,9 @@ constexpr std::int64_t head_start_seconds_max = std::int64_t{366} * 24 * 3600;
 bool is_unexplained(const ClusterState& state, const AgreedMember& condemned) {
     const Condemnation& stands = *condemned.condemnation;
     const bool went_alone = stands.hold == Hold::none || stands.hold == Hold::storm;
-    const bool is_spared =
-        went_alone && !state.devices.empty() && !is_proof_awaited(state, condemned);
-    return !is_accounted_for(stands) && !is_spared;
+    const bool is_exempt_from_fencing =
+        went_alone && !state.devices.empty() && !is_receipt_needed(state, condemned);
+    return !is_accounted_for(stands) && !is_exempt_from_fencing;
 }
 
 /// Does that member's absence suggest a common cause?
@@ -34,7 +34,8 @@ bool is_missing(const Holds::Context& context, const AgreedMember& other) {
     if (other.condemnation) return is_unexplained(context.state, other);
     const auto is_it = [&](const CondemnProposal& proposal) { return proposal.member == other.id; };
     return ledger::contains(proposals.lost, other.id) ||
-           (std::any_of(proposals.if_owner.begin(), proposals.if_owner.end(), is_it) &&
+           (std::any_of(proposals.condemn_if_owner.begin(), proposals.condemn_if_owner.end(),
+                        is_it) &&
             context.state.level >= 1 && owns_any(context.state, other.id));
 }
 
@@ -116,7 +117,7 @@ std::optional<HoldSet> Holds::review(const Context& context, const AgreedMember&
     const bool is_one_back =
         std::any_of(review.missing.begin(), review.missing.end(), [&](MemberId other) {
             return std::count(missing.begin(), missing.end(), other) == 0 &&
-                   ledger::contains(context.proposals.fit, other);
+                   ledger::contains(context.proposals.executors, other);
         });
     if (is_first || is_one_back) review.held_until = after(context.now, state.timing.condemn_after);
     review.at = context.now;

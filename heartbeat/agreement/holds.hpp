@@ -13,7 +13,7 @@
 
 namespace inquest::agreement {
 
-/// Is the node proven off, or does a person have it switched off?
+/// True if the condemnation has a receipt, or an administrator has requested it.
 bool is_accounted_for(const Condemnation& condemnation);
 
 class Holds {

@@ -24,7 +24,7 @@ KnownCondemnation condemnation_of(const AgreedMember& member, Duration margin) {
                             .stage = stage_of(condemnation),
                             .receipt = condemnation.receipt,
                             .cause = condemnation.cause};
-    if (proves_itself(member))
+    if (can_self_fence(member))
         known.self_fence_wait = self_fence_wait(*member.self_fencing, margin);
     return known;
 }

@@ -25,7 +25,8 @@ bool is_in_use(const ClusterState& state) { return state.level >= 1 && state.arm
 
 /// Does a VM wait for what becomes of this member?
 bool is_awaited(const ClusterState& state, const AgreedMember& member, const Contacts& contacts) {
-    if (!ledger::contains(contacts.missed, member.id) || is_spared(state, member)) return false;
+    if (!ledger::contains(contacts.missed, member.id) || is_exempt_from_fencing(state, member))
+        return false;
     // An attempt that the guard against storms has let pass needs no witness any more.
     if (member.condemnation && (state.level < 3 || is_counted(state, *member.condemnation)))
         return false;
@@ -35,7 +36,7 @@ bool is_awaited(const ClusterState& state, const AgreedMember& member, const Con
 }  // namespace
 
 bool PowerWitness::said_on(const Notes& notes, const AgreedMember& member) {
-    return notes.answered_on.value_or(has_said_on(member, notes.device.name));
+    return notes.answered_on.value_or(has_reported_on(member, notes.device.name));
 }
 
 /// Another boot, or another definition of the device, voids its earlier answers.
@@ -43,7 +44,7 @@ PowerWitness::Notes& PowerWitness::notes_of(const AgreedMember& member, const Fe
     Notes& notes = notes_[{member.id, device.name}];
     if (notes.incarnation != member.incarnation || notes.device != device)
         notes = {.device = device, .incarnation = member.incarnation};
-    if (notes.answered_on == has_said_on(member, device.name)) notes.answered_on.reset();
+    if (notes.answered_on == has_reported_on(member, device.name)) notes.answered_on.reset();
     if (!notes.answered_on) notes.report_due.reset();
     return notes;
 }
@@ -85,7 +86,7 @@ std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Conta
         Notes& notes = notes_of(member, device);
         const bool is_proven = member.condemnation && member.condemnation->receipt != Receipt::none;
         if (ledger::contains(contacts.heard, member.id)) notes.seen_off.reset();
-        if (is_any_awaited && !is_proven && !is_spared(state, member) &&
+        if (is_any_awaited && !is_proven && !is_exempt_from_fencing(state, member) &&
             ledger::contains(contacts.missed, member.id))
             notes.missed_since = notes.missed_since.value_or(now);
         else

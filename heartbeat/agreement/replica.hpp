@@ -24,7 +24,8 @@ struct Replica {
     Replica(const Settings& given, ledger::Restored restored, ClusterState snapshot, Instant start);
 
     MemberId self() const { return settings.ledger.self; }
-    /// It takes no part: its disk takes no writes, or its program is too old.
+    /// True if this member takes no part in Raft: its disk accepts no writes, or its release is too
+    /// old.
     bool frozen() const { return space != DiskStatus::Space::enough || outdated.has_value(); }
     MemberId coordinator() const { return frozen() ? nobody : raft.leader(); }
     bool coordinates() const { return coordinator() == self(); }

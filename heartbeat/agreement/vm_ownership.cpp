@@ -78,8 +78,8 @@ std::optional<VmGiven> VmOwnership::next_assignment(const Replica& replica) cons
     return placement::plan_vms(replica.state, hosts(replica), replica.wall_seconds()).next;
 }
 
-bool VmOwnership::knows_its_losses(const Replica& replica, const Followers& followers,
-                                   MemberId member) const {
+bool VmOwnership::has_applied_vm_losses(const Replica& replica, const Followers& followers,
+                                        MemberId member) const {
     const AgreedMember* known = replica.state.member(member);
     // A manual fence may have replaced a condemnation that had its receipt.
     const bool is_proven =

@@ -1,5 +1,5 @@
-// Chooses the owners of VMs. Each member sends its room to all others, so that a new coordinator
-// can place a VM at once; the coordinator then asks heartbeat/placement.
+// Chooses the owners of VMs. Each member sends its free resources (RoomReport) to all others, so
+// that a new coordinator can place a VM at once; the coordinator then asks heartbeat/placement.
 //
 // The caller reports every applied entry. The class thereby knows whether a fenced member has
 // learnt which VMs it has lost.
@@ -34,8 +34,8 @@ class VmOwnership {
     std::optional<VmGiven> next_assignment(const Replica& replica) const;
     /// False while a member that has lost VMs by a receipt or a storage cut has not applied that
     /// loss. An acquittal would give it leases while its own state still names it as their owner.
-    bool knows_its_losses(const Replica& replica, const Followers& followers,
-                          MemberId member) const;
+    bool has_applied_vm_losses(const Replica& replica, const Followers& followers,
+                               MemberId member) const;
 
  private:
     std::optional<placement::HypervisorSeen> hypervisor_;

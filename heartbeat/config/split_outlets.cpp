@@ -18,7 +18,7 @@ struct LevelPower {
 };
 
 LevelPower power_of(const ClusterConfig& cluster, MemberId node, const FenceLevel& level) {
-    LevelPower power{.is_safe_anyway = has_itself(level)};
+    LevelPower power{.is_safe_anyway = has_self_fencing(level)};
     for (const FencePart& part : level) {
         const FenceDevice* device = find_in(
             cluster.devices, [&](const FenceDevice& each) { return each.name == part.device; });

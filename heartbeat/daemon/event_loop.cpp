@@ -58,7 +58,7 @@ void EventLoop::wake() {
     events_.tend(clocks);
     systemd_.update(lease_.armed(), clocks.now);
     control_.serve_waiting();
-    if (const auto notice = traffic_.take_dismissal())
+    if (const auto notice = traffic_.take_removal_notice())
         membership_.take_removal_notice(notice->sender, notice->index);
     if (is_shutting_down_ && clocks.now >= stops_at_) io_.stop();
 }
@@ -69,10 +69,11 @@ void EventLoop::receive_heartbeats(const Clocks& clocks) {
     links_.tend(clocks.now);
     traffic_.reopen(clocks.now, node, actions);
     traffic_.drain(clocks, node, actions);
-    if (const auto pill = traffic_.take_warning(); pill && membership_.is_ahead_of_ledger(*pill))
+    if (const auto pill = traffic_.take_poison_pill();
+        pill && membership_.is_ahead_of_ledger(*pill))
         core_.step(clocks.now, PoisonPillSeen{pill->index});
     for (const auto& change : traffic_.watch_devices(clocks.now, node, actions))
-        events_.report_local_half(change.path, change.good, change.reason);
+        events_.report_local_side(change.path, change.good, change.reason);
 }
 
 void EventLoop::carry_out(const Clocks& clocks) {
@@ -115,7 +116,7 @@ void EventLoop::read_links() {
     const Clocks clocks = read_clocks();
     for (const netmon::Change& change : links_.read(clocks.now)) {
         traffic_.link_changed(change, clocks.now, core_.node(), core_.actions());
-        events_.report_local_half(change.path.value, change.good, change.reason);
+        events_.report_local_side(change.path.value, change.good, change.reason);
     }
     carry_out(clocks);
 }

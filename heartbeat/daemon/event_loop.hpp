@@ -1,4 +1,4 @@
-// The event loop: it drives the core by the protocol of core/node/node.hpp.
+// The event loop. It drives the core, which is the pure class Node (core/node/node.hpp).
 //
 // At each of the core's deadlines it drains the sockets, wakes the core and carries out its
 // actions. A heartbeat does not wake the thread. It is read at the next deadline, with the kernel's

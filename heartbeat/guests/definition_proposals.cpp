@@ -14,11 +14,12 @@ void DefinitionProposals::take(const wire::DefinitionProposal& proposal) {
     open.proposal = proposal;
 }
 
-void DefinitionProposals::press(const ClusterState& state, const LedgerRequests& requests) {
-    if (std::exchange(is_pressing_, true)) return;
+void DefinitionProposals::submit_pending(const ClusterState& state,
+                                         const LedgerRequests& requests) {
+    if (std::exchange(is_submitting_, true)) return;
     for (auto one = open_.begin(); one != open_.end();)
         one = advance(state, requests, one->second) ? std::next(one) : open_.erase(one);
-    is_pressing_ = false;
+    is_submitting_ = false;
 }
 
 bool DefinitionProposals::stands(const ClusterState& state,
@@ -31,9 +32,9 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
                                   Open& open) {
     using Stage = agreement::RequestStatus::Stage;
     if (open.request) {
-        const auto handling = requests.handling(*open.request);
-        if (handling && handling->stage == Stage::waiting) return true;
-        if (!handling || handling->outcome != EntryRefusal::none) return false;
+        const auto progress = requests.progress(*open.request);
+        if (progress && progress->stage == Stage::waiting) return true;
+        if (!progress || progress->outcome != EntryRefusal::none) return false;
         open.request.reset();
     }
     const wire::DefinitionProposal& proposal = open.proposal;

@@ -15,10 +15,10 @@
 namespace inquest::guests {
 
 struct LedgerRequests {
-    /// Asks the cluster to agree on it, and gives the request's number.
+    /// Submits the entry to the ledger, and returns the request's id.
     std::function<RequestId(ClusterEntry::Body)> ask;
-    /// The state of a request; nothing where it is forgotten.
-    std::function<std::optional<agreement::RequestStatus>(RequestId)> handling;
+    /// The status of a request; nullopt if it is no longer known.
+    std::function<std::optional<agreement::RequestStatus>(RequestId)> progress;
 };
 
 class DefinitionProposals {
@@ -26,8 +26,8 @@ class DefinitionProposals {
     explicit DefinitionProposals(ThisBoot here) : here_(here) {}
 
     void take(const wire::DefinitionProposal& proposal);
-    /// Asks for the next entries that the state does not show yet.
-    void press(const ClusterState& state, const LedgerRequests& requests);
+    /// Submits the next entries that the state does not show yet.
+    void submit_pending(const ClusterState& state, const LedgerRequests& requests);
 
  private:
     struct Open {
@@ -43,7 +43,7 @@ class DefinitionProposals {
     ThisBoot here_;
     DefinitionDigests digests_;
     std::map<VmUuid, Open> open_;
-    bool is_pressing_ = false;  ///< a request may change the state at once
+    bool is_submitting_ = false;  ///< a request may change the state at once
 };
 
 }  // namespace inquest::guests

@@ -10,17 +10,17 @@
 namespace inquest::guests {
 namespace {
 
-/// Owned by a boot of this machine under the kernel that runs now: its guest may be here.
+/// True if the owner is this node under the running kernel, so that the VM's process may be here.
 bool is_this_kernels(const VmOwner& owner, const ThisBoot& here) {
     return owner.member == here.self && owner.boot_tag == here.boot_tag;
 }
 
-/// A person wants it to go on at that member.
+/// True if the VM is requested to move to that member.
 bool is_wanted_at(const GuardedVm& vm, MemberId member) {
     return vm.at != nobody && vm.at == member && shall_run_at(vm, member);
 }
 
-/// Where its memory goes; empty: the member has no address on a network.
+/// The address that a migration to the member uses; empty if it has no IP path.
 std::string address_of(const ClusterState& state, MemberId id) {
     const AgreedMember* member = state.member(id);
     if (member == nullptr) return "";
@@ -32,7 +32,7 @@ std::string address_of(const ClusterState& state, MemberId id) {
 
 /// True if every level of its owner's plan powers the node off. A node that is only cut off from
 /// its storage keeps running beside the VM's next owner.
-bool is_proven_by_power(const ClusterState& state, const GuardedVm& vm) {
+bool is_fenced_by_power(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     return owner != nullptr && is_confirmed_by_power(state, owner->fence);
 }
@@ -41,11 +41,11 @@ bool is_proven_by_power(const ClusterState& state, const GuardedVm& vm) {
 bool is_lost_to_cut(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
     const AgreedMember* self = state.member(here.self);
     return vm.owner && is_this_kernels(*vm.owner, here) && self != nullptr && self->condemnation &&
-           lies_on(self->condemnation->cut, vm);
+           is_covered_by_cut(self->condemnation->cut, vm);
 }
 
-/// The definitions of a DesiredState share the room of the largest. The rest follow as those are
-/// done.
+/// The definitions in one DesiredState share one size limit. Those that do not fit are sent when
+/// the earlier ones are done.
 std::vector<wire::HandBack> hand_backs(const ClusterState& state, MemberId self) {
     std::vector<wire::HandBack> all;
     std::size_t room = definition_bytes_max;
@@ -101,13 +101,14 @@ bool is_saved(const GuardedVm& vm) {
     });
 }
 
-wire::DesiredVm vm_duty(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
+wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
+                              const ThisBoot& here) {
     const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
     return {.uuid = vm.uuid,
             .name = vm.name,
             .owner = owner == nullptr ? "" : owner->name,
             .epoch = vm.epoch,
-            .part = part_of(state, vm, here),
+            .goal = goal_of(state, vm, here),
             .when_isolated = when_isolated(state, vm),
             .since = owner == nullptr ? 0 : vm.owner->index,
             .drift = vm.drift.member == here.self ? vm.drift.what : VmDrift::What::none,
@@ -152,17 +153,17 @@ std::uint64_t DefinitionDigests::of(const GuardedVm& vm) {
     return known.digest;
 }
 
-wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
-    using Part = wire::VmPart;
+wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here) {
+    using Goal = wire::VmGoal;
     if (!is_owned(state, vm))
-        return is_lost_to_cut(state, vm, here) ? Part::foreign : Part::unowned;
+        return is_lost_to_cut(state, vm, here) ? Goal::foreign : Goal::unowned;
     if (!is_this_kernels(*vm.owner, here))
-        return is_wanted_at(vm, here.self) ? Part::arrive : Part::foreign;
-    if (vm.owner->incarnation != here.incarnation) return Part::stop;
-    if (shall_run_at(vm, here.self)) return Part::run;
-    if (!is_wanted_at(vm, vm.at)) return Part::stop;
+        return is_wanted_at(vm, here.self) ? Goal::arrive : Goal::foreign;
+    if (vm.owner->incarnation != here.incarnation) return Goal::stop;
+    if (shall_run_at(vm, here.self)) return Goal::run;
+    if (!is_wanted_at(vm, vm.at)) return Goal::stop;
     // No other node may own a VM that has drifted. From level 3 on its guard ends the move.
-    return vm.drift.what == VmDrift::What::none || state.level >= 3 ? Part::leave : Part::run;
+    return vm.drift.what == VmDrift::What::none || state.level >= 3 ? Goal::leave : Goal::run;
 }
 
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm) {
@@ -173,7 +174,7 @@ wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm)
         case OnIsolation::stop: break;
         case OnIsolation::pause: return wire::WhenIsolated::pause;
         case OnIsolation::keep_running:
-            if (is_proven_by_power(state, vm)) return wire::WhenIsolated::keep_running;
+            if (is_fenced_by_power(state, vm)) return wire::WhenIsolated::keep_running;
             break;
     }
     return wire::WhenIsolated::stop;
@@ -196,9 +197,9 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         .peers = migration_peers(state, here.self, hosts)};
     std::optional<placement::Fit> fit;  // only a move needs it
     for (const GuardedVm& vm : state.vms.list) {
-        wire::DesiredVm& one = desired.vms.emplace_back(vm_duty(state, vm, here));
+        wire::DesiredVm& one = desired.vms.emplace_back(desired_vm_of(state, vm, here));
         one.domain = digests.of(vm);
-        if (one.part != wire::VmPart::leave) continue;
+        if (one.goal != wire::VmGoal::leave) continue;
         if (!fit) fit.emplace(state, hosts);
         const AgreedMember* target = state.member(vm.at);
         one.to = address_of(state, vm.at);
@@ -215,34 +216,35 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
 }
 
 placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
-                                          const std::optional<wire::GuardStatus>& presence,
+                                          const std::optional<wire::GuardStatus>& guard_status,
                                           const wire::Fitness* fitness, std::uint8_t guard_level,
                                           bool leased) {
-    if (!presence) return {};
-    placement::HypervisorSeen seen{.ready = leased && presence->error.empty(),
-                                   .memory = presence->memory,
-                                   .vcpus = presence->vcpus,
+    if (!guard_status) return {};
+    placement::HypervisorSeen seen{.ready = leased && guard_status->error.empty(),
+                                   .memory = guard_status->memory,
+                                   .vcpus = guard_status->vcpus,
                                    .examines_arrivals = guard_level >= 2};
     if (fitness != nullptr) seen.findings = placement_findings(*fitness, state, self);
-    for (const wire::VmStatus& vm : presence->vms) {
+    for (const wire::VmStatus& vm : guard_status->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }
-    if (!presence->shuts_down) return seen;
-    // It takes only a guest that has migrated in already, and shuts that one down in order.
+    if (!guard_status->shuts_down) return seen;
+    // A node that shuts down accepts only a VM that has already migrated in, and stops it cleanly.
     seen.memory = {.total_mib = seen.memory.total_mib};
-    seen.ready = seen.ready && std::any_of(presence->vms.begin(), presence->vms.end(),
+    seen.ready = seen.ready && std::any_of(guard_status->vms.begin(), guard_status->vms.end(),
                                            [](const wire::VmStatus& vm) { return vm.epoch == 0; });
     return seen;
 }
 
-bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& presence,
+bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& guard_status,
                        const ThisBoot& here) {
-    if (presence.guests != RunningVms::some || presence.vms.size() >= guarded_vms_max) return false;
-    // Of guests that are not named nothing is known.
-    const bool names_any = std::any_of(presence.vms.begin(), presence.vms.end(),
+    if (guard_status.guests != RunningVms::some || guard_status.vms.size() >= guarded_vms_max)
+        return false;
+    // Nothing is known about VMs that the status does not list.
+    const bool names_any = std::any_of(guard_status.vms.begin(), guard_status.vms.end(),
                                        [](const auto& seen) { return wire::may_run(seen.state); });
     return names_any &&
-           std::all_of(presence.vms.begin(), presence.vms.end(), [&](const auto& seen) {
+           std::all_of(guard_status.vms.begin(), guard_status.vms.end(), [&](const auto& seen) {
                if (!wire::may_run(seen.state)) return true;
                const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here);
                return vm != nullptr &&
@@ -269,9 +271,9 @@ std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::Mo
 }
 
 std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
-                                                  const wire::GuardStatus& presence) {
+                                                  const wire::GuardStatus& guard_status) {
     std::vector<wire::MoveEnd> ends;
-    for (const wire::VmStatus& seen : presence.vms) {
+    for (const wire::VmStatus& seen : guard_status.vms) {
         const GuardedVm* vm = vms.vm(seen.uuid);
         if (vm == nullptr || seen.state != wire::VmState::running) continue;
         wire::MoveEnd end{.uuid = vm->uuid, .epoch = seen.epoch, .move = vm->move.index};

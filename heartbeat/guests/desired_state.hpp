@@ -29,7 +29,7 @@ struct ThisBoot {
     std::uint32_t boot_tag = 0;
 };
 
-/// The digests of all that VMs are started from, so that no text is read twice.
+/// Caches the digest of each VM's definition and probe addresses, so that each is hashed once.
 class DefinitionDigests {
  public:
     std::uint64_t of(const GuardedVm& vm);
@@ -47,37 +47,37 @@ class DefinitionDigests {
 const GuardedVm* owned_here(const GuardedVms& vms, const VmUuid& uuid, std::uint64_t epoch,
                             const ThisBoot& here);
 
-/// What a VM is to this boot.
-wire::VmPart part_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here);
+/// What this boot of the node must do with the VM.
+wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisBoot& here);
 
-/// What becomes of it on this node when the lease ends.
+/// What the guard does with the VM when the lease ends.
 wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm);
 
 /// The caller fills in the lease, the acknowledged failures and the other nodes' disk reports.
 wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& here,
                                     DefinitionDigests& digests, const placement::Hosts& hosts = {});
 
-/// What placement is to know of this node. `fitness`: the newest of any age, or null.
+/// This node's input to placement. `fitness`: the newest of any age, or null.
 placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
-                                          const std::optional<wire::GuardStatus>& presence,
+                                          const std::optional<wire::GuardStatus>& guard_status,
                                           const wire::Fitness* fitness, std::uint8_t guard_level,
                                           bool leased);
 
 /// True if VMs run here, and all of them may keep running without a lease.
-bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& presence,
+bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& guard_status,
                        const ThisBoot& here);
 
 /// The release that this report implies, if the ledger still has this boot's ownership.
 std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmStatus& seen,
                                      const ThisBoot& here);
-/// The move that has failed by this report; nothing where the ledger knows that already.
+/// The failed move that this report implies; nullopt if the ledger already shows it.
 std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
                                            const ThisBoot& here);
 /// A guard of release 0.3 never receives a move that must not restart its VM, and reports no end of
 /// it. The daemon reports these ends in its place, once the VM runs undisturbed.
 std::vector<wire::MoveEnd> move_ends_of_old_guard(const GuardedVms& vms,
-                                                  const wire::GuardStatus& presence);
-/// The same for a failed start or an unexpected end; nothing if it is committed already.
+                                                  const wire::GuardStatus& guard_status);
+/// The entry for a failed start or an unexpected stop; nullopt if it is already committed.
 std::optional<VmFailed> failure_of(const GuardedVms& vms, const wire::VmFailureReport& failure,
                                    const ThisBoot& here);
 

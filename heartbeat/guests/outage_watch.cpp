@@ -25,7 +25,7 @@ Duration own_reset_time(const ClusterState& state, const AgreedMember& member) {
 /// The parts of a level run in parallel. A manual confirmation has no time limit, and adds nothing.
 Duration level_time(const ClusterState& state, const AgreedMember& member,
                     const FenceLevel& level) {
-    Duration longest = has_itself(level) ? own_reset_time(state, member) : Duration::zero();
+    Duration longest = has_self_fencing(level) ? own_reset_time(state, member) : Duration::zero();
     for (const FencePart& part : level) {
         if (const FenceDevice* device = state.device(part.device))
             longest = std::max(longest, device->timeout + fence_answer_time);

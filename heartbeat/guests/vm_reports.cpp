@@ -13,31 +13,32 @@ namespace {
 
 /// The limit on concurrent requests. A commit takes milliseconds, and others need the ledger too.
 constexpr std::size_t releases_max = 16;
-/// A UPS shuts all nodes down at once: the others have reported that by then.
+/// A UPS shuts all nodes down at once. Wait this long for the others to report their shutdown, so
+/// that no VM moves to one of them.
 constexpr Duration others_report_within = std::chrono::milliseconds(900);
 
 }  // namespace
 
-void VmReports::take(const std::optional<wire::GuardStatus>& presence) {
+void VmReports::take(const std::optional<wire::GuardStatus>& guard_status) {
     // A restarted guard numbers its failures from one.
-    if (!presence) {
-        failures_heard_ = 0;
+    if (!guard_status) {
+        failures_acked_ = 0;
         failing_.reset();
     }
-    presence_ = presence;
+    guard_status_ = guard_status;
 }
 
-void VmReports::press(const ClusterState& state) {
-    proposals_.press(state, requests_);
-    if (!presence_) return;
-    press_releases(state);
-    press_failed_moves(state);
-    press_failure(state);
-    press_hand_backs(state);
+void VmReports::submit_pending(const ClusterState& state) {
+    proposals_.submit_pending(state, requests_);
+    if (!guard_status_) return;
+    submit_releases(state);
+    submit_failed_moves(state);
+    submit_failure(state);
+    submit_hand_backs(state);
 }
 
-void VmReports::hand_over(const ClusterState& state, const placement::Hosts& hosts, Instant now) {
-    if (!presence_ || !presence_->shuts_down) return;
+void VmReports::evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now) {
+    if (!guard_status_ || !guard_status_->shuts_down) return;
     if (!shuts_down_since_) shuts_down_since_ = now;
     if (now < after(*shuts_down_since_, others_report_within)) return;
     std::erase_if(departing_, [&](const auto& one) { return !is_waiting(one.second); });
@@ -48,20 +49,20 @@ void VmReports::hand_over(const ClusterState& state, const placement::Hosts& hos
 }
 
 bool VmReports::is_waiting(RequestId request) const {
-    const auto handling = requests_.handling(request);
-    return handling && handling->stage == agreement::RequestStatus::Stage::waiting;
+    const auto progress = requests_.progress(request);
+    return progress && progress->stage == agreement::RequestStatus::Stage::waiting;
 }
 
-void VmReports::press_releases(const ClusterState& state) {
+void VmReports::submit_releases(const ClusterState& state) {
     std::erase_if(releasing_, [&](const auto& one) { return !is_waiting(one.second); });
-    for (const wire::VmStatus& seen : presence_->vms) {
+    for (const wire::VmStatus& seen : guard_status_->vms) {
         if (releasing_.size() >= releases_max) return;
         if (releasing_.contains(seen.uuid)) continue;
         auto release = release_of(state.vms, seen, here_);
         if (!release) continue;
         if (state.level >= 1) release->how = wire::presentable(seen.why, last_stop_bytes_max);
-        const auto end = std::ranges::find(presence_->moves, seen.uuid, &wire::MoveEnd::uuid);
-        const AgreedMember* target = end == presence_->moves.end()
+        const auto end = std::ranges::find(guard_status_->moves, seen.uuid, &wire::MoveEnd::uuid);
+        const AgreedMember* target = end == guard_status_->moves.end()
                                          ? nullptr
                                          : state.member(std::string_view(end->migrated_to));
         if (target != nullptr && state.level >= 3) {
@@ -72,10 +73,10 @@ void VmReports::press_releases(const ClusterState& state) {
     }
 }
 
-void VmReports::press_failed_moves(const ClusterState& state) {
+void VmReports::submit_failed_moves(const ClusterState& state) {
     if (state.level < 3) return;
     std::erase_if(ending_moves_, [&](const auto& one) { return !is_waiting(one.second); });
-    for (const wire::MoveEnd& end : presence_->moves) {
+    for (const wire::MoveEnd& end : guard_status_->moves) {
         if (ending_moves_.size() >= releases_max) return;
         auto failed =
             ending_moves_.contains(end.uuid) ? std::nullopt : failed_move_of(state.vms, end, here_);
@@ -85,9 +86,9 @@ void VmReports::press_failed_moves(const ClusterState& state) {
     }
 }
 
-void VmReports::press_hand_backs(const ClusterState& state) {
+void VmReports::submit_hand_backs(const ClusterState& state) {
     std::erase_if(handing_back_, [&](const auto& one) { return !is_waiting(one.second); });
-    const std::vector<std::uint64_t>& done = presence_->handed_back;
+    const std::vector<std::uint64_t>& done = guard_status_->handed_back;
     std::vector<VmHandedBack> pending;
     for (const UnguardedVm& vm : state.vms.unguarded) {
         if (is_pending(vm, here_.self) && std::count(done.begin(), done.end(), vm.index) > 0)
@@ -101,9 +102,9 @@ void VmReports::press_hand_backs(const ClusterState& state) {
 }
 
 bool VmReports::has_only_own_vms(const ClusterState& state) const {
-    if (!presence_ || presence_->guests == RunningVms::unknown) return false;
+    if (!guard_status_ || guard_status_->guests == RunningVms::unknown) return false;
     return std::all_of(
-        presence_->vms.begin(), presence_->vms.end(), [&](const wire::VmStatus& seen) {
+        guard_status_->vms.begin(), guard_status_->vms.end(), [&](const wire::VmStatus& seen) {
             const GuardedVm* vm = owned_here(state.vms, seen.uuid, seen.epoch, here_);
             return vm != nullptr && is_owned(state, *vm);
         });
@@ -112,16 +113,16 @@ bool VmReports::has_only_own_vms(const ClusterState& state) const {
 /// A report that timed out is sent again.
 void VmReports::settle_failure() {
     using Stage = agreement::RequestStatus::Stage;
-    const auto handling = requests_.handling(failing_->request);
-    if (handling && handling->stage != Stage::expired) failures_heard_ = failing_->number;
+    const auto progress = requests_.progress(failing_->request);
+    if (progress && progress->stage != Stage::expired) failures_acked_ = failing_->number;
     failing_.reset();
 }
 
-void VmReports::press_failure(const ClusterState& state) {
+void VmReports::submit_failure(const ClusterState& state) {
     if (failing_ && is_waiting(failing_->request)) return;
     if (failing_) settle_failure();
-    for (wire::VmFailureReport failure : presence_->failures) {
-        if (failure.number <= failures_heard_) continue;
+    for (wire::VmFailureReport failure : guard_status_->failures) {
+        if (failure.number <= failures_acked_) continue;
         const bool has_kind = state.level >= 3 || wire::fit_to_level_2(failure);
         auto pending = has_kind ? failure_of(state.vms, failure, here_) : std::nullopt;
         if (pending) {
@@ -135,22 +136,22 @@ void VmReports::press_failure(const ClusterState& state) {
             return;
         }
         // A failure under an ended ownership is not reported.
-        failures_heard_ = failure.number;
+        failures_acked_ = failure.number;
     }
 }
 
 wire::HypervisorReport VmReports::status(Level level) const {
     wire::HypervisorReport status{.incarnation = here_.incarnation};
-    if (!presence_) {
+    if (!guard_status_) {
         status.error = guard_absent;
         return status;
     }
-    status.error = presence_->shuts_down ? wire::shutting_down : presence_->error;
+    status.error = guard_status_->shuts_down ? wire::shutting_down : guard_status_->error;
     status.ready = status.error.empty();
-    status.memory_mib = presence_->memory.total_mib;
-    status.memory_free_mib = presence_->memory.available_mib;
-    status.vcpus = presence_->vcpus;
-    status.vms = presence_->vms;
+    status.memory_mib = guard_status_->memory.total_mib;
+    status.memory_free_mib = guard_status_->memory.available_mib;
+    status.vcpus = guard_status_->vcpus;
+    status.vms = guard_status_->vms;
     // Release 0.3 cannot read `unknown`, and shows just that of a VM that is left out.
     std::erase_if(status.vms, [&](const wire::VmStatus& vm) {
         return level < 3 && vm.state == wire::VmState::unknown;

@@ -26,36 +26,37 @@ class VmReports {
     VmReports(ThisBoot here, Requests requests)
         : here_(here), requests_(std::move(requests)), proposals_(here) {}
 
-    /// Nothing: there is no guard.
-    void take(const std::optional<wire::GuardStatus>& presence);
+    /// nullopt: no guard is connected.
+    void take(const std::optional<wire::GuardStatus>& guard_status);
     void propose(const wire::DefinitionProposal& proposal) { proposals_.take(proposal); }
-    /// Asks for what the state does not show yet. To be called whenever either may have changed.
-    void press(const ClusterState& state);
+    /// Submits the entries that the state does not show yet. Call it whenever the state or the
+    /// guard's status may have changed.
+    void submit_pending(const ClusterState& state);
 
-    /// While the machine shuts down, asks for another node for each of its VMs.
-    void hand_over(const ClusterState& state, const placement::Hosts& hosts, Instant now);
+    /// While the machine shuts down, requests a move for each of its VMs.
+    void evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now);
 
     /// The report for the other members.
     wire::HypervisorReport status(Level level) const;
-    /// True if the guard knows its VMs, and has none that this boot does not own. A guard that
-    /// goes by an older DesiredState still lists a lost VM, whether it runs or not.
+    /// True if the guard knows its VMs, and has none that this boot does not own. A guard with an
+    /// older DesiredState still lists a lost VM, whether it runs or not.
     bool has_only_own_vms(const ClusterState& state) const;
-    /// The highest number of a failure that is dealt with.
-    std::uint32_t failures_acked() const { return failures_heard_; }
+    /// The highest number of a failure report that has been handled.
+    std::uint32_t failures_acked() const { return failures_acked_; }
 
  private:
     bool is_waiting(RequestId request) const;
-    void press_releases(const ClusterState& state);
-    void press_failed_moves(const ClusterState& state);
-    void press_failure(const ClusterState& state);
-    void press_hand_backs(const ClusterState& state);
+    void submit_releases(const ClusterState& state);
+    void submit_failed_moves(const ClusterState& state);
+    void submit_failure(const ClusterState& state);
+    void submit_hand_backs(const ClusterState& state);
     void settle_failure();
 
     ThisBoot here_;
     Requests requests_;
     DefinitionProposals proposals_;
-    std::optional<wire::GuardStatus> presence_;
-    std::map<VmUuid, RequestId> releasing_;  ///< what is under way
+    std::optional<wire::GuardStatus> guard_status_;
+    std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next three
     std::map<VmUuid, RequestId> departing_;
     std::map<VmUuid, RequestId> ending_moves_;
     std::map<std::uint64_t, RequestId> handing_back_;  ///< by UnguardedVm::index
@@ -65,7 +66,7 @@ class VmReports {
         RequestId request;
     };
     std::optional<Failure> failing_;  ///< one at a time, so that none is committed twice
-    std::uint32_t failures_heard_ = 0;
+    std::uint32_t failures_acked_ = 0;
 };
 
 }  // namespace inquest::guests

@@ -55,7 +55,7 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     const bool is_unclaimed = seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state);
     if (is_unclaimed || (seen != nullptr && seen->epoch == vm.epoch)) return as_reported(*seen);
     const VmView::Room* room = overview.view.room(id, overview.now);
-    if (room == nullptr && member != nullptr && is_spared(overview.state, *member))
+    if (room == nullptr && member != nullptr && is_exempt_from_fencing(overview.state, *member))
         return {"unknown",
                 fmt::format("{0} owns it and is silent, but maintenance mode spares {0}; `inquest "
                             "fence off {0}` or `inquest confirm-off {0}` starts it elsewhere",

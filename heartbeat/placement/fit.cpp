@@ -70,7 +70,7 @@ Fit::Fit(const ClusterState& state, const Hosts& hosts) : state_(&state) {
     reserve_moves();
 }
 
-/// In the order in which they were asked for, so that a later move never pushes an earlier one out.
+/// Reserves in the order of the requests, so that a later move never displaces an earlier one.
 void Fit::reserve_moves() {
     std::multimap<std::uint64_t, const GuardedVm*> moves;
     for (const GuardedVm& vm : state_->vms.list) {
@@ -190,7 +190,7 @@ Obstacles Fit::obstacles(const GuardedVm& vm, MemberId member) const {
         all.push_back({.kind = found == places_.end() ? Kind::silent : Kind::not_ready});
         return all;
     }
-    // A guest that is there needs nothing more.
+    // A VM whose copy is already there needs no further resources.
     if (is_there) return all;
     const Place& place = found->second;
     if (!place.held.contains(vm.uuid)) add_room_obstacles(place, vm, all);

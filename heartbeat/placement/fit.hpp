@@ -20,18 +20,18 @@ namespace inquest::placement {
 inline constexpr std::size_t starts_at_once_max = 4;
 
 struct Obstacle {
-    /// From the hardest to the one that passes soonest.
+    /// Ordered from the most permanent to the most transient.
     enum class Kind : std::uint8_t {
         rules,      ///< the ledger would refuse the node as an owner: `refusal`
         silent,     ///< the node has sent no report lately
-        not_ready,  ///< its hypervisor does not answer, its hook is not proven, or it has no lease
+        not_ready,  ///< its hypervisor does not answer, its hook is untested, or it has no lease
         wrong_disk,
         no_answer,
         group,   ///< `text` names the other VM
         memory,  ///< `free_mib` is available
         missing,
         resting,
-        overcommit,  ///< `free_mib` is not promised to other guests
+        overcommit,  ///< `free_mib` is not committed to other VMs
         busy,        ///< other VMs are starting there
     };
     Kind kind = Kind::rules;
@@ -45,7 +45,7 @@ using Obstacles = std::vector<Obstacle>;
 /// Which obstacles may be overridden.
 enum class Purpose : std::uint8_t {
     automatic,  ///< none
-    requested,  ///< a person has chosen the start or the node: `overcommit`
+    requested,  ///< an administrator has chosen the start or the node: `overcommit`
 };
 
 /// `busy` only delays a start, and never blocks.
@@ -61,7 +61,7 @@ class Fit {
     /// `state` must outlive it. Each move that is under way has reserved its place.
     Fit(const ClusterState& state, const Hosts& hosts);
 
-    /// All of them, the hardest first.
+    /// All obstacles, the most permanent first.
     Obstacles obstacles(const GuardedVm& vm, MemberId member) const;
     bool fits(const GuardedVm& vm, MemberId member, Purpose purpose) const {
         return first_block(obstacles(vm, member), purpose) == nullptr;
@@ -75,21 +75,22 @@ class Fit {
 
     /// The ready member that has a copy of the VM without owning it, or `nobody`.
     MemberId holder_of_copy(const GuardedVm& vm) const;
-    /// Has that member examined the VM since it learned that the VM moves there?
+    /// True if that member has checked the VM's prerequisites since it learned of the move.
     bool has_examined(const GuardedVm& vm, MemberId member) const;
-    /// Why only a restart can move the running VM to that member; empty: nothing known says so.
+    /// Why the VM cannot migrate live to that member; empty if no reason is known.
     std::string restart_reason(const GuardedVm& vm, MemberId to) const;
 
     /// Null where that member has sent no report lately.
     const Host* host(MemberId member) const;
-    /// The memory that automatic placement may still hand out there; negative beyond the limit.
+    /// The memory that automatic placement may still commit there; negative beyond the overcommit
+    /// limit.
     std::int64_t unpromised_mib(MemberId member) const;
 
  private:
     /// A host, with what is left of it after the reservations.
     struct Place {
         Host host;
-        std::int64_t vcpus = 0;   ///< negative: they are shared already
+        std::int64_t vcpus = 0;   ///< negative: overcommitted
         std::set<VmUuid> held{};  ///< VMs that it owns, or has room reserved for
         std::multimap<std::string_view, const GuardedVm*> groups{};
         std::multimap<VmUuid, const Finding*> findings{};

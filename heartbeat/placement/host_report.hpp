@@ -1,5 +1,5 @@
 // What a host reports so that other members can place VMs on it: its free resources, and the
-// findings of its examination.
+// findings of its examination, which is the guard's check of each VM's prerequisites.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -58,12 +58,13 @@ inline constexpr std::size_t copies_max = 16;
 
 /// The same for other members, without the findings. It fits one datagram.
 struct HostRoom {
-    std::uint64_t as_of = 0;  ///< the index of the state that it was worked out with
+    std::uint64_t as_of = 0;  ///< the ledger index at which it was computed
     bool ready = false;
-    HostMemory memory{};  ///< when all runs that the host owned then
+    HostMemory memory{};  ///< as if all VMs that it owned at `as_of` were running
     std::uint16_t vcpus = 0;
-    std::uint16_t starting = 0;  ///< VMs that it owned then, and that did not run yet
-    /// VMs that it has and does not own: they migrate in, or a person has started them.
+    std::uint16_t starting = 0;  ///< VMs that it owned at `as_of`, and that did not run yet
+    /// VMs that have a process there without its ownership: they migrate in, or were started by
+    /// hand.
     std::vector<VmUuid> copies{};
     bool examines_arrivals = false;
 
@@ -90,9 +91,9 @@ using Hosts = std::vector<Host>;
 
 /// The size of the huge pages that the VM uses on a host with these findings; 0: ordinary memory.
 std::uint32_t page_kib_of(const Findings& findings, const VmUuid& vm);
-/// What a VM with pages of that size could take at once.
+/// The memory that a VM with pages of that size could allocate now.
 std::uint32_t free_mib(const HostMemory& memory, std::uint32_t page_kib);
-/// Takes that much, as far as it is there.
+/// Subtracts `mib` from the free memory, at most down to zero.
 void take_memory(HostMemory& memory, std::uint32_t page_kib, std::uint32_t mib);
 
 }  // namespace inquest::placement

@@ -9,9 +9,9 @@ namespace inquest::placement {
 namespace {
 
 /// Long enough for a restart of the target's guard or daemon.
-constexpr Duration target_awaited = std::chrono::seconds(10);
+constexpr Duration target_timeout = std::chrono::seconds(10);
 
-/// The chosen ones among the VMs that are to run. The first has its turn first.
+/// The VMs that should run and match `is_chosen`, the highest priority first.
 template <typename IsChosen>
 std::vector<const GuardedVm*> by_priority(const ClusterState& state, IsChosen is_chosen) {
     std::vector<const GuardedVm*> all;
@@ -30,7 +30,7 @@ std::vector<const GuardedVm*> vms_of(const ClusterState& state, MemberId member)
     });
 }
 
-/// A reason to wait that no node could remove.
+/// A blocker that depends only on the VM, and not on any node.
 std::optional<VmBlocker> own_blocker_of(const ClusterState& state, const GuardedVm& vm,
                                         std::int64_t wall_seconds) {
     if (is_owned(state, vm)) return VmBlocker::not_proven;
@@ -46,17 +46,17 @@ std::optional<VmBlocker> own_blocker_of(const ClusterState& state, const Guarded
 }
 
 /// An owner that is not condemned starts the VM by itself.
-bool is_looked_after(const ClusterState& state, const GuardedVm& vm) {
+bool has_healthy_owner(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     return is_owned(state, vm) && owner != nullptr && !owner->condemnation;
 }
 
-/// The guest's only copy is on a node that was ready a moment ago.
+/// True if the VM has migrated to a node that is not ready now, but was a moment ago.
 bool awaits_target(const GuardedVm& vm, const Hosts& hosts) {
     if (!vm.arrival || vm.arrival->epoch != vm.epoch) return false;
     const auto target = std::ranges::find(hosts, vm.arrival->member, &Host::member);
     const bool is_away = target != hosts.end() && !(target->is_heard() && target->room.ready);
-    return is_away && target->since_ready < target_awaited;
+    return is_away && target->since_ready < target_timeout;
 }
 
 VmBlocker blocker_of(const Obstacle& obstacle) {
@@ -68,11 +68,12 @@ VmBlocker blocker_of(const Obstacle& obstacle) {
 
 struct Choice {
     MemberId member = nobody;
-    VmBlocker blocker = VmBlocker::no_node;  ///< the nearest that any node has come
+    VmBlocker blocker = VmBlocker::no_node;  ///< the mildest blocker of any node
 };
 
-/// A finding may be wrong or old. So where no node fits, the VM is tried on one that only misses
-/// something; that node then rests (Finding::Kind::resting), which sets the pace.
+/// A finding may be wrong or outdated. So if no node fits, the VM is tried on one that only lacks a
+/// resource. After a failed start that node backs off (Finding::Kind::resting), which limits the
+/// rate of such tries.
 Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
     const Purpose purpose = vm.is_started_by_hand ? Purpose::requested : Purpose::automatic;
     const MemberId holder = fit.holder_of_copy(vm);
@@ -136,7 +137,7 @@ Duration restart_pause(std::size_t failures) {
 VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall_seconds) {
     VmPlan plan;
     std::optional<Fit> fit;  // most calls find no VM to place
-    const auto waits = [&](const GuardedVm& vm) { return !is_looked_after(state, vm); };
+    const auto waits = [&](const GuardedVm& vm) { return !has_healthy_owner(state, vm); };
     for (const GuardedVm* vm : by_priority(state, waits)) {
         auto blocker = own_blocker_of(state, *vm, wall_seconds);
         if (!blocker && awaits_target(*vm, hosts)) blocker = VmBlocker::awaits_target;

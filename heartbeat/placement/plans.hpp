@@ -20,15 +20,15 @@ namespace inquest::placement {
 /// Why a VM that should run has no owner that runs it, from the hardest blocker to the mildest.
 enum class VmBlocker : std::uint8_t {
     observing,      ///< the cluster is not armed
-    not_proven,     ///< its owner may run it still
+    not_proven,     ///< its owner is not fenced yet, and may still run it
     given_up,       ///< it has failed too often, and waits for `inquest vm start`
-    pausing,        ///< it has failed, and is tried again after a while
+    pausing,        ///< it has failed, and waits for its back-off
     drifted,        ///< only the lost node reaches its current disks
     awaits_target,  ///< it has migrated, and its target is not ready for the moment
     no_node,        ///< no node can run it
-    group,          ///< each of them runs another one of its group
-    no_memory,      ///< none of them has so much
-    starts_first,   ///< others start there now
+    group,          ///< every candidate runs another VM of its anti-affinity group
+    no_memory,      ///< no candidate has enough memory
+    starts_first,   ///< the candidates are busy starting other VMs
     next,           ///< it is being assigned
 };
 
@@ -80,9 +80,10 @@ struct Move {
     friend bool operator==(const Move&, const Move&) = default;
 };
 
-/// A place for each VM that is to run on that member. One that moves already keeps its target.
+/// A target for each VM that should run on that member. A VM that is already moving keeps its
+/// target.
 std::vector<Move> plan_drain(const ClusterState& state, const Hosts& hosts, MemberId member);
-/// The way back for the VMs that have left that member for its maintenance.
+/// The moves that return the VMs which were drained from that member for maintenance.
 std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, MemberId member);
 
 /// The VMs that would fit on no node if that member were lost now.
@@ -93,7 +94,7 @@ struct Shortage {
     friend bool operator==(const Shortage&, const Shortage&) = default;
 };
 
-/// One for each host that owns a VM, ascending.
+/// One Shortage for each host that owns a VM, by ascending id.
 std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts);
 
 /// The destinations for the VMs of a member that shuts down. VMs that have one already, or fit

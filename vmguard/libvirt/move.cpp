@@ -16,9 +16,9 @@ namespace {
 
 using Cause = FailedMove::Cause;
 
-constexpr Duration job_asked_each = std::chrono::milliseconds(200);
-/// An aborted job lasts until libvirtd has given a lost target up, by default after 30 s.
-constexpr Duration abort_patience = std::chrono::seconds(90);
+constexpr Duration job_poll_interval = std::chrono::milliseconds(200);
+/// An aborted job lasts until libvirtd gives up on a lost target, by default after 30 s.
+constexpr Duration abort_timeout = std::chrono::seconds(90);
 
 /// Marks only the live domain, so the mark ends with its QEMU.
 bool set_handover(virDomainPtr domain, const std::optional<Handover>& handover) {
@@ -48,7 +48,7 @@ ActionResult unanswered_move(const ActionRequest& request, std::string why) {
     return result_of(request, std::move(why), ActionError::Kind::unanswered);
 }
 
-/// Of this thread's last call.
+/// Classifies the error of this thread's last libvirt call.
 ActionResult refused_move(const ActionRequest& request) {
     const int code = virGetLastErrorCode();
     if (code == VIR_ERR_OPERATION_ABORTED) return aborted_move(request);
@@ -85,13 +85,13 @@ bool complete_handover(const Connection& there, const std::string& to,
     return copy && set_handover(copy.get(), Handover{request.epoch, true});
 }
 
-/// libvirtd goes on with the migration of a guard that has died. Returns how that one ends;
-/// nothing if there is none, or if it fails.
+/// libvirtd continues a migration after the guard that started it has died. Returns its result;
+/// nullopt if there is none, or if it fails.
 std::optional<ActionResult> await_earlier_job(virDomainPtr domain, const ActionRequest& request,
                                               const std::string& to, const Migrations& migrations) {
     OutgoingJob job = outgoing_job(domain);
     if (job && !*job) return std::nullopt;
-    for (; job && *job; job = outgoing_job(domain)) std::this_thread::sleep_for(job_asked_each);
+    for (; job && *job; job = outgoing_job(domain)) std::this_thread::sleep_for(job_poll_interval);
     if (!job) return unanswered_move(request, job.error());
     if (!has_migrated(domain))
         return migrations.is_aborted(request.uuid) ? std::optional(aborted_move(request))
@@ -108,25 +108,25 @@ std::optional<ActionResult> await_earlier_job(virDomainPtr domain, const ActionR
 
 OutgoingJob outgoing_job(virDomainPtr domain) {
     int type = VIR_DOMAIN_JOB_NONE, count = 0, operation = VIR_DOMAIN_JOB_OPERATION_UNKNOWN;
-    virTypedParameterPtr figures = nullptr;
-    if (virDomainGetJobStats(domain, &type, &figures, &count, 0) != 0) {
-        // libvirt has no figures of an incoming migration.
+    virTypedParameterPtr stats = nullptr;
+    if (virDomainGetJobStats(domain, &type, &stats, &count, 0) != 0) {
+        // libvirt has no job statistics for an incoming migration.
         if (is_no_such_domain() || virGetLastErrorCode() == VIR_ERR_OPERATION_UNSUPPORTED)
             return std::nullopt;
         const std::string error = libvirt_error();
         if (virDomainIsActive(domain) == 0 || is_no_such_domain()) return std::nullopt;
         return tl::unexpected(error);
     }
-    const auto figure = [&](const char* name) {
+    const auto statistic = [&](const char* name) {
         unsigned long long value = 0;
-        virTypedParamsGetULLong(figures, count, name, &value);
+        virTypedParamsGetULLong(stats, count, name, &value);
         return std::uint64_t{value};
     };
-    virTypedParamsGetInt(figures, count, VIR_DOMAIN_JOB_OPERATION, &operation);
-    const MigrationProgress progress{figure(VIR_DOMAIN_JOB_DATA_PROCESSED),
-                                     figure(VIR_DOMAIN_JOB_DATA_REMAINING),
-                                     figure(VIR_DOMAIN_JOB_MEMORY_BPS)};
-    virTypedParamsFree(figures, count);
+    virTypedParamsGetInt(stats, count, VIR_DOMAIN_JOB_OPERATION, &operation);
+    const MigrationProgress progress{statistic(VIR_DOMAIN_JOB_DATA_PROCESSED),
+                                     statistic(VIR_DOMAIN_JOB_DATA_REMAINING),
+                                     statistic(VIR_DOMAIN_JOB_MEMORY_BPS)};
+    virTypedParamsFree(stats, count);
     if (type == VIR_DOMAIN_JOB_NONE || operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
         return std::nullopt;
     return progress;
@@ -162,21 +162,22 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
             return is_aborted() ? aborted_move(request) : result;
         }
     }
-    // From level 3 on the ledger tells the target too.
+    // A failure is tolerable: from cluster level 3 on, the release in the ledger also confirms the
+    // copy.
     complete_handover(*there, to, request);
     return {request.action, request.uuid};
 }
 
-/// Asks again and again: libvirt takes no abort for a job that it is just about to begin.
+/// Repeats the abort, because libvirt ignores one for a job that is about to begin.
 ActionResult libvirt_abort_move(const Connection& connection, const ActionRequest& request,
                                 const Migrations& migrations) {
     const Domain domain = domain_of(connection, request.uuid);
     if (!domain)
         return is_no_such_domain() ? ActionResult{request.action, request.uuid}
                                    : unanswered_move(request, libvirt_error());
-    const Instant end = after(read_clocks().now, abort_patience);
+    const Instant end = after(read_clocks().now, abort_timeout);
     bool is_inherited = false;
-    for (; read_clocks().now < end; std::this_thread::sleep_for(job_asked_each)) {
+    for (; read_clocks().now < end; std::this_thread::sleep_for(job_poll_interval)) {
         const bool is_own = migrations.launched().contains(request.uuid);
         // The guard has requested a new move since.
         if (is_own && !migrations.is_aborted(request.uuid)) return {request.action, request.uuid};

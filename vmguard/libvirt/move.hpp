@@ -17,9 +17,9 @@
 
 namespace inquest::vmguard {
 
-/// The migration away from here; nothing where none runs; or why libvirt does not tell.
+/// The outgoing migration; nullopt if none runs; or libvirt's error.
 using OutgoingJob = tl::expected<std::optional<MigrationProgress>, std::string>;
-/// Waits for the domain's QEMU.
+/// Blocks while the domain's QEMU does not answer.
 OutgoingJob outgoing_job(virDomainPtr domain);
 
 /// `uri`: the target's libvirt, with {} for its address. After a failure no migration job runs,

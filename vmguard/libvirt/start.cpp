@@ -16,13 +16,14 @@
 namespace inquest::vmguard {
 namespace {
 
-/// By QEMU's lock of the image, or by a lease of libvirt's lock managers (lockd, sanlock).
-bool has_met_a_lock() {
+/// True if the last call failed on QEMU's image lock, or on a lease of libvirt's lock managers
+/// (lockd, sanlock).
+bool is_lock_error() {
     return virGetLastErrorCode() == VIR_ERR_RESOURCE_BUSY || says_locked(virGetLastErrorMessage());
 }
 
-std::optional<std::string> keep_aside(virDomainPtr domain, const ActionRequest& request,
-                                      const std::filesystem::path& state) {
+std::optional<std::string> back_up_definition(virDomainPtr domain, const ActionRequest& request,
+                                              const std::filesystem::path& state) {
     if (!request.keeps_replaced || is_same_definition(request.replaces, request.definition))
         return std::nullopt;
     const std::string name = fmt::format("{}.{}.xml", file_stem_of(domain), std::time(nullptr));
@@ -61,7 +62,8 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
         if (!defined) return result_of(request, libvirt_error(), Kind::unanswered);
         if (!is_same_definition(*defined, request.replaces))
             return result_of(request, "its definition has just been edited", Kind::unanswered);
-        if (auto kept = result_of(request, keep_aside(before.get(), request, state)); kept.error)
+        if (auto kept = result_of(request, back_up_definition(before.get(), request, state));
+            kept.error)
             return kept;
     }
 
@@ -79,7 +81,7 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
                              virDomainCreateWithFlags(domain.get(), how) == 0;
     launches.end(request.uuid);
     if (!has_started)
-        result.error = ActionError{has_met_a_lock() ? Kind::locked : Kind::failed, libvirt_error()};
+        result.error = ActionError{is_lock_error() ? Kind::locked : Kind::failed, libvirt_error()};
     return result;
 }
 
@@ -92,14 +94,14 @@ std::optional<std::string> libvirt_define(const Connection& connection,
     std::optional<std::string> error = FirmwareState(state, request.definition).restore();
     ActionRequest replacing = request;
     replacing.keeps_replaced = true;
-    if (!error && before) error = keep_aside(before.get(), replacing, state);
+    if (!error && before) error = back_up_definition(before.get(), replacing, state);
     if (error) return error;
     const std::string xml =
         ConsoleStore(state, request.definition).unmasked(passwords_of(before.get()));
     if (before) error = rename_inactive(before.get(), name_of(xml));
     if (error) return error;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
-    // The disks have gone on since a memory was saved here.
+    // A managed save image on this node is older than the disks.
     return domain ? discard_saved_memory(domain.get()) : libvirt_error();
 }
 

@@ -32,8 +32,8 @@ std::map<std::string, std::uint64_t> awaited_without_hook(const Context& context
     const auto desired = context.desired();
     std::optional<Survey> cluster;
     for (const wire::DesiredVm& vm : desired->vms) {
-        const std::string id = vm.part == wire::VmPart::arrive ? id_of(vm.uuid) : "";
-        if (id.empty() || !context.has_part(id, wire::VmPart::arrive)) continue;
+        const std::string id = vm.goal == wire::VmGoal::arrive ? id_of(vm.uuid) : "";
+        if (id.empty() || !context.has_goal(id, wire::VmGoal::arrive)) continue;
         if (!cluster) cluster = context.view({}, {}).cluster;
         if (value_of(cluster->guest(id).settings, "hookscript") != our_hook_script)
             epochs[id] = vm.epoch;

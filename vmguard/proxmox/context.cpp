@@ -35,9 +35,9 @@ bool Context::has_lease() const {
     return all && wire::remaining(all->lease, read_clocks().reading()) > Duration::zero();
 }
 
-bool Context::has_part(const std::string& id, wire::VmPart part) const {
+bool Context::has_goal(const std::string& id, wire::VmGoal goal) const {
     const auto vm = desired_of(id);
-    return vm && vm->part == part && has_lease();
+    return vm && vm->goal == goal && has_lease();
 }
 
 Surveyed Context::read() {

@@ -51,8 +51,8 @@ class Context {
     std::shared_ptr<const wire::DesiredState> desired() const;
     std::optional<wire::DesiredVm> desired_of(const std::string& id) const;
     bool has_lease() const;
-    /// Is that this node's part in the VM, under a lease?
-    bool has_part(const std::string& id, wire::VmPart part) const;
+    /// True if that is this node's goal for the VM, and the node holds a lease.
+    bool has_goal(const std::string& id, wire::VmGoal goal) const;
 
     /// Reads /etc/pve, and may wait for ever.
     Surveyed read();

@@ -133,7 +133,7 @@ vmguard::ListedVm VmLister::listed(const Context& context, const Context::View& 
     const bool is_held =
         known.status == "prelaunch" ||
         (known.status.empty() && known.qemu->has_option("-S") &&
-         !known.qemu->has_option("-incoming") && desired && desired->part == wire::VmPart::unowned);
+         !known.qemu->has_option("-incoming") && desired && desired->goal == wire::VmGoal::unowned);
     if (is_held && value_of(guest.settings, "lock") == "backup") return vm;
 
     const bool awaits_qmeventd = known.powered_off && known.end == End::unknown;

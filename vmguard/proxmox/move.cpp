@@ -151,7 +151,7 @@ class Move {
     std::string status() const { return qmp(id_, "query-status").value_or(""); }
 
     bool is_requested() const {
-        return context_.has_part(id_, wire::VmPart::leave) &&
+        return context_.has_goal(id_, wire::VmGoal::leave) &&
                context_.desired_of(id_).value_or(wire::DesiredVm{}).to_node == desired_.to_node;
     }
     bool is_wanted() const {

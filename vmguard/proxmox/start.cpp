@@ -88,7 +88,7 @@ class Start {
     }
 
     bool is_wanted() const {
-        return context_.has_part(id_, wire::VmPart::run) && !context_.desired()->condemned;
+        return context_.has_goal(id_, wire::VmGoal::run) && !context_.desired()->condemned;
     }
 
     /// A copy that was handed over under this epoch is outdated from this start on.

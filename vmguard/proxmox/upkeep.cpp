@@ -70,8 +70,8 @@ void Sweeper::sweep(Context& context) {
         const bool is_locked = cluster.guest(id).node == cluster.self &&
                                value_of(cluster.guest(id).settings, "lock") == "migrate";
         const bool is_pending = (is_locked || unfiled.has(id)) && cluster.is_quorate &&
-                                (context.has_part(id, wire::VmPart::run) ||
-                                 context.has_part(id, wire::VmPart::leave)) &&
+                                (context.has_goal(id, wire::VmGoal::run) ||
+                                 context.has_goal(id, wire::VmGoal::leave)) &&
                                 !departures.has(id) && Qemu::of(id) && lock_vm(id, {}).is_open();
         if (lasts("file " + id, is_pending, is_locked ? 5s : 1s) &&
             !fetch_file(context, cluster, id))

@@ -1,4 +1,4 @@
-// The rule's entry: which part applies, and the parts for VMs that this node does not own.
+// decide() dispatches on the VM's goal. The rules for VMs that this node does not own are here too.
 #include "vmguard/rules/decision_parts.hpp"
 
 #include <fmt/format.h>
@@ -24,7 +24,7 @@ Decision not_listed_yet(const LocalVm& vm, const HostContext& host) {
     return no_action(vm, host.is_responsive ? "" : "the hypervisor is silent");
 }
 
-Decision power_cut(std::string why, std::string how) {
+Decision power_off(std::string why, std::string how) {
     return {.state = State::stopping,
             .why = std::move(why),
             .action = VmAction::destroy,
@@ -38,12 +38,13 @@ Decision isolated(const LocalVm& vm) {
     Decision decision = no_action(vm, why);
     switch (vm.desired->when_isolated) {
         case wire::WhenIsolated::keep_running: break;
-        case wire::WhenIsolated::stop: return runs ? power_cut(why) : decision;
+        case wire::WhenIsolated::stop: return runs ? power_off(why) : decision;
         case wire::WhenIsolated::pause:
             if (!runs) break;
-            // No pause holds a start, a migration, or a guest that may wake by itself.
+            // A pause cannot stop a start, a migration, or a suspended guest that may wake by
+            // itself.
             if (!vm.is_active() || vm.in<phase::Migrating>() || vm.actual->is == Is::asleep)
-                return power_cut(why);
+                return power_off(why);
             if (vm.actual->is != Is::running) break;
             decision.action = VmAction::pause;
             // Record the pause, so that a restarted guard resumes the VM.
@@ -63,18 +64,18 @@ bool is_incoming_copy(const LocalVm& vm) {
 Decision foreign(const LocalVm& vm, const HostContext& host) {
     const std::string& owner = vm.desired->owner;
     if (!vm.is_active()) return no_action(vm, "");
-    if (owner.empty()) return power_cut("a storage cut has taken it from this node");
+    if (owner.empty()) return power_off("a storage cut has taken it from this node");
     // The move was called off too late: this is the only copy, and its release will name this node.
     if (is_incoming_copy(vm) && vm.actual->handover->complete && !host.is_isolated())
         return no_action(vm, "it has migrated in");
-    return power_cut(fmt::format("it runs here without a right: {} owns it", owner));
+    return power_off(fmt::format("it runs here without a right: {} owns it", owner));
 }
 
 /// A VM that migrates in carries a Handover mark. Any other was started here by hand.
 Decision arriving(const LocalVm& vm, const HostContext& host) {
     if (!vm.is_active()) return no_action(vm, "");
     // The copy counts as running, so the watchdog would reset the host for it.
-    if (host.is_isolated()) return power_cut("there is no lease");
+    if (host.is_isolated()) return power_off("there is no lease");
     const ListedVm& actual = *vm.actual;
     const bool is_stray = actual.is == Is::running && !actual.handover && !actual.live.empty() &&
                           !host.format.was_handed_over(actual.live);
@@ -85,26 +86,26 @@ Decision unowned(const LocalVm& vm, const HostContext& host) {
     if (!vm.is_active()) return no_action(vm, "");
     if (host.is_isolated()) return isolated(vm);
     if (is_incoming_copy(vm) && vm.desired->is_stopped)
-        return power_cut("it was stopped while it migrated in");
+        return power_off("it was stopped while it migrated in");
     return no_action(vm, "it runs here, and has no owner");
 }
 
-/// The machine shuts down. Nothing: the VM's ordinary rule holds.
+/// The rule while the machine shuts down; nullopt if the VM's ordinary rule applies.
 std::optional<Decision> evicted(const LocalVm& vm, const HostContext& host, Instant since) {
     const Duration waited = host.now - since;
-    if (vm.desired->part == wire::VmPart::run) {
+    if (vm.desired->goal == wire::VmGoal::run) {
         const bool may_move = host.has_daemon && vm.is_active() && !vm.in<phase::ShuttingDown>() &&
-                              waited < destination_awaited;
+                              waited < evacuation_timeout;
         return may_move ? std::nullopt : std::optional(stop(vm, host));
     }
     const bool is_stranded =
-        !is_ours(*vm.desired) && vm.desired->part != wire::VmPart::foreign && vm.is_active();
+        !is_ours(*vm.desired) && vm.desired->goal != wire::VmGoal::foreign && vm.is_active();
     if (is_stranded && waited >= shutdown_timeout(vm, host)) return stop(vm, host);
     return std::nullopt;
 }
 
 Decision released(const LocalVm& vm, const HostContext& host) {
-    if (vm.is_active()) return power_cut("it runs under an epoch that has ended");
+    if (vm.is_active()) return power_off("it runs under an epoch that has ended");
     if (!vm.has_ended(vm.desired->since) || vm.may_run()) return release(vm);
     const auto* stopped = vm.in<phase::Stopped>();
     const std::string how = stopped == nullptr ? "" : stopped->how;
@@ -117,7 +118,7 @@ Decision released(const LocalVm& vm, const HostContext& host) {
                host.format.cause_in(how.substr(lead + 2), wire::guard_why_bytes_max - lead - 2)};
 }
 
-Decision by_part(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+Decision by_goal(const LocalVm& vm, const HostContext& host, const VmContext& context) {
     const wire::DesiredVm& desired = *vm.desired;
     if (vm.is_draining()) return {.state = State::stopping, .why = vm.writes.reason()};
     // Ignore the owner in a stale ledger. The end of the lease still stops a running VM.
@@ -130,19 +131,19 @@ Decision by_part(const LocalVm& vm, const HostContext& host, const VmContext& co
         return watch_migration(vm, host);
     const std::optional<Instant> since = evicted_since(vm, host);
     if (auto decision = since ? evicted(vm, host, *since) : std::nullopt) return *decision;
-    switch (desired.part) {
-        case wire::VmPart::run: return run(vm, host, context);
-        case wire::VmPart::stop: return stop(vm, host);
-        case wire::VmPart::foreign: return foreign(vm, host);
-        case wire::VmPart::unowned: return unowned(vm, host);
-        case wire::VmPart::leave: return leave(vm, host, context);
-        case wire::VmPart::arrive: return arriving(vm, host);
+    switch (desired.goal) {
+        case wire::VmGoal::run: return run(vm, host, context);
+        case wire::VmGoal::stop: return stop(vm, host);
+        case wire::VmGoal::foreign: return foreign(vm, host);
+        case wire::VmGoal::unowned: return unowned(vm, host);
+        case wire::VmGoal::leave: return leave(vm, host, context);
+        case wire::VmGoal::arrive: return arriving(vm, host);
     }
     return {};
 }
 
-/// A call that overruns has not failed, and an old listing proves nothing.
-void doubt(Decision& decision, const LocalVm& vm, const HostContext& host) {
+/// An overdue call may still succeed, and a stale listing proves nothing.
+void mark_unknown_if_stale(Decision& decision, const LocalVm& vm, const HostContext& host) {
     const std::optional<VmAction> overdue = vm.pending.overdue(host.now);
     const bool is_stale = host.is_silent && wire::may_run(decision.state) && !vm.is_draining();
     if (!is_stale && !(overdue && changes_state(*overdue) && decision.state != State::gone)) return;
@@ -170,7 +171,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
     if (!vm.desired)
         return rule::no_action(vm,
                                "it is marked as guarded, but this node's ledger does not list it");
-    Decision decision = rule::by_part(vm, host, context);
+    Decision decision = rule::by_goal(vm, host, context);
     if (decision.record && host.write_error) decision.why = *host.write_error;
     // Memory that was saved before this run must never be restored.
     const bool has_old_memory =
@@ -178,7 +179,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
     const bool is_insecure =
         vm.actual && (!vm.actual->marked || vm.actual->autostart || has_old_memory);
     if (is_insecure && !decision.action && !decision.event) decision.action = VmAction::secure;
-    rule::doubt(decision, vm, host);
+    rule::mark_unknown_if_stale(decision, vm, host);
     return decision;
 }
 

@@ -14,24 +14,26 @@
 
 namespace inquest::vmguard {
 
-/// From the power button to the power cut, for a VM without a timeout of its own.
+/// The time from the ACPI shutdown request to the forced power-off, for a VM without a timeout of
+/// its own.
 inline constexpr Duration shutdown_grace_default = std::chrono::seconds(60);
 /// While the machine shuts down, a VM waits this long for a node to move to.
-inline constexpr Duration destination_awaited = std::chrono::seconds(8);
+inline constexpr Duration evacuation_timeout = std::chrono::seconds(8);
 /// A move waits this long for a report of its target, before and after a try.
-inline constexpr Duration target_awaited = std::chrono::seconds(15);
-inline constexpr Duration storage_tried_again = std::chrono::seconds(10);
-/// A VM that Ceph has shut out is ended after so many checks, with a resume between them.
-inline constexpr int shut_out_checks = 2;
+inline constexpr Duration target_report_timeout = std::chrono::seconds(15);
+inline constexpr Duration storage_retry_interval = std::chrono::seconds(10);
+/// A VM that Ceph has blocklisted is powered off after this many checks, with a resume between
+/// them.
+inline constexpr int blocklist_checks = 2;
 
-/// What holds for this node, and what the rest of the guard knows of the VM.
+/// The facts about this node that apply to all its VMs.
 struct HostContext {
     const Format& format;
     Instant now;
     bool leased = false;
     bool condemned = false;
     bool is_responsive = false;  ///< the hypervisor answers
-    bool is_silent = false;      ///< it has not for so long that its last listing proves nothing
+    bool is_silent = false;      ///< it has been silent so long that its last listing is stale
     std::optional<std::string> write_error;  ///< why records cannot be written
     Duration shutdown_grace = shutdown_grace_default;
     bool has_daemon =
@@ -40,18 +42,18 @@ struct HostContext {
     bool is_held = false;  ///< the hypervisor starts nothing now
     /// Running VMs may run on without `leased`: inquestd has renewed the lease without a
     /// DesiredState, or the cluster is disarmed. That lets no VM start, resume or move.
-    bool is_tolerated = false;
+    bool may_keep_running = false;
     Instant desired_at{};                     ///< when inquestd made the newest DesiredState
     std::optional<Instant> shutdown_began{};  ///< of the machine
-    unsigned migrations = 0;                  ///< that run from here now
+    unsigned migrations = 0;                  ///< outgoing migrations in progress
 
-    bool is_isolated() const { return !leased && !is_tolerated; }
+    bool is_isolated() const { return !leased && !may_keep_running; }
 };
 
 /// What other parts of the guard know of one VM.
 struct VmContext {
     std::string_view restart_reason{};  ///< why it cannot migrate live, by the last examination
-    bool awaits_ledger = false;         ///< an end that may keep it off is not committed yet
+    bool awaits_ledger = false;         ///< a stop that may keep it off is not committed yet
 };
 
 struct Decision {
@@ -64,14 +66,15 @@ struct Decision {
     std::optional<MoveError> move_failed;  ///< for the ledger
     std::string progress;                  ///< replaces `why`, but not in the log
     bool fetch = false;                    ///< its definition is missing
-    bool probe = false;         ///< are its addresses silent, and its RBD images unwatched?
-    bool check_images = false;  ///< has Ceph shut it out?
+    bool probe = false;         ///< probe its addresses and RBD watchers for a second copy
+    bool check_images = false;  ///< check whether Ceph has blocklisted it
     Instant again = never;      ///< the guard decides again then, even without an event
 };
 
 Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& context = {});
 
-/// From the power button to the power cut. Pre: the VM has a desired state.
+/// The time from the ACPI shutdown request to the forced power-off. Pre: the VM has a desired
+/// state.
 Duration shutdown_timeout(const LocalVm& vm, const HostContext& host);
 /// Since when the VM has had to leave a machine that shuts down; nothing: the machine stays up.
 std::optional<Instant> evicted_since(const LocalVm& vm, const HostContext& host);

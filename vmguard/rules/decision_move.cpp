@@ -1,6 +1,6 @@
-// The rule for a VM that is to move to another node. The VM restarts only if its move allows that,
-// and only if the target has just reported that it is fit. After any other failure it keeps running
-// here.
+// The rule for a VM that is to move to another node. It falls back from live migration to a restart
+// only if the request allows that, and the target has just reported that it is ready. After any
+// other failure the VM keeps running here.
 #include "heartbeat/core/settings/duration_text.hpp"
 #include "vmguard/rules/decision_parts.hpp"
 
@@ -14,21 +14,21 @@ namespace {
 using Cause = FailedMove::Cause;
 using Target = wire::MoveTarget;
 
-/// Before a restart. The first try may have met a hypervisor that was just restarting.
+/// Live migrations to try before a restart. The first may fail because a hypervisor is restarting.
 constexpr int migration_tries = 2;
 /// The second try waits for a report that the target sends this long after the first has failed: a
 /// target needs 3 s to notice that its hypervisor has gone.
-constexpr Duration target_settles = std::chrono::seconds(4);
-/// The restart waits for one that it sends this long after the second.
-constexpr Duration report_travels = std::chrono::milliseconds(500);
+constexpr Duration retry_report_delay = std::chrono::seconds(4);
+/// The restart waits for a report that the target sends this long after the second failure.
+constexpr Duration restart_report_delay = std::chrono::milliseconds(500);
 /// A restart needs a report of the target that is no older.
-constexpr Duration report_counts_for = std::chrono::milliseconds(2500);
+constexpr Duration restart_report_age_max = std::chrono::milliseconds(2500);
 /// A migration is aborted when its target has sent no report for this long.
 constexpr Duration target_lost_after = std::chrono::seconds(8);
-/// The pause for the last pages takes under a second. After this time the VM shows as paused.
-constexpr Duration last_pages_take = std::chrono::seconds(3);
-/// Below level 3 a failed move stays wanted, and is tried again.
-constexpr Duration move_tried_again = std::chrono::seconds(30);
+/// The switchover pause normally takes under a second. After this time the VM shows as paused.
+constexpr Duration switchover_time_max = std::chrono::seconds(3);
+/// Below cluster level 3 the ledger cannot record a failed move, so the guard retries it.
+constexpr Duration move_retry_interval = std::chrono::seconds(30);
 
 const MoveError cancelled{Cause::cancelled, "its move was cancelled"};
 
@@ -56,12 +56,12 @@ std::string progress_text(const std::string& lead, const MigrationProgress& prog
                        text(left));
 }
 
-/// The hypervisor pauses a running guest for the last pages, and then ends it. A hand-over that
-/// hangs is an outage, and must not read as `running`.
-void show_hand_over(Decision& decision, const LocalVm& vm, const phase::Migrating& migrating) {
+/// At the switchover the hypervisor pauses the VM, sends the last pages and ends the process. A
+/// switchover that hangs is an outage, and must not show as `running`.
+void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrating& migrating) {
     decision.state = State::running;
     if (!vm.is_active() || (vm.actual->is != Is::paused && !vm.actual->is_halted)) return;
-    if (vm.listed >= after(std::max(vm.seen_running, migrating.began), last_pages_take)) {
+    if (vm.listed >= after(std::max(vm.seen_running, migrating.began), switchover_time_max)) {
         decision.state = State::paused;
         decision.progress =
             decision.why + ": paused for the hand-over; if that lasts, check both hypervisors";
@@ -74,7 +74,7 @@ std::optional<MoveError> reason_to_abort(const LocalVm& vm, const phase::Migrati
                                          const HostContext& host) {
     const wire::DesiredVm& desired = *vm.desired;
     if (migrating.abort) return migrating.abort;
-    if (migrating.is_abandoned || desired.part != wire::VmPart::leave ||
+    if (migrating.is_abandoned || desired.goal != wire::VmGoal::leave ||
         desired.move.agreed.is_cancelled)
         return cancelled;
     if (host.now >= after(migrating.began, desired.move.timeout))
@@ -103,7 +103,8 @@ Decision report(const LocalVm& vm, const HostContext& host, const MoveError& err
     return decision;
 }
 
-/// Nothing: the target has reported that it is fit, at `since` or later.
+/// Waits for the target, or gives up. Returns nullopt once the target has reported that it is
+/// ready, at `since` or later.
 std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
                                      Instant waiting_since, Instant since,
                                      const std::string& failure) {
@@ -111,7 +112,7 @@ std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
     if (desired.move.target == Target::ready && target_reported_at(vm, host) >= since)
         return std::nullopt;
     const Instant until =
-        after(waiting_since, host.shutdown_began ? destination_awaited : target_awaited);
+        after(waiting_since, host.shutdown_began ? evacuation_timeout : target_report_timeout);
     const std::string after_failure = failure.empty() ? "" : "; " + failure;
     if (desired.move.target == Target::unfit)
         return give_up(
@@ -133,7 +134,8 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
     if (host.migrations >= migrations_max)
         return no_action(vm, "its move waits for other migrations");
     Decision decision = no_action(vm, "migrating to " + vm.desired->to_node);
-    // A guard of release 0.3, to which a node may go back below level 3, reads no target.
+    // Below cluster level 3 the node may be downgraded to release 0.3, whose guard cannot read a
+    // target in the record.
     const std::string target = vm.desired->move.can_end ? vm.desired->to_node : "";
     const VmRecord leaving{vm.desired->since, RecordedState::leaving, target,
                            vm.actual->is == Is::paused};
@@ -149,7 +151,8 @@ Decision migrate(const LocalVm& vm, const HostContext& host) {
 Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_since,
                  const MoveError& error) {
     if (vm.desired->move.agreed.is_live_only) return give_up(vm, host, error);
-    if (auto waits = await_target(vm, host, waiting_since, host.now - report_counts_for, error.why))
+    if (auto waits =
+            await_target(vm, host, waiting_since, host.now - restart_report_age_max, error.why))
         return *waits;
     return stop(vm, host, error.why);
 }
@@ -181,21 +184,22 @@ Decision after_failure(const LocalVm& vm, const phase::MoveFailed& failed,
     if (failed.is_final && host.shutdown_began) return stop(vm, host, failed.error.why);
     if (failed.is_final) {
         Decision decision = report(vm, host, failed.error);
-        if (!terms.can_end && host.now >= after(failed.when, move_tried_again))
+        if (!terms.can_end && host.now >= after(failed.when, move_retry_interval))
             decision.event = event::TimedOut{};
         return decision;
     }
     if (terms.agreed.is_live_only || failed.error.cause == Cause::cancelled)
         return give_up(vm, host, failed.error);
-    const Duration settles = failed.tries < migration_tries ? target_settles : report_travels;
+    const Duration delay =
+        failed.tries < migration_tries ? retry_report_delay : restart_report_delay;
     if (auto waits =
-            await_target(vm, host, failed.when, after(failed.when, settles), failed.error.why))
+            await_target(vm, host, failed.when, after(failed.when, delay), failed.error.why))
         return *waits;
     return failed.tries < migration_tries ? migrate(vm, host)
                                           : restart(vm, host, failed.when, failed.error);
 }
 
-/// A VM without a process moves by its release, which would lose saved memory.
+/// A stopped VM moves by being released, which would lose its managed save image.
 Decision leave_while_off(const LocalVm& vm, const HostContext& host) {
     const VmMove& move = vm.desired->move.agreed;
     const bool keeps_memory =
@@ -222,7 +226,7 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     Decision decision = no_action(vm, lead);
     if (vm.actual && vm.actual->migration)
         decision.progress = progress_text(lead, *vm.actual->migration);
-    if (!vm.record || !vm.record->is_paused) show_hand_over(decision, vm, migrating);
+    if (!vm.record || !vm.record->is_paused) show_switchover(decision, vm, migrating);
     const std::optional<MoveError> abort = reason_to_abort(vm, migrating, host);
     const bool is_settling = !vm.pending.has(VmAction::move) && !migrating.is_abandoned;
     if (!abort || is_settling) return decision;

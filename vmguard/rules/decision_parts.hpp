@@ -13,14 +13,15 @@ Decision no_action(const LocalVm& vm, std::string why);
 /// The hypervisor has not listed the VM since the last action on it.
 Decision not_listed_yet(const LocalVm& vm, const HostContext& host);
 /// `how`: as in phase::Stopped.
-Decision power_cut(std::string why, std::string how = "");
+Decision power_off(std::string why, std::string how = "");
 /// The lease has ended.
 Decision isolated(const LocalVm& vm);
 
 // decision_run.cpp
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context);
 Decision keep_running(const LocalVm& vm, const HostContext& host);
-/// Paused by its arrival, a lost lease or a failed call, and not by a person.
+/// True if an incoming migration, a lost lease or a failed call has paused the VM, and not an
+/// administrator.
 bool awaits_resume(const LocalVm& vm);
 
 // decision_stop.cpp
@@ -34,7 +35,7 @@ std::optional<Decision> outside_migration_veto(const LocalVm& vm);
 
 // decision_move.cpp
 Decision leave(const LocalVm& vm, const HostContext& host, const VmContext& context);
-/// For any part: a migration is watched until it has ended. Pre: the phase is Migrating.
+/// Watches a migration until it ends, whatever the VM's goal. Pre: the phase is Migrating.
 Decision watch_migration(const LocalVm& vm, const HostContext& host);
 /// The guard's own migration has completed.
 bool has_migrated(const LocalVm& vm);

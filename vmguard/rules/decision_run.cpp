@@ -7,9 +7,9 @@
 namespace inquest::vmguard::rule {
 namespace {
 
-/// The answer of a probe for signs of life counts for this long.
-constexpr Duration silence_lasts = std::chrono::seconds(10);
-constexpr Duration veto_lasts = std::chrono::seconds(2);
+/// Before a start, the guard probes whether the VM runs elsewhere. Each result is valid this long.
+constexpr Duration negative_probe_lifetime = std::chrono::seconds(10);
+constexpr Duration positive_probe_lifetime = std::chrono::seconds(2);
 
 /// A volume of libvirt may lie in an RBD pool.
 bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
@@ -20,9 +20,10 @@ bool may_use_ceph(const LocalVm& vm, const HostContext& host) {
                                });
 }
 
-/// A copy that has migrated in resumes only if its last owner confirms it, by the mark on the copy
-/// or by the release in the ledger. Any other copy may be older than its disks.
-std::optional<Decision> take_over(const LocalVm& vm) {
+/// A copy that has migrated in resumes only if its previous owner confirms the migration, in the
+/// domain's metadata (Handover) or by its release in the ledger. Any other copy may be older than
+/// its disks.
+std::optional<Decision> accept_incoming_copy(const LocalVm& vm) {
     const wire::DesiredVm& desired = *vm.desired;
     const auto& handover = vm.actual->handover;
     if (!handover || vm.actual->is == Is::running) return std::nullopt;
@@ -35,7 +36,7 @@ std::optional<Decision> take_over(const LocalVm& vm) {
         return no_action(vm, "it has migrated in");
     const bool is_complete = handover->complete || is_released;
     if (!is_complete || handover->epoch + 1 != desired.epoch)
-        return power_cut("its migration to this node was not completed");
+        return power_off("its migration to this node was not completed");
     Decision decision = no_action(vm, "it has migrated in");
     decision.record =
         VmRecord{desired.since, desired.arrived == wire::Arrived::paused ? RecordedState::arrived
@@ -43,8 +44,8 @@ std::optional<Decision> take_over(const LocalVm& vm) {
     return decision;
 }
 
-/// Times out a withdrawn shutdown or power cut that the VM has survived.
-std::optional<VmEvent> outlived_request(const LocalVm& vm, const HostContext& host) {
+/// Times out a cancelled shutdown or power-off that the VM has survived.
+std::optional<VmEvent> stop_timeout_event(const LocalVm& vm, const HostContext& host) {
     const auto* down = vm.in<phase::ShuttingDown>();
     const bool has_ignored_button =
         down != nullptr && host.now >= after(down->began, shutdown_timeout(vm, host));
@@ -54,7 +55,8 @@ std::optional<VmEvent> outlived_request(const LocalVm& vm, const HostContext& ho
                                               : std::nullopt;
 }
 
-/// By the end of the lease, or by the last phase of a migration that has then failed.
+/// True if the VM was paused because the lease ended, or for the switchover of a migration that
+/// then failed.
 bool is_paused_by_guard(const LocalVm& vm) {
     if (vm.actual->is != Is::paused || !vm.record) return false;
     return vm.record->what == RecordedState::paused ||
@@ -64,13 +66,14 @@ bool is_paused_by_guard(const LocalVm& vm) {
 void retry_storage(Decision& decision, const LocalVm& vm, const HostContext& host) {
     decision.why = vm.actual->interrupted ? "the hypervisor left it paused after a call that failed"
                                           : "its storage did not answer";
-    decision.again = after(vm.storage.resumed, storage_tried_again);
+    decision.again = after(vm.storage.resumed, storage_retry_interval);
     if (host.now < decision.again) return;
     decision.action = VmAction::resume;
     decision.check_images = vm.actual->is == Is::stuck && may_use_ceph(vm, host);
 }
 
-/// Nothing: the guest gives no sign of life elsewhere, as far as that has to be known.
+/// Delays or vetoes the start until a probe finds no sign that the VM runs elsewhere. Returns
+/// nullopt if the start may proceed.
 std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) {
     const auto* stopped = vm.in<phase::Stopped>();
     const bool needs_probe = stopped != nullptr && vm.desired->vetoes == wire::Vetoes::heeded &&
@@ -79,7 +82,9 @@ std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) 
     const LifeProbe& probe = stopped->probe;
     const bool is_alive = probe.answered && probe.life;
     const Instant counts_until =
-        probe.answered ? after(*probe.answered, is_alive ? veto_lasts : silence_lasts) : Instant();
+        probe.answered
+            ? after(*probe.answered, is_alive ? positive_probe_lifetime : negative_probe_lifetime)
+            : Instant();
     const bool is_due = host.now >= counts_until;
     if (is_alive)
         return Decision{
@@ -125,16 +130,16 @@ Decision wait(const phase::Waiting& waiting, const HostContext& host) {
 
 bool awaits_resume(const LocalVm& vm) {
     return vm.is_active() && vm.actual->is == Is::paused &&
-           (vm.actual->interrupted || take_over(vm) || is_paused_by_guard(vm));
+           (vm.actual->interrupted || accept_incoming_copy(vm) || is_paused_by_guard(vm));
 }
 
 Decision keep_running(const LocalVm& vm, const HostContext& host) {
-    if (auto decision = take_over(vm)) return *decision;
+    if (auto decision = accept_incoming_copy(vm)) return *decision;
     const Is is = vm.actual->is;
     if (is == Is::crashed)
         return {.state = State::stopping, .why = "it has crashed", .action = VmAction::destroy};
-    if (is == Is::stuck && vm.storage.shut_out >= shut_out_checks)
-        return power_cut("Ceph has shut it out for good, and its images answer again");
+    if (is == Is::stuck && vm.storage.blocklisted >= blocklist_checks)
+        return power_off("Ceph has shut it out for good, and its images answer again");
     Decision decision = no_action(vm, "");
     const auto* running = vm.in<phase::Running>();
     const bool resumes = is_paused_by_guard(vm);
@@ -143,7 +148,7 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
     if (is == Is::paused && !resumes) decision.why = "it was paused by hand";
     if (resumes) decision.action = VmAction::resume;
     if (is == Is::stuck || vm.actual->interrupted) retry_storage(decision, vm, host);
-    if (!decision.action) decision.event = outlived_request(vm, host);
+    if (!decision.action) decision.event = stop_timeout_event(vm, host);
     // The records `paused` and `arrived` stay until the VM runs.
     const bool keeps_record =
         resumes || (is == Is::paused && vm.is_recorded(RecordedState::arrived));
@@ -153,10 +158,11 @@ Decision keep_running(const LocalVm& vm, const HostContext& host) {
 }
 
 Decision run(const LocalVm& vm, const HostContext& host, const VmContext& context) {
-    if (!host.leased && vm.may_run()) return host.is_tolerated ? no_action(vm, "") : isolated(vm);
+    if (!host.leased && vm.may_run())
+        return host.may_keep_running ? no_action(vm, "") : isolated(vm);
     if (vm.is_active()) return keep_running(vm, host);
     if (vm.may_run()) return not_listed_yet(vm, host);
-    // A condemned node starts nothing any more, so a VM that is off here may begin elsewhere.
+    // A condemned node starts nothing, so it releases a stopped VM for another node to start.
     if (host.condemned || has_migrated(vm)) return release(vm);
     if (!host.leased) return {.state = State::absent, .why = "there is no lease"};
     if (!host.has_daemon || context.awaits_ledger)

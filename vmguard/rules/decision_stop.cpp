@@ -51,12 +51,12 @@ Decision shut_down(const LocalVm& vm, const HostContext& host, const std::string
             : phase::ShuttingDown{.began = host.now, .move_error = move_error};
     const Duration timeout = shutdown_timeout(vm, host);
     const Instant ends = after(down.began, timeout);
-    if (vm.in<phase::PoweringOff>()) return power_cut("its power is being cut");
+    if (vm.in<phase::PoweringOff>()) return power_off("its power is being cut");
     if (host.now >= ends)
-        return power_cut("it did not shut down in time", power_cut_text(down, timeout));
+        return power_off("it did not shut down in time", power_cut_text(down, timeout));
     const bool runs = vm.actual->is == Is::running;
     if (!runs && !may_be_resumed(vm, host))
-        return power_cut("it cannot shut down",
+        return power_off("it cannot shut down",
                          down.move_error.empty()
                              ? ""
                              : "its power was cut; no live migration: " + down.move_error);
@@ -93,7 +93,7 @@ Decision release(const LocalVm& vm) {
 Decision stop(const LocalVm& vm, const HostContext& host, const std::string& move_error) {
     const bool keeps = vm.desired->when_isolated == wire::WhenIsolated::keep_running;
     if (host.is_isolated() && !keeps && (vm.is_active() || vm.pending.has(VmAction::start)))
-        return power_cut("there is no lease");
+        return power_off("there is no lease");
     // A guest that has just migrated in shuts down in order too.
     if (host.leased && is_ours(*vm.desired) && awaits_resume(vm) && !vm.actual->interrupted &&
         !host.condemned && (!vm.record || vm.record->since < vm.desired->since))

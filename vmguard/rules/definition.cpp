@@ -11,7 +11,7 @@ namespace inquest::vmguard {
 namespace {
 
 using domain::Disk;
-using wire::VmPart;
+using wire::VmGoal;
 
 bool is_drifted(const wire::DesiredVm& desired) { return desired.drift != VmDrift::What::none; }
 
@@ -54,7 +54,7 @@ class Tracker {
         // The ledger may still name this node's last boot as the owner.
         const bool was_ours = it_.since != 0 && it_.since == desired_.since;
         if ((was_ours || is_drifted(desired_)) && it_.rests_on == desired_.domain) return true;
-        return (ours_ || desired_.part == VmPart::unowned) && it_.rests_on == desired_.domain;
+        return (ours_ || desired_.goal == VmGoal::unowned) && it_.rests_on == desired_.domain;
     }
 
     /// The node may have died before it saw the mark that it had proposed for a new disk.

@@ -32,7 +32,7 @@ Duration doubled(Duration first, Duration last, unsigned times) {
 }
 
 bool moves(const wire::DesiredVm& desired) {
-    return desired.part == wire::VmPart::arrive || desired.part == wire::VmPart::leave;
+    return desired.goal == wire::VmGoal::arrive || desired.goal == wire::VmGoal::leave;
 }
 
 std::set<std::uint64_t> storages_of(const LocalVm& vm) {
@@ -63,7 +63,7 @@ bool Examinations::is_due(const LocalVm& vm, Instant now) {
     const wire::DesiredVm& desired = *vm.desired;
     const bool is_outdated = record.number == 0 || record.began < record.outdated ||
                              (moves(desired) && record.began < vm.desired_since);
-    const bool is_down = desired.part == wire::VmPart::unowned && !desired.is_stopped;
+    const bool is_down = desired.goal == wire::VmGoal::unowned && !desired.is_stopped;
     const bool is_awaited = is_down && std::ranges::any_of(record.faults, fails_a_start);
     return is_outdated || now >= after(record.ended, is_awaited ? examined_often : examined_each);
 }
@@ -203,7 +203,7 @@ wire::Fitness Examinations::fitness(const std::vector<const LocalVm*>& vms, Inst
         if (is_ours(*vm->desired) && vm->actual && vm->actual->is == ListedVm::Is::stuck)
             add(Fault::needs_restart, "a storage error has paused it");
         if (record.page_kib != 0) all.huge_pages.push_back({vm->uuid, record.page_kib});
-        if (vm->desired->part == wire::VmPart::arrive && record.number != 0 &&
+        if (vm->desired->goal == wire::VmGoal::arrive && record.number != 0 &&
             record.began >= vm->desired_since)
             all.arrivals.push_back(vm->uuid);
     }

@@ -216,7 +216,7 @@ void Follower::remark(const LocalVm& vm, const Step& step) const {
     const wire::DesiredVm& desired = *vm.desired;
     if (!look_.desired) return;
     if (definition_.stray_edit) add(Remark::stray_edit, "");
-    if (desired.part == wire::VmPart::unowned && definition_.unagreed &&
+    if (desired.goal == wire::VmGoal::unowned && definition_.unagreed &&
         desired.drift == Drift::none)
         add(Remark::edited, "");
     if (look_.actual.snapshots > 0) add(Remark::snapshots, std::to_string(look_.actual.snapshots));

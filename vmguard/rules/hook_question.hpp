@@ -5,8 +5,8 @@
 //   yes
 //   no n2 owns it
 //
-// Only the standard library: the hook program runs for every start of every domain, and is to be
-// gone again after a few milliseconds.
+// This header uses only the standard library: the hook runs at every start of every domain, and
+// must exit within a few milliseconds.
 #pragma once
 
 #include <cstddef>
@@ -31,7 +31,8 @@ inline constexpr const char* found_claims = "/run/inquest/guard.disks";
 inline constexpr const char* list_checksums = "/var/lib/inquest/guarded.sums";
 inline constexpr std::size_t guarded_list_bytes_max = std::size_t{16} * 1024 * 1024;
 
-/// The namespace of the mark in a domain's metadata. The hook looks for these very letters.
+/// The XML namespace of the mark, the metadata element that identifies a guarded domain. The hook
+/// searches for this exact string.
 inline constexpr const char* mark_uri = "urn:inquest:guarded";
 
 /// The namespace of the mark on a migrating VM: `<handover epoch="4" complete="yes"/>`.

@@ -21,7 +21,7 @@ namespace inquest::vmguard {
 /// A VM that was resumed after an I/O error and runs for this long has disks that answer.
 inline constexpr Duration storage_settles = std::chrono::seconds(5);
 
-enum class ShutOut : std::uint8_t { no, yes };
+enum class Blocklisted : std::uint8_t { no, yes };
 
 /// The definition that a VM starts from, as far as its pieces have arrived.
 struct StartDefinition {
@@ -36,7 +36,7 @@ struct Holds {
     std::string start;
     std::string release;  ///< holds a move too
     std::string second_writer;
-    bool unsure = false;  ///< which disks are its newest
+    bool unsure = false;  ///< it is unknown which disks hold its newest data
 };
 
 /// The I/O errors that have paused the VM.
@@ -45,7 +45,7 @@ struct StorageErrors {
     Instant seen;       ///< when a listing showed that last
     Instant resumed;    ///< the last try
     bool is_checking_images = false;
-    int shut_out = 0;  ///< checks in a row that have found it shut out by Ceph
+    int blocklisted = 0;  ///< consecutive checks that found it blocklisted by Ceph
 };
 
 /// The calls to the hypervisor that have not returned, with their start times.
@@ -74,13 +74,13 @@ struct LocalVm {
 
     std::optional<wire::DesiredVm> desired;  ///< nothing: no DesiredState has named it
     Instant owned_since;                     ///< when the guard first learned of this ownership
-    Instant desired_since;                   ///< and of this part, or of this move
+    Instant desired_since;                   ///< and of this goal, or of this move
     Instant target_was_ready;  ///< the last DesiredState that said so of its move's target
     StartDefinition text;
     Holds holds;
 
     std::optional<ListedVm> actual;  ///< nothing: the hypervisor has none of that uuid
-    Instant listed;                  ///< when that listing was asked for
+    Instant listed;                  ///< when the guard requested that list of domains
     Instant changed;                 ///< an earlier listing is stale
     Instant seen_running;            ///< the last listing in which the guest executed
     bool has_crashed = false;        ///< the last listing of its process has shown that
@@ -117,7 +117,7 @@ struct LocalVm {
     /// Its process is gone, and its writes may not have ended.
     bool is_draining() const { return !may_have_process() && writes.may_land(); }
     bool may_run() const { return may_have_process() || is_draining(); }
-    /// Is that recorded for the present ownership? Pre: it has a desired state.
+    /// True if that is recorded for the current ownership. Pre: it has a desired state.
     bool is_recorded(RecordedState what) const {
         return record && record->since == desired->since && record->what == what;
     }
@@ -135,8 +135,8 @@ struct LocalVm {
 
 /// This boot owns the VM, whether it is to run, stop or move.
 constexpr bool is_ours(const wire::DesiredVm& desired) {
-    return desired.part == wire::VmPart::run || desired.part == wire::VmPart::stop ||
-           desired.part == wire::VmPart::leave;
+    return desired.goal == wire::VmGoal::run || desired.goal == wire::VmGoal::stop ||
+           desired.goal == wire::VmGoal::leave;
 }
 
 }  // namespace inquest::vmguard

@@ -32,7 +32,7 @@ Phase phase_of(const VmRecord& record) {
 }
 
 bool is_same_goal(const wire::DesiredVm& a, const wire::DesiredVm& b) {
-    return a.since == b.since && a.part == b.part && a.to == b.to &&
+    return a.since == b.since && a.goal == b.goal && a.to == b.to &&
            a.move.agreed.index == b.move.agreed.index;
 }
 
@@ -87,7 +87,7 @@ HostContext Reconciler::host_context(const Clocks& now) const {
         .has_daemon = has_daemon_,
         .hook = listing_.hook.is,
         .is_held = !listing_.hold.empty(),
-        .is_tolerated = lasts(lease_) || !lease_.is_enforced,
+        .may_keep_running = lasts(lease_) || !lease_.is_enforced,
         .desired_at = desired_ ? desired_->lease.read.now : Instant(),
         .shutdown_began = shutdown_began_,
         .migrations = static_cast<unsigned>(std::ranges::count_if(
@@ -139,13 +139,13 @@ void Reconciler::assign(const wire::DesiredVm& desired, const Clocks& now) {
         // The former owner completed the hand-over before it released the VM: list it again.
         const auto& handover = vm.actual ? vm.actual->handover : std::nullopt;
         // Proxmox VE sends no event, so the last listing may be older than the whole move.
-        const bool was_awaited = vm.desired && vm.desired->part == wire::VmPart::arrive;
+        const bool was_awaited = vm.desired && vm.desired->goal == wire::VmGoal::arrive;
         if (handover ? !handover->complete : was_awaited) vm.changed = now.now;
     }
     if (!vm.desired || !is_same_goal(*vm.desired, desired)) {
         vm.desired_since = now.now;
-        vm.apply(event::DesiredChanged{desired.part == wire::VmPart::run && !shutdown_began_});
-        if (desired.part == wire::VmPart::arrive) entry.permit = {};
+        vm.apply(event::DesiredChanged{desired.goal == wire::VmGoal::run && !shutdown_began_});
+        if (desired.goal == wire::VmGoal::arrive) entry.permit = {};
     }
     if (desired.move.target == wire::MoveTarget::ready) vm.target_was_ready = now.now;
     vm.name = desired.name;
@@ -192,10 +192,10 @@ void Reconciler::probed(const VmUuid& uuid, const std::optional<std::string>& li
     next_ = now.now;
 }
 
-void Reconciler::checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now) {
+void Reconciler::checked_images(const VmUuid& uuid, Blocklisted found, const Clocks& now) {
     StorageErrors& storage = entry(uuid).vm.storage;
     storage.is_checking_images = false;
-    storage.shut_out = found == ShutOut::yes ? storage.shut_out + 1 : 0;
+    storage.blocklisted = found == Blocklisted::yes ? storage.blocklisted + 1 : 0;
     next_ = now.now;
 }
 

@@ -49,7 +49,7 @@ class Reconciler {
     void records_written(const std::optional<std::string>& error, const Clocks& now);
     /// `life`: what answered at the guest's addresses, or Ceph's veto, if any.
     void probed(const VmUuid& uuid, const std::optional<std::string>& life, const Clocks& now);
-    void checked_images(const VmUuid& uuid, ShutOut found, const Clocks& now);
+    void checked_images(const VmUuid& uuid, Blocklisted found, const Clocks& now);
     void identified(const domain::Source& source, const domain::Identity& identity,
                     const Clocks& now);
     /// `pending`: why a write of its ended process may still land; nothing if none can.

@@ -67,7 +67,7 @@ bool is_saved_here(const LocalVm& vm, End end) {
 
 /// False if an orderly end may result from a request of the previous guard.
 bool is_by_person(const LocalVm& vm) {
-    const bool may_restart = vm.desired && vm.desired->part == wire::VmPart::leave &&
+    const bool may_restart = vm.desired && vm.desired->goal == wire::VmGoal::leave &&
                              !vm.desired->move.agreed.is_live_only;
     const auto* running = vm.in<phase::Running>();
     const auto* migrating = vm.in<phase::Migrating>();
@@ -115,7 +115,7 @@ void Reconciler::observe(Entry& entry, const Listing& listing, const Clocks& now
         vm.storage.seen = listing.asked;
     }
     if (!vm.is_active() || listing.asked >= after(vm.storage.seen, storage_settles))
-        vm.storage.shut_out = 0;
+        vm.storage.blocklisted = 0;
     if (vm.is_active()) {
         vm.writes.expect();
         vm.apply(event::SeenActive{});
@@ -138,8 +138,8 @@ void Reconciler::observe_end(Entry& entry, End end, const Clocks& now) {
         return vm.apply(event::SeenSaved{});
     }
     const bool is_witnessed = is_by_person(vm);
-    const bool shall_run = vm.desired && (vm.desired->part == wire::VmPart::run ||
-                                          vm.desired->part == wire::VmPart::leave);
+    const bool shall_run = vm.desired && (vm.desired->goal == wire::VmGoal::run ||
+                                          vm.desired->goal == wire::VmGoal::leave);
     phase::Waiting next;
     if (is_unexpected && shall_run && end == End::reverted)
         next = {Reason::revert, "it is being reverted to a snapshot", after(now.now, revert_takes)};

@@ -6,10 +6,11 @@
 namespace inquest::vmguard {
 namespace {
 
-/// The source marks the running VM with its epoch, and the mark migrates with it. A start from the
-/// target's own definition has none, and a copy of the source's XML has no ticket.
+/// The source writes the epoch into the running domain's metadata, which migrates with it. A start
+/// from the target's own definition has no epoch. A start from a copy of the source's XML has no
+/// ticket, the nonce that the `migrate` hook adds (hook_question.hpp).
 bool is_awaited_migration(const HookQuestion& question, const wire::DesiredVm& desired) {
-    return desired.part == wire::VmPart::arrive && question.migration_epoch == desired.epoch &&
+    return desired.goal == wire::VmGoal::arrive && question.migration_epoch == desired.epoch &&
            question.ticket != 0;
 }
 
@@ -18,17 +19,17 @@ std::optional<std::string> refusal_to_start(const LocalVm& vm, const HostContext
     if (!vm.desired) return "this node's ledger does not know it";
     const wire::DesiredVm& desired = *vm.desired;
     if (vm.is_desired_stale()) return "this node's ledger lags: try again in a moment";
-    if (vm.is_draining() && desired.part == wire::VmPart::arrive) return vm.writes.reason();
-    switch (desired.part) {
-        case wire::VmPart::foreign:
+    if (vm.is_draining() && desired.goal == wire::VmGoal::arrive) return vm.writes.reason();
+    switch (desired.goal) {
+        case wire::VmGoal::foreign:
             return desired.owner.empty() ? "this node has lost it" : desired.owner + " owns it";
-        case wire::VmPart::unowned: return "no node owns it: see inquest vm start";
-        case wire::VmPart::stop: return "it is to stay stopped: see inquest vm start";
-        case wire::VmPart::leave: return "it moves to another node";
-        case wire::VmPart::arrive:
+        case wire::VmGoal::unowned: return "no node owns it: see inquest vm start";
+        case wire::VmGoal::stop: return "it is to stay stopped: see inquest vm start";
+        case wire::VmGoal::leave: return "it moves to another node";
+        case wire::VmGoal::arrive:
             if (host.leased) return std::nullopt;
             return "this node has no lease";
-        case wire::VmPart::run: break;
+        case wire::VmGoal::run: break;
     }
     if (vm.is_ending(desired.since)) return "this node has given it back";
     if (host.condemned) return "this node is condemned";
@@ -38,8 +39,8 @@ std::optional<std::string> refusal_to_start(const LocalVm& vm, const HostContext
     return std::nullopt;
 }
 
-/// The hypervisor may continue the owner's own guest: it ends the VM and starts it again for a
-/// revert, and it restores memory that was saved under this ownership.
+/// True if the hypervisor itself restarts a VM that this node owns: for a snapshot revert, or to
+/// restore memory that was saved under this ownership.
 bool continues_own_vm(const LocalVm& vm, const HostContext& host) {
     if (!host.is_responsive || !host.has_daemon || vm.pending.may_change_state()) return false;
     const auto* running = vm.in<phase::Running>();
@@ -50,9 +51,9 @@ bool continues_own_vm(const LocalVm& vm, const HostContext& host) {
     return vm.in<phase::Saved>() != nullptr || (may_revert && host.format.reverts_by_start());
 }
 
-/// The guard's own start asks too, while its permit is unused.
+/// The guard's own start also triggers the `restore` hook, while its permit is still unused.
 bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
-    if (refusal_to_start(vm, host) || vm.desired->part != wire::VmPart::run) return false;
+    if (refusal_to_start(vm, host) || vm.desired->goal != wire::VmGoal::run) return false;
     const auto* starting = vm.in<phase::Starting>();
     return vm.in<phase::Saved>() != nullptr ||
            (starting != nullptr && starting->restores && has_permit);
@@ -84,7 +85,7 @@ std::optional<std::string> Reconciler::answer(const HookQuestion& question, cons
                 return std::nullopt;
             return "its disks have gone on since its memory was saved";
         case HookQuestion::Operation::backup:
-            if (has_daemon_ && is_named && found->second.vm.desired->part == wire::VmPart::unowned)
+            if (has_daemon_ && is_named && found->second.vm.desired->goal == wire::VmGoal::unowned)
                 return std::nullopt;
             return "it is not stopped: back it up in snapshot mode, or after inquest vm stop";
         case HookQuestion::Operation::prepare: break;
@@ -103,7 +104,7 @@ std::optional<std::string> Reconciler::admit(Entry& entry, const HookQuestion& q
     const HostContext host = host_context(now);
     if (auto refusal = refusal_to_start(entry.vm, host)) return refusal;
     const wire::DesiredVm& desired = *entry.vm.desired;
-    if (desired.part == wire::VmPart::arrive) {
+    if (desired.goal == wire::VmGoal::arrive) {
         const bool is_admitted = is_awaited_migration(question, desired) &&
                                  entry.permit.use(Permit::Operation::incoming_migration,
                                                   desired.since, now.now, question.ticket);

@@ -17,12 +17,12 @@ constexpr Duration enrollment_timeout = std::chrono::minutes(5);
 /// Every step but a migration has a time limit. A QEMU that outlives them all cannot be ended.
 bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
     if (!vm.desired || !vm.may_run()) return false;
-    const bool is_queued = vm.desired->part == wire::VmPart::leave && host.migrations > 0;
+    const bool is_queued = vm.desired->goal == wire::VmGoal::leave && host.migrations > 0;
     if (is_queued || vm.pending.has(VmAction::move)) return true;
     Instant from = std::max(evicted_since(vm, host).value(), vm.desired_since);
     if (const auto* down = vm.in<phase::ShuttingDown>()) from = std::max(from, down->began);
     if (const auto* failed = vm.in<phase::MoveFailed>()) from = std::max(from, failed->when);
-    return host.now < after(from, destination_awaited + shutdown_timeout(vm, host));
+    return host.now < after(from, evacuation_timeout + shutdown_timeout(vm, host));
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ bool is_on_its_way(const LocalVm& vm, const HostContext& host) {
 bool admits_vms(const wire::DesiredState& desired) {
     if (desired.lease.left == Duration::zero()) return false;
     return std::any_of(desired.vms.begin(), desired.vms.end(), [](const wire::DesiredVm& vm) {
-        return is_ours(vm) || vm.part == wire::VmPart::arrive;
+        return is_ours(vm) || vm.goal == wire::VmGoal::arrive;
     });
 }
 
@@ -65,7 +65,7 @@ void Reconciler::shut_down(const Clocks& now) {
     if (handing_over_) return;
     handing_over_ = shutdown_began_ = now.now;
     const auto is_foreign = [](const wire::DesiredVm& vm) {
-        return vm.part == wire::VmPart::foreign;
+        return vm.goal == wire::VmGoal::foreign;
     };
     if (desired_ && std::any_of(desired_->vms.begin(), desired_->vms.end(), is_foreign))
         votes_until_ = after(now.now, peers_awaited);

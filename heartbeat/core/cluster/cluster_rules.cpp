@@ -325,9 +325,9 @@ Refusal make(ClusterState& state, const StormGuardSet& said) {
 }
 Refusal make(ClusterState& state, const FenceBegun& said) { return begin_fence(state, said); }
 Refusal make(ClusterState& state, const FenceResultRecorded& said) {
-    return answer_fence(state, said);
+    return record_fence_result(state, said);
 }
-Refusal make(ClusterState& state, const PowerSeen& said) { return note_power(state, said); }
+Refusal make(ClusterState& state, const PowerSeen& said) { return record_power(state, said); }
 // unfencing_rules.hpp has those about a node that lifts its own storage cut.
 Refusal make(ClusterState& state, const UnfencingBegun& said) {
     return begin_unfencing(state, said);
@@ -350,9 +350,9 @@ Refusal make(ClusterState& state, const VmHandedBack& said) { return hand_back(s
 Refusal make(ClusterState& state, const VmWanted& said) { return want(state, said); }
 Refusal make(ClusterState& state, const VmGiven& said) { return give(state, said); }
 Refusal make(ClusterState& state, const VmReleased& said) { return release(state, said); }
-Refusal make(ClusterState& state, const VmFailed& said) { return note_failure(state, said); }
+Refusal make(ClusterState& state, const VmFailed& said) { return record_failure(state, said); }
 Refusal make(ClusterState& state, const VmFollowed& said) { return follow(state, said); }
-Refusal make(ClusterState& state, const VmDrifted& said) { return note_drift(state, said); }
+Refusal make(ClusterState& state, const VmDrifted& said) { return record_drift(state, said); }
 Refusal make(ClusterState& state, const VmMoveFailed& said) { return fail_move(state, said); }
 Refusal make(ClusterState& state, const OvercommitSet& said) {
     if (said.percent > overcommit_percent_max) return Refusal::malformed;

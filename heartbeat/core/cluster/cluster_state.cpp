@@ -88,13 +88,13 @@ std::uint32_t configuration_hash(const ClusterState& state) {
 
 }  // namespace
 
-bool proves_itself(const AgreedMember& member) {
+bool can_self_fence(const AgreedMember& member) {
     if (member.enforcement != Enforcement::on) return false;
     const bool trusted =
         member.self_fencing && member.self_fencing->watchdog.trusted == Trusted::yes;
     return trusted &&
            (member.fence.levels.empty() ||
-            std::any_of(member.fence.levels.begin(), member.fence.levels.end(), has_itself));
+            std::any_of(member.fence.levels.begin(), member.fence.levels.end(), has_self_fencing));
 }
 
 const AgreedMember* ClusterState::member(MemberId id) const {

@@ -157,7 +157,7 @@ struct AgreedMember {
 
 /// True if self-fencing counts as a receipt for this member: it enforces its lease, and its fence
 /// plan is empty or allows self-fencing.
-bool proves_itself(const AgreedMember& member);
+bool can_self_fence(const AgreedMember& member);
 
 /// A removed member. Its id is never reused.
 struct Tombstone {

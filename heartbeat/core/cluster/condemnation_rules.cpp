@@ -42,7 +42,7 @@ bool is_purely_manual(const Condemned& condemned) {
            condemned.person.size() <= name_bytes_max;
 }
 
-/// An administrator needs neither, but the member must have a fence device.
+/// A manual request needs neither arming nor testimony, but the member must have a fence device.
 EntryRefusal check_manual_request(const AgreedMember& member, const Condemned& condemned) {
     if (!is_purely_manual(condemned)) return Refusal::malformed;
     const auto& levels = member.fence.levels;
@@ -119,7 +119,7 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
     AgreedMember* member = state.member(condemned.member);
     if (member == nullptr) return Refusal::no_member;
     const bool overrides = state.level >= 3 && !condemned.person.empty();
-    if (is_spared(state, *member) && !overrides) return Refusal::in_maintenance;
+    if (is_exempt_from_fencing(state, *member) && !overrides) return Refusal::in_maintenance;
     if (member->boot_tag == 0 || member->incarnation != condemned.incarnation)
         return Refusal::old_incarnation;
     if (member->condemnation && !replaces(state, condemned, *member->condemnation))
@@ -212,10 +212,10 @@ EntryRefusal self_fence_elapsed(ClusterState& state, const SelfFenceElapsed& ela
     Condemnation* current = current_condemnation(member, elapsed.condemnation);
     if (current == nullptr) return Refusal::no_condemnation;
     if (current->receipt != Receipt::none) return Refusal::already;
-    if (!proves_itself(*member)) return Refusal::no_self_fencing;
+    if (!can_self_fence(*member)) return Refusal::no_self_fencing;
     if (elapsed.waited < self_fence_wait(*member->self_fencing, state.timing.margin))
         return Refusal::too_soon;
-    if (!note_elapsed(state, *member, *current)) return Refusal::already;
+    if (!record_self_fence(state, *member, *current)) return Refusal::already;
     abandon_after_receipt(state, *current);
     return Refusal::none;
 }

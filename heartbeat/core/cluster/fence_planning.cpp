@@ -47,7 +47,7 @@ bool is_futile(const ClusterState& state, const AgreedMember& target, const Fenc
     if (target.condemnation->requested_by.empty())
         return !is_confirmed_by_power(state, {.levels = {level}});
     // An administrator gets any level that finishes, or that at least powers the node off.
-    return has_itself(level) &&
+    return has_self_fencing(level) &&
            std::none_of(level.begin(), level.end(), [&](const FencePart& part) {
                const FenceDevice* device = state.device(part.device);
                return device != nullptr && device->proves == FenceProof::power;
@@ -126,7 +126,7 @@ bool awaits_device(const FenceAttempt& attempt) {
     });
 }
 
-bool is_proof_awaited(const ClusterState& state, const AgreedMember& member) {
+bool is_receipt_needed(const ClusterState& state, const AgreedMember& member) {
     const Condemnation& current = *member.condemnation;
     // At cluster level 0, `inquest fence off` cannot fence a condemned node later.
     if (state.level < 1 || !current.requested_by.empty() || !current.cut.empty()) return true;
@@ -148,7 +148,7 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
                                      const FenceContext& context, const FenceWaits& waits) {
     if (!target.condemnation) return std::nullopt;
     const Condemnation& condemnation = *target.condemnation;
-    if (condemnation.receipt != Receipt::none || !is_proof_awaited(state, target))
+    if (condemnation.receipt != Receipt::none || !is_receipt_needed(state, target))
         return std::nullopt;
     if (!condemnation.attempt) {
         if (condemnation.cause == Cause::no_lease && waits.condemned < own_report_time)
@@ -159,8 +159,9 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
         return begin_at(state, target, context, context.level_off.value_or(0));
     }
     const FenceAttempt& attempt = *condemnation.attempt;
-    // Only `self` is left of the level, and it cannot count: the watchdog is missing or untrusted.
-    const bool is_void = !awaits_device(attempt) && !proves_itself(target);
+    // Only self-fencing is left of the level, and it cannot count: the watchdog is missing or
+    // untrusted.
+    const bool is_void = !awaits_device(attempt) && !can_self_fence(target);
     if (is_void || has_failed(attempt) || is_complete(attempt)) {
         if (auto next = begin_at(state, target, context, attempt.level + std::size_t{1}))
             return next;

@@ -77,7 +77,7 @@ inline bool has_ended_in_failure(const FenceAttempt& attempt) {
 }
 
 /// True if a VM or an administrator waits for a receipt of this condemned member.
-bool is_proof_awaited(const ClusterState& state, const AgreedMember& member);
+bool is_receipt_needed(const ClusterState& state, const AgreedMember& member);
 
 /// True if that member may run this device.
 bool may_ask(const FenceDevice& device, MemberId member);

@@ -16,12 +16,12 @@ namespace {
 using Refusal = EntryRefusal;
 using Kind = FencePart::Kind;
 
-bool is_fit_to_ask(const ClusterState& state, const FenceDevice& device, MemberId asker,
-                   MemberId target) {
-    const AgreedMember* member = state.member(asker);
-    if (member == nullptr || asker == target) return false;
+bool is_valid_executor(const ClusterState& state, const FenceDevice& device, MemberId executor,
+                       MemberId target) {
+    const AgreedMember* member = state.member(executor);
+    if (member == nullptr || executor == target) return false;
     if (member->standing != AgreedMember::Standing::joined) return false;
-    return may_ask(device, asker);
+    return may_ask(device, executor);
 }
 
 /// The level's parts as tasks, with the member that runs each device; nullopt if they do not match.
@@ -37,7 +37,7 @@ std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state, const 
             task.by = begun.by[asked++];
             task.proves = device->proves;
             task.races_unfencing = is_unfencing(*state.member(begun.member), part.device);
-            if (!is_fit_to_ask(state, *device, task.by, begun.member)) return std::nullopt;
+            if (!is_valid_executor(state, *device, task.by, begun.member)) return std::nullopt;
         }
         tasks.push_back(std::move(task));
     }
@@ -52,7 +52,7 @@ bool switches_power(const std::vector<FenceTask>& tasks) {
 }
 
 /// The receipt of a completed level. A power-off outranks a storage cut in the same level.
-Receipt proven_by(const FenceAttempt& attempt) {
+Receipt receipt_of(const FenceAttempt& attempt) {
     return switches_power(attempt.tasks) ? Receipt::power_off : Receipt::storage_cut;
 }
 
@@ -75,7 +75,7 @@ void add_cut(const ClusterState& state, MemberId member, const FenceAttempt& att
 void conclude(const ClusterState& state, MemberId member, Condemnation& condemnation) {
     const FenceAttempt& attempt = *condemnation.attempt;
     if (!is_complete(attempt)) return;
-    const Receipt receipt = proven_by(attempt);
+    const Receipt receipt = receipt_of(attempt);
     if (receipt != Receipt::storage_cut || state.level < 1) {
         condemnation.receipt = receipt;
         return;
@@ -84,11 +84,11 @@ void conclude(const ClusterState& state, MemberId member, Condemnation& condemna
     if (!owns_any(state, member)) condemnation.receipt = receipt;
 }
 
-Condemnation* standing(ClusterState& state, MemberId member, std::uint64_t index) {
+Condemnation* find_condemnation(ClusterState& state, MemberId member, std::uint64_t index) {
     AgreedMember* found = state.member(member);
-    const bool stands =
+    const bool current =
         found != nullptr && found->condemnation && found->condemnation->index == index;
-    return stands ? &*found->condemnation : nullptr;
+    return current ? &*found->condemnation : nullptr;
 }
 
 bool uses_device(const FencePlan& plan, const std::string& device) {
@@ -153,7 +153,7 @@ EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set) {
     const bool is_doubtful =
         member->self_fencing && member->self_fencing->watchdog.trusted == Trusted::no;
     const auto& levels = set.plan.levels;
-    if (is_doubtful && std::any_of(levels.begin(), levels.end(), has_itself))
+    if (is_doubtful && std::any_of(levels.begin(), levels.end(), has_self_fencing))
         return Refusal::not_trusted;
     // An isolated node would not learn that the others now rely on its self-fencing.
     if (!is_confirmed_by_devices(set.plan) && owns_one_that_keeps_running(state, set.member))
@@ -177,11 +177,11 @@ void forget_in_devices(ClusterState& state, MemberId gone) {
     }
 }
 
-bool has_said_on(const AgreedMember& member, const std::string& device) {
+bool has_reported_on(const AgreedMember& member, const std::string& device) {
     return std::ranges::count(member.said_on, device) > 0;
 }
 
-EntryRefusal note_power(ClusterState& state, const PowerSeen& seen) {
+EntryRefusal record_power(ClusterState& state, const PowerSeen& seen) {
     AgreedMember* member = state.member(seen.member);
     if (member == nullptr) return Refusal::no_member;
     if (member->boot_tag == 0 || member->incarnation != seen.incarnation)
@@ -191,7 +191,7 @@ EntryRefusal note_power(ClusterState& state, const PowerSeen& seen) {
     if (device == nullptr || *device != seen.device || device->proves != FenceProof::power ||
         !uses_device(member->fence, name))
         return Refusal::no_device;
-    if (has_said_on(*member, name) == seen.is_on) return Refusal::already;
+    if (has_reported_on(*member, name) == seen.is_on) return Refusal::already;
     if (seen.is_on)
         member->said_on.insert(std::ranges::lower_bound(member->said_on, name), name);
     else
@@ -222,72 +222,74 @@ bool is_storm_active(const ClusterState& state, std::uint64_t condemnation,
                      std::int64_t wall_seconds, std::optional<Duration> age) {
     if (age) return limiting_fence(state, condemnation) != nullptr && *age <= state.storm.window;
     const std::int64_t window = std::chrono::ceil<std::chrono::seconds>(state.storm.window).count();
-    const auto lately =
+    const auto recent =
         std::count_if(state.fences.begin(), state.fences.end(), [&](const RecentFence& fence) {
             return fence.condemnation != condemnation &&
                    wall_seconds - fence.wall_seconds <= window;
         });
-    return lately >= state.storm.limit;
+    return recent >= state.storm.limit;
 }
 
 EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
-    Condemnation* stands = standing(state, begun.member, begun.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
+    Condemnation* current = find_condemnation(state, begun.member, begun.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
     // A manual request needs no armed cluster, and does not indicate a common cause.
-    const bool is_manual = !stands->requested_by.empty();
+    const bool is_manual = !current->requested_by.empty();
     if (state.armed == Armed::no && !is_manual) return Refusal::not_armed;
-    if (is_spared(state, *state.member(begun.member)) && !(is_manual && state.level >= 3))
+    if (is_exempt_from_fencing(state, *state.member(begun.member)) &&
+        !(is_manual && state.level >= 3))
         return Refusal::in_maintenance;
-    if (stands->receipt != Receipt::none) return Refusal::already;
-    if (stands->hold != Hold::none && !begun.seen_off) return Refusal::storm;
-    if (begun.number != stands->attempts + 1) return Refusal::no_attempt;
-    if (stands->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
-    if (!stands->hold_lifted && !is_manual && !begun.seen_off &&
-        is_storm_active(state, stands->index, begun.wall_seconds, begun.last_fence_age))
+    if (current->receipt != Receipt::none) return Refusal::already;
+    if (current->hold != Hold::none && !begun.seen_off) return Refusal::storm;
+    if (begun.number != current->attempts + 1) return Refusal::no_attempt;
+    if (current->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
+    if (!current->hold_lifted && !is_manual && !begun.seen_off &&
+        is_storm_active(state, current->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
     const FencePlan& plan = state.member(begun.member)->fence;
     if (begun.level >= plan.levels.size()) return Refusal::malformed;
     auto tasks = tasks_of(state, plan.levels[begun.level], begun);
     if (!tasks) return Refusal::not_fit;
     if (begun.seen_off && !switches_power(*tasks)) return Refusal::malformed;
-    if (!is_manual && !begun.seen_off && !is_counted(state, *stands)) {
-        state.fences.push_back({stands->index, begun.member, begun.wall_seconds});
+    if (!is_manual && !begun.seen_off && !is_counted(state, *current)) {
+        state.fences.push_back({current->index, begun.member, begun.wall_seconds});
         keep_newest(state.fences, recent_fences_max);
     }
-    if (state.level >= 3) ++stands->tries[begun.level];
-    if (state.level >= 3 && stands->attempt) abandon_orders(state, *stands);
-    ++stands->attempts;
-    stands->attempt = FenceAttempt{.index = state.index,
-                                   .level = begun.level,
-                                   .tasks = std::move(*tasks),
-                                   .wall_seconds = begun.wall_seconds,
-                                   .seen_off = begun.seen_off};
+    if (state.level >= 3) ++current->tries[begun.level];
+    if (state.level >= 3 && current->attempt) abandon_orders(state, *current);
+    ++current->attempts;
+    current->attempt = FenceAttempt{.index = state.index,
+                                    .level = begun.level,
+                                    .tasks = std::move(*tasks),
+                                    .wall_seconds = begun.wall_seconds,
+                                    .seen_off = begun.seen_off};
     return Refusal::none;
 }
 
-EntryRefusal answer_fence(ClusterState& state, const FenceResultRecorded& answered) {
-    Condemnation* stands = standing(state, answered.member, answered.condemnation);
-    if (stands == nullptr) return Refusal::no_condemnation;
-    if (stands->receipt != Receipt::none) return Refusal::already;
-    if (!stands->attempt || stands->attempt->index != answered.attempt) return Refusal::no_attempt;
-    if (answered.task >= stands->attempt->tasks.size()) return Refusal::malformed;
-    FenceTask& task = stands->attempt->tasks[answered.task];
+EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded& answered) {
+    Condemnation* current = find_condemnation(state, answered.member, answered.condemnation);
+    if (current == nullptr) return Refusal::no_condemnation;
+    if (current->receipt != Receipt::none) return Refusal::already;
+    if (!current->attempt || current->attempt->index != answered.attempt)
+        return Refusal::no_attempt;
+    if (answered.task >= current->attempt->tasks.size()) return Refusal::malformed;
+    FenceTask& task = current->attempt->tasks[answered.task];
     if (task.part.kind != Kind::device || task.by != answered.by) return Refusal::not_fit;
     if (task.result != FenceStatus::awaited) return Refusal::already;
     if (answered.result == FenceStatus::awaited || answered.why.size() > fence_why_bytes_max)
         return Refusal::malformed;
     task.result = answered.result;
     task.why = answered.why;
-    conclude(state, answered.member, *stands);
+    conclude(state, answered.member, *current);
     return Refusal::none;
 }
 
-bool note_elapsed(const ClusterState& state, const AgreedMember& member,
-                  Condemnation& condemnation) {
+bool record_self_fence(const ClusterState& state, const AgreedMember& member,
+                       Condemnation& condemnation) {
     const auto& levels = member.fence.levels;
     const bool enough =
         levels.empty() || std::any_of(levels.begin(), levels.end(), [](auto& level) {
-            return level.size() == 1 && has_itself(level);
+            return level.size() == 1 && has_self_fencing(level);
         });
     if (enough) {
         condemnation.receipt = Receipt::self_fence_elapsed;

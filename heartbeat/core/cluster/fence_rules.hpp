@@ -24,8 +24,8 @@ void forget_in_devices(ClusterState& state, MemberId gone);
 
 /// Accepted for the member's present boot, and for a power device of its plan that is unchanged.
 /// A new boot, a change of the device and a plan without it each void an "on".
-EntryRefusal note_power(ClusterState& state, const PowerSeen& seen);
-bool has_said_on(const AgreedMember& member, const std::string& device);
+EntryRefusal record_power(ClusterState& state, const PowerSeen& seen);
+bool has_reported_on(const AgreedMember& member, const std::string& device);
 
 // ---- Attempts -----------------------------------------------------------------------------------
 
@@ -45,16 +45,16 @@ bool is_storm_active(const ClusterState& state, std::uint64_t condemnation,
 /// members that may run the devices. A manual request needs no arming, and ignores the storm limit.
 EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun);
 
-/// Notes the orders of the attempt that have no answer: their devices may still be at work.
+/// Records that agent calls of the attempt are unanswered: their devices may still act.
 void abandon_orders(const ClusterState& state, Condemnation& condemnation);
-/// A new boot ends the member's condemnation, but not the orders that devices still hold.
+/// A new boot ends the member's condemnation, but not the agent calls that are still running.
 void keep_open_orders(const ClusterState& state, AgreedMember& member);
 /// The last successful task of a level gives a receipt. A storage cut gives one only if it covers
 /// every VM of the node. Otherwise it frees the VMs that it covers, and the other levels continue.
-EntryRefusal answer_fence(ClusterState& state, const FenceResultRecorded& answered);
+EntryRefusal record_fence_result(ClusterState& state, const FenceResultRecorded& answered);
 /// Records that the self-fencing wait is over: a receipt if the plan says so, or one task of a
 /// level that needs more. Returns false if it is neither.
-bool note_elapsed(const ClusterState& state, const AgreedMember& member,
-                  Condemnation& condemnation);
+bool record_self_fence(const ClusterState& state, const AgreedMember& member,
+                       Condemnation& condemnation);
 
 }  // namespace inquest

@@ -69,9 +69,9 @@ std::string why_nothing(const ClusterState& state, const AgreedMember& member) {
     const bool is_wished = !member.condemnation->requested_by.empty();
     if (state.armed == Armed::no && !is_wished)
         return "no fence device is run, because the cluster is not armed";
-    if (is_spared(state, member) && !is_wished)
+    if (is_exempt_from_fencing(state, member) && !is_wished)
         return "no fence device is run, because it is in maintenance";
-    if (!is_proof_awaited(state, member))
+    if (!is_receipt_needed(state, member))
         return fmt::format(
             "no fence device is run, because it owns no guarded VM (`inquest fence off {}` runs "
             "one)",
@@ -162,7 +162,7 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
 std::optional<Explanation> explain_maintenance(const ClusterState& state,
                                                const AgreedMember& member) {
     if (member.maintenance == Maintenance::off) return std::nullopt;
-    if (!is_spared(state, member))
+    if (!is_exempt_from_fencing(state, member))
         return Explanation{.claim =
                                "it is in maintenance and still owns VMs, so the cluster fences it "
                                "if it fails"};
@@ -178,7 +178,7 @@ std::optional<Explanation> explain_maintenance(const ClusterState& state,
 std::string why_self_is_void(const AgreedMember& member) {
     const bool is_untrusted =
         member.self_fencing && member.self_fencing->watchdog.trusted == Trusted::no;
-    if (!is_untrusted || std::ranges::none_of(member.fence.levels, has_itself)) return "";
+    if (!is_untrusted || std::ranges::none_of(member.fence.levels, has_self_fencing)) return "";
     return fmt::format("its level `self` never counts, because its {} watchdog is not trusted",
                        word(member.self_fencing->watchdog.kind));
 }

@@ -126,7 +126,7 @@ MemberId home_of(const ClusterState& state, const GuardedVm& vm) {
     return vm.home == nobody ? owner->id : vm.home;
 }
 
-bool waits_for_proof(const ClusterState& state, const GuardedVm& vm) {
+bool is_owner_condemned(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = is_owned(state, vm) ? state.member(vm.owner->member) : nullptr;
     return owner != nullptr && owner->condemnation;
 }
@@ -180,7 +180,7 @@ Refusal set_options(ClusterState& state, const VmUuid& uuid, VmSettings settings
 
 }  // namespace
 
-bool lies_on(const std::vector<std::uint64_t>& cut, const GuardedVm& vm) {
+bool is_covered_by_cut(const std::vector<std::uint64_t>& cut, const GuardedVm& vm) {
     // A VM that has drifted writes other disks than the agreed ones.
     if (vm.drift.what != VmDrift::What::none) return false;
     const std::vector<AgreedDisk>& disks = vm.settings.disks;
@@ -197,7 +197,8 @@ bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm) {
     const bool is_condemned = member->incarnation == owner.incarnation && member->condemnation &&
                               member->condemnation->incarnation == owner.incarnation;
     if (!is_condemned) return false;
-    return member->condemnation->receipt != Receipt::none || lies_on(member->condemnation->cut, vm);
+    return member->condemnation->receipt != Receipt::none ||
+           is_covered_by_cut(member->condemnation->cut, vm);
 }
 
 bool is_owned(const ClusterState& state, const GuardedVm& vm) {
@@ -210,7 +211,7 @@ bool owns_any(const ClusterState& state, MemberId member) {
     });
 }
 
-bool is_spared(const ClusterState& state, const AgreedMember& member) {
+bool is_exempt_from_fencing(const ClusterState& state, const AgreedMember& member) {
     if (member.maintenance == Maintenance::off) return false;
     return state.level < 3 || member.keeps_vms || !owns_any(state, member.id);
 }
@@ -228,8 +229,9 @@ void clear_fenced_ownerships(ClusterState& state, MemberId member) {
 
 bool is_confirmed_by_devices(const FencePlan& plan) {
     return !plan.levels.empty() &&
-           std::all_of(plan.levels.begin(), plan.levels.end(),
-                       [](const auto& level) { return !has_itself(level) && has_device(level); });
+           std::all_of(plan.levels.begin(), plan.levels.end(), [](const auto& level) {
+               return !has_self_fencing(level) && has_device(level);
+           });
 }
 
 bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan) {
@@ -350,7 +352,7 @@ EntryRefusal want(ClusterState& state, const VmWanted& entry) {
         return change_move(*vm, entry);
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
     // Without the drift mark, a storage cut could free a VM that still runs on other disks.
-    if (entry.from_agreed && had_drifted && waits_for_proof(state, *vm)) return Refusal::owned;
+    if (entry.from_agreed && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
     if (entry.from_agreed) vm->drift = {};
     const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.at;
     if (entry.at != nobody && !is_there) {
@@ -405,7 +407,7 @@ EntryRefusal release(ClusterState& state, const VmReleased& entry) {
     return Refusal::none;
 }
 
-EntryRefusal note_failure(ClusterState& state, const VmFailed& entry) {
+EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
     GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
     if (!is_from_owner(*vm, entry)) return Refusal::not_owner;
@@ -459,7 +461,7 @@ EntryRefusal follow(ClusterState& state, const VmFollowed& entry) {
     return Refusal::none;
 }
 
-EntryRefusal note_drift(ClusterState& state, const VmDrifted& entry) {
+EntryRefusal record_drift(ClusterState& state, const VmDrifted& entry) {
     GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
     if (!is_from_owner(*vm, entry)) return Refusal::not_owner;

@@ -16,7 +16,7 @@ bool is_owner_fenced(const ClusterState& state, const GuardedVm& vm);
 
 /// True if these storages hold every disk that the VM writes; false if its disks are unknown. Pre:
 /// `cut` is ascending.
-bool lies_on(const std::vector<std::uint64_t>& cut, const GuardedVm& vm);
+bool is_covered_by_cut(const std::vector<std::uint64_t>& cut, const GuardedVm& vm);
 
 /// True if the VM has an owner that is not fenced.
 bool is_owned(const ClusterState& state, const GuardedVm& vm);
@@ -26,9 +26,9 @@ bool owns_any(const ClusterState& state, MemberId member);
 
 /// True if maintenance mode exempts this member from automatic fencing. A node that fails before
 /// its VMs have left is recovered, unless an administrator has left them there on purpose.
-bool is_spared(const ClusterState& state, const AgreedMember& member);
+bool is_exempt_from_fencing(const ClusterState& state, const AgreedMember& member);
 
-/// A disarmed cluster recovers no VM, but it finishes a move or a hand-over.
+/// A disarmed cluster recovers no VM, but it still places one that its owner has released.
 bool may_be_placed(const ClusterState& state, const GuardedVm& vm);
 
 /// Clears the ownerships of a fenced member. Call it before removing the member or its condemnation
@@ -70,9 +70,9 @@ EntryRefusal want(ClusterState& state, const VmWanted& entry);
 EntryRefusal give(ClusterState& state, const VmGiven& entry);
 /// Also accepted from a condemned or an earlier boot: its report about itself is still true.
 EntryRefusal release(ClusterState& state, const VmReleased& entry);
-EntryRefusal note_failure(ClusterState& state, const VmFailed& entry);
+EntryRefusal record_failure(ClusterState& state, const VmFailed& entry);
 /// Replaces the stored definition with the owner's. Refused if the owner is condemned.
 EntryRefusal follow(ClusterState& state, const VmFollowed& entry);
-EntryRefusal note_drift(ClusterState& state, const VmDrifted& entry);
+EntryRefusal record_drift(ClusterState& state, const VmDrifted& entry);
 
 }  // namespace inquest

@@ -65,7 +65,7 @@ struct VerdictInput {
     bool boot_grace_over;               ///< this node has run for longer than boot_grace
 };
 
-/// Pre: question.peer is not this node.
+/// Pre: input.peer is not this node.
 Finding judge(const Matrix& matrix, const Roster& roster, const VerdictInput& input, Instant now);
 
 }  // namespace inquest

@@ -26,13 +26,13 @@ struct BeatHeard {
 };
 
 /// The local side of a path (link, port, address) has failed. That is no evidence against a peer.
-struct LocalHalfBroken {
+struct LocalSideBroken {
     PathId path;
     std::string_view reason;  ///< for display: "eth1: no carrier"
 };
 
 /// The local side of a path works.
-struct LocalHalfGood {
+struct LocalSideGood {
     PathId path;
 };
 
@@ -99,7 +99,7 @@ struct LeaseInherited {
     LeaseEnd end;
 };
 
-using Event = std::variant<BeatHeard, LocalHalfBroken, LocalHalfGood, Overrun, Wake, Leave,
+using Event = std::variant<BeatHeard, LocalSideBroken, LocalSideGood, Overrun, Wake, Leave,
                            Reconfigured, LedgerView, WatchdogOpened, RunningVmsUpdate,
                            PoisonPillSeen, PulseSeen, ConnectionClosed, LeaseInherited>;
 

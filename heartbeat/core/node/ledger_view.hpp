@@ -39,8 +39,8 @@ struct KnownCondemnation {
     friend bool operator==(const KnownCondemnation&, const KnownCondemnation&) = default;
 };
 
-/// Committed, and nothing has proven yet that the incarnation runs nothing any more.
-constexpr bool waits_for_proof(KnownCondemnation::Stage stage) {
+/// True if the condemnation is committed and has no receipt yet.
+constexpr bool awaits_receipt(KnownCondemnation::Stage stage) {
     return stage == KnownCondemnation::Stage::committed || stage == KnownCondemnation::Stage::held;
 }
 

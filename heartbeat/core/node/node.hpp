@@ -118,8 +118,8 @@ class Node {
 
     // Events.
     void on(const BeatHeard& heard, Instant now, Actions& out);
-    void on(const LocalHalfBroken& broken, Instant now, Actions& out);
-    void on(const LocalHalfGood& good, Instant now, Actions& out);
+    void on(const LocalSideBroken& broken, Instant now, Actions& out);
+    void on(const LocalSideGood& good, Instant now, Actions& out);
     void on(const Overrun& overrun, Instant now, Actions& out);
     void on(const Wake& wake, Instant now, Actions& out);
     void on(const Leave& leave, Instant now, Actions& out);
@@ -169,11 +169,11 @@ class Node {
     // Condemnations.
     const KnownCondemnation* condemnation(std::size_t place) const;
     bool is_condemned(std::size_t place, Incarnation incarnation) const;
-    Verdict by_ledger(std::size_t place, Verdict verdict) const;
+    Verdict refine_by_ledger(std::size_t place, Verdict verdict) const;
     bool is_frozen(std::size_t place, Instant now) const;
-    void note_proofs(Instant now);
+    void record_receipt_times(Instant now);
     bool contradicts_fence_device(std::size_t place) const;
-    Incarnation heard_as(std::size_t place) const;
+    Incarnation heard_incarnation(std::size_t place) const;
     bool is_heard_itself(Instant now) const;
     bool is_back(std::size_t place, const KnownCondemnation& known, Instant now) const;
     void propose_condemnation(std::size_t place, Instant now, Proposals& proposals) const;
@@ -197,7 +197,7 @@ class Node {
     void judge_lease(Instant now, Actions& out);
     LeaseReport report_lease(Instant now) const;
     Explanation explain_lease(Instant now) const;
-    void fit_lease();
+    void limit_lease();
 
     // The watchdog.
     bool may_feed(Instant now) const;

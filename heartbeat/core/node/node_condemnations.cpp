@@ -9,7 +9,7 @@
 namespace inquest {
 namespace {
 
-std::string_view proof(Receipt receipt) {
+std::string_view describe_receipt(Receipt receipt) {
     switch (receipt) {
         case Receipt::none: return "it is not fenced yet";
         case Receipt::operator_confirmed: return "an operator has confirmed that it is off";
@@ -38,7 +38,7 @@ bool Node::is_condemned(std::size_t place, Incarnation incarnation) const {
 }
 
 /// Refines a verdict with the ledger's decisions. A peer that is heard is never shown as fenced.
-Verdict Node::by_ledger(std::size_t place, Verdict verdict) const {
+Verdict Node::refine_by_ledger(std::size_t place, Verdict verdict) const {
     using Stage = KnownCondemnation::Stage;
     if (verdict == Verdict::alive && has_twin(place)) return Verdict::degraded;
     if (!is_condemned(place, peers_[place].evidence.incarnation())) return verdict;
@@ -54,7 +54,7 @@ Verdict Node::by_ledger(std::size_t place, Verdict verdict) const {
                                                                         : verdict;
 }
 
-void Node::note_proofs(Instant now) {
+void Node::record_receipt_times(Instant now) {
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         const KnownCondemnation* known = condemnation(place);
         const bool proven = known != nullptr && known->stage == KnownCondemnation::Stage::proven;
@@ -73,11 +73,11 @@ bool Node::contradicts_fence_device(std::size_t place) const {
         known->receipt == Receipt::power_off || known->receipt == Receipt::storage_cut;
     const auto proven_at = peers_[place].proven_at;
     if (!proven_at || woke_ < *proven_at + 2 * limits_.limit) return false;
-    return by_device && heard_as(place) == known->incarnation;
+    return by_device && heard_incarnation(place) == known->incarnation;
 }
 
 /// The peer's newest incarnation that a member of this partition hears now; 0: none.
-Incarnation Node::heard_as(std::size_t place) const {
+Incarnation Node::heard_incarnation(std::size_t place) const {
     const Peer& peer = peers_[place];
     Incarnation newest;
     for (const std::uint8_t observer : peer.finding.hearing)
@@ -104,7 +104,7 @@ bool Node::is_heard_itself(Instant now) const {
 bool Node::is_back(std::size_t place, const KnownCondemnation& known, Instant now) const {
     const bool is_heard = place == roster_.self()
                               ? known.incarnation == identity_.incarnation && is_heard_itself(now)
-                              : heard_as(place) == known.incarnation;
+                              : heard_incarnation(place) == known.incarnation;
     return is_heard && (known.cause != Cause::no_lease || is_reached(place, now));
 }
 
@@ -116,7 +116,8 @@ void Node::propose_condemnation(std::size_t place, Instant now, Proposals& propo
     for (const std::uint8_t witness : peer.finding.not_hearing) {
         if (roster_.votes(witness)) proposal.witnesses.push_back(roster_.id(witness));
     }
-    (now < silent + limits_.condemn ? proposals.if_off : proposals.condemn).push_back(proposal);
+    (now < silent + limits_.condemn ? proposals.condemn_if_off : proposals.condemn)
+        .push_back(proposal);
 }
 
 /// A condemned node may be the coordinator when it is heard again, so it also proposes its own
@@ -131,21 +132,21 @@ void Node::emit_proposals(Instant now, Actions& out) const {
         const Peer& peer = peers_[place];
         const bool may_condemn = known == nullptr && ledger_.armed;
         if (may_condemn && now > unreached_due(peer))
-            proposals.if_owner.push_back(
+            proposals.condemn_if_owner.push_back(
                 {roster_.id(place), now - peer.reach.last(), peer.reach.missing()});
         if (peer.finding.verdict == Verdict::left) proposals.left.push_back(roster_.id(place));
         if (peer.finding.verdict != Verdict::lost) continue;
         proposals.lost.push_back(roster_.id(place));
         if (may_condemn) propose_condemnation(place, now, proposals);
     }
-    proposals.fit.push_back(identity_.self);
+    proposals.executors.push_back(identity_.self);
     for (std::size_t place = 0; place < peers_.size(); ++place) {
         const bool fit =
             peers_[place].verdict == Verdict::alive || peers_[place].verdict == Verdict::degraded;
-        if (place != roster_.self() && fit) proposals.fit.push_back(roster_.id(place));
+        if (place != roster_.self() && fit) proposals.executors.push_back(roster_.id(place));
     }
     for (const KnownCondemnation& known : ledger_.condemned) {
-        proposals.awaits_proof = proposals.awaits_proof || waits_for_proof(known.stage);
+        proposals.awaits_receipt = proposals.awaits_receipt || awaits_receipt(known.stage);
         const auto place = roster_.place(known.member);
         const std::optional<Duration> left = self_fence_left(known, now);
         if (!place || *place == roster_.self() || left != Duration::zero()) continue;
@@ -157,7 +158,7 @@ void Node::emit_proposals(Instant now, Actions& out) const {
 
 /// The remaining self-fencing wait by this node's clocks; nullopt if waiting proves nothing.
 std::optional<Duration> Node::self_fence_left(const KnownCondemnation& known, Instant now) const {
-    if (!waits_for_proof(known.stage) || !known.self_fence_wait) return std::nullopt;
+    if (!awaits_receipt(known.stage) || !known.self_fence_wait) return std::nullopt;
     const std::optional<Duration> waited = stopwatches_.elapsed(known.index, reading(now));
     return std::max(Duration::zero(), *known.self_fence_wait - waited.value_or(Duration::zero()));
 }
@@ -188,11 +189,12 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
                 known.incarnation.value, known.index);
             break;
         case Stage::proven:
-            leaf.claim = fmt::format("its incarnation {} is condemned by entry {}, and {}",
-                                     known.incarnation.value, known.index, proof(known.receipt));
+            leaf.claim =
+                fmt::format("its incarnation {} is condemned by entry {}, and {}",
+                            known.incarnation.value, known.index, describe_receipt(known.receipt));
             break;
     }
-    if (waits_for_proof(known.stage)) {
+    if (awaits_receipt(known.stage)) {
         const std::optional<Duration> left = self_fence_left(known, now);
         leaf.rule = !left ? "it has registered no watchdog, so waiting does not fence it"
                           : fmt::format(
@@ -215,7 +217,7 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
         leaf.would_have_changed_it.push_back(fmt::format(
             "a reboot of {}, after which it rejoins{}", name,
             known.receipt == Receipt::power_off ? "; check the fence device first" : ""));
-    else if (known.stage == Stage::proven && heard_as(place) == known.incarnation)
+    else if (known.stage == Stage::proven && heard_incarnation(place) == known.incarnation)
         leaf.would_have_changed_it.push_back(
             fmt::format("a reboot of {}, if a fence device was asked and has not answered", name));
     // The verdict's own explanation already names a beat and a new boot.

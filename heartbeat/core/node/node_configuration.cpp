@@ -22,7 +22,7 @@ void Node::on(const Reconfigured& reconfigured, Instant now, Actions&) {
     relays_.follow(before);
     gate_.follow({timing_.stall_limit(), timing_.beat_interval, timing_.path_limit});
     follow_members(cluster, before, now);
-    fit_lease();
+    limit_lease();
     schedule_.follow(pace(now), roster_.path_count(), now);
     update_limits(now);
     write_own_view(now);

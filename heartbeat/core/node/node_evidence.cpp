@@ -168,7 +168,7 @@ bool Node::has_twin(std::size_t place) const {
     return twin && twin->told && woke_ - twin->last < timing_.condemn_after;
 }
 
-void Node::on(const LocalHalfBroken& broken, Instant now, Actions&) {
+void Node::on(const LocalSideBroken& broken, Instant now, Actions&) {
     if (broken.path.value >= halves_.size()) return;
     LocalHalf& half = halves_[broken.path.value];
     half.known_good = false;
@@ -179,7 +179,7 @@ void Node::on(const LocalHalfBroken& broken, Instant now, Actions&) {
     promised_ = std::min(promised_, now);
 }
 
-void Node::on(const LocalHalfGood& good, Instant now, Actions&) {
+void Node::on(const LocalSideGood& good, Instant now, Actions&) {
     if (good.path.value >= halves_.size()) return;
     LocalHalf& half = halves_[good.path.value];
     half.known_good = true;

@@ -1,4 +1,4 @@
-// What a node grants to others, and what they grant to it.
+// Leases: the grants that this node sends, and those that it receives.
 #include "heartbeat/core/detector/disk_patience.hpp"
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
@@ -11,36 +11,36 @@
 namespace inquest {
 namespace {
 
-std::string told_of(const GrantHeld& grant, const std::string& name, const Reading& now) {
+std::string describe_grant(const GrantHeld& grant, const std::string& name, const Reading& now) {
     if (!grant.sent) return fmt::format("{} has not renewed it in this session", name);
     return fmt::format("{} last renewed it {} ago", name,
                        phrase(at_most_between(*grant.sent, now)));
 }
 
-std::string told_over_disk(std::uint64_t condemnation) {
+std::string describe_poison_pill(std::uint64_t condemnation) {
     return fmt::format("members say over a disk that it is condemned, by entry {}", condemnation);
 }
 
 }  // namespace
 
-/// Between two wakes the bare oscillator is as it was: what leaves now has left earlier by it, so a
-/// lease is never longer for that.
+/// CLOCK_MONOTONIC_RAW is read only at each wake. A beat that is sent between two wakes gets the
+/// earlier reading, which can only shorten a lease.
 Reading Node::reading(Instant now) const { return {now, raw_}; }
 
 void Node::on(const LedgerView& told, Instant now, Actions&) {
-    // That somebody has booted is no reason to judge anew: its beats say so too.
+    // A new boot alone needs no new verdict: the member's beats announce it too.
     LedgerView before = std::exchange(ledger_, told);
     before.boots = told.boots;
-    const bool judges_anew = know_boots(now) || before != told;
+    const bool must_rejudge = know_boots(now) || before != told;
     const bool grants_itself = told.grants && !is_condemned(roster_.self(), identity_.incarnation);
     lease_.follow(told.voters, grants_itself, reading(now));
-    fit_lease();
+    limit_lease();
     stopwatches_.follow(told);
-    note_proofs(now);
-    if (judges_anew) promised_ = std::min(promised_, now);
+    record_receipt_times(now);
+    if (must_rejudge) promised_ = std::min(promised_, now);
 }
 
-/// Who is condemned is granted no lease any more; this only ends the one that it still has.
+/// A condemned node gets no new grants anyway. The pill only ends its current lease early.
 void Node::on(const PoisonPillSeen& told, Instant now, Actions&) {
     if (!warning_.told(told.condemnation, now, poison_pill_patience(timing_))) return;
     lease_.end();
@@ -50,16 +50,16 @@ void Node::on(const PoisonPillSeen& told, Instant now, Actions&) {
 
 void Node::on(const LeaseInherited& inherited, Instant, Actions&) { lease_.inherit(inherited.end); }
 
-/// No longer than anything that this node may have to go by. Whoever is condemned gets no longer
-/// one: what was granted before would last on, and others may have waited for its end.
-void Node::fit_lease() {
+/// Uses the shortest lease length that may apply. A condemned node never lengthens its lease: that
+/// would extend earlier grants, whose expiry other members may have waited for.
+void Node::limit_lease() {
     Duration length = std::min(timing_.lease, ledger_.lease_at_most);
     if (is_condemned(roster_.self(), identity_.incarnation))
         length = std::min(length, lease_.length());
     if (length != lease_.length()) lease_.last(length);
 }
 
-/// A beat under a retired key proves life, and grants nothing.
+/// A beat that is signed with a retired key proves life, but its grant does not count.
 void Node::take_grant(const BeatHeard& heard) {
     if (heard.retired_key) return;
     for (const PeerRow& row : heard.beat.row) {
@@ -68,8 +68,8 @@ void Node::take_grant(const BeatHeard& heard) {
     }
 }
 
-/// For the beat that is sent now. A supervisor's beat earns none: nobody is there who would act on
-/// it.
+/// The grant to include in the next beat. A keeper's beat gets none, because no daemon runs there
+/// that could use it.
 std::optional<Grant> Node::grant_for(std::size_t place) const {
     const PeerEvidence& evidence = peers_[place].evidence;
     if (!ledger_.grants || !evidence.ever_heard() || evidence.restarting()) return std::nullopt;
@@ -86,7 +86,7 @@ void Node::judge_lease(Instant now, Actions& out) {
     told.to = word;
     told.facts = fmt::format("length={}", phrase(lease_.length()));
     if (!holds)
-        told.reason = lease_ended_by_ != 0 ? told_over_disk(lease_ended_by_)
+        told.reason = lease_ended_by_ != 0 ? describe_poison_pill(lease_ended_by_)
                                            : fmt::format("too few voters have renewed it for {}",
                                                          phrase(lease_.length()));
     else
@@ -96,7 +96,7 @@ void Node::judge_lease(Instant now, Actions& out) {
 }
 
 LeaseReport Node::report_lease(Instant now) const {
-    // Since the last wake both clocks have gone on, as far as anybody can tell, alike.
+    // Assume that both clocks have advanced equally since the last wake.
     const Reading reading{now, raw_ + (now - woke_)};
     LeaseReport report;
     if (lease_.expected()) report.remaining = lease_.remaining(reading);
@@ -114,12 +114,12 @@ Explanation Node::explain_lease(Instant now) const {
     const LeaseReport report = report_lease(now);
     const Reading reading{now, raw_ + (now - woke_)};
     Explanation leaf;
-    leaf.claim = !report.remaining
-                     ? "it has no lease: its ledger names no voters that could grant one"
-                 : *report.remaining > Duration::zero()
-                     ? fmt::format("its lease expires in {}", phrase(*report.remaining))
-                 : lease_ended_by_ != 0 ? told_over_disk(lease_ended_by_) + ": it has no lease"
-                                        : "it has no lease: too few voters have renewed it";
+    leaf.claim =
+        !report.remaining ? "it has no lease: its ledger names no voters that could grant one"
+        : *report.remaining > Duration::zero()
+            ? fmt::format("its lease expires in {}", phrase(*report.remaining))
+        : lease_ended_by_ != 0 ? describe_poison_pill(lease_ended_by_) + ": it has no lease"
+                               : "it has no lease: too few voters have renewed it";
     if (!report.remaining) return leaf;
     leaf.rule = fmt::format(
         "a lease expires {} after the last heartbeat that {} of {} voters have acknowledged; the "
@@ -132,7 +132,7 @@ Explanation Node::explain_lease(Instant now) const {
         Explanation voter;
         voter.claim = grant.voter == identity_.self && grant.sent
                           ? name + " (this node) renews it continuously"
-                          : told_of(grant, name, reading);
+                          : describe_grant(grant, name, reading);
         leaf.because.push_back(std::move(voter));
     }
     return leaf;

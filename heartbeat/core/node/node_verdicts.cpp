@@ -52,7 +52,7 @@ void Node::judge_verdicts(Instant now, Actions& out) {
             // Doubt whether all can say so is no new loss; only being heard ends one.
             if (verdict != Verdict::lost && verdict != Verdict::suspect) peer.recorded = false;
         }
-        const Verdict known = by_ledger(place, verdict);
+        const Verdict known = refine_by_ledger(place, verdict);
         const bool hangs = known == Verdict::lost && is_frozen(place, now);
         pronounce(place, hangs ? Verdict::hung : known, now, out);
         record_failover(place, now, out);
@@ -168,7 +168,7 @@ void Node::record_failover(std::size_t place, Instant now, Actions& out) {
     Peer& peer = peers_[place];
     if (peer.finding.verdict != Verdict::lost || peer.recorded) return;
     // Of whom it is proven that they run nothing, nothing more is wanted.
-    if (by_ledger(place, Verdict::lost) == Verdict::fenced) return;
+    if (refine_by_ledger(place, Verdict::lost) == Verdict::fenced) return;
     if (now < silent_since(peer) + limits_.condemn) return;
     peer.recorded = true;
     const auto kind = ledger_.armed ? Transition::Kind::calls_for_condemnation

@@ -49,19 +49,20 @@ struct Proposals {
     /// that fail together may have a common cause.
     FixedVector<MemberId, members_max> lost;
     /// Members that can run a fence agent: this node first, then those that it hears.
-    FixedVector<MemberId, members_max> fit;
+    FixedVector<MemberId, members_max> executors;
     /// A condemned member has no receipt yet.
-    bool awaits_proof = false;
+    bool awaits_receipt = false;
     /// Lost, but condemn_after has not passed: condemned only if fence devices report them off.
-    FixedVector<CondemnProposal, members_max> if_off{};
-    /// Unreached by enough voters for lease + watchdog: condemned only if they own VMs.
-    FixedVector<CondemnProposal, members_max> if_owner{};
+    FixedVector<CondemnProposal, members_max> condemn_if_off{};
+    /// Members that too few voters have reached for lease + watchdog: condemned only if they own
+    /// VMs.
+    FixedVector<CondemnProposal, members_max> condemn_if_owner{};
     /// Members that have said goodbye. Their absence suggests no common cause.
     FixedVector<MemberId, members_max> left{};
 
     bool empty() const {
-        return condemn.empty() && acquit.empty() && elapsed.empty() && !awaits_proof &&
-               if_off.empty() && if_owner.empty();
+        return condemn.empty() && acquit.empty() && elapsed.empty() && !awaits_receipt &&
+               condemn_if_off.empty() && condemn_if_owner.empty();
     }
 
     friend bool operator==(const Proposals&, const Proposals&) = default;

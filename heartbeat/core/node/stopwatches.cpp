@@ -7,7 +7,7 @@ namespace inquest {
 void Stopwatches::follow(const LedgerView& told) {
     FixedVector<Stopwatch, members_max> wanted;
     for (const KnownCondemnation& known : told.condemned) {
-        if (!waits_for_proof(known.stage)) continue;
+        if (!awaits_receipt(known.stage)) continue;
         const Stopwatch* running = find(known.index);
         wanted.push_back(running != nullptr ? *running : Stopwatch{known.index, std::nullopt});
     }

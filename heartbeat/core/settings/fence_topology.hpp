@@ -105,7 +105,7 @@ inline constexpr std::size_t fence_part_kinds = 3;
 
 using FenceLevel = std::vector<FencePart>;
 
-inline bool has_itself(const FenceLevel& level) {
+inline bool has_self_fencing(const FenceLevel& level) {
     return std::any_of(level.begin(), level.end(),
                        [](const FencePart& part) { return part.kind == FencePart::Kind::itself; });
 }

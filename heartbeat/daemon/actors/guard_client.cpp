@@ -145,7 +145,7 @@ void GuardClient::send_desired_state() {
     if (state == nullptr || !may_send(lease)) return send_lease();
     wire::DesiredState desired =
         guests::desired_state_of(*state, here_, digests_, callbacks_.hosts());
-    if (std::ranges::count(desired.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
+    if (std::ranges::count(desired.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0)
         timer_.set(now + std::min(interval_of_move, update_interval(*state)));
     desired.lease = lease;
     desired.peer_report = callbacks_.peer_report();

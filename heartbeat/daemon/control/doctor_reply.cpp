@@ -227,7 +227,7 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
             checks.push_back(check("failover of " + member.name, "warning", why,
                                    "take `self` out of its levels, or set `trusted_because` in "
                                    "its node.toml"));
-        if (!proves_itself(member)) {
+        if (!can_self_fence(member)) {
             const auto& levels = member.fence.levels;
             if (std::none_of(levels.begin(), levels.end(), has_device))
                 checks.push_back(

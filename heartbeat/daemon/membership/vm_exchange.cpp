@@ -19,7 +19,7 @@ VmExchange::VmExchange(LedgerPort& port)
                [this](ClusterEntry::Body body) {
                    return port_.ask(std::move(body), own_request_time);
                },
-           .handling =
+           .progress =
                [this](RequestId request) { return port_.agreement().request_status(request); }}) {}
 
 void VmExchange::take(GuardReports guard) {
@@ -30,8 +30,8 @@ void VmExchange::take(GuardReports guard) {
     if (status && guard.guard_level < 2)
         status->moves = guests::move_ends_of_old_guard(port_.state().vms, *status);
     reports_.take(status);
-    reports_.press(port_.state());
-    reports_.hand_over(port_.state(), port_.agreement().vm_hosts(), read_clocks().now);
+    reports_.submit_pending(port_.state());
+    reports_.evacuate(port_.state(), port_.agreement().vm_hosts(), read_clocks().now);
     publish(status ? status->disk_report : wire::DiskReport());
 }
 
@@ -56,7 +56,7 @@ bool VmExchange::take(const bus::Message& message) {
 
 void VmExchange::propose(const wire::DefinitionProposal& proposal) {
     reports_.propose(proposal);
-    reports_.press(port_.state());
+    reports_.submit_pending(port_.state());
 }
 
 /// A guard reports each second. An owner without one says so, and `vm list` can name the cause.
@@ -83,9 +83,9 @@ void VmExchange::track_adoption(RequestId request, const ClusterEntry::Body& bod
 bool VmExchange::may_adopt() const {
     using Stage = agreement::RequestStatus::Stage;
     return std::any_of(adoptions_.begin(), adoptions_.end(), [&](RequestId request) {
-        const auto handling = port_.agreement().request_status(request);
-        return handling && (handling->stage == Stage::waiting ||
-                            (handling->stage == Stage::expired && handling->was_sent));
+        const auto progress = port_.agreement().request_status(request);
+        return progress && (progress->stage == Stage::waiting ||
+                            (progress->stage == Stage::expired && progress->was_sent));
     });
 }
 

@@ -34,7 +34,7 @@ class VmExchange {
     [[nodiscard]] bool take(const bus::Message& message);
     void propose(const wire::DefinitionProposal& proposal);
     /// Submits the ledger requests that are due.
-    void submit_requests() { reports_.press(port_.state()); }
+    void submit_requests() { reports_.submit_pending(port_.state()); }
     void report_missing_guard();
     void forget_removed() { vm_view_.follow(port_.state()); }
 

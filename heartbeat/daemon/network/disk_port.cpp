@@ -50,7 +50,7 @@ class DiskPort final : public DevicePort<paths::DiskPath> {
         if (device_) device_->add(beat);
     }
 
-    void leave_pills(std::span<const wire::PoisonPill> pills) override {
+    void write_pills(std::span<const wire::PoisonPill> pills) override {
         if (!device_) return;
         paths::DiskSayings sayings;
         for (const wire::PoisonPill& pill : pills) {

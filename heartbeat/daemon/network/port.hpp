@@ -89,11 +89,12 @@ class Port {
     virtual void link_changed(const netmon::Change&, Instant) {}
     virtual Change watch(Instant) { return Change::none; }
 
-    // Only some kinds answer a stranger, carry poison pills, or let peers read this node's memory.
+    // Only some kinds answer a non-member, carry poison pills, or let peers read this node's
+    // memory.
     virtual void answer(Datagram, const paths::Endpoint&) {}
-    virtual void leave_pills(std::span<const wire::PoisonPill>) {}
+    virtual void write_pills(std::span<const wire::PoisonPill>) {}
     virtual void show_pulse(const wire::Pulse&) {}
-    virtual void write_down(std::string_view) {}
+    virtual void record_log_line(std::string_view) {}
     /// False: this port cannot read them.
     virtual bool want_last_words(MemberId) { return false; }
     virtual void take_last_words(LastWords&) {}

@@ -52,8 +52,8 @@ class RdmaPort final : public DevicePort<rdma::CardPath> {
         device_->show(bytes);
     }
 
-    void write_down(std::string_view line) override {
-        if (device_) device_->write_down(line);
+    void record_log_line(std::string_view line) override {
+        if (device_) device_->record_log_line(line);
     }
 
     bool want_last_words(MemberId of) override {

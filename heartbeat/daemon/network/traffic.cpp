@@ -20,7 +20,7 @@ class Traffic::Intake final : public Port::Sink {
         traffic_.take(bytes, {path_, from, arrived, now_}, node_, out_);
     }
     void event(const Event& event) override { node_.step(now_, event, out_); }
-    void poison_pill(const wire::PoisonPill& pill) override { traffic_.warning_ = pill; }
+    void poison_pill(const wire::PoisonPill& pill) override { traffic_.poison_pill_ = pill; }
 
  private:
     Traffic& traffic_;
@@ -42,27 +42,27 @@ void Traffic::reconfigure(const config::HostConfig& config, Instant now) {
             ports_.push_back(make_port(config.cluster.paths[i].kind, path, keyring_));
         ports_[i]->follow(config, now);
     }
-    leave_pills();
+    write_pills();
 }
 
 void Traffic::set_keys(wire::Keyring keyring) {
     keyring_ = std::move(keyring);
-    leave_pills();
+    write_pills();
 }
 
 /// An entry that is only appended may never be committed, so it gets no pill.
-void Traffic::set_condemned(const LedgerView& told) {
+void Traffic::set_condemned(const LedgerView& view) {
     condemned_.clear();
-    for (const KnownCondemnation& known : told.condemned) {
+    for (const KnownCondemnation& known : view.condemned) {
         const bool stands = known.stage != KnownCondemnation::Stage::appended;
         if (stands && known.member != self_)
             condemned_.push_back({self_, known.member, known.incarnation, known.index});
     }
-    leave_pills();
+    write_pills();
 }
 
-void Traffic::leave_pills() {
-    for (const auto& port : ports_) port->leave_pills(condemned_);
+void Traffic::write_pills() {
+    for (const auto& port : ports_) port->write_pills(condemned_);
 }
 
 void Traffic::open(Instant now) {
@@ -82,8 +82,8 @@ void Traffic::show_pulse(const wire::Pulse& pulse) {
     for (const auto& port : ports_) port->show_pulse(pulse);
 }
 
-void Traffic::write_down(std::string_view line) {
-    for (const auto& port : ports_) port->write_down(line);
+void Traffic::record_log_line(std::string_view line) {
+    for (const auto& port : ports_) port->record_log_line(line);
 }
 
 /// One port is enough: all of them read the same memory.
@@ -99,41 +99,42 @@ Port::LastWords Traffic::take_last_words() {
     return all;
 }
 
-void Traffic::take(std::span<const std::byte> datagram, const Came& came, Node& node,
+void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, Node& node,
                    Actions& out) {
     const auto decoded = wire::decode(datagram, keyring_, beat_);
     if (decoded) {
         if (!node.roster().place(beat_.sender) && beat_.via == nobody)
-            meet_stranger(came, decoded->id);
+            on_non_member(origin, decoded->id);
         const bool retired = decoded->key == wire::Signature::Key::retired;
-        node.step(came.now, BeatHeard{beat_, came.path, came.arrived, retired}, out);
+        node.step(origin.now, BeatHeard{beat_, origin.path, origin.arrived, retired}, out);
         return;
     }
     if (decoded.error() == wire::Refusal::magic) {
-        const auto dismissal = wire::decode_removal_notice(datagram, keyring_);
-        if (dismissal && dismissal->removed == self_) {
-            dismissal_ = *dismissal;
+        const auto notice = wire::decode_removal_notice(datagram, keyring_);
+        if (notice && notice->removed == self_) {
+            removal_notice_ = *notice;
             return;
         }
     }
     ++refused_[static_cast<std::size_t>(decoded.error())];
 }
 
-void Traffic::meet_stranger(const Came& came, wire::KeyId key) {
-    answer_stranger(came, key);
+void Traffic::on_non_member(const Origin& origin, wire::KeyId key) {
+    send_removal_notice(origin, key);
     // A beat on a miscabled path reveals no address of the path that it names.
-    if (met_ && beat_.path == came.path) met_(beat_.sender, came.path, came.from);
+    if (on_unknown_sender_ && beat_.path == origin.path)
+        on_unknown_sender_(beat_.sender, origin.path, origin.from);
 }
 
 /// Rate-limited, so that replayed beats cannot be used for amplification.
-void Traffic::answer_stranger(const Came& came, wire::KeyId key) {
-    if (!removed_at_ || came.now - stranger_answered_ < 1s) return;
+void Traffic::send_removal_notice(const Origin& origin, wire::KeyId key) {
+    if (!removed_at_ || origin.now - notice_sent_at_ < 1s) return;
     const auto index = removed_at_(beat_.sender);
     if (!index) return;
-    stranger_answered_ = came.now;
+    notice_sent_at_ = origin.now;
     const auto bytes =
         wire::encode(wire::RemovalNotice{self_, beat_.sender, *index}, keyring_, key);
-    if (bytes) ports_[came.path.value]->answer(*bytes, came.from);
+    if (bytes) ports_[origin.path.value]->answer(*bytes, origin.from);
 }
 
 void Traffic::send(const Action& action, Instant now) {
@@ -158,23 +159,23 @@ void Traffic::reopen(Instant now, Node& node, Actions& out) {
     }
 }
 
-std::vector<Traffic::DeviceNews> Traffic::watch_devices(Instant now, Node& node, Actions& out) {
-    std::vector<DeviceNews> news;
+std::vector<Traffic::DeviceChange> Traffic::watch_devices(Instant now, Node& node, Actions& out) {
+    std::vector<DeviceChange> changes;
     for (std::size_t path = 0; path < ports_.size(); ++path) {
         Port& port = *ports_[path];
         const Port::Change change = port.is_here() ? port.watch(now) : Port::Change::none;
         if (change != Port::Change::none) report(path, now, node, out);
-        if (change == Port::Change::logged) news.push_back({path, port.good(), port.reason()});
+        if (change == Port::Change::logged) changes.push_back({path, port.good(), port.reason()});
     }
-    return news;
+    return changes;
 }
 
 void Traffic::report(std::size_t path, Instant now, Node& node, Actions& out) const {
     const PathId id(static_cast<std::uint8_t>(path));
     if (ports_[path]->good())
-        node.step(now, LocalHalfGood{id}, out);
+        node.step(now, LocalSideGood{id}, out);
     else
-        node.step(now, LocalHalfBroken{id, ports_[path]->reason()}, out);
+        node.step(now, LocalSideBroken{id, ports_[path]->reason()}, out);
 }
 
 std::vector<netmon::Wanted> Traffic::wanted() const {

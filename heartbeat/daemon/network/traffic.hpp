@@ -44,15 +44,17 @@ class Traffic {
     /// A removed member that still sends beats gets a notice on the same path.
     void set_removed_lookup(RemovedAt removed_at) { removed_at_ = std::move(removed_at); }
     /// Called with the id, path and address of a sender that is not a configured member.
-    using Met = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
-    void on_unknown_sender(Met met) { met_ = std::move(met); }
+    using OnUnknownSender = std::function<void(MemberId, PathId, const paths::Endpoint&)>;
+    void on_unknown_sender(OnUnknownSender callback) { on_unknown_sender_ = std::move(callback); }
     /// The notice of this node's own removal, if one has arrived since the last call.
-    std::optional<wire::RemovalNotice> take_dismissal() { return std::exchange(dismissal_, {}); }
+    std::optional<wire::RemovalNotice> take_removal_notice() {
+        return std::exchange(removal_notice_, {});
+    }
 
     /// Keeps a poison pill on the disks for each condemned member.
-    void set_condemned(const LedgerView& told);
+    void set_condemned(const LedgerView& view);
     /// The poison pill for this node, if one has been read since the last call.
-    std::optional<wire::PoisonPill> take_warning() { return std::exchange(warning_, {}); }
+    std::optional<wire::PoisonPill> take_poison_pill() { return std::exchange(poison_pill_, {}); }
 
     /// Opens every path. A port in use or a denied permission aborts the start (Failure). A missing
     /// interface or address leaves the path blind.
@@ -69,15 +71,16 @@ class Traffic {
     void reopen(Instant now, Node& node, Actions& out);
     /// A change of a disk's or card's local side. watch_devices() reports it to the core, and
     /// returns it for the log.
-    struct DeviceNews {
+    struct DeviceChange {
         std::size_t path = 0;
         bool good = false;
         std::string reason;
     };
-    std::vector<DeviceNews> watch_devices(Instant now, Node& node, Actions& out);
-    /// Publishes this node's pulse and its last log lines for RDMA reads.
+    std::vector<DeviceChange> watch_devices(Instant now, Node& node, Actions& out);
+    /// Publishes this node's pulse (a counter of its event loop) and its last log lines, for peers
+    /// to read by RDMA.
     void show_pulse(const wire::Pulse& pulse);
-    void write_down(std::string_view line);
+    void record_log_line(std::string_view line);
     /// Requests a hung peer's last log lines from its memory; the next function returns them.
     void want_last_words(MemberId of);
     Port::LastWords take_last_words();
@@ -90,7 +93,7 @@ class Traffic {
     Port::Counts refused() const;
 
  private:
-    struct Came {
+    struct Origin {
         PathId path;
         const paths::Endpoint& from;
         Instant arrived;
@@ -99,17 +102,17 @@ class Traffic {
     class Intake;
 
     void report(std::size_t path, Instant now, Node& node, Actions& out) const;
-    void leave_pills();
-    void take(std::span<const std::byte> datagram, const Came& came, Node& node, Actions& out);
-    void meet_stranger(const Came& came, wire::KeyId key);
-    void answer_stranger(const Came& came, wire::KeyId key);
+    void write_pills();
+    void take(std::span<const std::byte> datagram, const Origin& origin, Node& node, Actions& out);
+    void on_non_member(const Origin& origin, wire::KeyId key);
+    void send_removal_notice(const Origin& origin, wire::KeyId key);
 
     MemberId self_;
     RemovedAt removed_at_;
-    Met met_;
-    Instant stranger_answered_{};
-    std::optional<wire::RemovalNotice> dismissal_;
-    std::optional<wire::PoisonPill> warning_;
+    OnUnknownSender on_unknown_sender_;
+    Instant notice_sent_at_{};
+    std::optional<wire::RemovalNotice> removal_notice_;
+    std::optional<wire::PoisonPill> poison_pill_;
     std::vector<wire::PoisonPill> condemned_;  ///< the pills that this node writes
     wire::Keyring keyring_;
     std::vector<std::unique_ptr<Port>> ports_;

@@ -59,14 +59,14 @@ void EventReporter::report(const Transition& transition, const Clocks& clocks) {
     event_log_.note(std::move(event));
     if (flaps) report(*flaps, clocks);
     if (transition.kind == Transition::Kind::last_words) return;
-    traffic_.write_down(
+    traffic_.record_log_line(
         fmt::format("{} {}", wall_time(transition.when, clocks), log_line(transition)));
     const auto peer = core_.node().roster().place(transition.peer);
     if (transition.kind == Transition::Kind::verdict && transition.to == "hung" && peer)
         traffic_.want_last_words(core_.node().roster().id(*peer));
 }
 
-void EventReporter::report_local_half(std::size_t path, bool good, const std::string& reason) {
+void EventReporter::report_local_side(std::size_t path, bool good, const std::string& reason) {
     journal_.log(
         good ? Level::notice : Level::warning,
         fmt::format("path={} local-half={}{}", config_.cluster.paths[path].name,

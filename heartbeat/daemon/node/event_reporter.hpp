@@ -38,7 +38,7 @@ class EventReporter {
 
     void report(const Transition& transition, const Clocks& clocks);
     /// This node's end of a path has failed or recovered.
-    void report_local_half(std::size_t path, bool good, const std::string& reason);
+    void report_local_side(std::size_t path, bool good, const std::string& reason);
     /// Reports the events that have been read from hung peers since the last call.
     void report_last_words(const Clocks& clocks);
     void tend(const Clocks& clocks);

@@ -25,7 +25,7 @@ inline constexpr std::size_t hand_backs_max = 64;
 inline constexpr Duration lease_left_max = std::chrono::hours(1);
 
 /// What this node has to do about a guarded VM, according to its ledger.
-enum class VmPart : std::uint8_t {
+enum class VmGoal : std::uint8_t {
     run,      ///< this boot owns it, and it should run
     stop,     ///< stop it here, for the rest of this epoch. Also for a VM that an earlier
               ///< incarnation of the same kernel owned: it may still run, and only this node can
@@ -37,7 +37,7 @@ enum class VmPart : std::uint8_t {
               ///< else by a stop as with `stop`
     arrive,   ///< another boot owns it, and it moves here: it may migrate in, but not run yet
 };
-inline constexpr std::size_t vm_parts = 6;
+inline constexpr std::size_t vm_goals = 6;
 
 /// What happens to the VM when the lease expires. inquestd has already resolved `automatic`.
 enum class WhenIsolated : std::uint8_t { stop, pause, keep_running };
@@ -58,7 +58,7 @@ enum class MoveTarget : std::uint8_t {
 };
 inline constexpr std::size_t move_targets = 4;
 
-/// The terms of a VmPart::leave. The defaults are those of release 0.3.
+/// The terms of a VmGoal::leave. The defaults are those of release 0.3.
 struct MoveTerms {
     VmMove agreed{};
     MoveTarget target = MoveTarget::ready;
@@ -80,7 +80,7 @@ struct DesiredVm {
     std::string name;
     std::string owner;        ///< the name of the owning node; empty: none
     std::uint64_t epoch = 0;  ///< of the ownership; 0 if it never had an owner
-    VmPart part = VmPart::foreign;
+    VmGoal goal = VmGoal::foreign;
     WhenIsolated when_isolated = WhenIsolated::stop;
     Vetoes vetoes = Vetoes::heeded;
     std::uint64_t domain = 0;  ///< definition_digest() of its agreed definition
@@ -146,7 +146,7 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     std::uint32_t failures_acked = 0;  ///< the highest VmFailureReport::number that inquestd has
                                        ///< handled since this guard connected
     std::vector<DesiredVm> vms;        ///< every guarded VM of the cluster, ascending by uuid
-    bool follows = false;              ///< the cluster's level lets definitions follow their VMs
+    bool follows = false;              ///< the cluster's level accepts a DefinitionProposal
     DiskReport peer_report{};          ///< questions and answers of the other nodes' guards
     /// Another node is shutting down its VMs, and needs this node's vote to keep its lease.
     bool vote_needed = false;

@@ -98,7 +98,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     vm_name_field(pack, vm.name);
     pack.text(vm.owner, name_bytes_max);
     pack.number(vm.epoch);
-    pack.word(vm.part, vm_parts);
+    pack.word(vm.goal, vm_goals);
     pack.word(vm.when_isolated, ways_when_isolated);
     pack.word(vm.vetoes, truth_values);
     pack.number(vm.domain);
@@ -112,7 +112,7 @@ void fields(Pack& pack, typename Pack::template Of<DesiredVm>& vm) {
     pack.must(vm.shutdown_timeout >= Duration::zero() &&
               vm.shutdown_timeout <= shutdown_timeout_max);
     if (pack.level() < 2) return;
-    if (vm.part == VmPart::leave) fields(pack, vm.move);
+    if (vm.goal == VmGoal::leave) fields(pack, vm.move);
     pack.word(vm.arrived, ways_to_arrive);
     pack.word(vm.is_allowed, truth_values);
     pack.word(vm.stays_off, truth_values);

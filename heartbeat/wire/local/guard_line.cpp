@@ -43,7 +43,7 @@ DesiredState fitting(DesiredState desired, std::uint8_t level) {
         if (vm.name.size() > name_bytes_max) fit(vm.name, name_bytes_max);
         // A guard of 0.3 restarts a VM whose migration fails, so the move waits for its upgrade.
         const bool must_not_restart = vm.move.agreed.is_live_only || vm.move.agreed.is_cancelled;
-        if (vm.part == VmPart::leave && must_not_restart) vm.part = VmPart::run;
+        if (vm.goal == VmGoal::leave && must_not_restart) vm.goal = VmGoal::run;
     }
     return desired;
 }

@@ -26,7 +26,7 @@ bool write_all(const std::filesystem::path& folder) {
     const VmUuid mail{std::byte{2}};
     DesiredState duty{.member = MemberId(1), .node = "n1", .incarnation = Incarnation(7)};
     duty.lease = {{at(100s), 99s}, 5s};
-    duty.vms = {{.uuid = web, .name = "web", .owner = "n1", .epoch = 4, .part = VmPart::run},
+    duty.vms = {{.uuid = web, .name = "web", .owner = "n1", .epoch = 4, .goal = VmGoal::run},
                 {.uuid = mail, .name = "mail", .owner = "n2", .epoch = 2}};
     GuardStatus presence{.guests = RunningVms::some, .memory = {64'000}, .vcpus = 16};
     presence.vms = {{web, 4, VmState::paused, "no lease", "paused at an I/O error"}};

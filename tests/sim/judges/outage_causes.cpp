@@ -165,7 +165,7 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
     for (const FencePart& part : level) {
         seen.needs_person = seen.needs_person || part.kind == FencePart::Kind::operator_confirmed;
         if (part.kind == FencePart::Kind::itself) {
-            seen.can_prove = seen.can_prove && proves_itself(member);
+            seen.can_prove = seen.can_prove && can_self_fence(member);
             seen.own_reset = state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
         }
         const FenceDevice* device = state_.device(part.device);
@@ -197,9 +197,9 @@ OutageCauses::LevelOutlook OutageCauses::outlook(const GuardedVm& vm, std::size_
 std::optional<Duration> OutageCauses::own_reset_time(const AgreedMember& member) const {
     const auto& levels = member.fence.levels;
     const bool is_enough = levels.empty() || std::ranges::any_of(levels, [](const auto& level) {
-                               return level.size() == 1 && has_itself(level);
+                               return level.size() == 1 && has_self_fencing(level);
                            });
-    if (!is_enough || !proves_itself(member)) return std::nullopt;
+    if (!is_enough || !can_self_fence(member)) return std::nullopt;
     return state_.timing.lease + state_.timing.watchdog + state_.timing.margin;
 }
 

@@ -34,7 +34,7 @@ Duration alert_bound(const ClusterState& state) {
     for (const AgreedMember& member : state.members) {
         Duration all = member.fence.delay;
         for (const FenceLevel& level : member.fence.levels) {
-            Duration longest = has_itself(level) ? own_reset : Duration::zero();
+            Duration longest = has_self_fencing(level) ? own_reset : Duration::zero();
             for (const FencePart& part : level) {
                 if (const FenceDevice* device = state.device(part.device))
                     longest = std::max(longest, device->timeout + 5s);

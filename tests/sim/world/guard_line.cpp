@@ -56,7 +56,7 @@ void GuardLine::send_duty(Moment now, Guard& guard, const agreement::Agreement& 
                           const wire::LeaseUpdate& lease) {
     wire::DesiredState duty =
         guests::desired_state_of(agreement.state(), here_, digests_, agreement.vm_hosts());
-    if (std::ranges::count(duty.vms, wire::VmPart::leave, &wire::DesiredVm::part) > 0)
+    if (std::ranges::count(duty.vms, wire::VmGoal::leave, &wire::DesiredVm::goal) > 0)
         duty_due_ = std::min(duty_due_, lease.read.now + 200ms);
     duty.lease = lease;
     duty.peer_report = view_.disk_report_for(here_.self, lease.read.now);
@@ -94,11 +94,11 @@ std::optional<placement::HypervisorSeen> GuardLine::take_news() {
     return std::exchange(news_, std::nullopt);
 }
 
-void GuardLine::press(const agreement::Agreement& agreement, Instant now) {
+void GuardLine::submit_pending(const agreement::Agreement& agreement, Instant now) {
     const ClusterState& state = agreement.state();
     if (std::exchange(pressed_index_, state.index) == state.index) return;
-    reports_.press(state);
-    reports_.hand_over(state, agreement.vm_hosts(), now);
+    reports_.submit_pending(state);
+    reports_.evacuate(state, agreement.vm_hosts(), now);
 }
 
 }  // namespace inquest::sim

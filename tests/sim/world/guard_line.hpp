@@ -47,7 +47,7 @@ class GuardLine {
     /// Has this daemon raised an alert for the VM, and not cleared it?
     bool has_alerted(const VmUuid& vm) const { return alerted_.contains(vm); }
     /// Proposes the reports that the agreed state does not show yet.
-    void press(const agreement::Agreement& agreement, Instant now);
+    void submit_pending(const agreement::Agreement& agreement, Instant now);
 
  private:
     void send_duty(Moment now, Guard& guard, const agreement::Agreement& agreement,

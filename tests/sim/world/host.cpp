@@ -285,10 +285,10 @@ void Host::read_links(Moment now, Actions& out) {
         Link& link = links_[path];
         const PathId id(static_cast<std::uint8_t>(path));
         if (link.carrier && !link.told_good) {
-            node_->step(local, LocalHalfGood{id}, out);
+            node_->step(local, LocalSideGood{id}, out);
         } else if (!link.carrier && !link.told_broken) {
             const std::string reason = fmt::format("eth{}: no carrier", path);
-            node_->step(local, LocalHalfBroken{id, reason}, out);
+            node_->step(local, LocalSideBroken{id, reason}, out);
         }
         link.told_good = link.carrier;
         link.told_broken = !link.carrier;

@@ -74,7 +74,8 @@ wire::Fitness Hypervisor::faults_of(const vmguard::Tasks::Examination& examinati
         if (!has_bridge) fitness.faults.push_back({What::no_link, "br0", vm.uuid});
         if (cut_.empty()) continue;
         for (const std::string& path : images_of(vm.definition)) {
-            if (lies_on(cut_, path)) fitness.faults.push_back({What::no_file, path, vm.uuid});
+            if (is_covered_by_cut(cut_, path))
+                fitness.faults.push_back({What::no_file, path, vm.uuid});
         }
     }
     return fitness;
@@ -327,7 +328,7 @@ std::string Hypervisor::copy_disk(const VmUuid& uuid, const std::string& path, M
 }
 
 bool Hypervisor::reaches(const std::string& path) const {
-    if (storage_of(path) != local_storage) return !lies_on(cut_, path);
+    if (storage_of(path) != local_storage) return !is_covered_by_cut(cut_, path);
     return std::find(local_images_.begin(), local_images_.end(), path) != local_images_.end();
 }
 

@@ -176,7 +176,7 @@ void World::take(const Due& due) {
             look_after_errands();
             break;
         case Due::Kind::fence: switch_off_by_fence(due.what); break;
-        case Due::Kind::fence_answer: answer_fence(due.what); break;
+        case Due::Kind::fence_answer: record_fence_result(due.what); break;
         case Due::Kind::power_answer: answer_power(due.what); break;
         case Due::Kind::storage: do_storage_work(due.what); break;
         case Due::Kind::storage_answer: answer_storage(due.what); break;

@@ -165,7 +165,7 @@ class World {
     void run_probes(std::size_t place);
     void answer_probe(const FenceWork& work, agreement::Power power);
     void answer_power(std::uint32_t work);
-    void answer_fence(std::uint32_t work);
+    void record_fence_result(std::uint32_t work);
     void tell_fence(std::size_t host);
 
     // Storage devices (world_storage.cpp).

@@ -53,7 +53,7 @@ void World::switch_off_by_fence(std::uint32_t number) {
     if (hosts_[work.target].power() != Host::Power::off) befall(work.target, Verb::power_off);
 }
 
-void World::answer_fence(std::uint32_t number) {
+void World::record_fence_result(std::uint32_t number) {
     const FenceWork work = fences_.work(number);
     Host& host = hosts_[work.by];
     if (!host.runs() || host.run() != work.run || work.dropped) return;

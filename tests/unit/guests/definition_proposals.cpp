@@ -19,19 +19,19 @@ struct Proposing {
     }
 
     /// Each turn lets the ledger take the entries that were asked for.
-    void press(int turns) {
+    void submit_pending(int turns) {
         const guests::LedgerRequests requests{
             .ask =
                 [this](ClusterEntry::Body body) {
                     last = cluster.told.tell(std::move(body));
                     return RequestId(++entries);
                 },
-            .handling =
+            .progress =
                 [this](RequestId) {
                     return agreement::RequestStatus{
                         .stage = agreement::RequestStatus::Stage::handled, .outcome = last};
                 }};
-        for (int i = 0; i < turns; ++i) proposals.press(cluster.told.state, requests);
+        for (int i = 0; i < turns; ++i) proposals.submit_pending(cluster.told.state, requests);
     }
 
     VmsTold cluster;
@@ -53,12 +53,12 @@ struct Proposing {
 TEST_CASE("proposals: the mark goes first, and the definition ends it") {
     Proposing node;
     node.proposals.take(node.snapshot);
-    node.press(1);
+    node.submit_pending(1);
     CHECK(node.cluster.vm(1).drift.what == Drift::changing);
-    node.press(10);
+    node.submit_pending(10);
     CHECK(node.cluster.vm(1).settings.definition.text() == node.snapshot.definition);
     node.proposals.take(node.snapshot);
-    node.press(10);
+    node.submit_pending(10);
     CHECK(node.cluster.vm(1).drift.what == Drift::none);
     CHECK(node.entries == 4);
 }
@@ -68,7 +68,7 @@ TEST_CASE("proposals: one of an ownership that has ended is dropped") {
     node.cluster.accept(released(1, 3));
     node.cluster.accept(given(1, 3, 2));
     node.proposals.take(node.snapshot);
-    node.press(10);
+    node.submit_pending(10);
     CHECK(node.entries == 0);
 }
 
@@ -78,7 +78,7 @@ TEST_CASE("proposals: a definition with another VM's disk is asked for once, and
     settings.disks = node.snapshot.disks;
     node.cluster.accept(guarded(2, settings));
     node.proposals.take(node.snapshot);
-    node.press(10);
+    node.submit_pending(10);
     CHECK(node.entries == 4);
     CHECK(node.cluster.vm(1).drift.what == Drift::changing);
 }
@@ -117,7 +117,7 @@ TEST_CASE("proposals: a new name travels with the definition") {
     Proposing node;
     node.snapshot.name = "Windows 10";
     node.proposals.take(node.snapshot);
-    node.press(10);
+    node.submit_pending(10);
     CHECK(node.cluster.vm(1).name == "Windows 10");
     CHECK(guests::vm_fact(node.cluster.vm(1).name) == R"(vm="Windows 10")");
     CHECK(guests::vm_fact("web") == "vm=web");

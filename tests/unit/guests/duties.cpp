@@ -20,9 +20,9 @@ VmsTold with_one() {
     return told;
 }
 
-std::string_view word(wire::VmPart part) {
+std::string_view word(wire::VmGoal goal) {
     constexpr std::string_view words[] = {"run", "stop", "foreign", "unowned", "leave", "arrive"};
-    return words[static_cast<std::size_t>(part)];
+    return words[static_cast<std::size_t>(goal)];
 }
 
 wire::VmStatus seen(wire::VmState state, std::uint64_t epoch = 1) {
@@ -36,7 +36,7 @@ TEST_CASE("duties: what a VM is to this boot") {
         const char* why;
         std::function<void(VmsTold&)> happens;
         ThisBoot here;
-        std::string_view part;
+        std::string_view goal;
     };
     const Row rows[] = {
         {"nobody has it", [](VmsTold&) {}, n1, "unowned"},
@@ -105,7 +105,7 @@ TEST_CASE("duties: what a VM is to this boot") {
         CAPTURE(row.why);
         VmsTold told = with_one();
         row.happens(told);
-        CHECK(word(part_of(told.told.state, told.vm(1), row.here)) == row.part);
+        CHECK(word(goal_of(told.told.state, told.vm(1), row.here)) == row.goal);
     }
 }
 

@@ -262,12 +262,12 @@ TEST_SUITE("netmon.changes") {
     TEST_CASE("a change becomes the core's event") {
         const Change broken{PathId(4), false, "eth1: no carrier", false};
         const Event event = event_of(broken);
-        REQUIRE(std::holds_alternative<LocalHalfBroken>(event));
-        CHECK(std::get<LocalHalfBroken>(event).path == PathId(4));
-        CHECK(std::get<LocalHalfBroken>(event).reason == "eth1: no carrier");
+        REQUIRE(std::holds_alternative<LocalSideBroken>(event));
+        CHECK(std::get<LocalSideBroken>(event).path == PathId(4));
+        CHECK(std::get<LocalSideBroken>(event).reason == "eth1: no carrier");
         const Event good = event_of({PathId(5), true, "", true});
-        REQUIRE(std::holds_alternative<LocalHalfGood>(good));
-        CHECK(std::get<LocalHalfGood>(good).path == PathId(5));
+        REQUIRE(std::holds_alternative<LocalSideGood>(good));
+        CHECK(std::get<LocalSideGood>(good).path == PathId(5));
     }
 }
 

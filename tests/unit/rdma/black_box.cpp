@@ -19,8 +19,8 @@ TEST_SUITE("rdma.black_box") {
     TEST_CASE("what was written last is read in its order") {
         Area area{};
         CHECK(read_box(area, 9).empty());
-        write_down("one", area);
-        write_down("two", area);
+        record_log_line("one", area);
+        record_log_line("two", area);
         CHECK(read_box(area, 9) == Lines{"one", "two"});
         CHECK(read_box(area, 1) == Lines{"two"});
     }
@@ -28,7 +28,7 @@ TEST_SUITE("rdma.black_box") {
     TEST_CASE("a full one loses its oldest lines, and shows no half of one") {
         Area area{};
         for (int i = 10; i < 40; ++i) {
-            write_down("line " + std::to_string(i), area);
+            record_log_line("line " + std::to_string(i), area);
             const Lines lines = read_box(area, 99);
             REQUIRE_FALSE(lines.empty());
             CHECK(lines.back() == "line " + std::to_string(i));
@@ -39,10 +39,10 @@ TEST_SUITE("rdma.black_box") {
 
     TEST_CASE("a line that is too long is cut, and a break within one is none") {
         Area area{};
-        write_down("a\nb", area);
+        record_log_line("a\nb", area);
         CHECK(read_box(area, 9) == Lines{"a b"});
-        write_down(std::string(1000, 'x'), area);
-        write_down("after", area);
+        record_log_line(std::string(1000, 'x'), area);
+        record_log_line("after", area);
         CHECK(read_box(area, 9) == Lines{"after"});
     }
 

@@ -11,7 +11,7 @@ namespace {
 
 using Drift = VmDrift::What;
 using Is = ListedVm::Is;
-using Part = wire::VmPart;
+using Goal = wire::VmGoal;
 using Remark = wire::VmRemark::What;
 
 std::string disk(const std::string& file, const std::string& more = "",
@@ -41,14 +41,14 @@ domain::Identity identity_of(const domain::Source& source) {
 
 /// One node, with a ledger that accepts what its guard proposes. Other nodes reach /srv.
 struct Host {
-    Host() { become(Part::run); }
+    Host() { become(Goal::run); }
 
     Clocks now() const { return {at(clock), clock, clock}; }
 
-    void become(Part part) {
-        if (part == Part::run || part == Part::foreign) ++duty.epoch;
-        duty.part = part;
-        duty.since = part == Part::unowned ? 0 : duty.epoch;
+    void become(Goal goal) {
+        if (goal == Goal::run || goal == Goal::foreign) ++duty.epoch;
+        duty.goal = goal;
+        duty.since = goal == Goal::unowned ? 0 : duty.epoch;
         pass(1s);
     }
 
@@ -153,7 +153,7 @@ TEST_CASE("following: a VM is neither released nor started before the ledger has
     host.end();
     host.pass(20s);
     CHECK(host.seen.is == Is::off);
-    host.become(Part::stop);
+    host.become(Goal::stop);
     CHECK(host.state() == wire::VmState::stopping);
     host.commits = true;
     host.pass(2s);
@@ -169,20 +169,20 @@ TEST_CASE("following: a disk that only this node reaches is never agreed on") {
     CHECK(first_disk(host.agreed) == "/srv/base");
     SUBCASE("this node starts from it after a reboot") {
         host.reboot();
-        host.become(Part::unowned);
-        host.become(Part::run);
+        host.become(Goal::unowned);
+        host.become(Goal::run);
         CHECK(first_disk(host.seen.live) == "/local/new");
     }
     SUBCASE("a person decides for the agreed disk") {
         host.reboot();
         host.duty.drift = Drift::none;
-        host.become(Part::run);
+        host.become(Goal::run);
         CHECK(first_disk(host.seen.live) == "/srv/base");
     }
     SUBCASE("a node that has lost its record waits for that person") {
         host.records.clear();
         host.reboot();
-        host.become(Part::run);
+        host.become(Goal::run);
         CHECK(host.state() == wire::VmState::failed);
         host.duty.drift = Drift::none;
         host.pass(1s);
@@ -205,7 +205,7 @@ TEST_CASE("following: a block job keeps the mark for as long as it may pivot") {
     SUBCASE("the node dies right after the pivot") {
         host.seen.defined = vm(disk("/srv/new"));
         host.reboot();
-        host.become(Part::run);
+        host.become(Goal::run);
         CHECK(first_disk(host.seen.live) == "/srv/new");
         CHECK(first_disk(host.agreed) == "/srv/new");
     }
@@ -225,7 +225,7 @@ TEST_CASE("following: an edit counts at once, and its disks when the VM is off")
     host.pass(1s);
     CHECK(size_of(host.agreed).memory_mib == 32);
     CHECK(domain::disks_of(host.agreed) == domain::disks_of(base));
-    host.become(Part::stop);
+    host.become(Goal::stop);
     CHECK(domain::disks_of(host.agreed) == domain::disks_of(host.seen.defined));
 }
 
@@ -244,7 +244,7 @@ TEST_CASE("following: a node that comes back with an old definition proposes not
     Host host;
     host.reboot();
     host.agreed = as_guarded(overlay);
-    host.become(Part::foreign);
+    host.become(Goal::foreign);
     SUBCASE("as it was") { CHECK_FALSE(host.remarks(Remark::stray_edit)); }
     SUBCASE("edited there") {
         host.seen.defined = vm(disk("/srv/base"), 32);
@@ -256,7 +256,7 @@ TEST_CASE("following: a node that comes back with an old definition proposes not
         CHECK(enrollment->candidate.memory_mib == 32);
     }
     const bool was_edited = host.remarks(Remark::stray_edit);
-    host.become(Part::run);
+    host.become(Goal::run);
     CHECK(host.agreed == as_guarded(overlay));
     CHECK(first_disk(host.seen.live) == "/srv/top");
     CHECK(host.started.keeps_replaced == was_edited);
@@ -264,8 +264,8 @@ TEST_CASE("following: a node that comes back with an old definition proposes not
 
 TEST_CASE("following: an edit of a stopped VM counts unless another node has run it since") {
     Host host;
-    host.become(Part::stop);
-    host.become(Part::unowned);
+    host.become(Goal::stop);
+    host.become(Goal::unowned);
     host.seen.defined = overlay;
     host.pass(1s);
     CHECK(host.remarks(Remark::edited));
@@ -275,7 +275,7 @@ TEST_CASE("following: an edit of a stopped VM counts unless another node has run
         ++host.duty.epoch;
         expected = "/srv/base";
     }
-    host.become(Part::run);
+    host.become(Goal::run);
     CHECK(first_disk(host.seen.live) == expected);
     CHECK(first_disk(host.agreed) == expected);
 }

@@ -26,7 +26,7 @@ bool is_reported(const GuardWorld& node) {
 TEST_CASE("hand back: another node undefines its copy, and refuses it until then") {
     GuardWorld node;
     node.is = ListedVm::Is::off;
-    SUBCASE("it knew the VM") { node.say(wire::VmPart::foreign, 4); }
+    SUBCASE("it knew the VM") { node.say(wire::VmGoal::foreign, 4); }
     SUBCASE("it was away, and its copy has no mark") { node.marked = false; }
     node.settle();
     node.holds = true;

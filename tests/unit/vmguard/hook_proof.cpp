@@ -8,7 +8,7 @@ namespace inquest::vmguard::hook_proof_test {
 TEST_CASE("hook: a start waits for the test") {
     GuardWorld node;
     node.hook = {HookState::Is::untested};
-    node.say(wire::VmPart::run, 4);
+    node.say(wire::VmGoal::run, 4);
     node.settle();
     CHECK_FALSE(node.was(VmAction::start));
     CHECK(node.reconciler.status(node.now()).error == wire::hook_unproven);
@@ -19,7 +19,7 @@ TEST_CASE("hook: a start waits for the test") {
 
 TEST_CASE("hook: after a failed test a guest runs on, and is released when it has ended") {
     GuardWorld node;
-    node.say(wire::VmPart::run, 4);
+    node.say(wire::VmGoal::run, 4);
     node.settle();
     node.done.clear();
     node.hook = {HookState::Is::failed, "reload it"};

@@ -7,14 +7,14 @@ namespace inquest::vmguard::last_writes_test {
 namespace {
 
 using Is = ListedVm::Is;
-using Part = wire::VmPart;
+using Goal = wire::VmGoal;
 using State = wire::VmState;
 
 constexpr const char* held = "the kernel still has writes for /dev/san/web";
 
 GuardWorld running() {
     GuardWorld node;
-    node.say(Part::run, 4, 1h);
+    node.say(Goal::run, 4, 1h);
     node.settle();
     REQUIRE(node.seen().state == State::running);
     node.done.clear();
@@ -39,7 +39,7 @@ void let_writes_end(GuardWorld& node) {
 TEST_CASE("last writes: a VM that was killed is not released before they have ended") {
     GuardWorld node = running();
     node.pending_writes = held;
-    node.say(Part::stop, 4, 0s);
+    node.say(Goal::stop, 4, 0s);
     node.settle(100);
     REQUIRE(node.done == std::vector{VmAction::destroy});
     check_that_it_counts(node);
@@ -88,7 +88,7 @@ TEST_CASE("last writes: a check that hangs proves nothing, and is not repeated")
 TEST_CASE("last writes: a check says nothing of a process that began after it") {
     GuardWorld node;
     node.write_check_hangs = true;
-    node.say(Part::foreign, 4, 1h);
+    node.say(Goal::foreign, 4, 1h);
     for (int copy = 0; copy < 2; ++copy) {
         node.is = Is::running;
         node.settle();
@@ -103,11 +103,11 @@ TEST_CASE("last writes: a VM that has vanished while no guard ran is checked") {
     GuardWorld node;
     SUBCASE("by the note of any release") {
         node.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::begun}}});
-        node.say(Part::stop, 4, 1h);
+        node.say(Goal::stop, 4, 1h);
     }
     SUBCASE("by the record of its open disks") {
         node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
-        node.say(Part::foreign, 4, 1h);
+        node.say(Goal::foreign, 4, 1h);
     }
     node.pending_writes = held;
     node.settle();
@@ -120,7 +120,7 @@ TEST_CASE("last writes: a VM that begins and ends between two listings is checke
     GuardWorld node;
     node.holds = true;
     node.blind = true;
-    node.say(Part::run, 4, 1h);
+    node.say(Goal::run, 4, 1h);
     node.settle();
     node.finish(VmAction::start);
     node.done.clear();
@@ -134,7 +134,7 @@ TEST_CASE("last writes: a target admits no migration beside them") {
     GuardWorld node;
     node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
     node.pending_writes = held;
-    node.say(Part::arrive, 4, 1h);
+    node.say(Goal::arrive, 4, 1h);
     node.settle();
     using Operation = HookQuestion::Operation;
     node.reconciler.answer({Operation::migrate, web, true, false, 4, 7}, node.now());
@@ -146,7 +146,7 @@ TEST_CASE("last writes: a target admits no migration beside them") {
 TEST_CASE("last writes: a live migration has flushed them, and waits for no check") {
     GuardWorld node = running();
     node.write_check_hangs = true;
-    node.say(Part::leave, 4, 1h);
+    node.say(Goal::leave, 4, 1h);
     node.settle();
     CHECK(node.seen().state == State::gone);
     CHECK(node.write_checks == 0);

@@ -139,7 +139,7 @@ TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
     PeerTests tests;
     tests.follow(duty);
     CHECK(tests.begin_due(noon).empty());
-    duty.vms.push_back({.uuid = web, .part = wire::VmPart::run});
+    duty.vms.push_back({.uuid = web, .goal = wire::VmGoal::run});
     tests.follow(duty);
     CHECK(tests.begin_due(noon) == Peers{n2, n3});
     CHECK(tests.begin_due(noon).empty());

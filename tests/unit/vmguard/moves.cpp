@@ -9,19 +9,19 @@ namespace {
 using Actions = std::vector<VmAction>;
 using Cause = FailedMove::Cause;
 using Is = ListedVm::Is;
-using Part = wire::VmPart;
+using Goal = wire::VmGoal;
 using Target = wire::MoveTarget;
 
 struct Source : GuardWorld {
     Source() {
-        say(Part::run, 4, 1h);
+        say(Goal::run, 4, 1h);
         settle();
         done.clear();
         holds = true;
         move = {.agreed = {.index = 9}, .timeout = 1min, .can_end = true};
     }
     void leave() {
-        say(Part::leave, 4, 1h);
+        say(Goal::leave, 4, 1h);
         settle();
     }
     void fail_move(Cause cause = Cause::error) {
@@ -83,7 +83,7 @@ TEST_CASE("moves: a restart follows two failures, and only towards a target that
     SUBCASE("it is unfit") { node.move.target = Target::unfit; }
     node.wait(8s);
     CHECK(node.done == expected);
-    node.wait(target_awaited);
+    node.wait(target_report_timeout);
     CHECK(node.result().why.empty() == node.was(VmAction::shut_down));
 }
 
@@ -93,7 +93,7 @@ TEST_CASE("moves: nothing happens to the guest before the target has confirmed")
         node.move.target = target;
         node.move.obstacle = "has no bridge";
         node.leave();
-        node.wait(target_awaited + 1s);
+        node.wait(target_report_timeout + 1s);
         CHECK(node.result().why == "n3 has no bridge");
         node.move.target = Target::ready;
         node.wait(1min);
@@ -144,9 +144,9 @@ TEST_CASE("moves: a migration whose answer is lost ends the move, and its pause 
 
 TEST_CASE("moves: a move that has waited for its turn outlives a late report of its target") {
     Source node;
-    node.say(Part::leave, 4, 1h);
+    node.say(Goal::leave, 4, 1h);
     node.clock += 1min;
-    node.say(Part::leave, 4, 1h);
+    node.say(Goal::leave, 4, 1h);
     node.move.target = Target::silent;
     node.wait(3s);
     CHECK(node.result().move == 0);
@@ -176,12 +176,12 @@ TEST_CASE("moves: the ledger's word resumes a copy whose mark is missing; a paus
         node.is = Is::paused;
         node.handover = Handover{4, false};
         node.adjust = [&](wire::DesiredVm& duty) { duty.arrived = arrived; };
-        node.say(Part::run, 5, 1h);
+        node.say(Goal::run, 5, 1h);
         node.settle();
         CHECK(node.done ==
               (arrived == wire::Arrived::running ? Actions{VmAction::resume} : Actions{}));
         if (arrived == wire::Arrived::running) continue;
-        node.say(Part::leave, 5, 1h);
+        node.say(Goal::leave, 5, 1h);
         node.wait(20s);
         CHECK_MESSAGE(node.done.empty(), "QEMU would crash on its second migration");
     }
@@ -192,7 +192,7 @@ TEST_CASE("moves: a complete copy outlives a move that was called off too late")
         GuardWorld node;
         node.is = Is::paused;
         node.handover = Handover{4, is_complete};
-        node.say(Part::foreign, 4, 1h);
+        node.say(Goal::foreign, 4, 1h);
         node.settle();
         CHECK(node.was(VmAction::destroy) == !is_complete);
     }

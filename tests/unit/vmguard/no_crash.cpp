@@ -10,12 +10,12 @@ using End = ListedVm::End;
 using Fault = wire::VmFault::What;
 using Is = ListedVm::Is;
 using Operation = HookQuestion::Operation;
-using Part = wire::VmPart;
+using Goal = wire::VmGoal;
 using What = VmFailure::What;
 
 struct Owner : GuardWorld {
     Owner() {
-        say(Part::run, 4, 1h);
+        say(Goal::run, 4, 1h);
         settle();
         done.clear();
     }
@@ -72,9 +72,9 @@ TEST_CASE("no crash: with stay-off a shutdown waits for the ledger") {
 
 TEST_CASE("no crash: a guest that obeys a button that was withdrawn is not reported") {
     Owner node;
-    node.say(Part::stop, 4, 1h);
+    node.say(Goal::stop, 4, 1h);
     node.settle();
-    node.say(Part::run, 4, 1h);
+    node.say(Goal::run, 4, 1h);
     node.settle();
     node.ends(End::shut_down);
     CHECK(node.reports().empty());
@@ -107,7 +107,7 @@ TEST_CASE("no crash: saved memory is restored only under the ownership that save
     node.adjust = {};
     for (const std::uint64_t epoch : {4U, 6U}) {
         Owner again = node;
-        again.say(Part::run, epoch, 1h);
+        again.say(Goal::run, epoch, 1h);
         again.settle();
         CHECK(again.done == std::vector{VmAction::start});
         CHECK(again.last.restores == (epoch == 4));
@@ -131,7 +131,7 @@ TEST_CASE("no crash: a node rests after a start that lacked something, until tha
     node.ends(End::destroyed);
     node.finish(VmAction::start, "an error of unknown words");
     CHECK(node.reports().back() == What::lacking);
-    node.say(Part::unowned, 4, 1h);
+    node.say(Goal::unowned, 4, 1h);
     node.wait(20s);
     CHECK(node.finds(Fault::resting));
     node.faults->clear();
@@ -153,7 +153,7 @@ TEST_CASE("no crash: an examination that hangs is a finding, until a later one h
 TEST_CASE("no crash: a call that overruns makes the VM unknown, and holds its release") {
     Owner node;
     node.holds = true;
-    node.say(Part::stop, 4, 1h);
+    node.say(Goal::stop, 4, 1h);
     node.wait(31s);
     CHECK(node.seen().state == wire::VmState::unknown);
     node.ends(End::shut_down);

@@ -7,7 +7,7 @@ namespace inquest::vmguard::permits_test {
 namespace {
 
 using Operation = HookQuestion::Operation;
-using Part = wire::VmPart;
+using Goal = wire::VmGoal;
 
 bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch = 0,
             std::uint64_t ticket = 817) {
@@ -18,7 +18,7 @@ bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch
 GuardWorld starting() {
     GuardWorld node;
     node.holds = true;
-    node.say(Part::run, 4, 1h);
+    node.say(Goal::run, 4, 1h);
     node.settle();
     REQUIRE(node.done == std::vector{VmAction::start});
     return node;
@@ -28,7 +28,7 @@ GuardWorld starting() {
 
 TEST_CASE("permit: a target admits the announced migration, once") {
     GuardWorld node;
-    node.say(Part::arrive, 4, 1h);
+    node.say(Goal::arrive, 4, 1h);
     CHECK_FALSE(admits(node, Operation::prepare, 4));
     REQUIRE(admits(node, Operation::migrate, 4));
     SUBCASE("a start by hand neither passes nor takes the permit") {
@@ -51,19 +51,19 @@ TEST_CASE("permit: a target admits the announced migration, once") {
         CHECK_FALSE(admits(node, Operation::prepare, 4));
     }
     SUBCASE("it ends with the ownership") {
-        node.say(Part::arrive, 5, 1h);
+        node.say(Goal::arrive, 5, 1h);
         CHECK_FALSE(admits(node, Operation::prepare, 5));
     }
     SUBCASE("it ends with the move") {
-        node.say(Part::foreign, 4, 1h);
-        node.say(Part::arrive, 4, 1h);
+        node.say(Goal::foreign, 4, 1h);
+        node.say(Goal::arrive, 4, 1h);
         CHECK_FALSE(admits(node, Operation::prepare, 4));
     }
 }
 
 TEST_CASE("permit: a migration that the owner's guard has not marked is refused") {
     GuardWorld node;
-    node.say(Part::arrive, 4, 1h);
+    node.say(Goal::arrive, 4, 1h);
     CHECK_FALSE(admits(node, Operation::migrate));
     CHECK_FALSE(admits(node, Operation::migrate, 3));
     CHECK_FALSE(admits(node, Operation::migrate, 4, 0));
@@ -80,7 +80,7 @@ TEST_CASE("permit: the guard's own start passes once") {
 TEST_CASE("permit: a start that is still under way passes neither late nor for another epoch") {
     GuardWorld node = starting();
     SUBCASE("late") { node.clock += 121s; }
-    SUBCASE("another epoch") { node.say(Part::run, 6, 1h); }
+    SUBCASE("another epoch") { node.say(Goal::run, 6, 1h); }
     CHECK_FALSE(admits(node, Operation::prepare));
 }
 

@@ -71,19 +71,19 @@ TEST_CASE(
     "phases: in none does a VM start without its ownership and a lease, or end while it is to "
     "run") {
     for (const Phase& from : all_of(Phase())) {
-        for (std::size_t part = 0; part < wire::vm_parts; ++part) {
+        for (std::size_t goal = 0; goal < wire::vm_goals; ++goal) {
             for (const bool is_leased : {true, false}) {
                 CAPTURE(name_of(from));
-                CAPTURE(part);
+                CAPTURE(goal);
                 LocalVm vm{.uuid = web,
-                           .desired = wire::DesiredVm{.part = static_cast<wire::VmPart>(part),
+                           .desired = wire::DesiredVm{.goal = static_cast<wire::VmGoal>(goal),
                                                       .since = 4}};
                 vm.text.complete = true;
                 vm.listed = at(1s);
                 vm.record = VmRecord{4, RecordedState::begun};
                 vm.phase = from;
                 const HostContext host{.format = libvirt_xml(), .now = at(2s), .leased = is_leased};
-                const bool may_start = is_leased && vm.desired->part == wire::VmPart::run;
+                const bool may_start = is_leased && vm.desired->goal == wire::VmGoal::run;
                 CHECK((may_start || decide(vm, host).action != VmAction::start));
                 vm.actual = ListedVm{.uuid = web, .is = ListedVm::Is::running, .marked = true};
                 const auto action = decide(vm, host).action;

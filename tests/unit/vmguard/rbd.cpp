@@ -17,7 +17,7 @@ void put_on_rbd(GuardWorld& world) {
 
 /// Each resume ends at the next write.
 void stay_stuck(GuardWorld& world) {
-    world.clock += storage_tried_again;
+    world.clock += storage_retry_interval;
     world.is = ListedVm::Is::stuck;
     world.settle(1);
     world.is = ListedVm::Is::stuck;
@@ -62,7 +62,7 @@ TEST_CASE("rbd: a VM without a probe address waits for Ceph's answer too") {
     GuardWorld world;
     put_on_rbd(world);
     world.life = "192.0.2.2 has vms/web open";
-    world.say(wire::VmPart::run, 4, 1h);
+    world.say(wire::VmGoal::run, 4, 1h);
     world.settle();
     CHECK(world.seen().state == wire::VmState::vetoed);
     CHECK_FALSE(world.was(VmAction::start));
@@ -75,10 +75,11 @@ TEST_CASE("rbd: a VM without a probe address waits for Ceph's answer too") {
 TEST_CASE("rbd: a stuck guest is ended only after two checks in a row have found it shut out") {
     GuardWorld world;
     put_on_rbd(world);
-    world.say(wire::VmPart::run, 4, 1h);
+    world.say(wire::VmGoal::run, 4, 1h);
     world.settle();
-    for (const ShutOut found : {ShutOut::no, ShutOut::yes, ShutOut::no, ShutOut::yes}) {
-        world.shut_out = found;
+    for (const Blocklisted found :
+         {Blocklisted::no, Blocklisted::yes, Blocklisted::no, Blocklisted::yes}) {
+        world.blocklisted = found;
         stay_stuck(world);
     }
     CHECK_FALSE(world.was(VmAction::destroy));

@@ -7,14 +7,14 @@ namespace inquest::vmguard::reconciler_test {
 namespace {
 
 using Is = ListedVm::Is;
-using Part = wire::VmPart;
+using Goal = wire::VmGoal;
 using State = wire::VmState;
 using wire::WhenIsolated;
 
 TEST_CASE("a VM that this boot owns is started, once all is there") {
     GuardWorld world;
     CHECK(world.reconciler.status(world.now()).guests == RunningVms::unknown);
-    world.say(Part::run, 4);
+    world.say(Goal::run, 4);
     world.settle();
     CHECK(world.done == std::vector{VmAction::start});
     CHECK(world.last.definition.find(mark_uri) != std::string::npos);
@@ -30,44 +30,44 @@ TEST_CASE("nothing starts without a right to it") {
         State state;
     };
     const Row rows[] = {
-        {"another node owns it", [](GuardWorld& world) { world.say(Part::foreign, 4); },
+        {"another node owns it", [](GuardWorld& world) { world.say(Goal::foreign, 4); },
          State::absent},
-        {"nobody owns it", [](GuardWorld& world) { world.say(Part::unowned, 4); }, State::absent},
+        {"nobody owns it", [](GuardWorld& world) { world.say(Goal::unowned, 4); }, State::absent},
         {"it is to stay stopped, which is told",
-         [](GuardWorld& world) { world.say(Part::stop, 4); }, State::gone},
-        {"there is no lease", [](GuardWorld& world) { world.say(Part::run, 4, 0s); },
+         [](GuardWorld& world) { world.say(Goal::stop, 4); }, State::gone},
+        {"there is no lease", [](GuardWorld& world) { world.say(Goal::run, 4, 0s); },
          State::absent},
         {"this boot is condemned: it gives back what it does not run",
          [](GuardWorld& world) {
              world.duty.condemned = true;
-             world.say(Part::run, 4);
+             world.say(Goal::run, 4);
          },
          State::gone},
         {"it was given back before, whatever a lagging ledger says",
          [](GuardWorld& world) {
              world.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::ended}}});
              world.show();
-             world.say(Part::run, 4);
+             world.say(Goal::run, 4);
          },
          State::gone},
         {"a newer epoch is known here than this ledger's",
          [](GuardWorld& world) {
              world.reconciler = Reconciler(libvirt_xml(), {{web, {5, RecordedState::ended}}});
              world.show();
-             world.say(Part::run, 4);
+             world.say(Goal::run, 4);
          },
          State::absent},
         {"its own address answers",
          [](GuardWorld& world) {
              world.probes = {"192.0.2.7"};
              world.life = "192.0.2.7 answers";
-             world.say(Part::run, 4);
+             world.say(Goal::run, 4);
          },
          State::vetoed},
         {"it cannot be noted that it began",
          [](GuardWorld& world) {
              world.records_fail = true;
-             world.say(Part::run, 4);
+             world.say(Goal::run, 4);
          },
          State::absent},
     };
@@ -85,13 +85,13 @@ TEST_CASE("a sign of life is heeded until it ends, or a person says so") {
     GuardWorld world;
     world.probes = {"192.0.2.7"};
     world.life = "192.0.2.7 answers";
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     CHECK(world.seen().why == "192.0.2.7 answers");
     SUBCASE("it ends") { world.life.reset(); }
     SUBCASE("a person says so") {
         world.vetoes = wire::Vetoes::overridden;
-        world.say(Part::run, 4, 1h);
+        world.say(Goal::run, 4, 1h);
     }
     world.settle(300);
     CHECK(world.seen().state == State::running);
@@ -122,7 +122,7 @@ TEST_CASE("when the lease ends, each guest is treated as its policy says, at tha
         CAPTURE(row.why);
         GuardWorld world;
         world.when_isolated = row.policy;
-        world.say(Part::run, 4, 5s);
+        world.say(Goal::run, 4, 5s);
         world.settle();
         world.done.clear();
         const Instant ends = after(world.duty.lease.read.now, 5s);
@@ -139,7 +139,7 @@ TEST_CASE("when the lease ends, each guest is treated as its policy says, at tha
         CHECK(world.done == row.actions);
         CHECK(world.seen().state == row.state);
         world.done.clear();
-        world.say(Part::run, 4, 5s);
+        world.say(Goal::run, 4, 5s);
         world.settle();
         CHECK(world.done == row.when_it_returns);
         CHECK(world.reconciler.status(world.now()).failures.empty());
@@ -148,7 +148,7 @@ TEST_CASE("when the lease ends, each guest is treated as its policy says, at tha
 
 TEST_CASE("what is done is not done again before it can be seen") {
     GuardWorld world;
-    world.say(Part::run, 4, 5s);
+    world.say(Goal::run, 4, 5s);
     world.settle();
     world.done.clear();
     world.blind = true;
@@ -160,7 +160,7 @@ TEST_CASE("what is done is not done again before it can be seen") {
 TEST_CASE("a guest that was just being started is ended with the lease") {
     GuardWorld world;
     world.holds = true;
-    world.say(Part::run, 4, 5s);
+    world.say(Goal::run, 4, 5s);
     world.settle();
     REQUIRE(world.done == std::vector{VmAction::start});
     CHECK(world.seen().state == State::starting);
@@ -173,10 +173,10 @@ TEST_CASE("a guest that was just being started is ended with the lease") {
 
 TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     GuardWorld world;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
-    world.say(Part::stop, 4, 1h);
+    world.say(Goal::stop, 4, 1h);
     world.settle();
     CHECK(world.done == std::vector{VmAction::shut_down});
     CHECK(world.seen().state == State::stopping);
@@ -191,10 +191,10 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
     CHECK(world.seen().epoch == 4);
     CHECK(world.reconciler.status(world.now()).guests == RunningVms::none);
     world.done.clear();
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     CHECK(world.done.empty());
-    world.say(Part::run, 5, 1h);
+    world.say(Goal::run, 5, 1h);
     world.settle();
     CHECK(world.done == std::vector{VmAction::start});
 }
@@ -202,7 +202,7 @@ TEST_CASE("what is to stop is asked, then made to, then given back for good") {
 TEST_CASE("nothing is given back before it is noted") {
     GuardWorld world;
     world.records_fail = true;
-    world.say(Part::stop, 4, 1h);
+    world.say(Goal::stop, 4, 1h);
     world.settle();
     CHECK(world.seen().state == State::stopping);
     CHECK(world.seen().why == "no space left");
@@ -213,7 +213,7 @@ TEST_CASE("nothing is given back before it is noted") {
 
 TEST_CASE("a guest that somebody migrated past the guard may run on where nobody knows") {
     GuardWorld world;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
     world.is = Is::migrated;
@@ -221,27 +221,27 @@ TEST_CASE("a guest that somebody migrated past the guard may run on where nobody
     SUBCASE("the guard was away") {
         world.reconciler = Reconciler(libvirt_xml(), {{web, {4, RecordedState::begun}}});
         world.show();
-        world.say(Part::run, 4, 1h);
+        world.say(Goal::run, 4, 1h);
         world.settle();
     }
     CHECK(world.seen().state == State::vetoed);
-    world.say(Part::stop, 4, 1h);
+    world.say(Goal::stop, 4, 1h);
     world.settle();
     CHECK(world.seen().state == State::vetoed);
     CHECK(world.done.empty());
     world.vetoes = wire::Vetoes::overridden;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     CHECK(world.done == std::vector{VmAction::start});
 }
 
 TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
     GuardWorld world;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
     world.holds = true;
-    world.say(Part::leave, 4, 1h);
+    world.say(Goal::leave, 4, 1h);
     world.settle();
     CHECK(world.done == std::vector{VmAction::move});
     CHECK(world.last.to == "192.0.2.3");
@@ -249,7 +249,7 @@ TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
     CHECK(world.seen().state == State::running);
     SUBCASE("it is moved") { world.finish(VmAction::move); }
     SUBCASE("it is moved, though somebody has changed their mind") {
-        world.say(Part::run, 4, 1h);
+        world.say(Goal::run, 4, 1h);
         world.settle();
         world.finish(VmAction::move);
         world.finish(VmAction::abort_move);
@@ -282,17 +282,17 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
     for (const Row& row : rows) {
         CAPTURE(row.why);
         GuardWorld world;
-        world.say(Part::arrive, 4, 1h);
+        world.say(Goal::arrive, 4, 1h);
         for (const auto asked :
              {HookQuestion::Operation::migrate, HookQuestion::Operation::prepare})
             CHECK_FALSE(world.reconciler.answer({asked, web, true, false, 4, 7}, world.now()));
         world.is = Is::paused;
         world.handover = row.handover;
         world.settle();
-        world.say(Part::unowned, 4, 1h);
+        world.say(Goal::unowned, 4, 1h);
         world.settle();
         CHECK(world.done.empty());
-        world.say(Part::run, row.epoch, 1h);
+        world.say(Goal::run, row.epoch, 1h);
         world.settle();
         CHECK(world.done == row.actions);
     }
@@ -300,11 +300,11 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
 
 TEST_CASE("a hand-over that has ended since the last look is no copy that was left over") {
     GuardWorld world;
-    world.say(Part::arrive, 4, 1h);
+    world.say(Goal::arrive, 4, 1h);
     world.is = Is::paused;
     world.handover = Handover{4, false};
     world.settle();
-    world.say(Part::run, 5, 1h);
+    world.say(Goal::run, 5, 1h);
     world.step();
     CHECK(world.done.empty());
     world.handover = Handover{4, true};
@@ -315,26 +315,26 @@ TEST_CASE("a hand-over that has ended since the last look is no copy that was le
 TEST_CASE("a guest found running is taken for what it is") {
     struct Row {
         const char* why;
-        Part part;
+        Goal goal;
         std::vector<VmAction> actions;
         State state;
         std::uint64_t epoch;
     };
     const Row rows[] = {
-        {"the guard was restarted: ours", Part::run, {}, State::running, 4},
+        {"the guard was restarted: ours", Goal::run, {}, State::running, 4},
         {"another boot owns it: it must not run",
-         Part::foreign,
+         Goal::foreign,
          {VmAction::destroy},
          State::absent,
          0},
-        {"nobody owns it: it is told, and runs", Part::unowned, {}, State::running, 0},
+        {"nobody owns it: it is told, and runs", Goal::unowned, {}, State::running, 0},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);
         GuardWorld world;
         world.is = Is::running;
         world.show();
-        world.say(row.part, 4);
+        world.say(row.goal, 4);
         world.settle();
         CHECK(world.done == row.actions);
         CHECK(world.seen().state == row.state);
@@ -346,7 +346,7 @@ TEST_CASE("an inquestd whose ledger lags does not end our guest") {
     GuardWorld world({{web, {5, RecordedState::begun}}});
     world.is = Is::running;
     world.show();
-    world.say(Part::foreign, 4);
+    world.say(Goal::foreign, 4);
     world.settle();
     CHECK(world.done.empty());
     CHECK(world.reconciler.status(world.now()).guests == RunningVms::some);
@@ -356,14 +356,14 @@ TEST_CASE("an inquestd whose ledger lags does not end our guest") {
         CHECK(world.done == std::vector{VmAction::destroy});
         return;
     }
-    world.say(Part::foreign, 6);
+    world.say(Goal::foreign, 6);
     world.settle();
     CHECK(world.done == std::vector{VmAction::destroy});
 }
 
 TEST_CASE("a guest that ends by itself is started again, and waits longer each time") {
     GuardWorld world;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
     world.is = Is::off;
@@ -382,14 +382,14 @@ TEST_CASE("a guest that ends by itself is started again, and waits longer each t
     world.settle(100);
     CHECK(world.done == std::vector{VmAction::start});
     world.duty.failures_acked = 1;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     CHECK(world.reconciler.status(world.now()).failures.size() == 1);
 }
 
 TEST_CASE("a start that fails is told with its reason") {
     GuardWorld world;
     world.holds = true;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.finish(VmAction::start, "unsupported configuration");
     const auto presence = world.reconciler.status(world.now());
@@ -401,7 +401,7 @@ TEST_CASE("a start that fails is told with its reason") {
 TEST_CASE("a disk that somebody holds is a veto, and no failure") {
     GuardWorld world;
     world.holds = true;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.reconciler.done({VmAction::start, web,
                            ActionError{ActionError::Kind::locked, "Failed to get \"write\" lock"}},
@@ -418,7 +418,7 @@ TEST_CASE("a disk that somebody holds is a veto, and no failure") {
 TEST_CASE("a hypervisor that is away says nothing against the guest that was to start") {
     GuardWorld world;
     world.holds = true;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.reconciler.done({.action = VmAction::start,
                            .uuid = web,
@@ -434,7 +434,7 @@ TEST_CASE("a hypervisor that is away says nothing against the guest that was to 
 
 TEST_CASE("a hypervisor that is silent is no lost guest") {
     GuardWorld world;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
     world.clock += 10s;
@@ -451,7 +451,7 @@ TEST_CASE("a hypervisor that is silent is no lost guest") {
 
 TEST_CASE("a guest whose storage did not answer is told, and tried again") {
     GuardWorld world;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.done.clear();
     world.holds = true;
@@ -482,14 +482,14 @@ TEST_CASE("what was guarded before the boot is refused until inquestd says whose
     using Operation = HookQuestion::Operation;
     for (const Operation operation : {Operation::prepare, Operation::migrate, Operation::restore})
         CHECK(world.reconciler.answer({operation, mail, false, true}, world.now()));
-    world.say(Part::foreign, 4);
+    world.say(Goal::foreign, 4);
     CHECK_FALSE(world.reconciler.answer({Operation::prepare, mail, false, true}, world.now()));
 }
 
 TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
     GuardWorld world;
     world.holds = true;
-    world.say(Part::foreign, 4);
+    world.say(Goal::foreign, 4);
     using Operation = HookQuestion::Operation;
     struct Row {
         const char* why;
@@ -513,7 +513,7 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
         CAPTURE(row.why);
         CHECK(world.reconciler.answer(row.question, world.now()) == row.answer);
     }
-    world.say(Part::run, 5);
+    world.say(Goal::run, 5);
     CHECK(world.reconciler.answer({.uuid = web}, world.now()));
     world.settle();
     REQUIRE(world.done == std::vector{VmAction::start});
@@ -524,7 +524,7 @@ TEST_CASE("what a VM of another node is started from is here before it is needed
     GuardWorld world;
     world.is = Is::off;
     world.marked = false;
-    world.say(Part::foreign, 4, 1h);
+    world.say(Goal::foreign, 4, 1h);
     CHECK_FALSE(world.reconciler.to_examine().has_value());
     world.settle();
     const auto vms = world.reconciler.to_examine();
@@ -532,7 +532,7 @@ TEST_CASE("what a VM of another node is started from is here before it is needed
     REQUIRE(vms->size() == 1);
     CHECK(vms->front().definition == xml_of(web));
     CHECK(vms->front().is_defined);
-    world.say(Part::run, 5, 1h);
+    world.say(Goal::run, 5, 1h);
     for (int i = 0; i < 5; ++i) CHECK(world.step().wants.empty());
     CHECK(world.was(VmAction::start));
 }
@@ -542,7 +542,7 @@ TEST_CASE("a guest that has just migrated in moves on live, but only if it was h
         GuardWorld world;
         world.is = ListedVm::Is::paused;
         world.handover = Handover{3, false, false};
-        world.say(wire::VmPart::leave, 4);
+        world.say(wire::VmGoal::leave, 4);
         world.settle();
         CHECK(world.done.empty());
         world.handover = Handover{3, is_complete};
@@ -554,11 +554,11 @@ TEST_CASE("a guest that has just migrated in moves on live, but only if it was h
 
 TEST_CASE("a guest that migrates in between two listings is resumed, not started") {
     GuardWorld world;
-    world.say(Part::arrive, 3);
+    world.say(Goal::arrive, 3);
     world.settle();
     world.is = ListedVm::Is::paused;
     world.handover = Handover{3, true};
-    world.say(Part::run, 4);
+    world.say(Goal::run, 4);
     for (int i = 0; i < 5; ++i) world.step();
     CHECK(world.done.empty());
     world.settle();
@@ -569,7 +569,7 @@ TEST_CASE("a copy that comes in after the start was ordered is ended, unless it 
     for (const bool has_never_run : {true, false}) {
         GuardWorld world;
         world.holds = true;
-        world.say(Part::run, 4);
+        world.say(Goal::run, 4);
         world.settle();
         world.is = ListedVm::Is::paused;
         world.handover = Handover{.epoch = 3, .has_never_run = has_never_run};
@@ -577,7 +577,7 @@ TEST_CASE("a copy that comes in after the start was ordered is ended, unless it 
             {.uuid = web, .error = ActionError{ActionError::Kind::unanswered, "a QEMU is there"}},
             world.now());
         world.clock += 2s;
-        world.say(Part::run, 4);
+        world.say(Goal::run, 4);
         world.show();
         world.settle();
         CHECK(world.done.back() == (has_never_run ? VmAction::destroy : VmAction::start));
@@ -587,7 +587,7 @@ TEST_CASE("a copy that comes in after the start was ordered is ended, unless it 
 TEST_CASE("a libvirt that asks no hook is noticed") {
     GuardWorld world;
     world.holds = true;
-    world.say(Part::run, 4);
+    world.say(Goal::run, 4);
     world.settle();
     SUBCASE("it asks") {
         CHECK_FALSE(world.reconciler.answer({.uuid = web}, world.now()));
@@ -602,7 +602,7 @@ TEST_CASE("a libvirt that asks no hook is noticed") {
 
 TEST_CASE("a domain loses its mark when it is guarded no more") {
     GuardWorld world;
-    world.say(Part::run, 4, 1h);
+    world.say(Goal::run, 4, 1h);
     world.settle();
     world.duty.vms.clear();
     world.reconciler.receive(world.duty, world.now());

@@ -6,11 +6,11 @@
 namespace inquest::vmguard::shutdown_test {
 namespace {
 
-using Part = wire::VmPart;
+using Goal = wire::VmGoal;
 
 struct Stopping : GuardWorld {
     Stopping() {
-        say(Part::run, 4, 2h);
+        say(Goal::run, 4, 2h);
         settle();
         REQUIRE(is == ListedVm::Is::running);
         done.clear();
@@ -26,12 +26,12 @@ TEST_CASE("shutdown: a guest moves live to its destination, and the guard awaits
     Stopping node;
     node.pass(1s);
     CHECK(node.done.empty());
-    node.say(Part::leave, 4, 2h);
+    node.say(Goal::leave, 4, 2h);
     node.settle();
     CHECK(node.was(VmAction::move));
     CHECK(node.seen().state == wire::VmState::gone);
     CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
-    node.say(Part::foreign, 5, 2h);
+    node.say(Goal::foreign, 5, 2h);
     node.settle();
     CHECK(node.reconciler.has_handed_over(node.now()));
 }
@@ -40,7 +40,7 @@ TEST_CASE("shutdown: a guest without a destination gets its own time after the p
     Stopping node;
     node.duty.vms[0].shutdown_timeout = 30min;
     node.reconciler.receive(node.duty, node.now());
-    node.pass(destination_awaited);
+    node.pass(evacuation_timeout);
     node.pass(29min + 20s);
     CHECK(node.seen().why == "it has not obeyed the power button yet: its power is cut in 40s");
     CHECK_FALSE(node.was(VmAction::destroy));
@@ -55,7 +55,7 @@ TEST_CASE("shutdown: a guest without a destination gets its own time after the p
 TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {
     GuardWorld node;
     node.reconciler.shut_down(node.now());
-    node.say(Part::run, 4);
+    node.say(Goal::run, 4);
     node.settle();
     CHECK_FALSE(node.was(VmAction::start));
     CHECK(node.seen().state == wire::VmState::gone);
@@ -63,12 +63,12 @@ TEST_CASE("shutdown: a VM that is given to the node meanwhile does not start") {
 
 TEST_CASE("a guard without its daemon starts nothing, and is idle only without a guest") {
     GuardWorld node;
-    node.say(Part::run, 4);
+    node.say(Goal::run, 4);
     node.reconciler.lose_daemon();
     node.settle();
     CHECK_FALSE(node.was(VmAction::start));
     CHECK(node.reconciler.is_idle());
-    node.say(Part::run, 4);
+    node.say(Goal::run, 4);
     CHECK_FALSE(node.reconciler.is_idle());
     node.settle();
     CHECK(node.was(VmAction::start));
@@ -79,7 +79,7 @@ TEST_CASE("a guard without its daemon starts nothing, and is idle only without a
 
 TEST_CASE("a guard stays idle while libvirt is stopped, but not while a domain is being guarded") {
     GuardWorld node;
-    node.say(Part::foreign, 4);
+    node.say(Goal::foreign, 4);
     node.settle();
     node.clock += 1h;
     node.reconciler.receive_listing({.error = "libvirt is not reached"}, node.now());
@@ -91,14 +91,14 @@ TEST_CASE("a guard stays idle while libvirt is stopped, but not while a domain i
 
 TEST_CASE("shutdown: a node without guests waits to learn whether the owners stop too") {
     GuardWorld node;
-    node.say(Part::foreign, 4, 1h);
+    node.say(Goal::foreign, 4, 1h);
     node.reconciler.shut_down(node.now());
     node.settle();
     CHECK_FALSE(node.reconciler.has_handed_over(node.now()));
     node.clock += 6s;
     for (const bool needed : {true, false}) {
         node.duty.vote_needed = needed;
-        node.say(Part::foreign, 4, 1h);
+        node.say(Goal::foreign, 4, 1h);
         node.settle();
         CHECK(node.reconciler.has_handed_over(node.now()) == !needed);
     }

@@ -35,17 +35,17 @@ class GuardWorld {
 
     Clocks now() const { return {at(clock), 1'790'000'000s + clock, clock}; }
 
-    /// This boot's part in web; a lease of `lease` from now on.
-    void say(wire::VmPart part, std::uint64_t epoch, Duration lease = 5s) {
+    /// This node's goal for web; a lease of `lease` from now on.
+    void say(wire::VmGoal goal, std::uint64_t epoch, Duration lease = 5s) {
         duty.lease = {now().reading(), lease};
-        duty.vms = {{.uuid = web, .name = "web", .owner = "n2", .epoch = epoch, .part = part}};
+        duty.vms = {{.uuid = web, .name = "web", .owner = "n2", .epoch = epoch, .goal = goal}};
         duty.vms[0].when_isolated = when_isolated;
         duty.vms[0].vetoes = vetoes;
-        duty.vms[0].to = part == wire::VmPart::leave ? "192.0.2.3" : "";
-        duty.vms[0].to_node = part == wire::VmPart::leave ? "n3" : "";
+        duty.vms[0].to = goal == wire::VmGoal::leave ? "192.0.2.3" : "";
+        duty.vms[0].to_node = goal == wire::VmGoal::leave ? "n3" : "";
         duty.vms[0].move = move;
         if (adjust) adjust(duty.vms[0]);
-        duty.vms[0].since = part == wire::VmPart::unowned ? 0 : epoch;
+        duty.vms[0].since = goal == wire::VmGoal::unowned ? 0 : epoch;
         duty.vms[0].domain = wire::definition_digest(xml, probes);
         reconciler.receive(duty, now());
     }
@@ -77,7 +77,7 @@ class GuardWorld {
         }
         for (const Tasks::Probe& probe : tasks.probes) reconciler.probed(probe.uuid, life, now());
         for (const auto& check : tasks.image_checks)
-            reconciler.checked_images(check.first, shut_out, now());
+            reconciler.checked_images(check.first, blocklisted, now());
         for (const auto& check : tasks.write_checks) {
             ++write_checks;
             if (!write_check_hangs) reconciler.checked_writes(check.first, pending_writes, now());
@@ -123,7 +123,7 @@ class GuardWorld {
         for (const Duration until = clock + time; clock < until; settle(2)) {
             clock += 980ms;
             const wire::DesiredVm last_duty = duty.vms.at(0);
-            say(last_duty.part, last_duty.epoch, 1h);
+            say(last_duty.goal, last_duty.epoch, 1h);
         }
     }
 
@@ -143,7 +143,7 @@ class GuardWorld {
     std::optional<MigrationProgress> migration;
     std::vector<std::string> probes;
     std::optional<std::string> life;  ///< what answers at its addresses
-    ShutOut shut_out = ShutOut::no;
+    Blocklisted blocklisted = Blocklisted::no;
     std::optional<ListedVm::Is> is;
     bool marked = true;
     HookState hook;

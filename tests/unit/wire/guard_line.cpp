@@ -32,7 +32,7 @@ DesiredState duty_of(std::size_t vms) {
                      .name = std::string(name_bytes_max, 'v'),
                      .owner = std::string(name_bytes_max, 'n'),
                      .epoch = 4,
-                     .part = VmPart::run};
+                     .goal = VmGoal::run};
         vm.when_isolated = WhenIsolated::keep_running;
         vm.vetoes = Vetoes::overridden;
         vm.domain = 77;
@@ -152,7 +152,7 @@ TEST_CASE("what could mislead the guard is refused") {
         {"a clock before its zero",
          changed([](DesiredState& duty) { duty.lease.read.raw = -1ns; })},
         {"a part that is none",
-         changed([](DesiredState& duty) { duty.vms[0].part = static_cast<VmPart>(vm_parts); })},
+         changed([](DesiredState& duty) { duty.vms[0].goal = static_cast<VmGoal>(vm_goals); })},
         {"a piece past the end", encode(GuardOrder(DefinitionPiece{uuid(1), 9, {}, 3, 4, ""}))},
         {"a piece longer than the whole",
          encode(GuardOrder(DefinitionPiece{uuid(1), 9, {}, 3, 1, "xyz"}))},

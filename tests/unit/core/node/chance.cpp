@@ -112,8 +112,8 @@ Beat random_beat(Random& random, std::size_t paths) {
 void nonsense(Node& node, Random& random, std::size_t paths, Instant now, Actions& out) {
     const PathId path(static_cast<std::uint8_t>(random.next() % (paths + 2)));
     switch (random.next() % 12) {
-        case 0: return node.step(now, LocalHalfBroken{path, "no carrier"}, out);
-        case 1: return node.step(now, LocalHalfGood{path}, out);
+        case 0: return node.step(now, LocalSideBroken{path, "no carrier"}, out);
+        case 1: return node.step(now, LocalSideGood{path}, out);
         case 2: return node.step(now, Overrun{path}, out);
         case 3: return random.next() % 50 == 0 ? node.step(now, Leave{}, out) : void();
         case 4:

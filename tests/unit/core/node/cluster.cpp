@@ -313,13 +313,13 @@ void Cluster::unplug(std::string_view node, std::string_view path) {
     const std::size_t number = path_place(path);
     host(node).plugged[number] = false;
     step(host(node),
-         LocalHalfBroken{PathId(static_cast<std::uint8_t>(number)), "eth0: no carrier"});
+         LocalSideBroken{PathId(static_cast<std::uint8_t>(number)), "eth0: no carrier"});
 }
 
 void Cluster::plug(std::string_view node, std::string_view path) {
     const std::size_t number = path_place(path);
     host(node).plugged[number] = true;
-    step(host(node), LocalHalfGood{PathId(static_cast<std::uint8_t>(number))});
+    step(host(node), LocalSideGood{PathId(static_cast<std::uint8_t>(number))});
 }
 
 void Cluster::drown(std::string_view node, std::string_view path) {
