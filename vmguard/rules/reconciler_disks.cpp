@@ -44,7 +44,7 @@ void Reconciler::check_writes(Entry& entry, Instant now, Tasks& tasks) {
     LocalVm& vm = entry.vm;
     if (!vm.is_draining()) return;
     if (has_flushed(vm) && vm.writes.begin_check(now)) {
-        vm.writes.checked("", now);
+        vm.writes.checked(std::nullopt, now);
         return tasks.flushed.push_back(vm.uuid);
     }
     const std::string defined = vm.actual ? vm.actual->defined : "";
