@@ -1,5 +1,6 @@
 #include "heartbeat/guests/vm_summary.hpp"
 
+#include "heartbeat/core/cluster/vm_options.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/guests/vm_findings.hpp"

@@ -6,6 +6,7 @@
 #include "heartbeat/core/settings/quorum.hpp"
 #include "heartbeat/daemon/control/fence_replies.hpp"
 #include "heartbeat/daemon/control/history_replies.hpp"
+#include "heartbeat/daemon/control/link_replies.hpp"
 #include "heartbeat/daemon/control/matrix_replies.hpp"
 #include "heartbeat/daemon/control/paths_reply.hpp"
 #include "heartbeat/daemon/control/reported_verdict.hpp"

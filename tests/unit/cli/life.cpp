@@ -242,7 +242,7 @@ TEST_SUITE("cli life") {
         // clang-format on
         for (const Row& row : rows) {
             CAPTURE(row.why);
-            const Judgement judged = judge(row.status);
+            const Judgement judged = judge(row.handling);
             CHECK(judged.state == row.state);
             CHECK(judged.late == row.late);
             const std::string told = judged.blocker + judged.failure.why;

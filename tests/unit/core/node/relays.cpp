@@ -124,7 +124,7 @@ TEST_SUITE("core.relays") {
             INFO(std::string(row.why));
             Views views(6, 1);
             views.says(6, 5, "s");
-            for (int deaf : row.not_hearing) views.says(deaf, 5, "s");
+            for (int deaf : row.deaf) views.says(deaf, 5, "s");
             Bench bench(views);
             bench.heard(5, 1, now);
             const std::vector<Relayed> sent = bench.send();
