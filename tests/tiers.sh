@@ -54,10 +54,12 @@ tier_tidy() {
     local name
     for name in style_is_checked style_holds walls_hold purity_is_checked core_is_pure \
         scripts_are_checked scripts_are_clean hook_is_installed units_start_in_one_order \
-        files_compile_alone names_keep_their_meaning results_are_stored benches_judge_rightly \
+        names_keep_their_meaning results_are_stored benches_judge_rightly \
         torture_judges_see docs_name_real_files; do
         count "$name" ctest_one "$name"
     done
+    count "files compile alone" \
+        /usr/bin/python3 tests/results/stored.py alone "${stored_options[@]}"
     count "clang-tidy" /usr/bin/python3 tests/tidy/clang_tidy.py --root "$root" --build "$build"
 }
 

@@ -22,6 +22,7 @@ class Search:
     inputs: tuple[str, ...]  # the files and folders that it depends on
     packages: tuple[str, ...] = ()  # whose upstream versions count
     prepare: str = ""  # a command that writes some of the inputs
+    suffixes: tuple[str, ...] = ()  # of the files that count; none: all but documents
 
 
 SEARCHES = (
@@ -44,6 +45,16 @@ SEARCHES = (
         ),
         prepare="tests/mutants/mutants.py --build build --check",
     ),
+    Search(
+        "alone",
+        "tests/tidy/alone.py .",
+        (
+            "fence", "heartbeat", "netmon", "rdma", "vmguard", "tests/sim", "tests/unit",
+            "tests/tidy",
+        ),
+        ("clang", "g++", "libboost1.81-dev", "libfmt-dev", "nlohmann-json3-dev"),
+        suffixes=(".cpp", ".hpp", ".py"),
+    ),
 )
 
 
@@ -54,7 +65,8 @@ def digest_of(search: Search, root: Path) -> str:
         total.update(subprocess.check_output(query))
     for name in search.inputs:
         for file in [root / name, *sorted((root / name).rglob("*"))]:
-            if file.is_file() and file.suffix not in (".md", ".pyc"):
+            counts = not search.suffixes or file.suffix in search.suffixes
+            if file.is_file() and counts and file.suffix not in (".md", ".pyc"):
                 total.update(bytes(file.relative_to(root)) + b"\0")
                 total.update(hashlib.sha256(file.read_bytes()).digest())
     return total.hexdigest()
