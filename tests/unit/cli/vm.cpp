@@ -135,8 +135,9 @@ TEST_SUITE("cli vm") {
             R"([{"what":"crashed","node":"n1","epoch":2,"time":"2026-12-18 10:00:00Z"}])");
         const std::string text = vm_text(wide(), web);
         CHECK(text.starts_with("web: running on n2\n"));
-        for (const char* part : {"nodes          n1, n2\n", "restarts       at most 3 in 1h00m\n",
-                                 "2026-12-18 10:00:00Z  crashed on n1\n"}) {
+        for (const char* part :
+             {"nodes              n1, n2\n", "restarts           at most 3 in 1h00m\n",
+              "2026-12-18 10:00:00Z  crashed on n1\n"}) {
             CAPTURE(part);
             CHECK(text.find(part) != std::string::npos);
         }
