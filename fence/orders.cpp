@@ -162,7 +162,7 @@ void Orders::begin(const Handle& order) {
 
 void Orders::begin_asking(const Handle& order, const wire::AgentCall& call) {
     if (const auto* const off = std::get_if<wire::FenceOff>(&order->order))
-        order->plan = OffPlan(off->look_first);
+        order->plan = OffPlan(off->check_first);
     else if (std::holds_alternative<wire::FenceOn>(order->order))
         order->plan = OnPlan();
     else if (std::holds_alternative<wire::FenceProbe>(order->order))

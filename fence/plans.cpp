@@ -28,7 +28,7 @@ Duration status_timeout(Duration left) {
 // ---- Off ----------------------------------------------------------------------------------------
 
 Step OffPlan::begin(Duration left) {
-    return become(look_first_ == wire::LookFirst::yes ? State::precheck : State::switching, left);
+    return become(check_first_ == wire::CheckFirst::yes ? State::precheck : State::switching, left);
 }
 
 Step OffPlan::become(State state, Duration left) {

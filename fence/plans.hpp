@@ -42,7 +42,7 @@ inline constexpr Duration status_timeout_min = std::chrono::seconds(3);
 
 class OffPlan {
  public:
-    explicit OffPlan(wire::LookFirst look_first) : look_first_(look_first) {}
+    explicit OffPlan(wire::CheckFirst check_first) : check_first_(check_first) {}
 
     // `left` is the remaining time of the order.
     Step begin(Duration left);
@@ -62,7 +62,7 @@ class OffPlan {
     Step on_status(const ProcessEnd& end, Duration left);
     Step not_off(Duration left);
 
-    wire::LookFirst look_first_;
+    wire::CheckFirst check_first_;
     State state_ = State::precheck;
     Duration pause_ = pause_min;
     bool was_polled_ = false;  ///< a status call has followed `off`

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/core/node/event.hpp"
-#include "netmon/local_half.hpp"
+#include "netmon/local_side.hpp"
 
 #include <span>
 #include <string>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "heartbeat/base/time.hpp"
-#include "netmon/local_half.hpp"
+#include "netmon/local_side.hpp"
 
 #include <span>
 #include <string>

@@ -17,7 +17,7 @@ class Acquaintance {
 
     bool should_ask(Instant now) const {
         if (asks_ || now < asked_ + pause) return false;
-        return !knows_ || has_begun_anew_ || now - heard_ >= pause;
+        return !knows_ || has_started_over_ || now - heard_ >= pause;
     }
     /// Has nobody answered for too long?
     bool should_give_up(Instant now) const { return asks_ && now - asked_ >= patience; }
@@ -25,7 +25,7 @@ class Acquaintance {
     void asked(Instant now) {
         asks_ = true;
         asked_ = now;
-        has_begun_anew_ = false;
+        has_started_over_ = false;
     }
     void answered() {
         asks_ = false;
@@ -34,12 +34,12 @@ class Acquaintance {
     /// What was known before stays good for as long as the peer is heard.
     void not_answered() { asks_ = false; }
     void heard(Instant now) { heard_ = now; }
-    void has_asked() { has_begun_anew_ = true; }
+    void has_asked() { has_started_over_ = true; }
 
  private:
     bool asks_ = false;
     bool knows_ = false;
-    bool has_begun_anew_ = false;
+    bool has_started_over_ = false;
     Instant asked_{};
     Instant heard_{};
 };

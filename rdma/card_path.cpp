@@ -103,7 +103,7 @@ void CardPath::record_log_line(std::string_view line) {
     if (line_ != nullptr) rdma::record_log_line(line, line_->shown.box());
 }
 
-void CardPath::want_last_words(MemberId of) {
+void CardPath::request_final_log(MemberId of) {
     if (line_ == nullptr) return;
     MemberId* const place = line_->boxes_wanted.place();
     if (place == nullptr) return;

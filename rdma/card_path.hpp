@@ -39,7 +39,7 @@ struct CardState {
 };
 
 /// Lines that are told of a peer whose software stands still.
-inline constexpr std::size_t last_words_max = 20;
+inline constexpr std::size_t final_log_max = 20;
 
 using PulseBytes = std::span<const std::byte, wire::pulse_bytes>;
 
@@ -61,13 +61,13 @@ class CardPath {
 
     /// To all peers, or to one. What cannot be sent now is lost, and counted.
     /// Pre: at most joined_bytes_max bytes.
-    void send(std::span<const std::byte> datagram, Instant now, MemberId to = nobody);
+    void send(std::span<const std::byte> datagram, Instant now, MemberId to = no_member_id);
 
     /// What the others read here from now on: the pulse, and the last of all lines.
     void show(PulseBytes pulse);
     void record_log_line(std::string_view line);
     /// Has a peer's last lines read, as soon as its memory answers.
-    void want_last_words(MemberId of);
+    void request_final_log(MemberId of);
 
     /// Until there is something new to drain, or for `most`. For those who have nothing else to do.
     void wait(Duration most) const;
@@ -86,7 +86,7 @@ class CardPath {
 
     /// Calls sink(MemberId, std::vector<std::string>) for what was wanted so, oldest line first.
     template <typename Sink>
-    void drain_last_words(Sink&& sink);
+    void drain_final_log(Sink&& sink);
 
     CardState state(Instant now);
     CardCounters counters() const;
@@ -144,10 +144,10 @@ void CardPath::drain_closed(Sink&& sink) {
 }
 
 template <typename Sink>
-void CardPath::drain_last_words(Sink&& sink) {
+void CardPath::drain_final_log(Sink&& sink) {
     if (line_ == nullptr) return;
     while (const BoxRead* const read = line_->boxes.first()) {
-        sink(read->peer, read_box(read->bytes, last_words_max));
+        sink(read->peer, read_box(read->bytes, final_log_max));
         line_->boxes.drop();
     }
 }

@@ -411,7 +411,7 @@ class CardThread {
         while (const CardDatagram* const next = line_->to_send.first()) {
             const auto bytes = std::span(next->bytes).first(next->length);
             for (const auto& peer : peers_) {
-                if (next->peer != nobody && next->peer != peer->is.id) continue;
+                if (next->peer != no_member_id && next->peer != peer->is.id) continue;
                 if (!peer->to)
                     ++line_->lost_unmet;
                 else if (now_ - next->when > patience || !datagrams_->send(*peer->to, bytes))

@@ -32,7 +32,7 @@ std::optional<Hello> decode_hello(std::span<const std::byte> said) {
     const Hello hello{wire::ClusterTag(wire::load_u32(said.data() + after_magic)),
                       MemberId(wire::load_u16(said.data() + after_magic + 4)),
                       wire::load_u32(said.data() + after_magic + 8)};
-    return hello.from == nobody ? std::nullopt : std::optional(hello);
+    return hello.from == no_member_id ? std::nullopt : std::optional(hello);
 }
 
 std::array<std::byte, whereabouts_bytes> encode(const Whereabouts& whereabouts) {

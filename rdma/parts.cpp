@@ -19,7 +19,7 @@ std::optional<PartHeader> decode_part(std::span<const std::byte> datagram) {
     const PartHeader header{MemberId(wire::load_u16(datagram.data())),
                             wire::load_u16(datagram.data() + 2), wire::load_u8(datagram.data() + 4),
                             wire::load_u8(datagram.data() + 5)};
-    const bool sound = header.sender != nobody && header.place < header.parts &&
+    const bool sound = header.sender != no_member_id && header.place < header.parts &&
                        header.parts <= parts_max && wire::load_u16(datagram.data() + 6) == 0;
     return sound ? std::optional(header) : std::nullopt;
 }

@@ -51,7 +51,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
                .connected =
                    [this] {
                        reported_.reset();
-                       reconciler_.repeat_fitness();
+                       reconciler_.repeat_preflight();
                        act_soon();
                    },
                .lost =
@@ -61,8 +61,8 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
                    },
                .log = log_}),
       hook_(io, settings.run / "guard-hook.sock",
-            [this](const HookQuestion& question) {
-                auto refusal = hypervisor_->answer(question, [this](const HookQuestion& asked) {
+            [this](const HookRequest& question) {
+                auto refusal = hypervisor_->answer(question, [this](const HookRequest& asked) {
                     return reconciler_.answer(asked, read_clocks());
                 });
                 if (refusal)
@@ -115,7 +115,7 @@ void Guard::receive_listing(const Listing& listing) {
     if (listing.error != silence_)
         log_(!listing.error ? "hypervisor=answers"
                             : fmt::format("hypervisor=silent why=\"{}\"", *listing.error));
-    if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_fitness();
+    if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_preflight();
     reconciler_.receive_listing(listing, read_clocks());
     for (const ListedVm& vm : listing.vms) {
         if (reconciler_.is_guarded(vm.uuid)) writes_.follow(vm, listing.asked);
@@ -162,7 +162,7 @@ void Guard::carry_out(const Tasks& tasks) {
     for (const auto& [uuid, definition] : tasks.image_checks) check_images(uuid, definition);
     for (const wire::DefinitionProposal& proposal : tasks.proposals) daemon_.send(proposal);
     if (tasks.examination) examine(*tasks.examination);
-    if (tasks.fitness) report(*tasks.fitness);
+    if (tasks.preflight) report(*tasks.preflight);
     ask_storage(tasks);
     if (!tasks.records) return;
     const auto error = store_.write(*tasks.records);
@@ -180,12 +180,12 @@ void Guard::examine(const Tasks::Examination& examination) {
 }
 
 /// Not while the hypervisor is silent: inquestd would take the old findings for fresh ones.
-void Guard::report(wire::Fitness fitness) {
+void Guard::report(wire::Preflight preflight) {
     if (silence_) return;
-    fitness.faults.insert(fitness.faults.end(), image_faults_.begin(), image_faults_.end());
-    bound_faults(fitness.faults);
-    fitness.connections = connections_;
-    daemon_.send(fitness);
+    preflight.faults.insert(preflight.faults.end(), image_faults_.begin(), image_faults_.end());
+    bound_faults(preflight.faults);
+    preflight.connections = connections_;
+    daemon_.send(preflight);
 }
 
 /// Reports each change at once, and the whole status each second.

@@ -64,7 +64,7 @@ class Guard {
     void test_peers();
     void mark_idle();
     void examine(const Tasks::Examination& examination);
-    void report(wire::Fitness fitness);
+    void report(wire::Preflight preflight);
     void report();
 
     boost::asio::io_context& io_;

@@ -76,7 +76,7 @@ void Guard::examine_images() {
         return [this, faults = image_faults(vms, find)] {
             images_due_ = after(read_clocks().now, faults.empty() ? sound_images_examined_each
                                                                   : faulty_images_examined_each);
-            if (std::exchange(image_faults_, faults) != faults) reconciler_.repeat_fitness();
+            if (std::exchange(image_faults_, faults) != faults) reconciler_.repeat_preflight();
             act_soon();
         };
     });
@@ -95,7 +95,7 @@ void Guard::test_peers() {
         });
     }
     const std::vector<wire::PeerConnection> results = peers_.results();
-    if (std::exchange(connections_, results) != results) reconciler_.repeat_fitness();
+    if (std::exchange(connections_, results) != results) reconciler_.repeat_preflight();
 }
 
 }  // namespace inquest::vmguard

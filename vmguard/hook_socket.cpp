@@ -23,17 +23,17 @@ std::optional<std::uint64_t> number_in(const std::string& digits) {
 
 }  // namespace
 
-std::optional<HookQuestion> parse_question(std::string_view text) {
+std::optional<HookRequest> parse_question(std::string_view text) {
     std::istringstream words{std::string(text)};
     std::string verb, id, sign, epoch_digits, ticket_digits, surplus;
     words >> verb >> id >> sign >> epoch_digits >> ticket_digits >> surplus;
     const auto uuid = parse_uuid(id);
-    const auto operation = from_word<HookQuestion::Operation>(verb);
+    const auto operation = from_word<HookRequest::Operation>(verb);
     const bool is_known = sign == "marked" || sign == "listed" || sign == "plain";
     const auto epoch = number_in(epoch_digits), ticket = number_in(ticket_digits);
     if (!operation || !uuid || !is_known || !epoch || !ticket || !surplus.empty())
         return std::nullopt;
-    return HookQuestion{*operation, *uuid, sign == "marked", sign == "listed", *epoch, *ticket};
+    return HookRequest{*operation, *uuid, sign == "marked", sign == "listed", *epoch, *ticket};
 }
 
 HookSocket::HookSocket(asio::io_context& io, std::filesystem::path path, Answer answer)

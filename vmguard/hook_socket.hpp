@@ -18,12 +18,12 @@
 namespace inquest::vmguard {
 
 /// Nothing where the text is no question.
-std::optional<HookQuestion> parse_question(std::string_view text);
+std::optional<HookRequest> parse_question(std::string_view text);
 
 class HookSocket {
  public:
     /// Returns the reason for a refusal, or nothing to admit the operation.
-    using Answer = std::function<std::optional<std::string>(const HookQuestion&)>;
+    using Answer = std::function<std::optional<std::string>(const HookRequest&)>;
 
     /// Throws Failure where the socket cannot be made.
     HookSocket(boost::asio::io_context& io, std::filesystem::path path, Answer answer);

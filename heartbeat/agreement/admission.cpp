@@ -30,7 +30,7 @@ std::optional<ledger::Change> change_of(const ClusterEntry& entry) {
 bool needs_committed_log(const ClusterEntry& entry) {
     return change_of(entry).has_value() || std::holds_alternative<PathSet>(entry.body) ||
            std::holds_alternative<TimingSet>(entry.body) ||
-           std::holds_alternative<InvitedAnew>(entry.body);
+           std::holds_alternative<Reinvited>(entry.body);
 }
 
 Blocker blocker_of(ledger::Refused reason) {

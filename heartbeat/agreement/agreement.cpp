@@ -92,7 +92,7 @@ void Agreement::finish(Step& step) {
 
     const CoordinatorChanged current{coordinator(), replica_.raft.term().value};
     if (current.coordinator == announced_.coordinator &&
-        (current.coordinator == nobody || current.term == announced_.term))
+        (current.coordinator == no_member_id || current.term == announced_.term))
         return;
     announced_ = current;
     replica_.coordinator_since = step.now();
@@ -106,7 +106,7 @@ Instant Agreement::next_deadline() const {
     Instant next = std::min(
         {raft_deadline(replica_), orders_.next_deadline(replica_), requests_.next_deadline()});
     if (!frozen()) next = std::min({next, power_.next_deadline(), vms_.next_deadline()});
-    if (coordinator() != nobody)
+    if (coordinator() != no_member_id)
         next = std::min(next, coordinates() ? coordinate_due_ : reporter_.next_deadline());
     return next;
 }
@@ -185,7 +185,7 @@ void Agreement::follow_heartbeats(Step& step) {
 }
 
 void Agreement::on(Step& step, const PowerResult& result) {
-    const std::optional<SeenOff> seen = power_.take(replica_, result);
+    const std::optional<PowerOffReport> seen = power_.take(replica_, result);
     if (frozen()) return;
     follow_heartbeats(step);
     if (seen) power_.broadcast(step, *seen);
@@ -195,7 +195,7 @@ void Agreement::on(Step&, const FenceResult& result) { orders_.take(result); }
 
 void Agreement::on(Step&, const DeviceProbe& probe) { attempts_.take(state(), probe); }
 
-void Agreement::on(Step& step, const placement::HypervisorSeen& seen) {
+void Agreement::on(Step& step, const placement::HypervisorStatus& seen) {
     vms_.take(seen, step.now());
 }
 
@@ -238,7 +238,8 @@ void Agreement::receive(Step& step, const ledger::Message& message) {
 void Agreement::receive(Step& step, MemberId from, const Request& request) {
     const bool is_member = state().member(from) != nullptr;
     const bool is_for_us = is_member && coordinates();
-    if (const auto* seen = std::get_if<SeenOff>(&request)) return power_.take(replica_, *seen);
+    if (const auto* seen = std::get_if<PowerOffReport>(&request))
+        return power_.take(replica_, *seen);
     if (const auto* level = std::get_if<LevelReport>(&request)) {
         if (is_for_us) followers_.take(replica_, from, *level);
         return;
@@ -251,7 +252,7 @@ void Agreement::receive(Step& step, MemberId from, const Request& request) {
         return followers_.take(step, from, *report);
     const auto* entry = std::get_if<ClusterEntry>(&request);
     if (entry != nullptr && entry->asked_by == from) {
-        if (std::holds_alternative<PowerSeen>(entry->body)) return power_.record(step, *entry);
+        if (std::holds_alternative<PowerReported>(entry->body)) return power_.record(step, *entry);
         if (is_for_us && entry->request != RequestId{})
             return step.reply(from, Admission{step, keys_, followers_}.admit(*entry));
     }

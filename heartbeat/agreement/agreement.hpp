@@ -102,7 +102,7 @@ class Agreement {
     void on(Step& step, const DiskStatus& disk);
     void on(Step& step, const Proposals& proposals);
     void on(Step& step, const FenceResult& result);
-    void on(Step& step, const placement::HypervisorSeen& seen);
+    void on(Step& step, const placement::HypervisorStatus& seen);
     void on(Step& step, const Contacts& contacts);
     void on(Step& step, const PowerResult& result);
     void on(Step& step, const DeviceProbe& probe);

@@ -37,7 +37,7 @@ bool BusPeers::meet(MemberId stranger, const Agreement& agreement, Instant now) 
         met->until = std::max(met->until, now + linger);
         return true;
     }
-    if (agreement.coordinator() != nobody || passing_.size() >= passing_max) return false;
+    if (agreement.coordinator() != no_member_id || passing_.size() >= passing_max) return false;
     passing_.push_back({stranger, now + linger});
     return true;
 }

@@ -119,7 +119,7 @@ void Condemnations::condemn(const Context& context, const CondemnProposal& propo
                               .incarnation = member->incarnation,
                               .hold = context.attempts.first_hold(context.fencing, *member),
                               .silence = proposal.silence,
-                              .witnesses = proposal.witnesses,
+                              .testifiers = proposal.testifiers,
                               .wall_seconds = replica.wall_seconds(),
                               .cause = cause};
     // Another cause in this round must find the entry.

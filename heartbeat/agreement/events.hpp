@@ -52,7 +52,7 @@ struct DiskStatus {
 /// caller reports the hypervisor on every change and once a second. A report older than
 /// report_age_max counts as none, and the node then gets no VM.
 using Event = std::variant<Heard, Wake, ledger::Persisted, Ask, DiskStatus, Proposals, FenceResult,
-                           placement::HypervisorSeen, Contacts, PowerResult, DeviceProbe>;
+                           placement::HypervisorStatus, Contacts, PowerResult, DeviceProbe>;
 
 // ---- Actions ------------------------------------------------------------------------------------
 

@@ -33,7 +33,7 @@ Holds::Context hold_context(const FenceAttempts::Context& context) {
             .proposals = context.proposals,
             .is_off =
                 [&replica, &power = context.power](const AgreedMember& member) {
-                    return power.level_off(replica, member).has_value();
+                    return power.fence_level_off(replica, member).has_value();
                 },
             .now = replica.now,
             .wall_seconds = replica.wall_seconds()};
@@ -86,7 +86,7 @@ FenceWaits FenceAttempts::waits_of(const AgreedMember& target, Instant now) {
 }
 
 Hold FenceAttempts::first_hold(const Context& context, const AgreedMember& member) const {
-    if (context.power.level_off(context.step.replica(), member)) return Hold::none;
+    if (context.power.fence_level_off(context.step.replica(), member)) return Hold::none;
     return holds_.hold_for(hold_context(context), member);
 }
 
@@ -107,7 +107,7 @@ std::optional<ClusterEntry> FenceAttempts::next_entry(const Context& context,
     }
     std::vector<DeviceProbe> probes = probes_;
     for (DeviceProbe& probe : probes) probe.ready = probe.ready && is_responsive(probe.by);
-    const FenceContext planning{executors, probes, context.power.level_off(replica, target)};
+    const FenceContext planning{executors, probes, context.power.fence_level_off(replica, target)};
     auto begun = context.orders.is_in_boot_grace(replica, condemnation)
                      ? std::nullopt
                      : next_fence(replica.state, target, planning, waits);

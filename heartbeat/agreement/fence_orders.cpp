@@ -15,7 +15,7 @@ FenceRequest order_for(const AgreedMember& target, std::size_t task, const Fence
             .device = device,
             .target = target.id,
             .node = target.name,
-            .look_first = target.condemnation->attempts > 1 || target.condemnation->withdrawn};
+            .check_first = target.condemnation->attempts > 1 || target.condemnation->withdrawn};
 }
 
 bool awaits_any_device(const ClusterState& state) {
@@ -88,7 +88,7 @@ bool FenceOrders::needs_barrier(const Replica& replica) const {
 
 // ---- Orders -------------------------------------------------------------------------------------
 
-std::map<FenceRequestId, FenceRequest> FenceOrders::wanted(const Replica& replica) const {
+std::map<FenceRequestId, FenceRequest> FenceOrders::due_orders(const Replica& replica) const {
     std::map<FenceRequestId, FenceRequest> all;
     for (const AgreedMember& target : replica.state.members) {
         if (!target.condemnation || !target.condemnation->attempt) continue;
@@ -108,7 +108,7 @@ std::map<FenceRequestId, FenceRequest> FenceOrders::wanted(const Replica& replic
 }
 
 bool FenceOrders::has_unissued(const Replica& replica) const {
-    return std::ranges::any_of(wanted(replica),
+    return std::ranges::any_of(due_orders(replica),
                                [&](const auto& order) { return !issued_.contains(order.first); });
 }
 
@@ -127,19 +127,19 @@ void FenceOrders::issue(Step& step) {
     const bool follows_leader = (std::exchange(has_new_orders_, false) || replica.coordinates()) &&
                                 replica.has_applied_own_term();
     if (is_old_level && replica.coordinates() && follows_leader) confirmed_at_ = replica.now;
-    std::map<FenceRequestId, FenceRequest> orders = wanted(replica);
+    std::map<FenceRequestId, FenceRequest> orders = due_orders(replica);
     std::erase_if(issued_, [&](const auto& issued) {
         const bool is_gone = !orders.contains(issued.first);
         if (is_gone) step.emit(DropFence{issued.first});
         return is_gone;
     });
-    if (replica.status != Replica::Status::member || replica.coordinator() == nobody) return;
+    if (replica.status != Replica::Status::member || replica.coordinator() == no_member_id) return;
     if (is_old_level ? !follows_leader : !is_current(replica, replica.now)) return;
     for (auto& [id, order] : orders) {
         if (waits_for_boot_report(replica, order)) continue;
         if (!issued_.try_emplace(id).second) continue;
         // An earlier run of this daemon may have issued it.
-        if (id.attempt <= replica.restored_last) order.look_first = true;
+        if (id.attempt <= replica.restored_last) order.check_first = true;
         step.emit(std::move(order));
     }
 }
@@ -147,7 +147,7 @@ void FenceOrders::issue(Step& step) {
 Instant FenceOrders::next_deadline(const Replica& replica) const {
     const Instant reported = boots_reported(replica);
     const bool waits =
-        replica.coordinator() != nobody && replica.now < reported && has_unissued(replica);
+        replica.coordinator() != no_member_id && replica.now < reported && has_unissued(replica);
     return waits ? reported : never;
 }
 

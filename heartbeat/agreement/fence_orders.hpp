@@ -50,7 +50,7 @@ class FenceOrders {
         Instant proposed_at{};
     };
 
-    std::map<FenceRequestId, FenceRequest> wanted(const Replica& replica) const;
+    std::map<FenceRequestId, FenceRequest> due_orders(const Replica& replica) const;
     bool has_unissued(const Replica& replica) const;
     bool waits_for_boot_report(const Replica& replica, const FenceRequest& order) const;
 

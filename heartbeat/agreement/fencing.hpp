@@ -24,8 +24,8 @@ struct FenceRequest {
     FenceRequestId id;
     FenceDevice device;
     MemberId target;
-    std::string node;         ///< the target's name
-    bool look_first = false;  ///< it may have run before: a node that is off needs no order
+    std::string node;          ///< the target's name
+    bool check_first = false;  ///< it may have run before: a node that is off needs no order
 };
 
 /// Cancels an order whose result is no longer needed.

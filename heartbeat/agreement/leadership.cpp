@@ -25,7 +25,7 @@ bool is_dispensable(const Replica& replica) {
 
 bool campaigns_late(const Replica& replica) {
     return replica.is_on_another_machine() ||
-           (!replica.contacts.may_lead && replica.coordinator() == nobody);
+           (!replica.contacts.may_lead && replica.coordinator() == no_member_id);
 }
 
 Instant raft_deadline(const Replica& replica) {
@@ -44,7 +44,7 @@ bool Leadership::ignores(const Replica& replica, const ledger::Message& message)
     if (!ledger::is_request(message) || !ledger::contains(replica.contacts.lost, message.from))
         return false;
     const Duration patience = elections_awaited * replica.settings.ledger.election_max;
-    if (replica.coordinator() == nobody &&
+    if (replica.coordinator() == no_member_id &&
         replica.now >= after(replica.coordinator_since, patience))
         last_resort_ = message.from;
     return message.from != last_resort_;

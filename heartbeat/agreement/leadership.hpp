@@ -18,7 +18,7 @@ class Leadership {
     bool must_step_down(const Replica& replica);
     /// True for a request of a lost member. Its replies always count.
     bool ignores(const Replica& replica, const ledger::Message& message);
-    void on_heard_members_changed() { last_resort_ = nobody; }
+    void on_heard_members_changed() { last_resort_ = no_member_id; }
 
  private:
     Instant next_step_down_{};

@@ -11,7 +11,7 @@ namespace inquest::agreement {
 namespace {
 
 KnownCondemnation::Stage stage_of(const Condemnation& condemnation) {
-    if (condemnation.receipt != Receipt::none) return KnownCondemnation::Stage::proven;
+    if (condemnation.receipt != Receipt::none) return KnownCondemnation::Stage::fenced;
     return condemnation.hold == Hold::none ? KnownCondemnation::Stage::committed
                                            : KnownCondemnation::Stage::held;
 }
@@ -79,7 +79,7 @@ LedgerView LogTail::view(const Replica& replica) const {
     // that condemns.
     view.grants =
         replica.status == Replica::Status::member && ledger::contains(view.voters, replica.self());
-    view.speaks = !replica.is_on_another_machine();
+    view.may_send_beats = !replica.is_on_another_machine();
     for (const AgreedMember& member : state.members) {
         if (member.condemnation)
             view.condemned.push_back(condemnation_of(member, state.timing.margin));

@@ -11,7 +11,7 @@ constexpr std::uint8_t an_entry = 1;
 constexpr std::uint8_t a_report = 2;
 constexpr std::uint8_t a_room = 3;
 constexpr std::uint8_t a_level = 4;
-constexpr std::uint8_t a_seen_off = 5;
+constexpr std::uint8_t a_power_off_report = 5;
 constexpr std::uint8_t a_detailed_room = 6;
 constexpr std::uint8_t a_finding = 7;
 constexpr std::uint8_t a_reply = 1;
@@ -50,12 +50,12 @@ void fields(Pack& pack, typename Pack::template Of<FindingReport>& report) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<LevelReport>& told) {
-    pack.number(told.level);
+void fields(Pack& pack, typename Pack::template Of<LevelReport>& report) {
+    pack.number(report.level);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<SeenOff>& seen) {
+void fields(Pack& pack, typename Pack::template Of<PowerOffReport>& seen) {
     pack.number(seen.member);
     pack.number(seen.incarnation);
     pack.text(seen.device, fence_name_bytes_max);
@@ -107,8 +107,8 @@ wire::Bytes encode(const Request& request) {
     } else if (const auto* finding = std::get_if<FindingReport>(&request)) {
         writer.number(a_finding);
         fields(writer, *finding);
-    } else if (const auto* seen = std::get_if<SeenOff>(&request)) {
-        writer.number(a_seen_off);
+    } else if (const auto* seen = std::get_if<PowerOffReport>(&request)) {
+        writer.number(a_power_off_report);
         fields(writer, *seen);
     } else {
         writer.number(a_level);
@@ -124,7 +124,7 @@ std::optional<Request> decode_request(std::span<const std::byte> bytes) {
         return decode_as<RoomReport, Request>(bytes.subspan(2), {.is_detailed = kind != a_room});
     if (kind == a_finding) return decode_as<FindingReport, Request>(bytes.subspan(2));
     if (kind == a_level) return decode_as<LevelReport, Request>(bytes.subspan(2));
-    if (kind == a_seen_off) return decode_as<SeenOff, Request>(bytes.subspan(2));
+    if (kind == a_power_off_report) return decode_as<PowerOffReport, Request>(bytes.subspan(2));
     if (kind != an_entry) return std::nullopt;
     const auto entry = wire::decode_entry(bytes.subspan(2));
     return entry ? std::optional<Request>(*entry) : std::nullopt;

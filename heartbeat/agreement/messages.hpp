@@ -34,17 +34,17 @@ struct LevelReport {
 };
 
 /// This device has just reported "off", and had reported "on" while that boot was heard.
-struct SeenOff {
+struct PowerOffReport {
     MemberId member;
     Incarnation incarnation;
     std::string device;
 
-    friend bool operator==(const SeenOff&, const SeenOff&) = default;
+    friend bool operator==(const PowerOffReport&, const PowerOffReport&) = default;
 };
 
-/// Rooms, findings and SeenOff go to all members; the others go to the coordinator.
-using Request =
-    std::variant<ClusterEntry, ProgressReport, RoomReport, LevelReport, SeenOff, FindingReport>;
+/// Rooms, findings and PowerOffReport go to all members; the others go to the coordinator.
+using Request = std::variant<ClusterEntry, ProgressReport, RoomReport, LevelReport, PowerOffReport,
+                             FindingReport>;
 
 /// The coordinator's reply to a request that is not applied yet: it is refused, or waits.
 struct Reply {

@@ -4,26 +4,27 @@ namespace inquest::agreement {
 
 void PowerEvidence::poll(Step& step) {
     const Replica& replica = step.replica();
-    for (PowerSeen& seen : witness_.unrecorded(replica.state, replica.contacts, step.now())) {
+    for (PowerReported& seen : monitor_.unrecorded(replica.state, replica.contacts, step.now())) {
         const ClusterEntry entry = replica.own_entry(std::move(seen));
         if (replica.coordinates())
             record(step, entry);
-        else if (replica.coordinator() != nobody)
+        else if (replica.coordinator() != no_member_id)
             step.send(replica.coordinator(), entry);
     }
-    for (PowerQuery& query : witness_.due(replica.state, replica.contacts, step.now()))
+    for (PowerQuery& query : monitor_.due(replica.state, replica.contacts, step.now()))
         step.emit(std::move(query));
 }
 
-std::optional<SeenOff> PowerEvidence::take(const Replica& replica, const PowerResult& result) {
-    return witness_.take(result, replica.state, replica.contacts);
+std::optional<PowerOffReport> PowerEvidence::take(const Replica& replica,
+                                                  const PowerResult& result) {
+    return monitor_.take(result, replica.state, replica.contacts);
 }
 
-void PowerEvidence::take(const Replica& replica, const SeenOff& seen) {
-    witness_.take(seen, replica.state, replica.now);
+void PowerEvidence::take(const Replica& replica, const PowerOffReport& seen) {
+    monitor_.take(seen, replica.state, replica.now);
 }
 
-void PowerEvidence::broadcast(Step& step, const SeenOff& seen) {
+void PowerEvidence::broadcast(Step& step, const PowerOffReport& seen) {
     take(step.replica(), seen);
     for (const MemberId member : step.replica().contacts.heard) {
         if (member != step.replica().self()) step.send(member, seen);
@@ -34,7 +35,7 @@ void PowerEvidence::record(Step& step, const ClusterEntry& entry) {
     const Replica& replica = step.replica();
     if (!replica.coordinates() || !replica.has_applied_own_term()) return;
     std::erase_if(proposed_, [&](const auto& one) { return one.second <= replica.state.index; });
-    const auto& seen = std::get<PowerSeen>(entry.body);
+    const auto& seen = std::get<PowerReported>(entry.body);
     const std::pair key{seen.member, seen.device.name};
     if (!proposed_.contains(key) && step.propose_if_valid(entry))
         proposed_[key] = replica.raft.log().last().value;
@@ -42,14 +43,15 @@ void PowerEvidence::record(Step& step, const ClusterEntry& entry) {
 
 bool PowerEvidence::is_off_since(const ClusterState& state, const AgreedMember& member,
                                  Instant since) const {
-    return witness_.level_off(state, member, since).has_value();
+    return monitor_.fence_level_off(state, member, since).has_value();
 }
 
-std::optional<std::size_t> PowerEvidence::level_off(const Replica& replica,
-                                                    const AgreedMember& member) const {
+std::optional<std::size_t> PowerEvidence::fence_level_off(const Replica& replica,
+                                                          const AgreedMember& member) const {
     if (replica.state.level < 3 || ledger::contains(replica.contacts.heard, member.id))
         return std::nullopt;
-    return witness_.level_off(replica.state, member, replica.now - PowerWitness::answer_lasts);
+    return monitor_.fence_level_off(replica.state, member,
+                                    replica.now - PowerMonitor::answer_lasts);
 }
 
 }  // namespace inquest::agreement

@@ -1,8 +1,8 @@
-// Connects the PowerWitness to the cluster: it queries fence devices, sends each "off" to all
+// Connects the PowerMonitor to the cluster: it queries fence devices, sends each "off" to all
 // members, and has each "on" recorded in the log.
 #pragma once
 
-#include "heartbeat/agreement/power_witness.hpp"
+#include "heartbeat/agreement/power_monitor.hpp"
 #include "heartbeat/agreement/step.hpp"
 
 #include <cstdint>
@@ -15,29 +15,30 @@ namespace inquest::agreement {
 
 class PowerEvidence {
  public:
-    explicit PowerEvidence(MemberId self) : witness_(self) {}
+    explicit PowerEvidence(MemberId self) : monitor_(self) {}
 
     /// Emits the queries that are due, and reports the answers that the state lacks.
     void poll(Step& step);
-    Instant next_deadline() const { return witness_.next_deadline(); }
+    Instant next_deadline() const { return monitor_.next_deadline(); }
 
     /// Returns the report that the caller must broadcast(), if the answer is evidence.
-    std::optional<SeenOff> take(const Replica& replica, const PowerResult& result);
-    void take(const Replica& replica, const SeenOff& seen);
+    std::optional<PowerOffReport> take(const Replica& replica, const PowerResult& result);
+    void take(const Replica& replica, const PowerOffReport& seen);
     /// Sends to every member, since the missed node may have been the coordinator.
-    void broadcast(Step& step, const SeenOff& seen);
-    /// Proposes a member's PowerSeen, once however many members report it. It sends no reply.
+    void broadcast(Step& step, const PowerOffReport& seen);
+    /// Proposes a member's PowerReported, once however many members report it. It sends no reply.
     void record(Step& step, const ClusterEntry& entry);
 
     /// True if all power devices of one level have reported the member off since that instant.
     bool is_off_since(const ClusterState& state, const AgreedMember& member, Instant since) const;
     /// The level whose devices report an unheard member off now. Nothing below level 3, where no
     /// entry can say that an attempt rests on it.
-    std::optional<std::size_t> level_off(const Replica& replica, const AgreedMember& member) const;
+    std::optional<std::size_t> fence_level_off(const Replica& replica,
+                                               const AgreedMember& member) const;
 
  private:
-    PowerWitness witness_;
-    /// The index of each PowerSeen that this node has proposed, by member and device.
+    PowerMonitor monitor_;
+    /// The index of each PowerReported that this node has proposed, by member and device.
     std::map<std::pair<MemberId, std::string>, std::uint64_t> proposed_;
 };
 

@@ -23,7 +23,7 @@ bool has_lost_boot_counter(const Replica& replica) {
 void ProgressReporter::report_if_due(Step& step) {
     const Replica& replica = step.replica();
     const MemberId coordinator = replica.coordinator();
-    if (step.now() < due_ || coordinator == nobody || replica.coordinates()) return;
+    if (step.now() < due_ || coordinator == no_member_id || replica.coordinates()) return;
     due_ = step.now() + replica.settings.ledger.append_interval;
     if (!has_keys_of_state(replica) || has_lost_boot_counter(replica)) return;
     if (replica.is_durable()) {
@@ -44,7 +44,7 @@ void ProgressReporter::take(const Replica& replica, MemberId from, const ClockRe
 std::optional<std::int64_t> ProgressReporter::seconds_ahead(const Replica& replica) const {
     if (replica.coordinates()) return 0;
     const MemberId coordinator = replica.coordinator();
-    if (coordinator == nobody || compared_with_ != coordinator) return std::nullopt;
+    if (coordinator == no_member_id || compared_with_ != coordinator) return std::nullopt;
     return seconds_ahead_;
 }
 

@@ -29,7 +29,7 @@ class ProgressReporter {
  private:
     ProgressReport durable_;
     Instant due_;
-    MemberId compared_with_ = nobody;
+    MemberId compared_with_ = no_member_id;
     std::int64_t seconds_ahead_ = 0;
 };
 

@@ -27,7 +27,7 @@ struct Replica {
     /// True if this member takes no part in Raft: its disk accepts no writes, or its release is too
     /// old.
     bool frozen() const { return space != DiskStatus::Space::enough || outdated.has_value(); }
-    MemberId coordinator() const { return frozen() ? nobody : raft.leader(); }
+    MemberId coordinator() const { return frozen() ? no_member_id : raft.leader(); }
     bool coordinates() const { return coordinator() == self(); }
 
     /// The log has no uncommitted entry, so the state shows every earlier proposal.

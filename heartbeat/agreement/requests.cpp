@@ -77,7 +77,7 @@ void Requests::send(Open& request, const Admission& admission, ProgressReporter&
     request.entry.asked_after = replica.state.level >= 3 ? replica.state.index : 0;
     if (replica.frozen()) {
         status.blocker = replica.outdated ? Blocker::outdated : Blocker::no_space;
-    } else if (replica.coordinator() == nobody) {
+    } else if (replica.coordinator() == no_member_id) {
         status.blocker = Blocker::no_coordinator;
     } else if (replica.coordinates()) {
         const Reply reply = admission.admit(request.entry);

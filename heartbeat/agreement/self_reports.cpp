@@ -16,7 +16,7 @@ std::optional<Enforcement> due_enforcement(const ClusterState& state, const Agre
         return own.enforces_lease ? std::nullopt : std::optional(Enforcement::off);
     const bool is_concerned =
         self.self_fencing || (state.armed_index != 0 && own.may_have_watchdog);
-    return state.level >= 3 && is_concerned ? std::optional(Enforcement::unsure) : std::nullopt;
+    return state.level >= 3 && is_concerned ? std::optional(Enforcement::unknown) : std::nullopt;
 }
 
 std::optional<ClusterEntry::Body> due_for_boot(const ClusterState& state, const AgreedMember& self,

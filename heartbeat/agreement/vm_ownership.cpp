@@ -14,7 +14,7 @@ constexpr int rounds_before_assigning = 2;
 
 /// A storage cut takes a VM from its owner at once, before another node gets it.
 bool may_take_vms_away(const ClusterEntry& entry) {
-    return std::holds_alternative<VmGiven>(entry.body) ||
+    return std::holds_alternative<VmAssigned>(entry.body) ||
            std::holds_alternative<FenceResultRecorded>(entry.body) ||
            std::holds_alternative<SelfFenceElapsed>(entry.body);
 }
@@ -29,12 +29,12 @@ void send_to_all(Step& step, const Request& report) {
 
 }  // namespace
 
-void VmOwnership::take(const placement::HypervisorSeen& seen, Instant now) {
+void VmOwnership::take(const placement::HypervisorStatus& seen, Instant now) {
     const bool has_changed = !hypervisor_ || hypervisor_->ready != seen.ready ||
                              hypervisor_->running != seen.running ||
                              hypervisor_->findings != seen.findings;
     hypervisor_ = seen;
-    hypervisor_seen_ = now;
+    hypervisor_updated_ = now;
     if (has_changed) report_due_ = now;
 }
 
@@ -43,7 +43,7 @@ void VmOwnership::report_if_due(Step& step) {
     const Instant now = step.now();
     if (!hypervisor_ || now < report_due_ || replica.status != Replica::Status::member) return;
     report_due_ = now + replica.settings.report_interval;
-    if (now - hypervisor_seen_ > placement::report_age_max) hypervisor_->ready = false;
+    if (now - hypervisor_updated_ > placement::report_age_max) hypervisor_->ready = false;
     const MemberId self = replica.self();
     const bool is_member = replica.state.member(self) != nullptr;
     const placement::Findings none;
@@ -71,7 +71,7 @@ placement::Hosts VmOwnership::hosts(const Replica& replica) const {
     return all;
 }
 
-std::optional<VmGiven> VmOwnership::next_assignment(const Replica& replica) const {
+std::optional<VmAssigned> VmOwnership::next_assignment(const Replica& replica) const {
     const Duration warm_up = rounds_before_assigning * replica.settings.report_interval;
     if (replica.state.vms.list.empty() || replica.now < after(replica.started, warm_up))
         return std::nullopt;
@@ -82,10 +82,10 @@ bool VmOwnership::has_applied_vm_losses(const Replica& replica, const Followers&
                                         MemberId member) const {
     const AgreedMember* known = replica.state.member(member);
     // A manual fence may have replaced a condemnation that had its receipt.
-    const bool is_proven =
+    const bool is_fenced =
         known != nullptr && known->condemnation &&
         (is_accounted_for(*known->condemnation) || !known->condemnation->cut.empty());
-    return !is_proven || replica.state.vms.list.empty() || member == replica.self() ||
+    return !is_fenced || replica.state.vms.list.empty() || member == replica.self() ||
            followers.has_applied(replica, member, changed_at_);
 }
 

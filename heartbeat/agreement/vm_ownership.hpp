@@ -17,7 +17,7 @@ class VmOwnership {
  public:
     explicit VmOwnership(std::uint64_t index) : changed_at_(index) {}
 
-    void take(const placement::HypervisorSeen& seen, Instant now);
+    void take(const placement::HypervisorStatus& seen, Instant now);
     void take(MemberId from, const RoomReport& report, Instant now) {
         reports_.take(from, report, now);
     }
@@ -31,15 +31,15 @@ class VmOwnership {
 
     /// The newest report of each host, this one included.
     placement::Hosts hosts(const Replica& replica) const;
-    std::optional<VmGiven> next_assignment(const Replica& replica) const;
+    std::optional<VmAssigned> next_assignment(const Replica& replica) const;
     /// False while a member that has lost VMs by a receipt or a storage cut has not applied that
     /// loss. An acquittal would give it leases while its own state still names it as their owner.
     bool has_applied_vm_losses(const Replica& replica, const Followers& followers,
                                MemberId member) const;
 
  private:
-    std::optional<placement::HypervisorSeen> hypervisor_;
-    Instant hypervisor_seen_{};
+    std::optional<placement::HypervisorStatus> hypervisor_;
+    Instant hypervisor_updated_{};
     Instant report_due_{};
     HostReports reports_;
     std::uint64_t changed_at_;  ///< the last entry that may have taken a VM away, or a later one

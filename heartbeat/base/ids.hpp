@@ -19,7 +19,7 @@ struct Strong {
 
 /// A configured host, 1..65535; 0 is nobody.
 using MemberId = Strong<std::uint16_t, struct MemberIdTag>;
-inline constexpr MemberId nobody{};
+inline constexpr MemberId no_member_id{};
 
 /// A path's place in the cluster's list of paths, 0..paths_max-1.
 using PathId = Strong<std::uint8_t, struct PathIdTag>;

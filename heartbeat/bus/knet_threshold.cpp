@@ -30,7 +30,7 @@ int choose_receiver(void* data, const unsigned char* message, ssize_t message_by
     const bool incoming = direction == KNET_NOTIFY_RX;
     if (incoming && !admitted(threshold, bytes, MemberId{from})) return drop;
     const MemberId receiver = receiver_of(bytes);
-    if (receiver == nobody) return drop;
+    if (receiver == no_member_id) return drop;
     receivers[0] = receiver.value;
     *receivers_count = 1;
     return to_one;

@@ -44,7 +44,7 @@ std::optional<Kind> kind_of(std::uint8_t number) {
 }
 
 MemberId member_at(std::span<const std::byte> bytes, std::size_t offset) {
-    if (bytes.size() < header_bytes || !begins_as_message(bytes)) return nobody;
+    if (bytes.size() < header_bytes || !begins_as_message(bytes)) return no_member_id;
     return MemberId{load_u16(bytes.data() + offset)};
 }
 
@@ -52,7 +52,7 @@ MemberId member_at(std::span<const std::byte> bytes, std::size_t offset) {
 std::optional<Refusal> misdirected(const std::byte* from, const Route& expected) {
     const MemberId sender{load_u16(from + at_sender)};
     if (load_u32(from + at_cluster) != expected.cluster.value) return Refusal::other_cluster;
-    if (sender == nobody || sender != expected.sender || sender == expected.receiver) {
+    if (sender == no_member_id || sender != expected.sender || sender == expected.receiver) {
         return Refusal::sender;
     }
     if (MemberId{load_u16(from + at_receiver)} != expected.receiver) return Refusal::receiver;
@@ -74,7 +74,7 @@ std::optional<Refusal> misshapen(std::span<const std::byte> bytes, Kind kind) {
 }  // namespace
 
 Header encode(const Route& route, Kind kind, std::size_t body_bytes) {
-    INQUEST_ASSERT(route.sender != nobody && route.receiver != nobody);
+    INQUEST_ASSERT(route.sender != no_member_id && route.receiver != no_member_id);
     INQUEST_ASSERT(route.sender != route.receiver);
     INQUEST_ASSERT(body_bytes <= body_bytes_max(kind));
     Header header{};

@@ -176,7 +176,7 @@ int Daemon::run() {
     journal_.notify("READY=1");
     io_.run();
     lease_->release_watchdog(loop_->is_silent(), guard_->client().has_guard());
-    watchdog_.hand_back();
+    watchdog_.finish_unguard();
     journal_.notify("STOPPING=1");
     journal_.log(Level::notice, failed_ ? "inquestd ends" : "inquestd stopped");
     return failed_ ? 1 : 0;
@@ -195,10 +195,10 @@ ReplyContext Daemon::reply_context() const {
             .watchdog = watchdog_,
             .links = *links_,
             .history = events_->history(),
-            .last_words = events_->last_words(),
+            .final_log = events_->final_log(),
             .outages = health_->outages(),
             .kept = supervisor_.is_there(),
-            .fitness = guard.fitness(),
+            .preflight = guard.preflight(),
             .guard = guard.status() && guard.guard_level() >= 1 ? &*guard.status() : nullptr};
 }
 

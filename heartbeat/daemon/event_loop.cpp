@@ -49,13 +49,13 @@ void EventLoop::wake() {
     carry_out(clocks);
     membership_.follow(core_.node().contacts());
     publish_pulse(clocks.now);
-    events_.report_last_words(clocks);
-    lease_.tend_watchdog(clocks.now);
+    events_.report_final_log(clocks);
+    lease_.tick_watchdog(clocks.now);
     core_.arm_timer();
 
     // 4. Do the work that must not delay a heartbeat.
     health_.check(clocks);
-    events_.tend(clocks);
+    events_.tick(clocks);
     systemd_.update(lease_.armed(), clocks.now);
     control_.serve_waiting();
     if (const auto notice = traffic_.take_removal_notice())
@@ -66,7 +66,7 @@ void EventLoop::wake() {
 void EventLoop::receive_heartbeats(const Clocks& clocks) {
     Node& node = core_.node();
     Actions& actions = core_.actions();
-    links_.tend(clocks.now);
+    links_.tick(clocks.now);
     traffic_.reopen(clocks.now, node, actions);
     traffic_.drain(clocks, node, actions);
     if (const auto pill = traffic_.take_poison_pill();

@@ -92,7 +92,7 @@ std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
                                                 MemberId only) {
     std::vector<Change> changes;
     for (const AgreedMember& member : state.members) {
-        if (only != nobody && member.id != only) continue;
+        if (only != no_member_id && member.id != only) continue;
         std::vector<DeviceSight> sights;
         Failures failures;
         const auto add = [&](const std::string& device, bool ready, Instant seen,

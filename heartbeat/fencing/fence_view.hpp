@@ -47,7 +47,7 @@ class FenceView {
     /// Returns the changes since the last call; a readiness that is not known yet is no change.
     /// `only` restricts it to one member.
     std::vector<Change> judge(const ClusterState& state, const std::vector<Fenceability>& own,
-                              Instant now, MemberId only = nobody);
+                              Instant now, MemberId only = no_member_id);
 
  private:
     std::vector<RemoteProbe> remote_probes_;

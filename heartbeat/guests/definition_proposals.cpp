@@ -62,16 +62,16 @@ bool DefinitionProposals::advance(const ClusterState& state, const LedgerRequest
     // if those of other nodes have evicted its own.
     const auto sends = [](const auto& one) { return one.second.sends_definition; };
     if (!open.sends_definition && std::any_of(open_.begin(), open_.end(), sends)) return true;
-    auto next = next_to_follow(state.vms, {vm.uuid,
-                                           here_.self,
-                                           boot,
-                                           vm.epoch,
-                                           proposal.memory_mib,
-                                           proposal.vcpus,
-                                           open.definition,
-                                           proposal.disks,
-                                           {},
-                                           name});
+    auto next = next_to_redefine(state.vms, {vm.uuid,
+                                             here_.self,
+                                             boot,
+                                             vm.epoch,
+                                             proposal.memory_mib,
+                                             proposal.vcpus,
+                                             open.definition,
+                                             proposal.disks,
+                                             {},
+                                             name});
     const auto* part = std::get_if<DefinitionPart>(&next);
     if (open.sends_definition && part != nullptr && part->offset == 0) return false;
     open.sends_definition = part != nullptr;

@@ -1,5 +1,5 @@
-// Turns the guard's proposals (vmguard/rules/follower.hpp) into entries of the ledger: for each VM
-// first its drift, then the parts of its definition, then its definition.
+// Turns the guard's proposals (vmguard/rules/definition_tracker.hpp) into entries of the ledger:
+// for each VM first its drift, then the parts of its definition, then its definition.
 //
 // The guard repeats a proposal each second until it is agreed, so one that fails is dropped here.
 #pragma once

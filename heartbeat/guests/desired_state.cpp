@@ -16,8 +16,8 @@ bool is_this_kernels(const VmOwner& owner, const ThisBoot& here) {
 }
 
 /// True if the VM is requested to move to that member.
-bool is_wanted_at(const GuardedVm& vm, MemberId member) {
-    return vm.at != nobody && vm.at == member && shall_run_at(vm, member);
+bool is_moving_to(const GuardedVm& vm, MemberId member) {
+    return vm.at != no_member_id && vm.at == member && shall_run_at(vm, member);
 }
 
 /// The address that a migration to the member uses; empty if it has no IP path.
@@ -46,17 +46,17 @@ bool is_lost_to_cut(const ClusterState& state, const GuardedVm& vm, const ThisBo
 
 /// The definitions in one DesiredState share one size limit. Those that do not fit are sent when
 /// the earlier ones are done.
-std::vector<wire::HandBack> hand_backs(const ClusterState& state, MemberId self) {
-    std::vector<wire::HandBack> all;
+std::vector<wire::Unguarding> unguardings(const ClusterState& state, MemberId self) {
+    std::vector<wire::Unguarding> all;
     std::size_t room = definition_bytes_max;
     for (const UnguardedVm& vm : state.vms.unguarded) {
-        if (all.size() >= wire::hand_backs_max) break;
+        if (all.size() >= wire::unguardings_max) break;
         if (!is_pending(vm, self)) continue;
-        const std::string_view definition = vm.keeper == self ? vm.definition.text() : "";
+        const std::string_view definition = vm.keep_node == self ? vm.definition.text() : "";
         if (definition.size() > room) continue;
         room -= definition.size();
-        const AgreedMember* keeper = state.member(vm.keeper);
-        all.push_back({vm.uuid, vm.index, vm.name, keeper == nullptr ? "" : keeper->name,
+        const AgreedMember* keep_node = state.member(vm.keep_node);
+        all.push_back({vm.uuid, vm.index, vm.name, keep_node == nullptr ? "" : keep_node->name,
                        std::string(definition)});
     }
     return all;
@@ -118,7 +118,7 @@ wire::DesiredVm desired_vm_of(const ClusterState& state, const GuardedVm& vm,
             .is_allowed = is_allowed_on(vm, here.self),
             .stays_off = on_shutdown(vm.settings) == OnShutdown::stay_off,
             .is_saved = is_saved(vm),
-            .is_stopped = vm.wanted == Wanted::stopped};
+            .is_stopped = vm.target_role == TargetRole::stopped};
 }
 
 std::vector<wire::MigrationPeer> migration_peers(const ClusterState& state, MemberId self,
@@ -158,10 +158,10 @@ wire::VmGoal goal_of(const ClusterState& state, const GuardedVm& vm, const ThisB
     if (!is_owned(state, vm))
         return is_lost_to_cut(state, vm, here) ? Goal::foreign : Goal::unowned;
     if (!is_this_kernels(*vm.owner, here))
-        return is_wanted_at(vm, here.self) ? Goal::arrive : Goal::foreign;
+        return is_moving_to(vm, here.self) ? Goal::arrive : Goal::foreign;
     if (vm.owner->incarnation != here.incarnation) return Goal::stop;
     if (shall_run_at(vm, here.self)) return Goal::run;
-    if (!is_wanted_at(vm, vm.at)) return Goal::stop;
+    if (!is_moving_to(vm, vm.at)) return Goal::stop;
     // No other node may own a VM that has drifted. From level 3 on its guard ends the move.
     return vm.drift.what == VmDrift::What::none || state.level >= 3 ? Goal::leave : Goal::run;
 }
@@ -189,9 +189,9 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
         .incarnation = here.incarnation,
         .condemned = self != nullptr && self->condemnation &&
                      self->condemnation->incarnation == here.incarnation,
-        .follows = state.level >= 1,
+        .syncs_definitions = state.level >= 1,
         .disks_max = static_cast<std::uint16_t>(limits_at(state.level).disks_of_vm),
-        .hand_backs = hand_backs(state, here.self),
+        .unguardings = unguardings(state, here.self),
         .definition_bytes_max =
             static_cast<std::uint32_t>(limits_at(state.level).definition_bytes_of_vm),
         .peers = migration_peers(state, here.self, hosts)};
@@ -215,16 +215,16 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
     return desired;
 }
 
-placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
-                                          const std::optional<wire::GuardStatus>& guard_status,
-                                          const wire::Fitness* fitness, std::uint8_t guard_level,
-                                          bool leased) {
+placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberId self,
+                                              const std::optional<wire::GuardStatus>& guard_status,
+                                              const wire::Preflight* preflight,
+                                              std::uint8_t guard_level, bool leased) {
     if (!guard_status) return {};
-    placement::HypervisorSeen seen{.ready = leased && guard_status->error.empty(),
-                                   .memory = guard_status->memory,
-                                   .vcpus = guard_status->vcpus,
-                                   .examines_arrivals = guard_level >= 2};
-    if (fitness != nullptr) seen.findings = placement_findings(*fitness, state, self);
+    placement::HypervisorStatus seen{.ready = leased && guard_status->error.empty(),
+                                     .memory = guard_status->memory,
+                                     .vcpus = guard_status->vcpus,
+                                     .examines_arrivals = guard_level >= 2};
+    if (preflight != nullptr) seen.findings = placement_findings(*preflight, state, self);
     for (const wire::VmStatus& vm : guard_status->vms) {
         if (wire::may_run(vm.state)) seen.running.push_back(vm.uuid);
     }
@@ -263,7 +263,8 @@ std::optional<VmReleased> release_of(const GuardedVms& vms, const wire::VmStatus
 std::optional<VmMoveFailed> failed_move_of(const GuardedVms& vms, const wire::MoveEnd& end,
                                            const ThisBoot& here) {
     const GuardedVm* vm = owned_here(vms, end.uuid, end.epoch, here);
-    if (vm == nullptr || !end.migrated_to.empty() || vm->at == nobody || vm->move.index != end.move)
+    if (vm == nullptr || !end.migrated_to.empty() || vm->at == no_member_id ||
+        vm->move.index != end.move)
         return std::nullopt;
     return VmMoveFailed{vm->uuid,  vm->owner->member, vm->owner->incarnation,
                         vm->epoch, end.move,          end.cause,

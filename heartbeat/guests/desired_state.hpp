@@ -2,7 +2,7 @@
 //
 //   the agreed VMs, this boot, its lease ──> DesiredState
 //   GuardStatus, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed
-//   GuardStatus, Fitness ──> HypervisorSeen
+//   GuardStatus, Fitness ──> HypervisorStatus
 //
 // Pure and level-triggered: each DesiredState is complete, and the caller proposes an entry again
 // until the ledger shows it.
@@ -58,10 +58,10 @@ wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& h
                                     DefinitionDigests& digests, const placement::Hosts& hosts = {});
 
 /// This node's input to placement. `fitness`: the newest of any age, or null.
-placement::HypervisorSeen hypervisor_seen(const ClusterState& state, MemberId self,
-                                          const std::optional<wire::GuardStatus>& guard_status,
-                                          const wire::Fitness* fitness, std::uint8_t guard_level,
-                                          bool leased);
+placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberId self,
+                                              const std::optional<wire::GuardStatus>& guard_status,
+                                              const wire::Preflight* preflight,
+                                              std::uint8_t guard_level, bool leased);
 
 /// True if VMs run here, and all of them may keep running without a lease.
 bool all_outlive_lease(const ClusterState& state, const wire::GuardStatus& guard_status,

@@ -36,7 +36,7 @@ bool is_lacking(What what) {
         case What::unfit:
         case What::unusable:
         case What::no_answer:
-        case What::resting:
+        case What::backing_off:
         case What::no_machine:
         case What::no_processor: return true;
         case What::starts_itself:
@@ -105,7 +105,7 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
             const std::size_t end = std::min(about.find("; "), about.size());
             return cannot(about.substr(0, end), about.substr(std::min(end + 2, about.size())));
         }
-        case What::resting:
+        case What::backing_off:
         case What::needs_restart: break;
         case What::unfit: {
             const std::size_t end = std::min(about.find("; "), about.size());
@@ -161,18 +161,18 @@ HostFinding finding(const domain::BackEnd& back_end, What what, const std::strin
 
 }  // namespace
 
-std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const ClusterState& state,
+std::vector<HostFinding> host_findings(const wire::Preflight& preflight, const ClusterState& state,
                                        MemberId self) {
     struct Affected {
         const domain::BackEnd* back_end = nullptr;
         std::vector<std::string> vms;
     };
     std::map<std::pair<What, std::string>, Affected> causes;
-    for (const wire::VmFault& fault : fitness.faults) {
+    for (const wire::VmFault& fault : preflight.faults) {
         const GuardedVm* vm = state.vms.vm(fault.vm);
         if (vm == nullptr || (is_lacking(fault.what) && !is_allowed_on(*vm, self))) continue;
         // The failure of a start is named below, and a move asks before it restarts a VM.
-        if (fault.what == What::resting || fault.what == What::needs_restart) continue;
+        if (fault.what == What::backing_off || fault.what == What::needs_restart) continue;
         // A user who restricts the VM to named nodes has checked their devices.
         if (fault.what == What::host_device && !vm->settings.allowed.empty()) continue;
         Affected& affected = causes[{fault.what, fault.about}];
@@ -192,8 +192,8 @@ std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const Clust
         if (failed == vm.failures.rend() || has_it) continue;
         // A missing resource counts only while the node backs off from the VM. After that the
         // examination reports it.
-        const bool rests = std::ranges::any_of(fitness.faults, [&](const wire::VmFault& fault) {
-            return fault.vm == vm.uuid && fault.what == What::resting;
+        const bool rests = std::ranges::any_of(preflight.faults, [&](const wire::VmFault& fault) {
+            return fault.vm == vm.uuid && fault.what == What::backing_off;
         });
         if (failed->uses_restart || rests)
             findings.push_back(

@@ -17,11 +17,11 @@ struct HostFinding {
 };
 
 /// Without what a VM lacks on a node that it may not run on.
-std::vector<HostFinding> host_findings(const wire::Fitness& fitness, const ClusterState& state,
+std::vector<HostFinding> host_findings(const wire::Preflight& preflight, const ClusterState& state,
                                        MemberId self);
 
 /// The same faults as the other members need them for placement, within its limits.
-placement::Findings placement_findings(const wire::Fitness& fitness, const ClusterState& state,
+placement::Findings placement_findings(const wire::Preflight& preflight, const ClusterState& state,
                                        MemberId self);
 
 }  // namespace inquest::guests

@@ -102,7 +102,7 @@ std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, 
     std::map<VmUuid, Outage> lasting;
     std::optional<VmOverview> overview;  // only for a new report, because it plans all VMs
     for (const GuardedVm& vm : state.vms.list) {
-        if (is_up(state, view, vm, now) || vm.wanted != Wanted::running) continue;
+        if (is_up(state, view, vm, now) || vm.target_role != TargetRole::running) continue;
         auto known = outages_.extract(vm.uuid);
         Outage& outage = lasting[vm.uuid] = known ? known.mapped() : Outage{vm.name, now};
         outage.name = vm.name;
@@ -119,7 +119,7 @@ std::vector<OutageWatch::Change> OutageWatch::follow(const ClusterState& state, 
     for (const auto& [uuid, ended] : outages_) {
         if (!ended.is_reported) continue;
         const GuardedVm* vm = state.vms.vm(uuid);
-        const bool runs = vm != nullptr && vm->wanted == Wanted::running;
+        const bool runs = vm != nullptr && vm->target_role == TargetRole::running;
         changes.push_back(
             {runs ? Change::Kind::running : Change::Kind::unwanted, uuid, ended.name,
              runs ? owner_name(state, *vm) : "", ended.since,

@@ -18,7 +18,7 @@ using FindingKind = placement::Finding::Kind;
 constexpr std::size_t causes_of_a_kind_max = 8;
 
 std::optional<FindingKind> finding_kind(wire::VmFault::What what) {
-    if (what == wire::VmFault::What::resting) return FindingKind::resting;
+    if (what == wire::VmFault::What::backing_off) return FindingKind::backing_off;
     if (what == wire::VmFault::What::needs_restart) return FindingKind::needs_restart;
     switch (wire::effect_of(what)) {
         case wire::FaultEffect::missing: return FindingKind::missing;
@@ -41,7 +41,7 @@ std::string cause_of(const wire::VmFault& fault) {
         {Fault::no_device, {"no ", ""}},
         {Fault::own_disk, {"", " is on local storage there"}},
         {Fault::other_disk, {"", " is another disk there"}},
-        {Fault::resting, {"its last start failed: ", ""}},
+        {Fault::backing_off, {"its last start failed: ", ""}},
     };
     if (const auto words = around.find(fault.what); words != around.end())
         return words->second.first + fault.about + words->second.second;
@@ -81,20 +81,20 @@ class Causes {
 
 }  // namespace
 
-placement::Findings placement_findings(const wire::Fitness& fitness, const ClusterState& state,
+placement::Findings placement_findings(const wire::Preflight& preflight, const ClusterState& state,
                                        MemberId self) {
     Causes causes;
-    for (const wire::VmFault& fault : fitness.faults) {
+    for (const wire::VmFault& fault : preflight.faults) {
         const auto kind = finding_kind(fault.what);
         const GuardedVm* vm = kind ? state.vms.vm(fault.vm) : nullptr;
         if (vm != nullptr && (is_allowed_on(*vm, self) || kind == FindingKind::needs_restart))
             causes.add(*kind, cause_of(fault), 0, fault.vm);
     }
-    for (const wire::HugePageUse& use : fitness.huge_pages)
+    for (const wire::HugePageUse& use : preflight.huge_pages)
         causes.add(FindingKind::huge_pages, "", use.page_kib, use.vm);
-    for (const VmUuid& vm : fitness.arrivals) causes.add(FindingKind::examined, "", 0, vm);
+    for (const VmUuid& vm : preflight.arrivals) causes.add(FindingKind::examined, "", 0, vm);
     placement::Findings all = causes.findings();
-    for (const wire::PeerConnection& connection : fitness.connections) {
+    for (const wire::PeerConnection& connection : preflight.connections) {
         const AgreedMember* peer = state.member(std::string_view(connection.node));
         if (peer != nullptr && !connection.error.empty())
             all.push_back({FindingKind::no_connection,

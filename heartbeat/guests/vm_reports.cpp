@@ -34,7 +34,7 @@ void VmReports::submit_pending(const ClusterState& state) {
     submit_releases(state);
     submit_failed_moves(state);
     submit_failure(state);
-    submit_hand_backs(state);
+    submit_unguards_done(state);
 }
 
 void VmReports::evacuate(const ClusterState& state, const placement::Hosts& hosts, Instant now) {
@@ -42,9 +42,9 @@ void VmReports::evacuate(const ClusterState& state, const placement::Hosts& host
     if (!shuts_down_since_) shuts_down_since_ = now;
     if (now < after(*shuts_down_since_, others_report_within)) return;
     std::erase_if(departing_, [&](const auto& one) { return !is_waiting(one.second); });
-    for (const VmWanted& wanted : placement::plan_departures(state, hosts, here_.self)) {
+    for (const VmTargetSet& entry : placement::plan_departures(state, hosts, here_.self)) {
         if (departing_.size() >= releases_max) return;
-        if (!departing_.contains(wanted.uuid)) departing_[wanted.uuid] = requests_.ask(wanted);
+        if (!departing_.contains(entry.uuid)) departing_[entry.uuid] = requests_.ask(entry);
     }
 }
 
@@ -86,18 +86,18 @@ void VmReports::submit_failed_moves(const ClusterState& state) {
     }
 }
 
-void VmReports::submit_hand_backs(const ClusterState& state) {
-    std::erase_if(handing_back_, [&](const auto& one) { return !is_waiting(one.second); });
-    const std::vector<std::uint64_t>& done = guard_status_->handed_back;
-    std::vector<VmHandedBack> pending;
+void VmReports::submit_unguards_done(const ClusterState& state) {
+    std::erase_if(finishing_unguards_, [&](const auto& one) { return !is_waiting(one.second); });
+    const std::vector<std::uint64_t>& done = guard_status_->unguards_done;
+    std::vector<VmUnguardDone> pending;
     for (const UnguardedVm& vm : state.vms.unguarded) {
         if (is_pending(vm, here_.self) && std::count(done.begin(), done.end(), vm.index) > 0)
             pending.push_back({vm.uuid, vm.index, here_.self});
     }
-    for (const VmHandedBack& report : pending) {
-        if (handing_back_.size() >= releases_max) return;
-        if (!handing_back_.contains(report.unguarded))
-            handing_back_[report.unguarded] = requests_.ask(report);
+    for (const VmUnguardDone& report : pending) {
+        if (finishing_unguards_.size() >= releases_max) return;
+        if (!finishing_unguards_.contains(report.unguarded))
+            finishing_unguards_[report.unguarded] = requests_.ask(report);
     }
 }
 

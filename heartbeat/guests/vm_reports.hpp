@@ -49,7 +49,7 @@ class VmReports {
     void submit_releases(const ClusterState& state);
     void submit_failed_moves(const ClusterState& state);
     void submit_failure(const ClusterState& state);
-    void submit_hand_backs(const ClusterState& state);
+    void submit_unguards_done(const ClusterState& state);
     void settle_failure();
 
     ThisBoot here_;
@@ -59,7 +59,7 @@ class VmReports {
     std::map<VmUuid, RequestId> releasing_;  ///< the pending requests, as are the next three
     std::map<VmUuid, RequestId> departing_;
     std::map<VmUuid, RequestId> ending_moves_;
-    std::map<std::uint64_t, RequestId> handing_back_;  ///< by UnguardedVm::index
+    std::map<std::uint64_t, RequestId> finishing_unguards_;  ///< by UnguardedVm::index
     std::optional<Instant> shuts_down_since_;
     struct Failure {
         std::uint32_t number = 0;

@@ -41,9 +41,10 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     // user has switched off sends heartbeats until it is off.
     const AgreedMember* member = overview.state.member(id);
     if (member != nullptr && member->condemnation && member->condemnation->hold != Hold::none)
-        return {"unknown",
-                placement::describe(overview.state, {vm.uuid, placement::VmBlocker::not_proven}),
-                ""};
+        return {
+            "unknown",
+            placement::describe(overview.state, {vm.uuid, placement::VmBlocker::owner_not_fenced}),
+            ""};
     if (member != nullptr && member->condemnation && member->condemnation->requested_by.empty())
         return {"unknown",
                 fmt::format(
@@ -128,7 +129,7 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
         case placement::VmBlocker::no_memory:
             return {"waiting", why + obstacles_of_hosts(overview, vm), ""};
         case placement::VmBlocker::observing:
-        case placement::VmBlocker::not_proven:
+        case placement::VmBlocker::owner_not_fenced:
         case placement::VmBlocker::drifted:
         case placement::VmBlocker::awaits_target:
         case placement::VmBlocker::starts_first: break;
@@ -147,11 +148,12 @@ std::string stay_off_reason(const GuardedVm& vm) {
 
 VmSummary standing_by_ledger(const VmOverview& overview, const GuardedVm& vm) {
     if (is_owned(overview.state, vm)) return owned_standing(overview, vm);
-    if (const MemberId where = overview.view.unowned_runner(vm.uuid, overview.now); where != nobody)
+    if (const MemberId where = overview.view.unowned_runner(vm.uuid, overview.now);
+        where != no_member_id)
         return {as_reported(*overview.view.vm(where, vm.uuid, overview.now)).state,
                 fmt::format("on {}, which does not own it yet", name_of(overview.state, where)),
                 ""};
-    if (vm.wanted == Wanted::stopped) return {"stopped", stay_off_reason(vm), ""};
+    if (vm.target_role == TargetRole::stopped) return {"stopped", stay_off_reason(vm), ""};
     return waiting_standing(overview, vm);
 }
 
@@ -263,7 +265,7 @@ Explanation explain_vm(const VmOverview& overview, const GuardedVm& vm) {
         "another node gets the VM only after its owner has released it, has rebooted or is fenced";
     explanation.because.push_back(std::move(owner));
     explanation.because.push_back(
-        claim(vm.wanted == Wanted::running
+        claim(vm.target_role == TargetRole::running
                   ? "its requested state is running"
                   : "its requested state is stopped; `inquest vm start` starts it"));
     for (const AgreedMember& member : state.members) {

@@ -119,7 +119,7 @@ MemberId VmView::unowned_runner(const VmUuid& uuid, Instant now) const {
         const wire::VmStatus* seen = vm(member, uuid, now);
         if (seen != nullptr && seen->epoch == 0 && wire::may_run(seen->state)) return member;
     }
-    return nobody;
+    return no_member_id;
 }
 
 bool VmView::is_another_stopping(MemberId self, Instant now) const {

@@ -44,7 +44,7 @@ class VmView {
     std::optional<Duration> since_seen(const VmUuid& uuid, Instant now) const;
     /// Has that member lately named a disk that does not answer?
     bool names_silent_disk(MemberId member, Instant now) const;
-    /// The member that reports the VM as running without owning it, or `nobody`.
+    /// The member that reports the VM as running without owning it, or `no_member_id`.
     MemberId unowned_runner(const VmUuid& uuid, Instant now) const;
     /// Does a member other than `self` shut down, and still run a guest?
     bool is_another_stopping(MemberId self, Instant now) const;

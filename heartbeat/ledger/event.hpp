@@ -25,7 +25,8 @@ struct Persisted {
 struct Propose {
     std::uint64_t id = 0;
     Bytes bytes;
-    MemberId awaited_by = nobody;  ///< gets the entry and its commit at once, also as a learner
+    MemberId awaited_by =
+        no_member_id;  ///< gets the entry and its commit at once, also as a learner
 };
 
 /// Please change the members; `bytes` are what the cluster wants to know with it.

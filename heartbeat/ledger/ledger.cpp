@@ -85,19 +85,20 @@ Instant Ledger::next_deadline() const {
             {append_due_, learners_due_, after(majority_heard_at(), settings_.election_max)});
     }
     if (may_campaign()) return election_due_;
-    return leader_ == nobody ? never : leader_expires(log_.membership(), settings_, heard_leader_);
+    return leader_ == no_member_id ? never
+                                   : leader_expires(log_.membership(), settings_, heard_leader_);
 }
 
 void Ledger::on(const Wake&) {
     if (role_ != Role::leader) {
         if (now_ >= election_due_ && may_campaign()) canvass();
         if (!may_campaign() && now_ >= leader_expires(log_.membership(), settings_, heard_leader_))
-            become(Role::follower, nobody);
+            become(Role::follower, no_member_id);
         return;
     }
     // Check-quorum (6.2): who hears no majority may have been replaced, and must say so.
     if (now_ >= after(majority_heard_at(), settings_.election_max)) {
-        become(Role::follower, nobody);
+        become(Role::follower, no_member_id);
     } else if (now_ >= append_due_) {
         append_to_all();
     }
@@ -115,7 +116,7 @@ void Ledger::on(const Persisted& persisted) {
 // ---- Messages ----------------------------------------------------------------------------------
 
 std::optional<Dropped> Ledger::why_dropped(const Message& message) const {
-    if (message.to != settings_.self || message.from == nobody) return Dropped::misaddressed;
+    if (message.to != settings_.self || message.from == no_member_id) return Dropped::misaddressed;
     if (message.from == settings_.self) return Dropped::own_id;
     if (!counts_soundly(message)) return Dropped::malformed;
     if (storage_slow()) return Dropped::storage_slow;

@@ -21,13 +21,13 @@ void Ledger::become(Role role, MemberId leader) {
 void Ledger::enter(Term term) {
     INQUEST_ASSERT(term > term_);
     term_ = term;
-    vote_ = nobody;
+    vote_ = no_member_id;
     draft_.ballot = {.term = term_, .vote = vote_};
-    become(Role::follower, nobody);
+    become(Role::follower, no_member_id);
 }
 
 void Ledger::on(const StepDown&) {
-    if (role_ == Role::leader) become(Role::follower, nobody);
+    if (role_ == Role::leader) become(Role::follower, no_member_id);
 }
 
 void Ledger::put_off_election() {
@@ -38,7 +38,7 @@ void Ledger::put_off_election() {
 /// Would a majority vote for this node? Asked without a new term, so that a node that was cut off
 /// and comes back does not depose a leader that lives (9.6).
 void Ledger::canvass() {
-    become(Role::canvasser, nobody);
+    become(Role::canvasser, no_member_id);
     ask_for_votes(VoteRequest::Stage::would_you);
     count_vote(settings_.self);
 }
@@ -46,7 +46,7 @@ void Ledger::canvass() {
 /// The vote for itself counts, and the requests leave, when it is durable.
 void Ledger::campaign() {
     enter(Term(term_.value + 1));
-    become(Role::candidate, nobody);
+    become(Role::candidate, no_member_id);
     vote_ = settings_.self;
     draft_.ballot = {.term = term_, .vote = vote_};
     vote_write_ = last_write_ + 1;
@@ -97,7 +97,7 @@ bool Ledger::may_campaign() const {
 void Ledger::on(const Message& message, const VoteRequest& request) {
     const bool yes = may_vote(message, request);
     if (yes && request.stage == VoteRequest::Stage::give) {
-        become(Role::follower, nobody);
+        become(Role::follower, no_member_id);
         put_off_election();
         vote_ = message.from;
         draft_.ballot = {.term = term_, .vote = vote_};
@@ -113,7 +113,7 @@ bool Ledger::may_vote(const Message& message, const VoteRequest& request) const 
     if (log_.membership().blank()) return false;
     if (!log_.no_newer_than(request.last_index, request.last_term)) return false;
     if (request.stage == VoteRequest::Stage::would_you) return true;
-    return vote_ == nobody || vote_ == message.from;
+    return vote_ == no_member_id || vote_ == message.from;
 }
 
 void Ledger::on(const Message& message, const VoteReply& reply) {
@@ -126,16 +126,16 @@ void Ledger::on(const Message& message, const VoteReply& reply) {
 /// Is there a leader that need not fear an election? One who leads checks its majority itself.
 bool Ledger::hears_leader() const {
     if (role_ == Role::leader) return true;
-    return leader_ != nobody && now_ < after(heard_leader_, settings_.election_min);
+    return leader_ != no_member_id && now_ < after(heard_leader_, settings_.election_min);
 }
 
 /// The sender leads this term; false if that cannot be.
 bool Ledger::follow(const Message& message) {
-    if (role_ == Role::leader || (leader_ != nobody && leader_ != message.from)) {
+    if (role_ == Role::leader || (leader_ != no_member_id && leader_ != message.from)) {
         drop(Dropped::second_leader);
         return false;
     }
-    if (leader_ == nobody) become(Role::follower, message.from);
+    if (leader_ == no_member_id) become(Role::follower, message.from);
     heard_leader_ = now_;
     put_off_election();
     return true;

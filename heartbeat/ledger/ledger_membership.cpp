@@ -123,7 +123,7 @@ void Ledger::settle() {
     meet_members();
     if (membership.votes(settings_.self)) return;
     feed_all();
-    become(Role::follower, nobody);
+    become(Role::follower, no_member_id);
 }
 
 }  // namespace inquest::ledger

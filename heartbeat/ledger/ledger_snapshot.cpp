@@ -113,7 +113,7 @@ void Ledger::install() {
     if (!holds_it) {
         draft_.truncate_from = whole.index + 1;
         close_proposals(whole.index + 1, Index(UINT64_MAX), Proposed::Outcome::lost);
-        log_.begin_anew({whole.index, whole.term, whole.membership});
+        log_.start_over({whole.index, whole.term, whole.membership});
     } else {
         log_.compact_through(whole.index);
     }

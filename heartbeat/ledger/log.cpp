@@ -71,7 +71,7 @@ void Log::compact_through(Index through) {
     }
 }
 
-void Log::begin_anew(const Base& base) {
+void Log::start_over(const Base& base) {
     base_ = base;
     membership_ = base.membership;
     entries_.clear();

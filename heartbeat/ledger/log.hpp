@@ -54,7 +54,7 @@ class Log {
     /// Pre: base() <= through <= last().
     void compact_through(Index through);
     /// Forgets everything.
-    void begin_anew(const Base& base);
+    void start_over(const Base& base);
 
  private:
     std::size_t place(Index index) const;

@@ -20,7 +20,7 @@ std::optional<Refused> why_not(const Members& members, const Change& change) {
     const bool learns = contains(members.learners, change.member);
     switch (change.kind) {
         case Change::Kind::add_learner:
-            if (votes || learns || change.member == nobody) return Refused::already;
+            if (votes || learns || change.member == no_member_id) return Refused::already;
             if (members.voters.size() + members.learners.size() == members_max) {
                 return Refused::no_room;
             }

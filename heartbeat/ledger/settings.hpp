@@ -36,7 +36,7 @@ struct Settings {
     std::size_t snapshot_bytes_max = 64 << 20;  ///< a larger one is not taken from a leader
 
     constexpr bool sound() const {
-        return self != nobody && append_interval > Duration::zero() &&
+        return self != no_member_id && append_interval > Duration::zero() &&
                3 * append_interval <= election_min && election_min < election_max &&
                log_bytes_compact < log_bytes_max && uncommitted_max > 0 && window_entries > 0 &&
                writes_max >= 2 && withheld_max > 0 && chunk_bytes_max > 0 &&

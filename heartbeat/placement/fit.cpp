@@ -15,7 +15,7 @@ std::optional<Kind> obstacle_of(Finding::Kind kind) {
         case Finding::Kind::missing: return Kind::missing;
         case Finding::Kind::wrong_disk: return Kind::wrong_disk;
         case Finding::Kind::no_answer: return Kind::no_answer;
-        case Finding::Kind::resting: return Kind::resting;
+        case Finding::Kind::backing_off: return Kind::backing_off;
         case Finding::Kind::huge_pages:
         case Finding::Kind::examined:
         case Finding::Kind::needs_restart:
@@ -52,19 +52,19 @@ const Obstacle* first_block(const Obstacles& obstacles, Purpose purpose) {
 Fit::Fit(const ClusterState& state, const Hosts& hosts) : state_(&state) {
     for (const Host& host : hosts) {
         if (!host.is_heard()) continue;
-        Place& place = places_[host.member] = {host, host.room.vcpus};
+        HostLoad& load = loads_[host.member] = {host, host.room.vcpus};
         if (!host.findings) continue;
         for (const Finding& finding : *host.findings) {
-            for (const VmUuid& vm : finding.vms) place.findings.emplace(vm, &finding);
+            for (const VmUuid& vm : finding.vms) load.findings.emplace(vm, &finding);
         }
     }
     for (const GuardedVm& vm : state.vms.list) {
-        const auto place = is_owned(state, vm) ? places_.find(vm.owner->member) : places_.end();
-        if (place == places_.end()) continue;
-        HostRoom& room = place->second.host.room;
+        const auto load = is_owned(state, vm) ? loads_.find(vm.owner->member) : loads_.end();
+        if (load == loads_.end()) continue;
+        HostRoom& room = load->second.host.room;
         const bool is_unreported =
             vm.owner->index > room.as_of && std::ranges::count(room.copies, vm.uuid) == 0;
-        hold(place->second, vm, is_unreported);
+        hold(load->second, vm, is_unreported);
         if (is_unreported) ++room.starting;
     }
     reserve_moves();
@@ -74,45 +74,46 @@ Fit::Fit(const ClusterState& state, const Hosts& hosts) : state_(&state) {
 void Fit::reserve_moves() {
     std::multimap<std::uint64_t, const GuardedVm*> moves;
     for (const GuardedVm& vm : state_->vms.list) {
-        if (vm.at != nobody && vm.wanted == Wanted::running) moves.emplace(vm.move.index, &vm);
+        if (vm.at != no_member_id && vm.target_role == TargetRole::running)
+            moves.emplace(vm.move.index, &vm);
     }
     for (const auto& [index, vm] : moves) {
         if (fits(*vm, vm->at, Purpose::requested))
-            hold(places_.at(vm->at), *vm, !has_copy(*vm, vm->at));
+            hold(loads_.at(vm->at), *vm, !has_copy(*vm, vm->at));
     }
 }
 
-void Fit::hold(Place& place, const GuardedVm& vm, bool takes_memory) {
-    if (!place.held.insert(vm.uuid).second) return;
-    place.vcpus -= vm.settings.vcpus;
-    if (!vm.settings.group.empty()) place.groups.emplace(vm.settings.group, &vm);
+void Fit::hold(HostLoad& load, const GuardedVm& vm, bool takes_memory) {
+    if (!load.held.insert(vm.uuid).second) return;
+    load.vcpus -= vm.settings.vcpus;
+    if (!vm.settings.group.empty()) load.groups.emplace(vm.settings.group, &vm);
     if (takes_memory)
-        take_memory(place.host.room.memory, page_kib(place, vm), vm.settings.memory_mib);
+        take_memory(load.host.room.memory, page_kib(load, vm), vm.settings.memory_mib);
 }
 
 void Fit::reserve(const GuardedVm& vm, MemberId member) {
-    Place& place = places_.at(member);
+    HostLoad& load = loads_.at(member);
     const bool is_there = has_copy(vm, member);
-    hold(place, vm, !is_there);
-    if (!is_there) ++place.host.room.starting;
+    hold(load, vm, !is_there);
+    if (!is_there) ++load.host.room.starting;
 }
 
 const Host* Fit::host(MemberId member) const {
-    const auto place = places_.find(member);
-    return place == places_.end() ? nullptr : &place->second.host;
+    const auto load = loads_.find(member);
+    return load == loads_.end() ? nullptr : &load->second.host;
 }
 
 const Finding* Fit::finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const {
-    const auto place = places_.find(member);
-    if (place == places_.end()) return nullptr;
-    for (auto [one, end] = place->second.findings.equal_range(vm.uuid); one != end; ++one) {
+    const auto load = loads_.find(member);
+    if (load == loads_.end()) return nullptr;
+    for (auto [one, end] = load->second.findings.equal_range(vm.uuid); one != end; ++one) {
         if (one->second->kind == kind) return one->second;
     }
     return nullptr;
 }
 
-std::uint32_t Fit::page_kib(const Place& place, const GuardedVm& vm) const {
-    const Finding* pages = finding(place.host.member, vm, Finding::Kind::huge_pages);
+std::uint32_t Fit::page_kib(const HostLoad& load, const GuardedVm& vm) const {
+    const Finding* pages = finding(load.host.member, vm, Finding::Kind::huge_pages);
     return pages == nullptr ? 0 : pages->number;
 }
 
@@ -125,10 +126,10 @@ bool Fit::has_copy(const GuardedVm& vm, MemberId member) const {
 }
 
 MemberId Fit::holder_of_copy(const GuardedVm& vm) const {
-    MemberId holder = nobody;
-    for (const auto& [member, place] : places_) {
-        if (!place.host.room.ready || !has_copy(vm, member)) continue;
-        if (holder == nobody || (vm.arrival && vm.arrival->member == member)) holder = member;
+    MemberId holder = no_member_id;
+    for (const auto& [member, load] : loads_) {
+        if (!load.host.room.ready || !has_copy(vm, member)) continue;
+        if (holder == no_member_id || (vm.arrival && vm.arrival->member == member)) holder = member;
     }
     return holder;
 }
@@ -151,7 +152,7 @@ std::string Fit::restart_reason(const GuardedVm& vm, MemberId to) const {
     return "";
 }
 
-std::int64_t Fit::unpromised_mib(MemberId member) const {
+std::int64_t Fit::uncommitted_mib(MemberId member) const {
     constexpr std::int64_t hundred = 100;
     const Host* there = host(member);
     if (there == nullptr) return 0;
@@ -160,23 +161,23 @@ std::int64_t Fit::unpromised_mib(MemberId member) const {
     if (!state_->overcommit_percent) return available;
     const std::int64_t extra =
         std::int64_t{memory.total_mib} * *state_->overcommit_percent / hundred;
-    return std::min(available, available - memory.promised_mib + extra);
+    return std::min(available, available - memory.committed_mib + extra);
 }
 
 // ---- Filtering ----------------------------------------------------------------------------------
 
-void Fit::add_room_obstacles(const Place& place, const GuardedVm& vm, Obstacles& all) const {
-    const auto other = place.groups.find(vm.settings.group);
-    if (other != place.groups.end())
+void Fit::add_room_obstacles(const HostLoad& load, const GuardedVm& vm, Obstacles& all) const {
+    const auto other = load.groups.find(vm.settings.group);
+    if (other != load.groups.end())
         all.push_back({.kind = Kind::group, .text = other->second->name});
-    const std::uint32_t pages = page_kib(place, vm);
-    const std::uint32_t free = free_mib(place.host.room.memory, pages);
-    const std::int64_t unpromised = unpromised_mib(place.host.member);
+    const std::uint32_t pages = page_kib(load, vm);
+    const std::uint32_t free = free_mib(load.host.room.memory, pages);
+    const std::int64_t uncommitted = uncommitted_mib(load.host.member);
     if (free < vm.settings.memory_mib)
         all.push_back({.kind = Kind::memory, .free_mib = free, .page_kib = pages});
-    else if (pages == 0 && unpromised < vm.settings.memory_mib)
+    else if (pages == 0 && uncommitted < vm.settings.memory_mib)
         all.push_back(
-            {.kind = Kind::overcommit, .free_mib = std::max<std::int64_t>(unpromised, 0)});
+            {.kind = Kind::overcommit, .free_mib = std::max<std::int64_t>(uncommitted, 0)});
 }
 
 Obstacles Fit::obstacles(const GuardedVm& vm, MemberId member) const {
@@ -185,20 +186,20 @@ Obstacles Fit::obstacles(const GuardedVm& vm, MemberId member) const {
     const EntryRefusal refusal = check_owner(
         *state_, vm, member, is_there && state_->level >= 3 ? HasCopy::yes : HasCopy::no);
     if (refusal != EntryRefusal::none) all.push_back({.kind = Kind::rules, .refusal = refusal});
-    const auto found = places_.find(member);
-    if (found == places_.end() || !found->second.host.room.ready) {
-        all.push_back({.kind = found == places_.end() ? Kind::silent : Kind::not_ready});
+    const auto found = loads_.find(member);
+    if (found == loads_.end() || !found->second.host.room.ready) {
+        all.push_back({.kind = found == loads_.end() ? Kind::silent : Kind::not_ready});
         return all;
     }
     // A VM whose copy is already there needs no further resources.
     if (is_there) return all;
-    const Place& place = found->second;
-    if (!place.held.contains(vm.uuid)) add_room_obstacles(place, vm, all);
-    for (auto [one, end] = place.findings.equal_range(vm.uuid); one != end; ++one) {
+    const HostLoad& load = found->second;
+    if (!load.held.contains(vm.uuid)) add_room_obstacles(load, vm, all);
+    for (auto [one, end] = load.findings.equal_range(vm.uuid); one != end; ++one) {
         if (const auto kind = obstacle_of(one->second->kind))
             all.push_back({.kind = *kind, .text = one->second->text});
     }
-    if (place.host.room.starting >= starts_at_once_max) all.push_back({.kind = Kind::busy});
+    if (load.host.room.starting >= starts_at_once_max) all.push_back({.kind = Kind::busy});
     std::ranges::sort(all, {}, [](const Obstacle& one) { return std::tie(one.kind, one.text); });
     return all;
 }
@@ -209,15 +210,15 @@ MemberId Fit::best(const GuardedVm& vm, const std::vector<MemberId>& candidates)
     const auto rank = [&](MemberId member) {
         return std::make_tuple(member == vm.at, !has_failed_to_start(vm, member),
                                restart_reason(vm, member).empty(),
-                               places_.at(member).vcpus >= vm.settings.vcpus,
-                               unpromised_mib(member), -int{member.value});
+                               loads_.at(member).vcpus >= vm.settings.vcpus,
+                               uncommitted_mib(member), -int{member.value});
     };
-    return candidates.empty() ? nobody : std::ranges::max(candidates, {}, rank);
+    return candidates.empty() ? no_member_id : std::ranges::max(candidates, {}, rank);
 }
 
 MemberId Fit::best_target(const GuardedVm& vm) const {
     std::vector<MemberId> candidates;
-    for (const auto& [member, place] : places_) {
+    for (const auto& [member, load] : loads_) {
         if (!is_owner(*state_, vm, member) && fits(vm, member, Purpose::automatic))
             candidates.push_back(member);
     }

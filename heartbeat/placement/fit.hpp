@@ -30,7 +30,7 @@ struct Obstacle {
         group,   ///< `text` names the other VM
         memory,  ///< `free_mib` is available
         missing,
-        resting,
+        backing_off,
         overcommit,  ///< `free_mib` is not committed to other VMs
         busy,        ///< other VMs are starting there
     };
@@ -67,13 +67,13 @@ class Fit {
         return first_block(obstacles(vm, member), purpose) == nullptr;
     }
     /// Ranks by the requested node, then no failed start, then free processors, then free memory.
-    /// Returns `nobody` if there are no candidates.
+    /// Returns `no_member_id` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
     /// The best node other than its owner's that fits; nobody: none does.
     MemberId best_target(const GuardedVm& vm) const;
     void reserve(const GuardedVm& vm, MemberId member);
 
-    /// The ready member that has a copy of the VM without owning it, or `nobody`.
+    /// The ready member that has a copy of the VM without owning it, or `no_member_id`.
     MemberId holder_of_copy(const GuardedVm& vm) const;
     /// True if that member has checked the VM's prerequisites since it learned of the move.
     bool has_examined(const GuardedVm& vm, MemberId member) const;
@@ -84,11 +84,11 @@ class Fit {
     const Host* host(MemberId member) const;
     /// The memory that automatic placement may still commit there; negative beyond the overcommit
     /// limit.
-    std::int64_t unpromised_mib(MemberId member) const;
+    std::int64_t uncommitted_mib(MemberId member) const;
 
  private:
     /// A host, with what is left of it after the reservations.
-    struct Place {
+    struct HostLoad {
         Host host;
         std::int64_t vcpus = 0;   ///< negative: overcommitted
         std::set<VmUuid> held{};  ///< VMs that it owns, or has room reserved for
@@ -96,15 +96,15 @@ class Fit {
         std::multimap<VmUuid, const Finding*> findings{};
     };
 
-    void hold(Place& place, const GuardedVm& vm, bool takes_memory);
+    void hold(HostLoad& load, const GuardedVm& vm, bool takes_memory);
     void reserve_moves();
     const Finding* finding(MemberId member, const GuardedVm& vm, Finding::Kind kind) const;
-    std::uint32_t page_kib(const Place& place, const GuardedVm& vm) const;
+    std::uint32_t page_kib(const HostLoad& load, const GuardedVm& vm) const;
     bool has_copy(const GuardedVm& vm, MemberId member) const;
-    void add_room_obstacles(const Place& place, const GuardedVm& vm, Obstacles& all) const;
+    void add_room_obstacles(const HostLoad& load, const GuardedVm& vm, Obstacles& all) const;
 
     const ClusterState* state_;
-    std::map<MemberId, Place> places_;
+    std::map<MemberId, HostLoad> loads_;
 };
 
 }  // namespace inquest::placement

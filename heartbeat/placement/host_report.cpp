@@ -32,7 +32,7 @@ void take_memory(HostMemory& memory, std::uint32_t page_kib, std::uint32_t mib) 
     memory.available_mib -= std::min(mib, memory.available_mib);
 }
 
-HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorSeen& seen) {
+HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorStatus& seen) {
     HostRoom room{.as_of = state.index,
                   .ready = seen.ready,
                   .memory = seen.memory,

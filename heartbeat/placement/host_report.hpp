@@ -20,7 +20,7 @@ struct Finding {
         missing,        ///< a start would fail cleanly: a bridge, a disk or a secret is not there
         wrong_disk,     ///< a name of the VM leads to another disk here
         no_answer,      ///< the examination hangs, or a disk fails
-        resting,        ///< a start has just failed here, and the next try waits
+        backing_off,    ///< a start has just failed here, and the next try waits
         huge_pages,     ///< the VM takes its memory from the pool of pages of `number` KiB
         examined,       ///< the VM moves here, and these findings are newer than that move
         needs_restart,  ///< the VM runs here, and cannot migrate live
@@ -42,7 +42,7 @@ inline constexpr std::size_t findings_max = 512;
 using Findings = std::vector<Finding>;
 
 /// What this node's guard sees of its hypervisor.
-struct HypervisorSeen {
+struct HypervisorStatus {
     bool ready = false;  ///< it answers, and this node holds a lease
     HostMemory memory{};
     std::uint16_t vcpus = 0;        ///< processors of this machine
@@ -50,7 +50,7 @@ struct HypervisorSeen {
     bool examines_arrivals = false;  ///< false: a guard of release 0.3, which reports no `examined`
     Findings findings{};
 
-    friend bool operator==(const HypervisorSeen&, const HypervisorSeen&) = default;
+    friend bool operator==(const HypervisorStatus&, const HypervisorStatus&) = default;
 };
 
 /// A report lists at most this many copies; the others follow when these have an owner or are gone.
@@ -71,7 +71,7 @@ struct HostRoom {
     friend bool operator==(const HostRoom&, const HostRoom&) = default;
 };
 
-HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorSeen& seen);
+HostRoom room_of(const ClusterState& state, MemberId self, const HypervisorStatus& seen);
 
 /// An older report is stale.
 inline constexpr Duration report_age_max{std::chrono::seconds(5)};

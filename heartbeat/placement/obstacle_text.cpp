@@ -41,7 +41,7 @@ std::string describe(const Obstacle& obstacle, const GuardedVm& vm, const Agreed
         case Kind::wrong_disk:
         case Kind::no_answer:
         case Kind::missing:
-        case Kind::resting: return fmt::format("cannot run it ({})", obstacle.text);
+        case Kind::backing_off: return fmt::format("cannot run it ({})", obstacle.text);
         case Kind::group:
             return fmt::format("runs {}, which is in group {} too", obstacle.text,
                                vm.settings.group);

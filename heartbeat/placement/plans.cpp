@@ -16,7 +16,7 @@ template <typename IsChosen>
 std::vector<const GuardedVm*> by_priority(const ClusterState& state, IsChosen is_chosen) {
     std::vector<const GuardedVm*> all;
     for (const GuardedVm& vm : state.vms.list) {
-        if (vm.wanted == Wanted::running && is_chosen(vm)) all.push_back(&vm);
+        if (vm.target_role == TargetRole::running && is_chosen(vm)) all.push_back(&vm);
     }
     std::sort(all.begin(), all.end(), [](const GuardedVm* a, const GuardedVm* b) {
         return std::tie(b->settings.priority, a->name) < std::tie(a->settings.priority, b->name);
@@ -33,7 +33,7 @@ std::vector<const GuardedVm*> vms_of(const ClusterState& state, MemberId member)
 /// A blocker that depends only on the VM, and not on any node.
 std::optional<VmBlocker> own_blocker_of(const ClusterState& state, const GuardedVm& vm,
                                         std::int64_t wall_seconds) {
-    if (is_owned(state, vm)) return VmBlocker::not_proven;
+    if (is_owned(state, vm)) return VmBlocker::owner_not_fenced;
     if (!may_be_placed(state, vm)) return VmBlocker::observing;
     if (has_given_up(vm)) return VmBlocker::given_up;
     const VmFailure* last = last_counted_failure(vm);
@@ -67,13 +67,13 @@ VmBlocker blocker_of(const Obstacle& obstacle) {
 }
 
 struct Choice {
-    MemberId member = nobody;
+    MemberId member = no_member_id;
     VmBlocker blocker = VmBlocker::no_node;  ///< the mildest blocker of any node
 };
 
 /// A finding may be wrong or outdated. So if no node fits, the VM is tried on one that only lacks a
-/// resource. After a failed start that node backs off (Finding::Kind::resting), which limits the
-/// rate of such tries.
+/// resource. After a failed start that node backs off (Finding::Kind::backing_off), which limits
+/// the rate of such tries.
 Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
     const Purpose purpose = vm.is_started_by_hand ? Purpose::requested : Purpose::automatic;
     const MemberId holder = fit.holder_of_copy(vm);
@@ -82,7 +82,7 @@ Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
     std::vector<MemberId> doubtful;
     VmBlocker blocker = VmBlocker::no_node;
     for (const AgreedMember& member : state.members) {
-        if (holder != nobody && member.id != holder) continue;
+        if (holder != no_member_id && member.id != holder) continue;
         Obstacles obstacles = fit.obstacles(vm, member.id);
         const bool is_missing = std::erase_if(obstacles, [](const Obstacle& one) {
                                     return one.kind == Obstacle::Kind::missing;
@@ -97,28 +97,28 @@ Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
                                  : overcommitted)
                 .push_back(member.id);
     }
-    if (fitting.empty() && blocker == VmBlocker::starts_first) return {nobody, blocker};
+    if (fitting.empty() && blocker == VmBlocker::starts_first) return {no_member_id, blocker};
     for (const std::vector<MemberId>* candidates : {&fitting, &overcommitted, &doubtful}) {
         if (!candidates->empty()) return {fit.best(vm, *candidates), VmBlocker::next};
     }
-    return {nobody, vm.drift.what == VmDrift::What::none || blocker != VmBlocker::no_node
-                        ? blocker
-                        : VmBlocker::drifted};
+    return {no_member_id, vm.drift.what == VmDrift::What::none || blocker != VmBlocker::no_node
+                              ? blocker
+                              : VmBlocker::drifted};
 }
 
 /// Reserves a place for each of these VMs in turn.
 std::vector<Move> moves_of(Fit fit, const std::vector<const GuardedVm*>& vms,
-                           MemberId only = nobody) {
+                           MemberId only = no_member_id) {
     std::vector<Move> moves;
     for (const GuardedVm* vm : vms) {
         MemberId to = only;
-        if (only == nobody)
+        if (only == no_member_id)
             to = fit.best_target(*vm);
         else if (!fit.fits(*vm, only, Purpose::automatic))
-            to = nobody;
-        if (to != nobody) fit.reserve(*vm, to);
-        moves.push_back(
-            {vm->uuid, vm->owner->member, to, to == nobody ? "" : fit.restart_reason(*vm, to)});
+            to = no_member_id;
+        if (to != no_member_id) fit.reserve(*vm, to);
+        moves.push_back({vm->uuid, vm->owner->member, to,
+                         to == no_member_id ? "" : fit.restart_reason(*vm, to)});
     }
     return moves;
 }
@@ -148,11 +148,11 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
         if (!fit) fit.emplace(state, hosts);
         const Choice choice = choose(state, *fit, *vm);
         plan.waiting.push_back({vm->uuid, choice.blocker});
-        if (choice.member == nobody) continue;
+        if (choice.member == no_member_id) continue;
         if (!plan.next)
-            plan.next = VmGiven{vm->uuid, choice.member, state.member(choice.member)->incarnation,
-                                vm->epoch + 1,
-                                state.level >= 3 && fit->holder_of_copy(*vm) == choice.member};
+            plan.next = VmAssigned{vm->uuid, choice.member,
+                                   state.member(choice.member)->incarnation, vm->epoch + 1,
+                                   state.level >= 3 && fit->holder_of_copy(*vm) == choice.member};
         fit->reserve(*vm, choice.member);
     }
     return plan;
@@ -176,19 +176,19 @@ std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts) {
         if (now.host(lost.id) == nullptr || !owns_any(state, lost.id)) continue;
         Shortage& shortage = all.emplace_back(Shortage{lost.id, {}});
         for (const Move& move : moves_of(now, vms_of(state, lost.id))) {
-            if (move.to == nobody) shortage.homeless.push_back(move.vm);
+            if (move.to == no_member_id) shortage.unplaced.push_back(move.vm);
         }
     }
     return all;
 }
 
-std::vector<VmWanted> plan_departures(const ClusterState& state, const Hosts& hosts,
-                                      MemberId leaving) {
-    std::vector<VmWanted> all;
+std::vector<VmTargetSet> plan_departures(const ClusterState& state, const Hosts& hosts,
+                                         MemberId leaving) {
+    std::vector<VmTargetSet> all;
     for (const Move& move : plan_drain(state, hosts, leaving)) {
-        if (move.to == nobody || !shall_run_at(*state.vms.vm(move.vm), leaving)) continue;
+        if (move.to == no_member_id || !shall_run_at(*state.vms.vm(move.vm), leaving)) continue;
         all.push_back(
-            {.uuid = move.vm, .at = move.to, .from = state.level >= 3 ? leaving : nobody});
+            {.uuid = move.vm, .at = move.to, .from = state.level >= 3 ? leaving : no_member_id});
     }
     return all;
 }

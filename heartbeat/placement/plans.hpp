@@ -19,23 +19,23 @@ namespace inquest::placement {
 
 /// Why a VM that should run has no owner that runs it, from the hardest blocker to the mildest.
 enum class VmBlocker : std::uint8_t {
-    observing,      ///< the cluster is not armed
-    not_proven,     ///< its owner is not fenced yet, and may still run it
-    given_up,       ///< it has failed too often, and waits for `inquest vm start`
-    pausing,        ///< it has failed, and waits for its back-off
-    drifted,        ///< only the lost node reaches its current disks
-    awaits_target,  ///< it has migrated, and its target is not ready for the moment
-    no_node,        ///< no node can run it
-    group,          ///< every candidate runs another VM of its anti-affinity group
-    no_memory,      ///< no candidate has enough memory
-    starts_first,   ///< the candidates are busy starting other VMs
-    next,           ///< it is being assigned
+    observing,         ///< the cluster is not armed
+    owner_not_fenced,  ///< its owner is not fenced yet, and may still run it
+    given_up,          ///< it has failed too often, and waits for `inquest vm start`
+    pausing,           ///< it has failed, and waits for its back-off
+    drifted,           ///< only the lost node reaches its current disks
+    awaits_target,     ///< it has migrated, and its target is not ready for the moment
+    no_node,           ///< no node can run it
+    group,             ///< every candidate runs another VM of its anti-affinity group
+    no_memory,         ///< no candidate has enough memory
+    starts_first,      ///< the candidates are busy starting other VMs
+    next,              ///< it is being assigned
 };
 
 constexpr std::string_view word(VmBlocker blocker) {
     switch (blocker) {
         case VmBlocker::observing: return "observing";
-        case VmBlocker::not_proven: return "not-proven";
+        case VmBlocker::owner_not_fenced: return "not-proven";
         case VmBlocker::given_up: return "given-up";
         case VmBlocker::pausing: return "pausing";
         case VmBlocker::drifted: return "drifted";
@@ -58,7 +58,7 @@ struct WaitingVm {
 };
 
 struct VmPlan {
-    std::optional<VmGiven> next;
+    std::optional<VmAssigned> next;
     std::vector<WaitingVm> waiting;  ///< in start order
 };
 
@@ -89,7 +89,7 @@ std::vector<Move> plan_return(const ClusterState& state, const Hosts& hosts, Mem
 /// The VMs that would fit on no node if that member were lost now.
 struct Shortage {
     MemberId lost;
-    std::vector<VmUuid> homeless;  ///< in start order
+    std::vector<VmUuid> unplaced;  ///< in start order
 
     friend bool operator==(const Shortage&, const Shortage&) = default;
 };
@@ -99,7 +99,7 @@ std::vector<Shortage> capacity(const ClusterState& state, const Hosts& hosts);
 
 /// The destinations for the VMs of a member that shuts down. VMs that have one already, or fit
 /// nowhere, are left out.
-std::vector<VmWanted> plan_departures(const ClusterState& state, const Hosts& hosts,
-                                      MemberId leaving);
+std::vector<VmTargetSet> plan_departures(const ClusterState& state, const Hosts& hosts,
+                                         MemberId leaving);
 
 }  // namespace inquest::placement

@@ -14,7 +14,7 @@ std::string_view reason_for(Hold hold) {
                                    : "other nodes are missing too";
 }
 
-std::string why_not_proven(const ClusterState& state, const GuardedVm& vm) {
+std::string why_not_fenced(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     if (owner != nullptr && owner->condemnation && owner->condemnation->hold != Hold::none)
         return fmt::format(
@@ -44,7 +44,7 @@ std::string describe(const ClusterState& state, const WaitingVm& waiting) {
     const auto why = [&]() -> std::string {
         switch (waiting.blocker) {
             case VmBlocker::observing: return "waits: the cluster only observes (`inquest arm`)";
-            case VmBlocker::not_proven: return why_not_proven(state, vm);
+            case VmBlocker::owner_not_fenced: return why_not_fenced(state, vm);
             case VmBlocker::given_up:
                 return fmt::format(
                     "has failed more than {} times, and waits for `inquest vm start {}`",

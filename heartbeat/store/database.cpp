@@ -228,7 +228,7 @@ Result<void> Database::apply(State& state, const ledger::Persist& persist) {
     if (persist.ballot) {
         const auto& [term, vote] = *persist.ballot;
         INQUEST_ASSERT(term > state.term ||
-                       (term == state.term && (state.vote == nobody || state.vote == vote)));
+                       (term == state.term && (state.vote == no_member_id || state.vote == vote)));
         state.term = term;
         state.vote = vote;
     }
@@ -306,7 +306,7 @@ Result<std::optional<Checksum>> Database::chain_at(ledger::Index index) {
 
 // ---- Keeping in order --------------------------------------------------------------------------
 
-Result<void> Database::tend() {
+Result<void> Database::tick() {
     if (connection_.log_pages() < log_pages_max_) return {};
     return finally([&] { return connection_.checkpoint(); });
 }

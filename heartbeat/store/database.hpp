@@ -59,7 +59,7 @@ class Database {
     void forget_failure() { failure_.reset(); }
     /// Moves the write-ahead log into the file when it has grown. Between commits, while nobody
     /// waits.
-    [[nodiscard]] Result<void> tend();
+    [[nodiscard]] Result<void> tick();
     /// The file is complete without its write-ahead log then. Without this call, or after an error,
     /// it is left as by a crash, which costs nothing but a log to read.
     void close();

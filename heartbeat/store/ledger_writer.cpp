@@ -83,7 +83,7 @@ Result<void> LedgerWriter::write_group() {
         sink_(ledger::Persisted{group_.back().number});
         group_.clear();
     }
-    return database_.tend();
+    return database_.tick();
 }
 
 /// What arrives meanwhile is the next group.

@@ -215,10 +215,10 @@ void guests(Page& page, const json& vms) {
             findings.add(alerting, {{"vm", text(vm, "name")}});
         }
     }
-    Family homeless =
+    Family unplaced =
         page.gauge("vm_homeless_if_lost", "VMs that would have room nowhere if the node were lost");
     for (const json& room : vms.at("rooms"))
-        homeless.add(room.at("stranded").size(), {{"node", text(room, "node")}});
+        unplaced.add(room.at("stranded").size(), {{"node", text(room, "node")}});
 }
 
 // ---- Paths -------------------------------------------------------------------------------------

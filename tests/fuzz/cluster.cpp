@@ -42,7 +42,7 @@ ClusterState three_members() {
     vm.settings.memory_mib = 1024;
     vm.settings.vcpus = 2;
     vm.settings.definition = VmDefinition("<domain/>");
-    vm.wanted = Wanted::running;
+    vm.target_role = TargetRole::running;
     vm.owner = VmOwner{MemberId(2), Incarnation(2), 4, 7};
     vm.epoch = 3;
     state.vms.list = {vm};

@@ -27,10 +27,10 @@ PAIRS = (
 UNITS = (
     "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
-    "agreement/power_witness", "agreement/fencing",
+    "agreement/power_monitor", "agreement/fencing",
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
     "agreement/answers", "core/cluster/open_orders", "core/cluster/vm_level_3",
-    "fencing/unfencing", "vmguard/hand_back", "vmguard/moves", "vmguard/no_crash",
+    "fencing/unfencing", "vmguard/unguard", "vmguard/moves", "vmguard/no_crash",
     "core/cluster/moves", "placement/plans",
     "core/cluster/holds", "core/cluster/enforcement",
 )

@@ -275,7 +275,7 @@ ExaminedFaults libvirt_examination(const Connection& connection, const std::vect
         for (wire::VmFault& habit : habits_of(vm)) faults.push_back(std::move(habit));
     }
     if (virConnectIsAlive(connection.get()) != 1) return std::nullopt;
-    return wire::Fitness{
+    return wire::Preflight{
         std::move(faults), {storages.begin(), storages.end()}, std::move(huge_pages)};
 }
 

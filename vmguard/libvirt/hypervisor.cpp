@@ -89,13 +89,13 @@ std::optional<std::string> secure(const Domain& domain) {
 
 std::optional<std::string> carried_out(const Connection& connection, const ActionRequest& request,
                                        const std::filesystem::path& state) {
-    if (request.action == VmAction::hand_back && !request.definition.empty()) {
+    if (request.action == VmAction::finish_unguard && !request.definition.empty()) {
         if (auto error = libvirt_define(connection, request, state)) return error;
     }
     const Domain domain = domain_of(connection, request.uuid);
     if (request.action == VmAction::destroy) return destroy(domain);
     const bool is_unguarded =
-        request.action == VmAction::hand_back || request.action == VmAction::undefine;
+        request.action == VmAction::finish_unguard || request.action == VmAction::undefine;
     if (!domain && is_unguarded && is_no_such_domain()) return std::nullopt;
     if (!domain) return libvirt_error();
     switch (request.action) {
@@ -104,7 +104,7 @@ std::optional<std::string> carried_out(const Connection& connection, const Actio
         case VmAction::resume: return resume(domain);
         case VmAction::secure: return secure(domain);
         case VmAction::unmark:
-        case VmAction::hand_back: return set_mark(domain, nullptr);
+        case VmAction::finish_unguard: return set_mark(domain, nullptr);
         case VmAction::undefine:
             return undefine(domain, state / "undefined", std::to_string(request.epoch));
         case VmAction::start:
@@ -195,7 +195,7 @@ LibvirtHypervisor::LibvirtHypervisor(boost::asio::io_context& io, const Settings
                   follow_events(connection, dispatcher, lister);
               }),
       ending_(settings.uri, ended_at_once),
-      tending_(settings.uri, ended_at_once),
+      ticking_(settings.uri, ended_at_once),
       starting_(settings.uri, started_at_once),
       moving_(settings.uri, migrations_max),
       aborting_(settings.uri, 2 * migrations_max),
@@ -241,9 +241,9 @@ void LibvirtHypervisor::follow_events(const Connection& connection,
     follow(VIR_DOMAIN_EVENT_ID_REBOOT, +rebooted);
 }
 
-std::optional<std::string> LibvirtHypervisor::answer(const HookQuestion& question,
+std::optional<std::string> LibvirtHypervisor::answer(const HookRequest& question,
                                                      const Rules& rules) {
-    HookQuestion asked = question;
+    HookRequest asked = question;
     asked.precedes_own_start = !launches_->has(question.uuid);
     return rules(asked);
 }
@@ -292,7 +292,7 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
     };
     switch (request.action) {
         case VmAction::start:
-        case VmAction::hand_back: return starting_.take(job);
+        case VmAction::finish_unguard: return starting_.take(job);
         case VmAction::move: migrations_->add(request.uuid); return moving_.take(job);
         case VmAction::abort_move: migrations_->abort(request.uuid); return aborting_.take(job);
         case VmAction::destroy: return ending_.take(job);
@@ -301,7 +301,7 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         case VmAction::resume:
         case VmAction::secure:
         case VmAction::undefine:
-        case VmAction::unmark: return tending_.take(job);
+        case VmAction::unmark: return ticking_.take(job);
     }
 }
 

@@ -34,7 +34,7 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Callbacks callbacks);
     ~LibvirtHypervisor() override;
 
-    std::optional<std::string> answer(const HookQuestion& question, const Rules& rules) override;
+    std::optional<std::string> answer(const HookRequest& question, const Rules& rules) override;
     void look() override;
     void carry_out(const ActionRequest& request) override;
     void find(const std::string& name) override;
@@ -59,7 +59,7 @@ class LibvirtHypervisor : public Hypervisor {
     std::shared_ptr<Launches> launches_ = std::make_shared<Launches>();
     LibvirtWorker seeing_;
     LibvirtWorker ending_;
-    LibvirtWorker tending_;
+    LibvirtWorker ticking_;
     LibvirtWorker starting_;
     LibvirtWorker moving_;
     LibvirtWorker aborting_;

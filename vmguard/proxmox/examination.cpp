@@ -55,9 +55,9 @@ std::uint32_t huge_page_kib(const std::string& setting, std::uint32_t memory_mib
 }
 
 void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& uuid,
-                     wire::Fitness& fitness) {
+                     wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about) {
-        fitness.faults.push_back({what, about, uuid});
+        preflight.faults.push_back({what, about, uuid});
     };
     const auto read = [&](const domain::Source& source) {
         if (is_absent(source.path)) return add(What::no_file, source.path);
@@ -75,14 +75,15 @@ void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& 
     }
     for (const domain::Disk& disk : vm.summary.disks) {
         const domain::Identity identity = storage::identify(disk.source);
-        if (identity.is_known()) fitness.storages.push_back(identity.storage);
+        if (identity.is_known()) preflight.storages.push_back(identity.storage);
         if (!disk.source.path.empty()) read(disk.source);
     }
 }
 
-void examine_one(const Survey& cluster, const vmguard::Examined& examined, wire::Fitness& fitness) {
+void examine_one(const Survey& cluster, const vmguard::Examined& examined,
+                 wire::Preflight& preflight) {
     const auto add = [&](What what, const std::string& about) {
-        fitness.faults.push_back({what, about, examined.uuid});
+        preflight.faults.push_back({what, about, examined.uuid});
     };
     const std::string id = id_of(examined.uuid);
     const Keys& settings = cluster.guest(id).settings;
@@ -103,11 +104,11 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined, wire:
     for (const std::string& bridge : vm.bridges) {
         if (::if_nametoindex(bridge.c_str()) == 0) add(What::no_link, bridge);
     }
-    examine_storage(cluster, vm, examined.uuid, fitness);
+    examine_storage(cluster, vm, examined.uuid, preflight);
     if (!examined.live.empty() && !vm.local_resources.empty())
         add(What::needs_restart, "Proxmox VE does not migrate a VM with " + vm.local_resources);
     if (const auto kib = huge_page_kib(value_of(settings, "hugepages"), vm.summary.memory_mib))
-        fitness.huge_pages.push_back({examined.uuid, kib});
+        preflight.huge_pages.push_back({examined.uuid, kib});
     if (!settings.contains("hookscript"))
         add(What::unfit,
             "its file names no hook script; the guard sets one as soon as the file is writable");
@@ -150,11 +151,11 @@ vmguard::Candidate candidate(Context& context, const std::string& id) {
 vmguard::ExaminedFaults examination(Context& context, const std::vector<vmguard::Examined>& vms) {
     const Surveyed cluster = context.read();
     if (!cluster) return std::nullopt;
-    wire::Fitness fitness;
-    for (const vmguard::Examined& vm : vms) examine_one(*cluster, vm, fitness);
-    const std::set<std::string> storages(fitness.storages.begin(), fitness.storages.end());
-    fitness.storages.assign(storages.begin(), storages.end());
-    return fitness;
+    wire::Preflight preflight;
+    for (const vmguard::Examined& vm : vms) examine_one(*cluster, vm, preflight);
+    const std::set<std::string> storages(preflight.storages.begin(), preflight.storages.end());
+    preflight.storages.assign(storages.begin(), storages.end());
+    return preflight;
 }
 
 }  // namespace inquest::proxmox

@@ -80,7 +80,7 @@ vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& re
         case VmAction::secure: return done(slowly(secure(context, id)));
         // All nodes share one definition, so none is removed.
         case VmAction::undefine:
-        case VmAction::hand_back:
+        case VmAction::finish_unguard:
         case VmAction::unmark: return done(slowly(unmark(context, id)));
     }
     return start(context, request);
@@ -112,11 +112,11 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("arrivals", [](Context& context) { watch_arrivals(context); });
     }
 
-    std::optional<std::string> answer(const vmguard::HookQuestion& question,
+    std::optional<std::string> answer(const vmguard::HookRequest& question,
                                       const Rules& rules) override {
-        using Operation = vmguard::HookQuestion::Operation;
+        using Operation = vmguard::HookRequest::Operation;
         const std::string id = id_of(question.uuid);
-        vmguard::HookQuestion asked = question;
+        vmguard::HookRequest asked = question;
         // A start without a quorum looks like a migration.
         if (permits.text(id) == own_start) {
             asked.operation = Operation::prepare;
@@ -230,13 +230,13 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
     /// The hook has seen that this very start waits for the VM's memory, and is asked only once.
-    std::optional<std::string> admit_migration(vmguard::HookQuestion question, const Rules& rules) {
+    std::optional<std::string> admit_migration(vmguard::HookRequest question, const Rules& rules) {
         const std::string id = id_of(question.uuid);
         const auto desired = context_->desired_of(id);
         question.migration_epoch = desired ? desired->epoch : 0;
         question.ticket = 1;
         std::optional<std::string> why = rules(question);
-        question.operation = vmguard::HookQuestion::Operation::prepare;
+        question.operation = vmguard::HookRequest::Operation::prepare;
         if (!why) why = rules(question);
         if (why || !desired) return why;
         if (!permit_arrival(id, desired->epoch))

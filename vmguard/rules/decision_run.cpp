@@ -97,7 +97,7 @@ std::optional<Decision> probe_first(const LocalVm& vm, const HostContext& host) 
 Decision start(const LocalVm& vm, const HostContext& host) {
     const bool heeds_vetoes = vm.desired->vetoes == wire::Vetoes::heeded;
     if (auto veto = outside_migration_veto(vm)) return *veto;
-    if (vm.holds.unsure)
+    if (vm.holds.disks_unknown)
         return {.state = State::failed,
                 .why =
                     "it ended while its disks were changing: see `inquest vm start --help` for "

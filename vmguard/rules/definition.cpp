@@ -31,7 +31,7 @@ class Tracker {
         if (!goes_on_here()) give_up();
         const bool takes_over = ours_ && it_.since != desired_.since;
         // The record that knew why the VM drifted is lost.
-        if (takes_over && is_drifted(desired_) && !knows_its_drift()) it_.unsure = true;
+        if (takes_over && is_drifted(desired_) && !knows_its_drift()) it_.disks_unknown = true;
         if (takes_over && runs_) adopt_running();
         if (takes_over && (runs_ || it_.rests_on == desired_.domain)) it_.since = desired_.since;
         if (ours_ && it_.since == desired_.since) it_.rests_on = desired_.domain;
@@ -40,7 +40,8 @@ class Tracker {
         read_definition();
         if (ours_ && runs_) follow_running();
         // A change that does not count as an edit may be the pivot of a block job.
-        if (takes_over && !runs_ && is_drifted(desired_) && it_.stray_edit) it_.unsure = true;
+        if (takes_over && !runs_ && is_drifted(desired_) && it_.stray_edit)
+            it_.disks_unknown = true;
         if (!runs_ && counts_edits()) apply_pending(it_.pending);
         conclude();
     }
@@ -66,7 +67,7 @@ class Tracker {
     bool goes_on_here() const {
         if (is_drifted(desired_)) return true;
         const bool is_agreed_alike = it_.rests_on == desired_.domain;
-        if (it_.drifted && !runs_ && (is_agreed_alike || it_.unsure)) return false;
+        if (it_.drifted && !runs_ && (is_agreed_alike || it_.disks_unknown)) return false;
         if (ours_ && it_.since == desired_.since) return true;
         return counts_edits() && desired_.epoch <= it_.epoch + (ours_ ? 1 : 0);
     }
@@ -76,7 +77,7 @@ class Tracker {
         if (is_lost) it_.pending.merge(format_.differing_disks(agreed_, it_.current));
         if (is_lost || !it_.pending.empty()) set_aside();
         it_.current.clear();
-        it_.unsure = it_.drifted = false;
+        it_.disks_unknown = it_.drifted = false;
     }
 
     void set_aside() {
@@ -143,7 +144,7 @@ class Tracker {
         become(format_.with_disks(current(), live, moved));
         become(format_.with_protection(current(), live));
         const std::vector<Disk> defined = format_.disks_of(actual_.defined);
-        it_.unsure = false;
+        it_.disks_unknown = false;
         for (const Disk& disk : format_.disks_of(live)) {
             const Disk* edited = domain::disk_at(defined, disk.target);
             // An old file that was defined again names the image below a snapshot.
@@ -152,7 +153,8 @@ class Tracker {
                 std::count(disk.backing.begin(), disk.backing.end(), edited->source) > 0;
             if (is_older || moved.contains(disk.target)) it_.pending.erase(disk.target);
             // libvirt notes a pivot only in a definition that has the same disk.
-            if (disk.mirror != domain::Source{} && apart.contains(disk.target)) it_.unsure = true;
+            if (disk.mirror != domain::Source{} && apart.contains(disk.target))
+                it_.disks_unknown = true;
         }
     }
 
@@ -160,9 +162,9 @@ class Tracker {
         it_.epoch = desired_.epoch;
         it_.unagreed = !format_.is_same_definition(current(), agreed_);
         if (!ours_) return;
-        it_.drifted =
-            is_drifted(desired_) && (it_.unsure || !block_jobs(format_, actual_.live).empty() ||
-                                     !moved_disks(format_, agreed_, current()).empty());
+        it_.drifted = is_drifted(desired_) &&
+                      (it_.disks_unknown || !block_jobs(format_, actual_.live).empty() ||
+                       !moved_disks(format_, agreed_, current()).empty());
     }
 
     const Format& format_;

@@ -30,7 +30,8 @@ struct Definition {
     bool unagreed = false;    ///< `current` differs from what is agreed
     bool stray_edit = false;
     bool drifted = false;  ///< the ledger says so, and this record knows why
-    bool unsure = false;   ///< it may use other disks by now, and libvirt has no record of that
+    bool disks_unknown =
+        false;  ///< it may use other disks by now, and libvirt has no record of that
 
     friend bool operator==(const Definition&, const Definition&) = default;
 };

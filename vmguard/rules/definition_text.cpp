@@ -13,7 +13,7 @@ void numbers(Record& definition, const Each& each) {
     each("unagreed", definition.unagreed);
     each("stray-edit", definition.stray_edit);
     each("drifted", definition.drifted);
-    each("unsure", definition.unsure);
+    each("unsure", definition.disks_unknown);
 }
 
 }  // namespace

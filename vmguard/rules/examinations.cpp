@@ -117,10 +117,10 @@ void Examinations::step(const std::vector<const LocalVm*>& vms, Instant now, Tas
     std::erase_if(records_, [&](const auto& one) {
         return !std::ranges::binary_search(vms, one.first, {}, &LocalVm::uuid);
     });
-    wire::Fitness now_found = fitness(vms, now);
+    wire::Preflight now_found = preflight(vms, now);
     if (!has_result_ && now_found.faults.empty()) return;
     if (reported_ == now_found && now < after(reported_at_, reported_each)) return;
-    tasks.fitness = reported_ = std::move(now_found);
+    tasks.preflight = reported_ = std::move(now_found);
     reported_at_ = now;
 }
 
@@ -189,8 +189,8 @@ bool Examinations::hangs_on(const VmUuid& uuid, const Record& record, Instant no
     });
 }
 
-wire::Fitness Examinations::fitness(const std::vector<const LocalVm*>& vms, Instant now) {
-    wire::Fitness all{.storages = {storages_.begin(), storages_.end()}};
+wire::Preflight Examinations::preflight(const std::vector<const LocalVm*>& vms, Instant now) {
+    wire::Preflight all{.storages = {storages_.begin(), storages_.end()}};
     for (const LocalVm* vm : vms) {
         const Record& record = records_[vm->uuid];
         const auto add = [&](Fault what, std::string about) {
@@ -199,7 +199,7 @@ wire::Fitness Examinations::fitness(const std::vector<const LocalVm*>& vms, Inst
         all.faults.insert(all.faults.end(), record.faults.begin(), record.faults.end());
         if (hangs_on(vm->uuid, record, now))
             add(Fault::no_answer, "the examination of its disks hangs; check this node's storage");
-        if (now < record.rests_until) add(Fault::resting, record.failed_start);
+        if (now < record.rests_until) add(Fault::backing_off, record.failed_start);
         if (is_ours(*vm->desired) && vm->actual && vm->actual->is == ListedVm::Is::stuck)
             add(Fault::needs_restart, "a storage error has paused it");
         if (record.page_kib != 0) all.huge_pages.push_back({vm->uuid, record.page_kib});

@@ -1,5 +1,5 @@
 // When the guard examines its node for the guarded VMs, and what it has found. The other nodes
-// place VMs by the result (wire::Fitness).
+// place VMs by the result (wire::Preflight).
 //
 // One examination covers all VMs. While one hangs, the VMs are examined in groups by their storage,
 // so that a dead LUN keeps only its own VMs from this node.
@@ -62,7 +62,7 @@ class Examinations {
     std::vector<const LocalVm*> next_group(const std::vector<const LocalVm*>& vms, Instant now);
     void begin(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     bool hangs_on(const VmUuid& uuid, const Record& record, Instant now) const;
-    wire::Fitness fitness(const std::vector<const LocalVm*>& vms, Instant now);
+    wire::Preflight preflight(const std::vector<const LocalVm*>& vms, Instant now);
 
     std::map<VmUuid, Record> records_;
     std::map<std::uint64_t, Running> running_;
@@ -71,7 +71,7 @@ class Examinations {
     bool has_result_ = false;
     Instant not_before_;
     Instant checks_at_;  ///< the next comparison of the result with `reported_`
-    std::optional<wire::Fitness> reported_;
+    std::optional<wire::Preflight> reported_;
     Instant reported_at_;
 };
 

@@ -68,9 +68,9 @@ inline std::string_view migration_number_in(std::string_view xml, const std::str
     if (begin == none) return {};
     const std::string_view element = xml.substr(begin, xml.find('>', uri) - begin);
     const std::string before = " " + attribute + "=\"";
-    const std::size_t place = element.find(before);
-    if (place == none || element.find(" complete=\"no\"") == none) return {};
-    const std::string_view rest = element.substr(place + before.size());
+    const std::size_t position = element.find(before);
+    if (position == none || element.find(" complete=\"no\"") == none) return {};
+    const std::string_view rest = element.substr(position + before.size());
     return rest.substr(0, rest.find_first_not_of("0123456789"));
 }
 

@@ -117,11 +117,12 @@ enum class VmAction : std::uint8_t {
     destroy,    ///< as if its power was cut
     pause,
     resume,
-    move,       ///< to another node, as it runs; there it stays paused
-    secure,     ///< marks it as guarded and takes its autostart away
-    unmark,     ///< it is guarded no more
-    hand_back,  ///< this node keeps it: defines it as given, if it is off, and removes its mark
-    undefine,   ///< another node keeps it: saves its definition, and removes that
+    move,            ///< to another node, as it runs; there it stays paused
+    secure,          ///< marks it as guarded and takes its autostart away
+    unmark,          ///< it is guarded no more
+    finish_unguard,  ///< this node keeps it: defines it as given, if it is off, and removes its
+                     ///< mark
+    undefine,        ///< another node keeps it: saves its definition, and removes that
     /// Aborts the VM's migration, also one that an earlier guard began or that has not begun yet.
     /// It succeeds once none runs, whether the migration was aborted or has completed.
     abort_move,
@@ -134,7 +135,7 @@ struct ActionRequest {
     VmUuid uuid{};
     std::string definition;   ///< for a start: what it is defined as from now on
     std::string to;           ///< for a move: an address of that node
-    std::uint64_t epoch = 0;  ///< for a move: that it is owned under here; else HandBack::index
+    std::uint64_t epoch = 0;  ///< for a move: that it is owned under here; else Unguarding::index
     /// For a start: the definition that it overwrites. The hypervisor does nothing where it has
     /// another one by now, and reports the start as unanswered.
     std::string replaces{};
@@ -196,7 +197,7 @@ struct Examined {
     std::string live{};               ///< its definition as it runs here; empty: it does not
 };
 /// Nothing if the hypervisor did not complete the examination.
-using ExaminedFaults = std::optional<wire::Fitness>;
+using ExaminedFaults = std::optional<wire::Preflight>;
 inline constexpr unsigned examinations_max = 16;
 /// The guard runs at most this many migrations at a time.
 inline constexpr unsigned migrations_max = 2;
@@ -204,7 +205,7 @@ inline constexpr unsigned migrations_max = 2;
 enum class Guarded : std::uint8_t { not_yet, already };
 
 /// The hypervisor's hook asks before a start. For a `backup` QEMU only reads the disks.
-struct HookQuestion {
+struct HookRequest {
     enum class Operation : std::uint8_t { prepare, migrate, restore, backup };
     Operation operation = Operation::prepare;
     VmUuid uuid{};
@@ -217,15 +218,15 @@ struct HookQuestion {
     /// The back end has not handed the guard's own start to the hypervisor yet.
     bool precedes_own_start = false;
 
-    friend bool operator==(const HookQuestion&, const HookQuestion&) = default;
+    friend bool operator==(const HookRequest&, const HookRequest&) = default;
 };
 
-constexpr std::string_view word(HookQuestion::Operation operation) {
+constexpr std::string_view word(HookRequest::Operation operation) {
     switch (operation) {
-        case HookQuestion::Operation::prepare: return "prepare";
-        case HookQuestion::Operation::migrate: return "migrate";
-        case HookQuestion::Operation::restore: return "restore";
-        case HookQuestion::Operation::backup: return "backup";
+        case HookRequest::Operation::prepare: return "prepare";
+        case HookRequest::Operation::migrate: return "migrate";
+        case HookRequest::Operation::restore: return "restore";
+        case HookRequest::Operation::backup: return "backup";
     }
     return "?";
 }
@@ -247,8 +248,8 @@ class Hypervisor {
     virtual void follow(const wire::DesiredState& /*desired*/) {}
 
     /// Returns the reason for a refusal, or nothing to admit the operation. `rules` decide.
-    using Rules = std::function<std::optional<std::string>(const HookQuestion&)>;
-    virtual std::optional<std::string> answer(const HookQuestion& question, const Rules& rules) {
+    using Rules = std::function<std::optional<std::string>(const HookRequest&)>;
+    virtual std::optional<std::string> answer(const HookRequest& question, const Rules& rules) {
         return rules(question);
     }
 

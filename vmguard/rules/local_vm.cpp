@@ -19,7 +19,7 @@ std::string_view word(VmAction action) {
         case VmAction::move: return "move";
         case VmAction::secure: return "secure";
         case VmAction::unmark: return "unmark";
-        case VmAction::hand_back: return "hand-back";
+        case VmAction::finish_unguard: return "hand-back";
         case VmAction::undefine: return "undefine";
         case VmAction::abort_move: return "abort-move";
     }

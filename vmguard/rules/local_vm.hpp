@@ -36,7 +36,7 @@ struct Holds {
     std::string start;
     std::string release;  ///< holds a move too
     std::string second_writer;
-    bool unsure = false;  ///< it is unknown which disks hold its newest data
+    bool disks_unknown = false;  ///< it is unknown which disks hold its newest data
 };
 
 /// The I/O errors that have paused the VM.

@@ -13,7 +13,7 @@ class Permit {
 
     Permit() = default;
     /// `since`: the ownership that it is given under, as in DesiredVm. `ticket`: as in
-    /// HookQuestion.
+    /// HookRequest.
     Permit(Operation operation, std::uint64_t since, Instant now, std::uint64_t ticket = 0);
 
     /// True at most once: for its own operation, ownership and ticket, and before it expires.

@@ -52,22 +52,23 @@ Reconciler::Reconciler(const Format& format, const VmRecords& before, Duration s
         if (record.what != RecordedState::ended) vm.writes.expect();
     }
     for (const VmUuid& uuid : writers) entry(uuid).vm.writes.expect();
-    for (const auto& [uuid, definition] : definitions) entry(uuid).follower = Follower(definition);
+    for (const auto& [uuid, definition] : definitions)
+        entry(uuid).tracker = DefinitionTracker(definition);
 }
 
 Reconciler::Entry& Reconciler::entry(const VmUuid& uuid) {
-    const auto [place, is_new] = entries_.try_emplace(uuid);
-    LocalVm& vm = place->second.vm;
-    if (!is_new) return place->second;
+    const auto [position, is_new] = entries_.try_emplace(uuid);
+    LocalVm& vm = position->second.vm;
+    if (!is_new) return position->second;
     vm.uuid = uuid;
     vm.listed = last_listed_.value_or(Instant());
     for (const ListedVm& actual : listing_.vms) {
         if (actual.uuid == uuid) vm.actual = actual;
     }
-    if (!vm.is_active()) return place->second;
+    if (!vm.is_active()) return position->second;
     vm.writes.expect();
     vm.apply(event::SeenActive{});
-    return place->second;
+    return position->second;
 }
 
 HostContext Reconciler::host_context(const Clocks& now) const {
@@ -223,7 +224,7 @@ Tasks Reconciler::step(const Clocks& now) {
     if (desired_ && wire::remaining(desired_->lease, now.reading()) == Duration::zero())
         admits_vms_ = false;
     if (handing_over_ && is_handing_over(host)) handing_over_ = now.now;
-    hand_back(now, tasks);
+    finish_unguard(now, tasks);
     follow_disks(now.now, tasks);
     std::vector<const LocalVm*> named;
     for (auto& [uuid, entry] : entries_) {
@@ -314,7 +315,7 @@ void Reconciler::carry_out(Entry& entry, const Decision& decision, const Clocks&
     // A DesiredState has no room for all unguarded VMs, and a copy that is to go must keep its
     // mark.
     const bool may_unmark =
-        is_forgotten && desired_->hand_backs.empty() && host_context(now).leased;
+        is_forgotten && desired_->unguardings.empty() && host_context(now).leased;
     if (may_unmark && vm.actual && vm.actual->marked) submit(entry, VmAction::unmark, now, tasks);
 }
 
@@ -323,7 +324,7 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
     if (vm.pending.has(action) || now.now < after(entry.refused, ask_again)) return false;
     ActionRequest request{.action = action, .uuid = vm.uuid};
     if (action == VmAction::start) {
-        request = entry.follower.start(*format_, vm);
+        request = entry.tracker.start(*format_, vm);
         request.restores = vm.in<phase::Saved>() != nullptr;
         const auto ready = format_->startable(request.definition, vm.uuid);
         if (!ready) {

@@ -14,9 +14,9 @@
 #include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/decision.hpp"
+#include "vmguard/rules/definition_tracker.hpp"
 #include "vmguard/rules/enrollment.hpp"
 #include "vmguard/rules/examinations.hpp"
-#include "vmguard/rules/follower.hpp"
 #include "vmguard/rules/permit.hpp"
 #include "vmguard/rules/tasks.hpp"
 
@@ -60,8 +60,8 @@ class Reconciler {
 
     /// The result of the Tasks::examination of that number.
     void examined(std::uint64_t number, const ExaminedFaults& found, const Clocks& now);
-    /// The next step sets Tasks::fitness, if anything is known.
-    void repeat_fitness() { examinations_.repeat(); }
+    /// The next step sets Tasks::preflight, if anything is known.
+    void repeat_preflight() { examinations_.repeat(); }
 
     /// The connection to inquestd has closed: no VM starts before the next DesiredState.
     void lose_daemon() { has_daemon_ = false; }
@@ -90,12 +90,12 @@ class Reconciler {
 
     wire::GuardStatus status(const Clocks& now) const;
     /// The reason for a refusal, if any. An admitted VM counts as running from now on.
-    std::optional<std::string> answer(const HookQuestion& question, const Clocks& now);
+    std::optional<std::string> answer(const HookRequest& question, const Clocks& now);
 
  private:
     struct Entry {
         LocalVm vm;
-        Follower follower;
+        DefinitionTracker tracker;
         wire::VmState logged_state = wire::VmState::absent;  ///< in the log
         std::string why;
         std::uint32_t failures_in_a_row = 0;
@@ -103,9 +103,9 @@ class Reconciler {
         Instant refused;  ///< when an action last failed; delays the retry
         Instant fetched;  ///< when a piece was asked for last
         Permit permit;
-        std::optional<Instant> forgotten;  ///< when the DesiredState stopped listing it
-        std::uint64_t handing_back = 0;    ///< HandBack::index of the pending request
-        std::uint64_t handed_back = 0;     ///< and of the last one that has succeeded
+        std::optional<Instant> forgotten;     ///< when the DesiredState stopped listing it
+        std::uint64_t finishing_unguard = 0;  ///< Unguarding::index of the pending request
+        std::uint64_t unguards_done = 0;      ///< and of the last one that has succeeded
     };
 
     Entry& entry(const VmUuid& uuid);
@@ -129,13 +129,13 @@ class Reconciler {
     phase::Waiting fail(Entry& entry, VmFailure::What what, const std::string& why,
                         const Clocks& now);
     void report(const LocalVm& vm, VmFailure::What what, const std::string& why, const Clocks& now);
-    // reconciler_hand_back.cpp
-    void hand_back(const Clocks& now, Tasks& tasks);
-    std::vector<std::uint64_t> handed_back() const;
+    // reconciler_unguard.cpp
+    void finish_unguard(const Clocks& now, Tasks& tasks);
+    std::vector<std::uint64_t> unguards_done() const;
     /// Why a VM that was unguarded may not start here yet, if that is so.
-    std::optional<std::string> hand_back_refusal(const VmUuid& uuid) const;
+    std::optional<std::string> unguard_refusal(const VmUuid& uuid) const;
     // reconciler_hook.cpp
-    std::optional<std::string> admit(Entry& entry, const HookQuestion& question, const Clocks& now);
+    std::optional<std::string> admit(Entry& entry, const HookRequest& question, const Clocks& now);
     // reconciler_shutdown.cpp
     bool is_handing_over(const HostContext& host) const;
     void expire_enrollments(Instant now);

@@ -30,7 +30,7 @@ void Reconciler::identified(const domain::Source& source, const domain::Identity
 
 void Reconciler::saved(const VmUuid& uuid, const std::optional<std::string>& error,
                        const Clocks& now) {
-    entry(uuid).follower.saved(error);
+    entry(uuid).tracker.saved(error);
     next_ = now.now;
 }
 
@@ -52,7 +52,7 @@ void Reconciler::check_writes(Entry& entry, Instant now, Tasks& tasks) {
     if (defined.empty() && (!desired_ || (vm.desired && !vm.has_text()))) return;
     if (vm.writes.next_check() > now) next_ = std::min(next_, vm.writes.next_check());
     if (!vm.writes.begin_check(now)) return;
-    const std::vector<domain::Disk>& followed = entry.follower.disks();
+    const std::vector<domain::Disk>& followed = entry.tracker.disks();
     tasks.write_checks[vm.uuid] =
         followed.empty() ? format_->disks_of(defined.empty() ? vm.text.definition : defined)
                          : followed;
@@ -69,10 +69,10 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
             disk_report_.remarks.push_back(
                 {uuid, wire::VmRemark::What::misplaced, entry.vm.actual->filed_at});
         if (entry.vm.desired)
-            entry.follower.step(entry.vm,
-                                {*format_, now, *desired_, identities_, tasks, disk_report_});
+            entry.tracker.step(entry.vm,
+                               {*format_, now, *desired_, identities_, tasks, disk_report_});
         else if (entry.forgotten)
-            entry.follower.forget(uuid, tasks);
+            entry.tracker.forget(uuid, tasks);
     }
     if (now >= after(claimed_at_, claims_last) || !tasks.definitions.empty()) {
         claim_disks(now, tasks);
@@ -105,8 +105,8 @@ void Reconciler::claim_disks(Instant now, Tasks& tasks) {
         if (!desired) continue;
         const domain::Claimant claimant{claims, uuid_text(uuid), desired->name};
         const bool is_here = is_ours(*desired) || desired->drift != VmDrift::What::none;
-        claimant.claim_agreed(desired->disks, entry.follower.agreed_disks());
-        claimant.claim_found(entry.follower.disks(), is_here ? identify : unless_local);
+        claimant.claim_agreed(desired->disks, entry.tracker.agreed_disks());
+        claimant.claim_found(entry.tracker.disks(), is_here ? identify : unless_local);
     }
     claimed_at_ = now;
     if (claims != claims_) tasks.claims = claims_ = std::move(claims);
@@ -134,7 +134,7 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
         const LocalVm& vm = entry.vm;
         if (!vm.desired || !vm.actual || vm.actual->name != candidate.name) continue;
         if (!vm.has_text()) return std::nullopt;
-        candidate.definition = definition_to_enroll(*format_, entry.follower.definition(),
+        candidate.definition = definition_to_enroll(*format_, entry.tracker.definition(),
                                                     vm.text.definition, candidate.definition);
         const Size size = format_->size_of(candidate.definition);
         candidate.memory_mib = size.memory_mib;
@@ -146,7 +146,7 @@ std::optional<Enrollment> Reconciler::enrollment(Candidate candidate, Instant as
             format_->with_disks(candidate.definition, candidate.live), candidate.live);
     enrollment.candidate = std::move(candidate);
     enrollment.claims = claims_.value_or(domain::Claims());
-    enrollment.allows_media = desired_ && desired_->follows;
+    enrollment.allows_media = desired_ && desired_->syncs_definitions;
     return enrollment;
 }
 

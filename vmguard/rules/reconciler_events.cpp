@@ -238,7 +238,7 @@ void Reconciler::done(const ActionResult& result, const Clocks& now) {
     const VmAction action = result.action;
     vm.pending.end(action);
     if (changes_state(action)) vm.changed = now.now;
-    if (vm.desired && !result.defined.empty()) entry.follower.written(vm, result.defined);
+    if (vm.desired && !result.defined.empty()) entry.tracker.written(vm, result.defined);
     if (may_have_run(result)) vm.writes.expect();
     if (!result.error) assume_done(vm, action);
     // A hypervisor that has refused is not asked again at once, and neither is one that aborts.
@@ -248,8 +248,8 @@ void Reconciler::done(const ActionResult& result, const Clocks& now) {
     if ((result.error && !is_retried_by_phase) || is_still_moving) entry.refused = now.now;
     if (action == VmAction::start) finish_start(entry, result, now);
     if (action == VmAction::move || action == VmAction::abort_move) finish_move(entry, result, now);
-    if (!result.error && (action == VmAction::hand_back || action == VmAction::undefine)) {
-        entry.handed_back = entry.handing_back;
+    if (!result.error && (action == VmAction::finish_unguard || action == VmAction::undefine)) {
+        entry.unguards_done = entry.finishing_unguard;
         if (!vm.desired) entry.forgotten = now.now;
     }
 }

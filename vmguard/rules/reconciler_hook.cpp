@@ -9,7 +9,7 @@ namespace {
 /// The source writes the epoch into the running domain's metadata, which migrates with it. A start
 /// from the target's own definition has no epoch. A start from a copy of the source's XML has no
 /// ticket, the nonce that the `migrate` hook adds (hook_question.hpp).
-bool is_awaited_migration(const HookQuestion& question, const wire::DesiredVm& desired) {
+bool is_awaited_migration(const HookRequest& question, const wire::DesiredVm& desired) {
     return desired.goal == wire::VmGoal::arrive && question.migration_epoch == desired.epoch &&
            question.ticket != 0;
 }
@@ -61,15 +61,15 @@ bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
 
 }  // namespace
 
-std::optional<std::string> Reconciler::answer(const HookQuestion& question, const Clocks& now) {
+std::optional<std::string> Reconciler::answer(const HookRequest& question, const Clocks& now) {
     const auto found = entries_.find(question.uuid);
-    if (auto refusal = hand_back_refusal(question.uuid)) return refusal;
+    if (auto refusal = unguard_refusal(question.uuid)) return refusal;
     const bool is_named = found != entries_.end() && found->second.vm.desired;
     // The list of guarded VMs counts until the first DesiredState.
     const bool is_guarded = question.marked || is_named || (question.listed && !desired_);
     if (!is_guarded) return std::nullopt;
     switch (question.operation) {
-        case HookQuestion::Operation::migrate:
+        case HookRequest::Operation::migrate:
             if (handing_over_) return "this node is shutting down";
             if (!has_daemon_) return "inquestd does not run here";
             if (!is_named || !is_awaited_migration(question, *found->second.vm.desired))
@@ -78,17 +78,17 @@ std::optional<std::string> Reconciler::answer(const HookQuestion& question, cons
                 Permit(Permit::Operation::incoming_migration, found->second.vm.desired->since,
                        now.now, question.ticket);
             return std::nullopt;
-        case HookQuestion::Operation::restore:
+        case HookRequest::Operation::restore:
             if (is_named &&
                 may_restore(found->second.vm, host_context(now),
                             found->second.permit.is_unused() && !question.precedes_own_start))
                 return std::nullopt;
             return "its disks have gone on since its memory was saved";
-        case HookQuestion::Operation::backup:
+        case HookRequest::Operation::backup:
             if (has_daemon_ && is_named && found->second.vm.desired->goal == wire::VmGoal::unowned)
                 return std::nullopt;
             return "it is not stopped: back it up in snapshot mode, or after inquest vm stop";
-        case HookQuestion::Operation::prepare: break;
+        case HookRequest::Operation::prepare: break;
     }
     if (!desired_) return "inquestd has not said yet whose it is: try again in a moment";
     if (found == entries_.end())
@@ -99,7 +99,7 @@ std::optional<std::string> Reconciler::answer(const HookQuestion& question, cons
 
 /// libvirt asks twice for a VM that migrates in: `migrate`, then `prepare`. A start asks only the
 /// second. A start that is refused leaves the permit to the operation that it was given for.
-std::optional<std::string> Reconciler::admit(Entry& entry, const HookQuestion& question,
+std::optional<std::string> Reconciler::admit(Entry& entry, const HookRequest& question,
                                              const Clocks& now) {
     const HostContext host = host_context(now);
     if (auto refusal = refusal_to_start(entry.vm, host)) return refusal;

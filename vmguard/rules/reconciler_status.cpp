@@ -74,7 +74,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     status.failures = failures_;
     status.disk_report = disk_report_;
     status.shuts_down = handing_over_.has_value();
-    status.handed_back = handed_back();
+    status.unguards_done = unguards_done();
     return status;
 }
 

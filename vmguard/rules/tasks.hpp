@@ -27,7 +27,7 @@ struct Tasks {
     };
     std::optional<Examination> examination;  ///< for the hypervisor; answered by `examined`
     /// For inquestd, before the next GuardStatus. It comes on each change, and every few seconds.
-    std::optional<wire::Fitness> fitness;
+    std::optional<wire::Preflight> preflight;
     std::vector<ActionRequest> requests;              ///< for the hypervisor
     std::vector<wire::PieceRequest> wants;            ///< for inquestd
     std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd

@@ -90,7 +90,7 @@ HostMemory host_memory(const std::vector<GuestMemory>& guests, const std::filesy
     const std::uint64_t available_kib = meminfo["MemAvailable:"] + shrinkable_arc_kib(root);
     return {.total_mib = as_mib(total_kib),
             .available_mib = as_mib(std::min(available_kib, total_kib)),
-            .promised_mib = as_mib(promised_kib),
+            .committed_mib = as_mib(promised_kib),
             .pools = huge_page_pools(root, meminfo)};
 }
 

@@ -75,12 +75,12 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
         const Or<Json> reply = plan();
         if (!reply) return refused(reply.error());
         std::vector<Move> moves;
-        std::vector<std::string> staying, homeless;
+        std::vector<std::string> staying, unplaced;
         for (const Move& move : planned(*reply, way)) {
             if (stayers.contains(move.uuid))
                 staying.push_back(stayers[move.uuid]);
             else if (move.to.empty())
-                homeless.push_back(move.vm);
+                unplaced.push_back(move.vm);
             else
                 moves.push_back(move);
         }
@@ -97,10 +97,10 @@ wire::Exit Drain::run(Way way, Waiting& waiting) {
         }
         const bool is_patient =
             patience.left() > Duration::zero() && waiting.left() > patience.left();
-        if (!homeless.empty() && is_patient &&
-            waiting.goes_on("a node that can take " + homeless.front()))
+        if (!unplaced.empty() && is_patient &&
+            waiting.goes_on("a node that can take " + unplaced.front()))
             continue;
-        staying.insert(staying.begin(), homeless.begin(), homeless.end());
+        staying.insert(staying.begin(), unplaced.begin(), unplaced.end());
         if (staying.empty()) return wire::Exit::healthy;
         return refused(
             what, join(staying, ", ") + " could not move now",

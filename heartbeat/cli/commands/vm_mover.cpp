@@ -101,16 +101,16 @@ Or<std::vector<EndedMove>> Mover::attempt(const std::vector<Move>& moves, Yields
         const Json* vm = vm_by_uuid(before, move.uuid);
         open.push_back({move, vm != nullptr && is_paused_by_hand(*vm)});
         if (move.is_under_way) continue;
-        const wire::VmWantChange change{
+        const wire::VmTargetChange change{
             .vm = move.vm,
             .node = move.to,
             .from = yields == Yields::yes && has_terms_ ? move.from : "",
             .is_live_only = !may_restart(move)};
-        const Or<Agreed> agreed =
-            yields == Yields::no
-                ? agree(command_, change, what, waiting)
-                : agree(command_, change, what, waiting,
-                        {EntryRefusal::not_wanted, EntryRefusal::not_owner, EntryRefusal::moving});
+        const Or<Agreed> agreed = yields == Yields::no
+                                      ? agree(command_, change, what, waiting)
+                                      : agree(command_, change, what, waiting,
+                                              {EntryRefusal::target_stopped,
+                                               EntryRefusal::not_owner, EntryRefusal::moving});
         if (!agreed) return tl::unexpected(agreed.error());
         // Another command has decided about the VM first.
         if (agreed->refusal == EntryRefusal::moving) open.back().move.is_under_way = true;

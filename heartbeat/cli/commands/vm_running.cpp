@@ -65,7 +65,7 @@ void warn_of_last_stop(const Json& vm) {
 }
 
 /// Prints the VM when it has come so far, and returns it.
-Or<Json> have(const Command& command, const wire::VmWantChange& change, const Awaited& awaited,
+Or<Json> have(const Command& command, const wire::VmTargetChange& change, const Awaited& awaited,
               const std::string& what, Waiting& waiting) {
     const Or<Json> before = guarded_vm(command, what);
     if (!before) return before;
@@ -113,10 +113,10 @@ Or<Json> cancel_move(const Command& command, const Json& vm, const std::string& 
                      Waiting& waiting) {
     const std::string target = text_of(vm, "moving_to");
     const bool is_confirmed = cluster_level(command) >= 3;
-    const wire::VmWantChange change{.vm = command.vm.name,
-                                    .from = is_confirmed ? text_of(vm, "owner") : ""};
-    const Or<Agreed> agreed =
-        agree(command, change, what, waiting, {EntryRefusal::not_wanted, EntryRefusal::not_owner});
+    const wire::VmTargetChange change{.vm = command.vm.name,
+                                      .from = is_confirmed ? text_of(vm, "owner") : ""};
+    const Or<Agreed> agreed = agree(command, change, what, waiting,
+                                    {EntryRefusal::target_stopped, EntryRefusal::not_owner});
     if (!agreed) return tl::unexpected(agreed.error());
     if (!is_confirmed)
         say("warning: until all nodes are upgraded, a migration that has begun is not aborted\n");
@@ -238,7 +238,7 @@ wire::Exit run_vm_start(const Command& command) {
     const Or<std::string> node = command.vm.from_agreed ? "" : node_of_edit(command, what);
     if (!node) return refused(node.error());
     auto warnings = overcommit_warnings(command, *node);
-    const Or<Json> vm = have(command, {name, Wanted::running, *node, command.vm.from_agreed},
+    const Or<Json> vm = have(command, {name, TargetRole::running, *node, command.vm.from_agreed},
                              {Awaited::State::runs, ""}, what, waiting);
     if (!vm) return refused(vm.error());
     warn_of_overcommit(name, warnings[text_of(*vm, "owner")]);
@@ -250,8 +250,8 @@ wire::Exit run_vm_stop(const Command& command) {
     const std::string what = name + " is not stopped";
     Waiting waiting(command.vm.timeout);
     if (const auto behind = catch_up(command, what, waiting)) return refused(*behind);
-    const Or<Json> vm =
-        have(command, {name, Wanted::stopped, ""}, {Awaited::State::stopped, ""}, what, waiting);
+    const Or<Json> vm = have(command, {name, TargetRole::stopped, ""},
+                             {Awaited::State::stopped, ""}, what, waiting);
     return vm ? wire::Exit::healthy : refused(vm.error());
 }
 

@@ -13,7 +13,7 @@ namespace inquest::cli {
 namespace {
 
 /// A guard needs about two listings of its hypervisor.
-constexpr const char* hand_back_awaited = "8s";
+constexpr const char* unguard_awaited = "8s";
 
 /// A guard resumes a VM that has arrived within one listing. A person may have paused it for good.
 constexpr const char* start_awaited = "5s";
@@ -58,8 +58,8 @@ std::optional<PendingNodes> pending_nodes(const Command& command) {
     return pending;
 }
 
-std::optional<PendingNodes> await_hand_back(const Command& command) {
-    Waiting waiting(hand_back_awaited);
+std::optional<PendingNodes> await_unguard(const Command& command) {
+    Waiting waiting(unguard_awaited);
     for (;;) {
         auto pending = pending_nodes(command);
         if (pending && !pending->is_any_ready) return pending;
@@ -67,16 +67,16 @@ std::optional<PendingNodes> await_hand_back(const Command& command) {
     }
 }
 
-std::string hand_back_text(const std::string& name, const std::string& keeper,
-                           const std::optional<PendingNodes>& pending) {
-    std::string text = fmt::format("{} keeps the definition of {}.\n", keeper, name);
+std::string unguard_text(const std::string& name, const std::string& keep_node,
+                         const std::optional<PendingNodes>& pending) {
+    std::string text = fmt::format("{} keeps the definition of {}.\n", keep_node, name);
     if (!pending) return text + "inquestd does not answer: see `inquest events` for the others.\n";
     std::vector<std::string> others = pending->all;
-    if (std::erase(others, keeper) > 0)
+    if (std::erase(others, keep_node) > 0)
         text += fmt::format(
             "{} has not defined it yet. If that node is up, see `journalctl -u inquest-guardd` "
             "there.\n",
-            keeper);
+            keep_node);
     text +=
         "Every other node undefines its copy, and saves the XML in "
         "/var/lib/libvirt/inquest/undefined.\n";
@@ -100,11 +100,11 @@ wire::Exit run_vm_unguard(const Command& command) {
     const Or<Agreed> agreed =
         agree(command, wire::VmUnguardChange{name, command.vm.keep_on}, what, waiting);
     if (!agreed) return refused(agreed.error());
-    const std::string keeper = text_of(agreed->answer, "keeper");
-    const auto pending = keeper.empty() ? PendingNodes{} : await_hand_back(command);
+    const std::string keep_node = text_of(agreed->answer, "keeper");
+    const auto pending = keep_node.empty() ? PendingNodes{} : await_unguard(command);
     if (command.json) {
         print(line({{"unguarded", name},
-                    {"keeper", keeper.empty() ? Json() : Json(keeper)},
+                    {"keeper", keep_node.empty() ? Json() : Json(keep_node)},
                     {"pending", pending ? Json(pending->all) : Json()}}) +
               "\n");
         return wire::Exit::healthy;
@@ -112,8 +112,8 @@ wire::Exit run_vm_unguard(const Command& command) {
     print(name +
           " is no longer guarded: nothing restarts it, and nothing keeps it from being started "
           "twice\n");
-    if (!keeper.empty())
-        print(hand_back_text(name, keeper, pending));
+    if (!keep_node.empty())
+        print(unguard_text(name, keep_node, pending));
     else if (flag_of(agreed->answer, "leaves_copies"))
         say("warning: not every node runs 0.4, so the nodes that have run " + name +
             " keep their libvirt definitions: run `virsh undefine --keep-nvram` on all but one\n");

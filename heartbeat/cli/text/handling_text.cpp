@@ -142,7 +142,7 @@ wire::Complaint sentence(EntryRefusal refusal) {
                     "are free once fencing is confirmed: `inquest explain NODE`"};
         case EntryRefusal::not_owner:
             return {"", "another node owns that VM now", "see `inquest vm list`"};
-        case EntryRefusal::not_wanted:
+        case EntryRefusal::target_stopped:
             return {"", "that VM is set to stay stopped", "`inquest vm start NAME` changes that"};
         case EntryRefusal::old_epoch: return {"", "that VM has had another owner meanwhile", again};
         case EntryRefusal::not_allowed:

@@ -17,23 +17,23 @@ template <typename Said>
 bool says_more(const Said&) {
     return false;
 }
-bool says_more(const Invited& said) { return said.member.machine != MachineId{}; }
-bool says_more(const IncarnationBegun& said) { return said.machine != MachineId{}; }
-bool says_more(const FenceDeviceSet& said) { return !said.device.covers.empty(); }
-bool says_more(const VmGuarded& said) {
-    return !said.settings.disks.empty() || said.settings.shutdown_timeout != Duration::zero();
+bool says_more(const Invited& body) { return body.member.machine != MachineId{}; }
+bool says_more(const IncarnationBegun& body) { return body.machine != MachineId{}; }
+bool says_more(const FenceDeviceSet& body) { return !body.device.covers.empty(); }
+bool says_more(const VmGuarded& body) {
+    return !body.settings.disks.empty() || body.settings.shutdown_timeout != Duration::zero();
 }
-bool says_more(const VmWanted& said) { return said.from_agreed; }
-bool says_more(const VmFailed& said) {
-    return !said.why.empty() || said.what == VmFailure::What::shut_down;
+bool says_more(const VmTargetSet& body) { return body.from_agreed; }
+bool says_more(const VmFailed& body) {
+    return !body.why.empty() || body.what == VmFailure::What::shut_down;
 }
-bool says_more(const VmReleased& said) { return !said.how.empty(); }
-bool says_more(const Condemned& said) { return said.cause != Cause::silence; }
-bool says_more(const HoldLifted& said) { return said.last_fence_age.has_value(); }
-bool says_more(const FenceBegun& said) { return said.last_fence_age.has_value(); }
+bool says_more(const VmReleased& body) { return !body.how.empty(); }
+bool says_more(const Condemned& body) { return body.cause != Cause::silence; }
+bool says_more(const HoldLifted& body) { return body.last_fence_age.has_value(); }
+bool says_more(const FenceBegun& body) { return body.last_fence_age.has_value(); }
 bool says_more(const AddressSet&) { return true; }
 bool says_more(const LevelSet&) { return true; }
-bool says_more(const VmFollowed&) { return true; }
+bool says_more(const VmRedefined&) { return true; }
 bool says_more(const VmDrifted&) { return true; }
 
 /// The length of its longest list of members.
@@ -41,9 +41,9 @@ template <typename Said>
 std::size_t members_listed(const Said&) {
     return 0;
 }
-std::size_t members_listed(const VmGuarded& said) { return said.settings.allowed.size(); }
-std::size_t members_listed(const FenceDeviceSet& said) {
-    return std::max(said.device.plugs.size(), said.device.run_by.size());
+std::size_t members_listed(const VmGuarded& body) { return body.settings.allowed.size(); }
+std::size_t members_listed(const FenceDeviceSet& body) {
+    return std::max(body.device.plugs.size(), body.device.run_by.size());
 }
 
 /// True if the entry uses a sentence or a field of level 3.
@@ -54,33 +54,35 @@ bool needs_level_3(const Said&) {
 bool needs_level_3(const NoChange&) { return true; }
 bool needs_level_3(const UnfencingBegun&) { return true; }
 bool needs_level_3(const OrderEnded&) { return true; }
-bool needs_level_3(const VmHandedBack&) { return true; }
+bool needs_level_3(const VmUnguardDone&) { return true; }
 bool needs_level_3(const HoldSet&) { return true; }
 bool needs_level_3(const EnforcementSet&) { return true; }
-bool needs_level_3(const PowerSeen&) { return true; }
-bool needs_level_3(const MaintenanceSet& said) { return said.keeps_vms; }
-bool needs_level_3(const Condemned& said) { return said.is_confirmed_off; }
-bool needs_level_3(const FenceBegun& said) { return said.seen_off; }
-bool needs_level_3(const Acquitted& said) { return said.waited != Duration::zero(); }
-bool needs_level_3(const FencePlanSet& said) { return said.plan.any_outlet_suffices; }
+bool needs_level_3(const PowerReported&) { return true; }
+bool needs_level_3(const MaintenanceSet& body) { return body.keeps_vms; }
+bool needs_level_3(const Condemned& body) { return body.is_confirmed_off; }
+bool needs_level_3(const FenceBegun& body) { return body.reported_off; }
+bool needs_level_3(const Acquitted& body) { return body.waited != Duration::zero(); }
+bool needs_level_3(const FencePlanSet& body) { return body.plan.any_outlet_suffices; }
 bool needs_level_3(const VmMoveFailed&) { return true; }
 bool needs_level_3(const OvercommitSet&) { return true; }
 bool is_long(const VmDefinition& text) {
     return text.bytes() > limits_at(2).definition_bytes_of_vm;
 }
-bool needs_level_3(const DefinitionPart& said) { return is_long(said.whole); }
-bool needs_level_3(const VmGuarded& said) {
-    return said.annex || said.keeps_definition || is_long(said.settings.definition) ||
-           said.name.size() > limits_at(2).vm_name_bytes;
+bool needs_level_3(const DefinitionPart& body) { return is_long(body.whole); }
+bool needs_level_3(const VmGuarded& body) {
+    return body.annex || body.keeps_definition || is_long(body.settings.definition) ||
+           body.name.size() > limits_at(2).vm_name_bytes;
 }
-bool needs_level_3(const VmFollowed& said) {
-    return said.annex || !said.name.empty() || is_long(said.definition);
+bool needs_level_3(const VmRedefined& body) {
+    return body.annex || !body.name.empty() || is_long(body.definition);
 }
-bool needs_level_3(const VmGiven& said) { return said.has_copy; }
-bool needs_level_3(const VmReleased& said) { return said.migrated_to != nobody; }
-bool needs_level_3(const VmFailed& said) { return said.what > VmFailure::What::shut_down; }
-bool needs_level_3(const VmUnguarded& said) { return said.keeper != nobody; }
-bool needs_level_3(const VmWanted& said) { return said.from != nobody || said.is_live_only; }
+bool needs_level_3(const VmAssigned& body) { return body.has_copy; }
+bool needs_level_3(const VmReleased& body) { return body.migrated_to != no_member_id; }
+bool needs_level_3(const VmFailed& body) { return body.what > VmFailure::What::shut_down; }
+bool needs_level_3(const VmUnguarded& body) { return body.keep_node != no_member_id; }
+bool needs_level_3(const VmTargetSet& body) {
+    return body.from != no_member_id || body.is_live_only;
+}
 
 template <typename... Said>
 bool is_one_of(const ClusterEntry& entry) {
@@ -91,21 +93,21 @@ bool is_one_of(const ClusterEntry& entry) {
 
 bool is_node_report(const ClusterEntry& entry) {
     return is_one_of<IncarnationBegun, SelfFencingSet, NoVmsDeclared, FenceResultRecorded,
-                     UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmFollowed, VmDrifted,
-                     VmMoveFailed, VmHandedBack, EnforcementSet>(entry);
+                     UnfencingBegun, OrderEnded, VmReleased, VmFailed, VmRedefined, VmDrifted,
+                     VmMoveFailed, VmUnguardDone, EnforcementSet>(entry);
 }
 
 Level level_of(const ClusterEntry& entry) {
     if (entry.asked_after != 0) return 3;
-    if (std::visit([](const auto& said) { return needs_level_3(said); }, entry.body)) return 3;
-    const auto listed = [](const auto& said) { return members_listed(said); };
+    if (std::visit([](const auto& body) { return needs_level_3(body); }, entry.body)) return 3;
+    const auto listed = [](const auto& body) { return members_listed(body); };
     if (std::visit(listed, entry.body) > limits_at(1).members) return 2;
-    const bool is_of_one = std::visit([](const auto& said) { return says_more(said); }, entry.body);
+    const bool is_of_one = std::visit([](const auto& body) { return says_more(body); }, entry.body);
     return is_of_one ? 1 : 0;
 }
 
 bool ClusterEntry::Body::equals(const Body& other) const {
-    return static_cast<const Sentence&>(*this) == static_cast<const Sentence&>(other);
+    return static_cast<const EntryVariant&>(*this) == static_cast<const EntryVariant&>(other);
 }
 
 }  // namespace inquest

@@ -109,14 +109,14 @@ struct IncarnationBegun {
 };
 
 /// Invites a member that has not joined again. Its earlier token becomes invalid.
-struct InvitedAnew {
+struct Reinvited {
     MemberId member;
     Role role = Role::voter;
     Vote may_vote = Vote::yes;
     SecretDigest invitation{};
     std::vector<PathAddress> addresses;
 
-    friend bool operator==(const InvitedAnew&, const InvitedAnew&) = default;
+    friend bool operator==(const Reinvited&, const Reinvited&) = default;
 };
 
 /// Quorum is lost for good: `survivor` continues alone, all others are removed, and a new
@@ -138,8 +138,8 @@ struct Condemned {
     MemberId member;
     Incarnation incarnation;
     Hold hold = Hold::none;
-    Duration silence{};    ///< of all paths, at every member that could testify
-    Electorate witnesses;  ///< the voters that testified to it, ascending: a majority
+    Duration silence{};     ///< of all paths, at every member that could testify
+    Electorate testifiers;  ///< the voters that testified to it, ascending: a majority
     std::int64_t wall_seconds = 0;
     std::string person{};  ///< who requested the fencing; empty: automatic
     Cause cause = Cause::silence;
@@ -252,14 +252,14 @@ struct FenceBegun {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
     std::uint16_t number = 0;        ///< of the attempt, from 1
-    std::uint8_t level = 0;          ///< its place in the plan
+    std::uint8_t fence_level = 0;    ///< its place in the plan
     std::vector<MemberId> by;        ///< the member that runs each device, in order
     std::int64_t wall_seconds = 0;
     /// The age of limiting_fence() by the coordinator's clock; from cluster level 1 on.
     std::optional<Duration> last_fence_age{};
     /// All power devices of the level report the node off. The limit on fencing storms has nothing
     /// to protect, so it neither holds nor counts this attempt.
-    bool seen_off = false;
+    bool reported_off = false;
 
     friend bool operator==(const FenceBegun&, const FenceBegun&) = default;
 };
@@ -343,31 +343,31 @@ struct EnforcementSet {
 };
 
 /// What a power device has reported while that boot was heard. Its "off" counts only after an "on".
-struct PowerSeen {
+struct PowerReported {
     MemberId member;
     Incarnation incarnation;
     FenceDevice device;  ///< as it was defined when it answered
     bool is_on = false;
 
-    friend bool operator==(const PowerSeen&, const PowerSeen&) = default;
+    friend bool operator==(const PowerReported&, const PowerReported&) = default;
 };
 
-using Sentence =
+using EntryVariant =
     std::variant<Founded, PathSet, TimingSet, Invited, Joined, VoteSet, Removed, KeyAdded,
-                 KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, InvitedAnew, Recovered,
+                 KeyTakesOver, ArmedSet, MaintenanceSet, IncarnationBegun, Reinvited, Recovered,
                  Condemned, Acquitted, ConfirmedOff, HoldLifted, SelfFencingSet, SelfFenceElapsed,
                  NoVmsDeclared, FenceDeviceSet, FenceDeviceDropped, FencePlanSet, StormGuardSet,
                  FenceBegun, FenceResultRecorded, ConfirmationRevoked, DefinitionPart, VmGuarded,
-                 VmUnguarded, VmWanted, VmGiven, VmReleased, VmFailed, LevelSet, VmFollowed,
-                 VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmHandedBack, HoldSet,
-                 EnforcementSet, PowerSeen, VmMoveFailed, OvercommitSet>;
+                 VmUnguarded, VmTargetSet, VmAssigned, VmReleased, VmFailed, LevelSet, VmRedefined,
+                 VmDrifted, AddressSet, NoChange, UnfencingBegun, OrderEnded, VmUnguardDone,
+                 HoldSet, EnforcementSet, PowerReported, VmMoveFailed, OvercommitSet>;
 
 struct ClusterEntry {
     /// The payload. Copying, comparing and destroying so large a variant is compiled once, in
     /// cluster_entry.cpp, and not in each of the hundreds of files that hold an entry.
-    class Body : public Sentence {
+    class Body : public EntryVariant {
      public:
-        using Sentence::Sentence;
+        using EntryVariant::EntryVariant;
         Body();
         Body(const Body&);
         Body(Body&&) noexcept;

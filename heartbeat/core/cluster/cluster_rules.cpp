@@ -60,16 +60,16 @@ Refusal make(ClusterState& state, const Founded& founded) {
 }
 
 Refusal make(ClusterState& state, const PathSet& set) {
-    const std::size_t place = set.path.value;
-    if (place > state.paths.size()) return Refusal::no_path;
-    if (place >= paths_max) return Refusal::no_room;
+    const std::size_t position = set.path.value;
+    if (position > state.paths.size()) return Refusal::no_path;
+    if (position >= paths_max) return Refusal::no_room;
     if (set.settings.port == 0 || !name_fits(set.settings.name) || !name_fits(set.settings.fate))
         return Refusal::malformed;
-    if (place == state.paths.size()) {
+    if (position == state.paths.size()) {
         state.paths.push_back(set.settings);
         return Refusal::none;
     }
-    AgreedPath& path = state.paths[place];
+    AgreedPath& path = state.paths[position];
     if (path == set.settings) return Refusal::already;
     if (path.name != set.settings.name || path.kind != set.settings.kind)
         return Refusal::kind_fixed;
@@ -123,7 +123,7 @@ bool has_begun(const AgreedMember& member) {
 
 Refusal make(ClusterState& state, const Invited& invited) {
     const AgreedMember& member = invited.member;
-    if (state.members.size() >= limits_at(state.level).members || state.next_id() == nobody)
+    if (state.members.size() >= limits_at(state.level).members || state.next_id() == no_member_id)
         return Refusal::no_room;
     if (member.id != state.next_id()) return Refusal::id_taken;
     if (!name_fits(member.name)) return Refusal::malformed;
@@ -132,7 +132,7 @@ Refusal make(ClusterState& state, const Invited& invited) {
     if (member.condemnation || member.self_fencing || member.fence != FencePlan{} ||
         member.machine != MachineId{} || !member.unfencings.empty() || member.open_off ||
         member.loss_index != 0 || member.enforcement != Enforcement::on || member.keeps_vms ||
-        !member.said_on.empty())
+        !member.reported_on.empty())
         return Refusal::malformed;
     if (const Refusal refusal = check_addresses(state, member.id, member.addresses);
         refusal != Refusal::none)
@@ -142,15 +142,15 @@ Refusal make(ClusterState& state, const Invited& invited) {
     return Refusal::none;
 }
 
-Refusal make(ClusterState& state, const InvitedAnew& anew) {
-    AgreedMember* member = state.member(anew.member);
+Refusal make(ClusterState& state, const Reinvited& reinvited) {
+    AgreedMember* member = state.member(reinvited.member);
     if (member == nullptr) return Refusal::no_member;
     if (member->standing == AgreedMember::Standing::joined) return Refusal::joined_already;
-    const Refusal refusal = check_addresses(state, anew.member, anew.addresses);
-    member->role = anew.role;
-    member->may_vote = anew.may_vote;
-    member->invitation = anew.invitation;
-    member->addresses = anew.addresses;
+    const Refusal refusal = check_addresses(state, reinvited.member, reinvited.addresses);
+    member->role = reinvited.role;
+    member->may_vote = reinvited.may_vote;
+    member->invitation = reinvited.invitation;
+    member->addresses = reinvited.addresses;
     return refusal;
 }
 
@@ -210,7 +210,8 @@ Refusal add_key(ClusterState& state, const AgreedKey& added) {
 /// The target of a move may hold the VM's only copy before it owns the VM.
 bool receives_any(const ClusterState& state, const AgreedMember& member) {
     return !member.condemnation && std::ranges::any_of(state.vms.list, [&](const GuardedVm& vm) {
-        return vm.at == member.id && vm.wanted == Wanted::running && (vm.owner || vm.arrival);
+        return vm.at == member.id && vm.target_role == TargetRole::running &&
+               (vm.owner || vm.arrival);
     });
 }
 
@@ -285,15 +286,15 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     if (is_other_machine(*member, begun) && owns_any(state, begun.member))
         return Refusal::other_machine;
     // Another kernel is the receipt `rebooted`; the same one proves nothing of what ran before.
-    const bool proven = begun.boot_tag != member->boot_tag || !member->condemnation ||
-                        member->condemnation->receipt != Receipt::none;
-    if (!proven) return Refusal::same_kernel;
+    const bool is_fenced = begun.boot_tag != member->boot_tag || !member->condemnation ||
+                           member->condemnation->receipt != Receipt::none;
+    if (!is_fenced) return Refusal::same_kernel;
     clear_fenced_ownerships(state, begun.member);
     if (state.level >= 3) keep_open_orders(state, *member);
     member->condemnation.reset();
     member->self_fencing.reset();
     member->enforcement = Enforcement::on;
-    member->said_on.clear();
+    member->reported_on.clear();
     member->incarnation = begun.incarnation;
     member->boot_tag = begun.boot_tag;
     member->machine = begun.machine;
@@ -302,61 +303,76 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
 }
 
 // condemnation_rules.hpp has the sentences about condemnations.
-Refusal make(ClusterState& state, const Condemned& said) { return condemn(state, said); }
-Refusal make(ClusterState& state, const Acquitted& said) { return acquit(state, said); }
-Refusal make(ClusterState& state, const ConfirmedOff& said) { return confirm_off(state, said); }
-Refusal make(ClusterState& state, const ConfirmationRevoked& said) {
-    return revoke_confirmation(state, said);
+Refusal make(ClusterState& state, const Condemned& payload) { return condemn(state, payload); }
+Refusal make(ClusterState& state, const Acquitted& payload) { return acquit(state, payload); }
+Refusal make(ClusterState& state, const ConfirmedOff& payload) {
+    return confirm_off(state, payload);
 }
-Refusal make(ClusterState& state, const HoldLifted& said) { return lift_hold(state, said); }
-Refusal make(ClusterState& state, const HoldSet& said) { return set_hold(state, said); }
-Refusal make(ClusterState& state, const SelfFenceElapsed& said) {
-    return self_fence_elapsed(state, said);
+Refusal make(ClusterState& state, const ConfirmationRevoked& payload) {
+    return revoke_confirmation(state, payload);
 }
-Refusal make(ClusterState& state, const NoVmsDeclared& said) { return declare_no_vms(state, said); }
+Refusal make(ClusterState& state, const HoldLifted& payload) { return lift_hold(state, payload); }
+Refusal make(ClusterState& state, const HoldSet& payload) { return set_hold(state, payload); }
+Refusal make(ClusterState& state, const SelfFenceElapsed& payload) {
+    return self_fence_elapsed(state, payload);
+}
+Refusal make(ClusterState& state, const NoVmsDeclared& payload) {
+    return declare_no_vms(state, payload);
+}
 // fence_rules.hpp has those about devices, plans and attempts.
-Refusal make(ClusterState& state, const FenceDeviceSet& said) { return set_device(state, said); }
-Refusal make(ClusterState& state, const FenceDeviceDropped& said) {
-    return drop_device(state, said);
+Refusal make(ClusterState& state, const FenceDeviceSet& payload) {
+    return set_device(state, payload);
 }
-Refusal make(ClusterState& state, const FencePlanSet& said) { return set_plan(state, said); }
-Refusal make(ClusterState& state, const StormGuardSet& said) {
-    return set_storm_guard(state, said);
+Refusal make(ClusterState& state, const FenceDeviceDropped& payload) {
+    return drop_device(state, payload);
 }
-Refusal make(ClusterState& state, const FenceBegun& said) { return begin_fence(state, said); }
-Refusal make(ClusterState& state, const FenceResultRecorded& said) {
-    return record_fence_result(state, said);
+Refusal make(ClusterState& state, const FencePlanSet& payload) { return set_plan(state, payload); }
+Refusal make(ClusterState& state, const StormGuardSet& payload) {
+    return set_storm_guard(state, payload);
 }
-Refusal make(ClusterState& state, const PowerSeen& said) { return record_power(state, said); }
+Refusal make(ClusterState& state, const FenceBegun& payload) { return begin_fence(state, payload); }
+Refusal make(ClusterState& state, const FenceResultRecorded& payload) {
+    return record_fence_result(state, payload);
+}
+Refusal make(ClusterState& state, const PowerReported& payload) {
+    return record_power(state, payload);
+}
 // unfencing_rules.hpp has those about a node that lifts its own storage cut.
-Refusal make(ClusterState& state, const UnfencingBegun& said) {
-    return begin_unfencing(state, said);
+Refusal make(ClusterState& state, const UnfencingBegun& payload) {
+    return begin_unfencing(state, payload);
 }
-Refusal make(ClusterState& state, const OrderEnded& said) { return end_order(state, said); }
+Refusal make(ClusterState& state, const OrderEnded& payload) { return end_order(state, payload); }
 // self_fencing_rules.hpp has those about self-fencing times.
-Refusal make(ClusterState& state, const SelfFencingSet& said) {
-    return set_self_fencing(state, said);
+Refusal make(ClusterState& state, const SelfFencingSet& payload) {
+    return set_self_fencing(state, payload);
 }
-Refusal make(ClusterState& state, const EnforcementSet& said) {
-    return set_enforcement(state, said);
+Refusal make(ClusterState& state, const EnforcementSet& payload) {
+    return set_enforcement(state, payload);
 }
 // vm_rules.hpp has those about guarded VMs.
-Refusal make(ClusterState& state, const DefinitionPart& said) {
-    return take_definition(state, said);
+Refusal make(ClusterState& state, const DefinitionPart& payload) {
+    return take_definition(state, payload);
 }
-Refusal make(ClusterState& state, const VmGuarded& said) { return guard(state, said); }
-Refusal make(ClusterState& state, const VmUnguarded& said) { return unguard(state, said); }
-Refusal make(ClusterState& state, const VmHandedBack& said) { return hand_back(state, said); }
-Refusal make(ClusterState& state, const VmWanted& said) { return want(state, said); }
-Refusal make(ClusterState& state, const VmGiven& said) { return give(state, said); }
-Refusal make(ClusterState& state, const VmReleased& said) { return release(state, said); }
-Refusal make(ClusterState& state, const VmFailed& said) { return record_failure(state, said); }
-Refusal make(ClusterState& state, const VmFollowed& said) { return follow(state, said); }
-Refusal make(ClusterState& state, const VmDrifted& said) { return record_drift(state, said); }
-Refusal make(ClusterState& state, const VmMoveFailed& said) { return fail_move(state, said); }
-Refusal make(ClusterState& state, const OvercommitSet& said) {
-    if (said.percent > overcommit_percent_max) return Refusal::malformed;
-    const bool is_same = std::exchange(state.overcommit_percent, said.percent) == said.percent;
+Refusal make(ClusterState& state, const VmGuarded& payload) { return guard(state, payload); }
+Refusal make(ClusterState& state, const VmUnguarded& payload) { return unguard(state, payload); }
+Refusal make(ClusterState& state, const VmUnguardDone& payload) {
+    return finish_unguard(state, payload);
+}
+Refusal make(ClusterState& state, const VmTargetSet& payload) { return set_target(state, payload); }
+Refusal make(ClusterState& state, const VmAssigned& payload) {
+    return assign_owner(state, payload);
+}
+Refusal make(ClusterState& state, const VmReleased& payload) { return release(state, payload); }
+Refusal make(ClusterState& state, const VmFailed& payload) {
+    return record_failure(state, payload);
+}
+Refusal make(ClusterState& state, const VmRedefined& payload) { return redefine(state, payload); }
+Refusal make(ClusterState& state, const VmDrifted& payload) { return record_drift(state, payload); }
+Refusal make(ClusterState& state, const VmMoveFailed& payload) { return fail_move(state, payload); }
+Refusal make(ClusterState& state, const OvercommitSet& payload) {
+    if (payload.percent > overcommit_percent_max) return Refusal::malformed;
+    const bool is_same =
+        std::exchange(state.overcommit_percent, payload.percent) == payload.percent;
     return is_same ? Refusal::already : Refusal::none;
 }
 
@@ -373,9 +389,10 @@ Refusal make(ClusterState& state, const LevelSet& set) {
     return Refusal::none;
 }
 
-Refusal make(ClusterState&, const NoChange& said) {
-    return settles_request(said.outcome) && said.outcome != Refusal::none ? said.outcome
-                                                                          : Refusal::malformed;
+Refusal make(ClusterState&, const NoChange& payload) {
+    return settles_request(payload.outcome) && payload.outcome != Refusal::none
+               ? payload.outcome
+               : Refusal::malformed;
 }
 
 // ---- A majority that is lost for good -----------------------------------------------------------
@@ -426,30 +443,30 @@ bool speaks_for_another(const ClusterEntry& entry) {
         return set->member != entry.asked_by;
     if (const auto* set = std::get_if<EnforcementSet>(&entry.body))
         return set->member != entry.asked_by;
-    if (const auto* said = std::get_if<NoVmsDeclared>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<FenceResultRecorded>(&entry.body))
-        return said->by != entry.asked_by;
-    if (const auto* said = std::get_if<VmReleased>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<VmFailed>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<VmGuarded>(&entry.body))
-        return said->running && said->running->member != entry.asked_by;
-    if (const auto* said = std::get_if<VmUnguarded>(&entry.body))
-        return said->owner != nobody && said->owner != entry.asked_by;
-    if (const auto* said = std::get_if<VmFollowed>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<VmDrifted>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<VmMoveFailed>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<VmHandedBack>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<UnfencingBegun>(&entry.body))
-        return said->member != entry.asked_by;
-    if (const auto* said = std::get_if<OrderEnded>(&entry.body))
-        return said->waited == Duration::zero() && said->member != entry.asked_by;
+    if (const auto* payload = std::get_if<NoVmsDeclared>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<FenceResultRecorded>(&entry.body))
+        return payload->by != entry.asked_by;
+    if (const auto* payload = std::get_if<VmReleased>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmFailed>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmGuarded>(&entry.body))
+        return payload->running && payload->running->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmUnguarded>(&entry.body))
+        return payload->owner != no_member_id && payload->owner != entry.asked_by;
+    if (const auto* payload = std::get_if<VmRedefined>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmDrifted>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmMoveFailed>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<VmUnguardDone>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<UnfencingBegun>(&entry.body))
+        return payload->member != entry.asked_by;
+    if (const auto* payload = std::get_if<OrderEnded>(&entry.body))
+        return payload->waited == Duration::zero() && payload->member != entry.asked_by;
     return false;
 }
 
@@ -457,7 +474,7 @@ bool speaks_for_another(const ClusterEntry& entry) {
 template <typename Body>
 constexpr bool shapes_configuration =
     std::is_same_v<Body, PathSet> || std::is_same_v<Body, TimingSet> ||
-    std::is_same_v<Body, Invited> || std::is_same_v<Body, InvitedAnew> ||
+    std::is_same_v<Body, Invited> || std::is_same_v<Body, Reinvited> ||
     std::is_same_v<Body, Founded> || std::is_same_v<Body, FenceDeviceSet> ||
     std::is_same_v<Body, FencePlanSet> || std::is_same_v<Body, StormGuardSet> ||
     std::is_same_v<Body, AddressSet>;

@@ -60,9 +60,9 @@ enum class Armed : std::uint8_t { no, yes };
 
 /// What a boot has committed about the end of its lease (docs/internals/safety.md).
 enum class Enforcement : std::uint8_t {
-    on,      ///< without a lease it stops its VMs, backed by its watchdog
-    unsure,  ///< it may have stopped enforcing, or may not have begun again
-    off,     ///< it has stopped enforcing, since the last `disarm`
+    on,       ///< without a lease it stops its VMs, backed by its watchdog
+    unknown,  ///< it may have stopped enforcing, or may not have begun again
+    off,      ///< it has stopped enforcing, since the last `disarm`
 };
 inline constexpr std::size_t enforcements = 3;
 
@@ -103,7 +103,7 @@ struct Condemnation {  // NOLINT(clang-analyzer-optin.performance.Padding): at m
     Incarnation incarnation;
     Hold hold = Hold::none;
     Duration silence{};             ///< of all paths, when it was proposed
-    Electorate witnesses;           ///< the voters that testified to it, ascending
+    Electorate testifiers;          ///< the voters that testified to it, ascending
     std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
     Receipt receipt = Receipt::none;
     std::string person;          ///< the user who ran `inquest confirm-off`
@@ -150,7 +150,7 @@ struct AgreedMember {
     Enforcement enforcement = Enforcement::on;  ///< of `incarnation`
     bool keeps_vms = false;  ///< in maintenance: its VMs were left there by `--keep-vms`
     /// The power devices of its plan that reported "on" while `incarnation` was heard, ascending.
-    std::vector<std::string> said_on{};
+    std::vector<std::string> reported_on{};
 
     friend bool operator==(const AgreedMember&, const AgreedMember&) = default;
 };

@@ -16,15 +16,16 @@ namespace {
 using Refusal = EntryRefusal;
 
 /// True if the list has only voters, each once, and a majority of them.
-bool are_a_majority(const ClusterState& state, const Electorate& witnesses) {
-    const bool ascend = std::adjacent_find(witnesses.begin(), witnesses.end(),
-                                           std::greater_equal<>()) == witnesses.end();
-    const bool all_vote = std::all_of(witnesses.begin(), witnesses.end(), [&](MemberId witness) {
-        const AgreedMember* member = state.member(witness);
-        return member != nullptr && member->votes == Vote::yes;
-    });
+bool are_a_majority(const ClusterState& state, const Electorate& testifiers) {
+    const bool ascend = std::adjacent_find(testifiers.begin(), testifiers.end(),
+                                           std::greater_equal<>()) == testifiers.end();
+    const bool all_vote =
+        std::all_of(testifiers.begin(), testifiers.end(), [&](MemberId testifier) {
+            const AgreedMember* member = state.member(testifier);
+            return member != nullptr && member->votes == Vote::yes;
+        });
     return ascend && all_vote &&
-           has_quorum(static_cast<int>(witnesses.size()), static_cast<int>(state.votes()));
+           has_quorum(static_cast<int>(testifiers.size()), static_cast<int>(state.votes()));
 }
 
 /// An automatic condemnation needs an armed cluster and the testimony of a majority.
@@ -33,11 +34,11 @@ EntryRefusal check_silence(const ClusterState& state, const Condemned& condemned
     if (condemned.silence <= Duration::zero()) return Refusal::malformed;
     if (condemned.cause == Cause::no_lease && !owns_any(state, condemned.member))
         return Refusal::not_owner;
-    return are_a_majority(state, condemned.witnesses) ? Refusal::none : Refusal::unsound;
+    return are_a_majority(state, condemned.testifiers) ? Refusal::none : Refusal::unsound;
 }
 
 bool is_purely_manual(const Condemned& condemned) {
-    return condemned.silence == Duration::zero() && condemned.witnesses.empty() &&
+    return condemned.silence == Duration::zero() && condemned.testifiers.empty() &&
            condemned.hold == Hold::none && condemned.cause == Cause::silence &&
            condemned.person.size() <= name_bytes_max;
 }
@@ -131,7 +132,7 @@ EntryRefusal condemn(ClusterState& state, const Condemned& condemned) {
                                         .incarnation = condemned.incarnation,
                                         .hold = condemned.hold,
                                         .silence = condemned.silence,
-                                        .witnesses = condemned.witnesses,
+                                        .testifiers = condemned.testifiers,
                                         .wall_seconds = condemned.wall_seconds,
                                         .requested_by = condemned.person,
                                         .cause = condemned.cause};

@@ -55,7 +55,7 @@ enum class EntryRefusal : std::uint8_t {
     no_definition,     ///< what the VM is started from has not come, or not all of it
     owned,             ///< the boot that owns a VM may still run it
     not_owner,         ///< not the VM's owner, or it speaks of another boot or another epoch
-    not_wanted,        ///< the VM is to stay stopped
+    target_stopped,    ///< the VM is to stay stopped
     old_epoch,         ///< another owner was named meanwhile
     not_allowed,       ///< a witness, or not among the nodes that the VM may run on
     unconfirmed,       ///< a guest keeps running there, and less than a device's word is a proof
@@ -119,7 +119,7 @@ constexpr std::string_view word(EntryRefusal refusal) {
         case EntryRefusal::no_definition: return "no-xml";
         case EntryRefusal::owned: return "owned";
         case EntryRefusal::not_owner: return "not-owner";
-        case EntryRefusal::not_wanted: return "not-wanted";
+        case EntryRefusal::target_stopped: return "not-wanted";
         case EntryRefusal::old_epoch: return "old-epoch";
         case EntryRefusal::not_allowed: return "not-allowed";
         case EntryRefusal::unconfirmed: return "unconfirmed";

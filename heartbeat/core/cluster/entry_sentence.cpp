@@ -85,8 +85,8 @@ class Teller {
             "{} has the address {} on {}", name(set.member), set.address.address,
             path < before_.paths.size() ? before_.paths[path].name : "an unknown path");
     }
-    std::string operator()(const InvitedAnew& anew) const {
-        return fmt::format("invited {} again", name(anew.member));
+    std::string operator()(const Reinvited& reinvited) const {
+        return fmt::format("invited {} again", name(reinvited.member));
     }
     std::string operator()(const Recovered& recovered) const {
         return fmt::format("began generation {} with {} alone, confirmed by {}",
@@ -100,14 +100,14 @@ class Teller {
             return fmt::format("condemned {}, incarnation {}: {} requested fencing",
                                name(condemned.member), condemned.incarnation.value,
                                condemned.person);
-        std::vector<std::string> witnesses;
-        for (const MemberId witness : condemned.witnesses) witnesses.push_back(name(witness));
+        std::vector<std::string> testifiers;
+        for (const MemberId witness : condemned.testifiers) testifiers.push_back(name(witness));
         return fmt::format(
             "condemned {}, incarnation {}: {} for {}, reported by {}{}{}", name(condemned.member),
             condemned.incarnation.value,
             condemned.cause == Cause::no_lease ? "owns VMs and was granted no lease"
                                                : "silent on every path",
-            phrase(condemned.silence), listing(witnesses),
+            phrase(condemned.silence), listing(testifiers),
             condemned.cause == Cause::power_off ? "; its fence devices report it off" : "",
             why_held(condemned.hold));
     }
@@ -142,7 +142,7 @@ class Teller {
                                                                  : "will stop enforcing its lease";
         return fmt::format("{} {}", name(set.member), what);
     }
-    std::string operator()(const PowerSeen& seen) const {
+    std::string operator()(const PowerReported& seen) const {
         return fmt::format("{} reports {} {}", seen.device.name, name(seen.member),
                            seen.is_on ? "on" : "off, although it is heard");
     }
@@ -205,20 +205,21 @@ class Teller {
                       : fmt::format("updated the settings of {}", guarded.name);
     }
     std::string operator()(const VmUnguarded& unguarded) const {
-        return fmt::format("{} is no longer guarded{}", name(unguarded.uuid),
-                           unguarded.keeper == nobody
-                               ? ""
-                               : fmt::format("; {} keeps its definition", name(unguarded.keeper)));
+        return fmt::format(
+            "{} is no longer guarded{}", name(unguarded.uuid),
+            unguarded.keep_node == no_member_id
+                ? ""
+                : fmt::format("; {} keeps its definition", name(unguarded.keep_node)));
     }
-    std::string operator()(const VmHandedBack& said) const {
+    std::string operator()(const VmUnguardDone& body) const {
         for (const UnguardedVm& vm : before_.vms.unguarded) {
-            if (vm.index != said.unguarded) continue;
-            return vm.keeper == said.member
-                       ? fmt::format("{} has handed {} back to its hypervisor", name(said.member),
+            if (vm.index != body.unguarded) continue;
+            return vm.keep_node == body.member
+                       ? fmt::format("{} has handed {} back to its hypervisor", name(body.member),
                                      vm.name)
-                       : fmt::format("{} has no definition of {} left", name(said.member), vm.name);
+                       : fmt::format("{} has no definition of {} left", name(body.member), vm.name);
         }
-        return fmt::format("{} reports on a VM that is not guarded", name(said.member));
+        return fmt::format("{} reports on a VM that is not guarded", name(body.member));
     }
     std::string operator()(const NoChange&) const { return "a request changes nothing"; }
     std::string operator()(const UnfencingBegun& begun) const {
@@ -231,21 +232,21 @@ class Teller {
         return fmt::format("the order to restore the storage access of {} has succeeded",
                            name(ended.member));
     }
-    std::string operator()(const VmWanted& wanted) const {
-        if (wanted.wanted == Wanted::stopped)
-            return fmt::format("{} is requested to stop", name(wanted.uuid));
-        const GuardedVm* vm = before_.vms.vm(wanted.uuid);
-        if (vm != nullptr && is_move_under_way(before_, *vm) && wanted.at != vm->at)
+    std::string operator()(const VmTargetSet& request) const {
+        if (request.target_role == TargetRole::stopped)
+            return fmt::format("{} is requested to stop", name(request.uuid));
+        const GuardedVm* vm = before_.vms.vm(request.uuid);
+        if (vm != nullptr && is_move_under_way(before_, *vm) && request.at != vm->at)
             return fmt::format("the move of {} to {} is cancelled", vm->name, name(vm->at));
-        return fmt::format("{} is requested to run{}", name(wanted.uuid),
-                           wanted.at == nobody ? "" : " on " + name(wanted.at));
+        return fmt::format("{} is requested to run{}", name(request.uuid),
+                           request.at == no_member_id ? "" : " on " + name(request.at));
     }
-    std::string operator()(const VmGiven& given) const {
+    std::string operator()(const VmAssigned& given) const {
         return fmt::format("{} belongs to {}, epoch {}", name(given.uuid), name(given.member),
                            given.epoch);
     }
     std::string operator()(const VmReleased& released) const {
-        if (released.migrated_to != nobody)
+        if (released.migrated_to != no_member_id)
             return fmt::format("{} migrated from {} to {}", name(released.uuid),
                                name(released.member), name(released.migrated_to));
         return fmt::format("{} has released {}: {}", name(released.member), name(released.uuid),
@@ -265,7 +266,7 @@ class Teller {
     std::string operator()(const LevelSet& set) const {
         return fmt::format("all members run {} or later; its features are enabled", set.release);
     }
-    std::string operator()(const VmFollowed& followed) const {
+    std::string operator()(const VmRedefined& followed) const {
         if (!followed.name.empty())
             return fmt::format("{} is renamed to {}", name(followed.uuid), followed.name);
         return fmt::format("updated the definition of {} from {}", name(followed.uuid),
@@ -301,11 +302,12 @@ class Teller {
     std::string asked_by(const FenceBegun& begun) const {
         const AgreedMember* member = before_.member(begun.member);
         std::vector<std::string> asked;
-        std::size_t place = 0;
-        if (member == nullptr || begun.level >= member->fence.levels.size()) return "no such level";
-        for (const FencePart& part : member->fence.levels[begun.level]) {
-            if (part.kind == FencePart::Kind::device && place < begun.by.size())
-                asked.push_back(part.device + " by " + name(begun.by[place++]));
+        std::size_t position = 0;
+        if (member == nullptr || begun.fence_level >= member->fence.levels.size())
+            return "no such level";
+        for (const FencePart& part : member->fence.levels[begun.fence_level]) {
+            if (part.kind == FencePart::Kind::device && position < begun.by.size())
+                asked.push_back(part.device + " by " + name(begun.by[position++]));
             else
                 asked.push_back(word(part));
         }

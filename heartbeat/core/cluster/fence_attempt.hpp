@@ -49,11 +49,11 @@ struct FenceTask {
 };
 
 struct FenceAttempt {
-    std::uint64_t index = 0;  ///< of its entry: answers name it
-    std::uint8_t level = 0;   ///< its place in the plan
+    std::uint64_t index = 0;       ///< of its entry: answers name it
+    std::uint8_t fence_level = 0;  ///< its place in the plan
     std::vector<FenceTask> tasks;
     std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
-    bool seen_off = false;          ///< as in FenceBegun
+    bool reported_off = false;      ///< as in FenceBegun
 
     friend bool operator==(const FenceAttempt&, const FenceAttempt&) = default;
 };

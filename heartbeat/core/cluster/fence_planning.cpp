@@ -20,8 +20,9 @@ int probe_rank(const FenceContext& context, MemberId by, MemberId target,
 }
 
 /// How often that fence level has been tried. Below cluster level 3 the state has only the total.
-std::size_t tries_of(const ClusterState& state, const AgreedMember& target, std::size_t level) {
-    if (state.level >= 3) return target.condemnation->tries[level];
+std::size_t tries_of(const ClusterState& state, const AgreedMember& target,
+                     std::size_t fence_level) {
+    if (state.level >= 3) return target.condemnation->tries[fence_level];
     return target.condemnation->attempts;
 }
 
@@ -37,18 +38,19 @@ MemberId choose_executor(const FenceDevice& device, MemberId target, const Fence
                 fit.push_back(executor);
         }
     }
-    return fit.empty() ? nobody : fit[turn % fit.size()];
+    return fit.empty() ? no_member_id : fit[turn % fit.size()];
 }
 
 /// Only a power-off frees the VMs of a node that does not enforce its lease. Any other level would
 /// harm them without freeing them, or never finish.
-bool is_futile(const ClusterState& state, const AgreedMember& target, const FenceLevel& level) {
+bool is_futile(const ClusterState& state, const AgreedMember& target,
+               const FenceLevel& fence_level) {
     if (target.enforcement == Enforcement::on) return false;
     if (target.condemnation->requested_by.empty())
-        return !is_confirmed_by_power(state, {.levels = {level}});
+        return !is_confirmed_by_power(state, {.levels = {fence_level}});
     // An administrator gets any level that finishes, or that at least powers the node off.
-    return has_self_fencing(level) &&
-           std::none_of(level.begin(), level.end(), [&](const FencePart& part) {
+    return has_self_fencing(fence_level) &&
+           std::none_of(fence_level.begin(), fence_level.end(), [&](const FencePart& part) {
                const FenceDevice* device = state.device(part.device);
                return device != nullptr && device->proves == FenceProof::power;
            });
@@ -56,20 +58,20 @@ bool is_futile(const ClusterState& state, const AgreedMember& target, const Fenc
 
 /// Returns nullopt if the level has no device, or if no member can run one of its devices now.
 std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& target,
-                                const FenceContext& context, std::size_t level) {
-    if (is_futile(state, target, target.fence.levels[level])) return std::nullopt;
+                                const FenceContext& context, std::size_t fence_level) {
+    if (is_futile(state, target, target.fence.levels[fence_level])) return std::nullopt;
     FenceBegun begun{.member = target.id,
                      .condemnation = target.condemnation->index,
                      .number = static_cast<std::uint16_t>(target.condemnation->attempts + 1),
-                     .level = static_cast<std::uint8_t>(level),
-                     .seen_off = context.level_off == level};
-    for (const FencePart& part : target.fence.levels[level]) {
+                     .fence_level = static_cast<std::uint8_t>(fence_level),
+                     .reported_off = context.fence_level_off == fence_level};
+    for (const FencePart& part : target.fence.levels[fence_level]) {
         if (part.kind != Kind::device) continue;
         const FenceDevice* device = state.device(part.device);
         if (device == nullptr) return std::nullopt;
         begun.by.push_back(
-            choose_executor(*device, target.id, context, tries_of(state, target, level)));
-        if (begun.by.back() == nobody) return std::nullopt;
+            choose_executor(*device, target.id, context, tries_of(state, target, fence_level)));
+        if (begun.by.back() == no_member_id) return std::nullopt;
     }
     if (begun.by.empty()) return std::nullopt;
     return begun;
@@ -79,9 +81,9 @@ std::optional<FenceBegun> begin(const ClusterState& state, const AgreedMember& t
 std::optional<FenceBegun> begin_at(const ClusterState& state, const AgreedMember& target,
                                    const FenceContext& context, std::size_t first) {
     const bool is_held = target.condemnation->hold != Hold::none;
-    for (std::size_t level = first; level < target.fence.levels.size(); ++level) {
-        if (is_held && context.level_off != level) continue;
-        if (auto begun = begin(state, target, context, level)) return begun;
+    for (std::size_t fence_level = first; fence_level < target.fence.levels.size(); ++fence_level) {
+        if (is_held && context.fence_level_off != fence_level) continue;
+        if (auto begun = begin(state, target, context, fence_level)) return begun;
     }
     return std::nullopt;
 }
@@ -103,8 +105,9 @@ bool is_stuck(const ClusterState& state, const FenceAttempt& attempt,
 }
 
 int rounds_of(const AgreedMember& target) {
-    const auto active = std::count_if(target.fence.levels.begin(), target.fence.levels.end(),
-                                      [](const FenceLevel& level) { return has_device(level); });
+    const auto active =
+        std::count_if(target.fence.levels.begin(), target.fence.levels.end(),
+                      [](const FenceLevel& fence_level) { return has_device(fence_level); });
     return active == 0 ? 1 : static_cast<int>(target.condemnation->attempts / active);
 }
 
@@ -156,21 +159,21 @@ std::optional<FenceBegun> next_fence(const ClusterState& state, const AgreedMemb
         // The delay prevents a fence race, so it does not apply to an administrator's request.
         const bool waits_longer = waits.condemned < target.fence.delay;
         if (waits_longer && condemnation.requested_by.empty()) return std::nullopt;
-        return begin_at(state, target, context, context.level_off.value_or(0));
+        return begin_at(state, target, context, context.fence_level_off.value_or(0));
     }
     const FenceAttempt& attempt = *condemnation.attempt;
     // Only self-fencing is left of the level, and it cannot count: the watchdog is missing or
     // untrusted.
     const bool is_void = !awaits_device(attempt) && !can_self_fence(target);
     if (is_void || has_failed(attempt) || is_complete(attempt)) {
-        if (auto next = begin_at(state, target, context, attempt.level + std::size_t{1}))
+        if (auto next = begin_at(state, target, context, attempt.fence_level + std::size_t{1}))
             return next;
         if (waits.ended < fence_pause(rounds_of(target))) return std::nullopt;
         return begin_at(state, target, context, 0);
     }
     if (!is_stuck(state, attempt, context.executors, waits.begun)) return std::nullopt;
     // Retry the same level. If no member can run it any more, start from the first.
-    if (auto again = begin_at(state, target, context, attempt.level)) return again;
+    if (auto again = begin_at(state, target, context, attempt.fence_level)) return again;
     return begin_at(state, target, context, 0);
 }
 

@@ -25,11 +25,12 @@ bool is_valid_executor(const ClusterState& state, const FenceDevice& device, Mem
 }
 
 /// The level's parts as tasks, with the member that runs each device; nullopt if they do not match.
-std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state, const FenceLevel& level,
+std::optional<std::vector<FenceTask>> tasks_of(const ClusterState& state,
+                                               const FenceLevel& fence_level,
                                                const FenceBegun& begun) {
     std::vector<FenceTask> tasks;
     std::size_t asked = 0;
-    for (const FencePart& part : level) {
+    for (const FencePart& part : fence_level) {
         FenceTask task{.part = part};
         if (part.kind == Kind::device) {
             const FenceDevice* device = state.device(part.device);
@@ -92,8 +93,8 @@ Condemnation* find_condemnation(ClusterState& state, MemberId member, std::uint6
 }
 
 bool uses_device(const FencePlan& plan, const std::string& device) {
-    return std::ranges::any_of(plan.levels, [&](const FenceLevel& level) {
-        return std::ranges::count(level, device, &FencePart::device) > 0;
+    return std::ranges::any_of(plan.levels, [&](const FenceLevel& fence_level) {
+        return std::ranges::count(fence_level, device, &FencePart::device) > 0;
     });
 }
 
@@ -121,17 +122,17 @@ void keep_open_orders(const ClusterState& state, AgreedMember& member) {
 // ---- Configuration ------------------------------------------------------------------------------
 
 EntryRefusal set_device(ClusterState& state, const FenceDeviceSet& set) {
-    const auto place = std::lower_bound(
+    const auto position = std::lower_bound(
         state.devices.begin(), state.devices.end(), set.device.name,
         [](const FenceDevice& device, const std::string& name) { return device.name < name; });
-    if (place != state.devices.end() && place->name == set.device.name) {
-        if (*place == set.device) return Refusal::already;
-        *place = set.device;
-        for (AgreedMember& member : state.members) std::erase(member.said_on, set.device.name);
+    if (position != state.devices.end() && position->name == set.device.name) {
+        if (*position == set.device) return Refusal::already;
+        *position = set.device;
+        for (AgreedMember& member : state.members) std::erase(member.reported_on, set.device.name);
         return Refusal::none;
     }
     if (state.devices.size() >= limits_at(state.level).fence_devices) return Refusal::no_room;
-    state.devices.insert(place, set.device);
+    state.devices.insert(position, set.device);
     return Refusal::none;
 }
 
@@ -159,7 +160,8 @@ EntryRefusal set_plan(ClusterState& state, const FencePlanSet& set) {
     if (!is_confirmed_by_devices(set.plan) && owns_one_that_keeps_running(state, set.member))
         return Refusal::unconfirmed;
     member->fence = set.plan;
-    std::erase_if(member->said_on, [&](const auto& name) { return !uses_device(set.plan, name); });
+    std::erase_if(member->reported_on,
+                  [&](const auto& name) { return !uses_device(set.plan, name); });
     return Refusal::none;
 }
 
@@ -178,10 +180,10 @@ void forget_in_devices(ClusterState& state, MemberId gone) {
 }
 
 bool has_reported_on(const AgreedMember& member, const std::string& device) {
-    return std::ranges::count(member.said_on, device) > 0;
+    return std::ranges::count(member.reported_on, device) > 0;
 }
 
-EntryRefusal record_power(ClusterState& state, const PowerSeen& seen) {
+EntryRefusal record_power(ClusterState& state, const PowerReported& seen) {
     AgreedMember* member = state.member(seen.member);
     if (member == nullptr) return Refusal::no_member;
     if (member->boot_tag == 0 || member->incarnation != seen.incarnation)
@@ -193,9 +195,9 @@ EntryRefusal record_power(ClusterState& state, const PowerSeen& seen) {
         return Refusal::no_device;
     if (has_reported_on(*member, name) == seen.is_on) return Refusal::already;
     if (seen.is_on)
-        member->said_on.insert(std::ranges::lower_bound(member->said_on, name), name);
+        member->reported_on.insert(std::ranges::lower_bound(member->reported_on, name), name);
     else
-        std::erase(member->said_on, name);
+        std::erase(member->reported_on, name);
     return Refusal::none;
 }
 
@@ -214,7 +216,7 @@ bool is_counted(const ClusterState& state, const Condemnation& condemnation) {
     const auto is_it = [&](const RecentFence& fence) {
         return fence.condemnation == condemnation.index;
     };
-    return !condemnation.attempt->seen_off ||
+    return !condemnation.attempt->reported_off ||
            std::any_of(state.fences.begin(), state.fences.end(), is_it);
 }
 
@@ -240,29 +242,29 @@ EntryRefusal begin_fence(ClusterState& state, const FenceBegun& begun) {
         !(is_manual && state.level >= 3))
         return Refusal::in_maintenance;
     if (current->receipt != Receipt::none) return Refusal::already;
-    if (current->hold != Hold::none && !begun.seen_off) return Refusal::storm;
+    if (current->hold != Hold::none && !begun.reported_off) return Refusal::storm;
     if (begun.number != current->attempts + 1) return Refusal::no_attempt;
     if (current->attempts == std::numeric_limits<std::uint16_t>::max()) return Refusal::no_room;
-    if (!current->hold_lifted && !is_manual && !begun.seen_off &&
+    if (!current->hold_lifted && !is_manual && !begun.reported_off &&
         is_storm_active(state, current->index, begun.wall_seconds, begun.last_fence_age))
         return Refusal::storm;
     const FencePlan& plan = state.member(begun.member)->fence;
-    if (begun.level >= plan.levels.size()) return Refusal::malformed;
-    auto tasks = tasks_of(state, plan.levels[begun.level], begun);
+    if (begun.fence_level >= plan.levels.size()) return Refusal::malformed;
+    auto tasks = tasks_of(state, plan.levels[begun.fence_level], begun);
     if (!tasks) return Refusal::not_fit;
-    if (begun.seen_off && !switches_power(*tasks)) return Refusal::malformed;
-    if (!is_manual && !begun.seen_off && !is_counted(state, *current)) {
+    if (begun.reported_off && !switches_power(*tasks)) return Refusal::malformed;
+    if (!is_manual && !begun.reported_off && !is_counted(state, *current)) {
         state.fences.push_back({current->index, begun.member, begun.wall_seconds});
         keep_newest(state.fences, recent_fences_max);
     }
-    if (state.level >= 3) ++current->tries[begun.level];
+    if (state.level >= 3) ++current->tries[begun.fence_level];
     if (state.level >= 3 && current->attempt) abandon_orders(state, *current);
     ++current->attempts;
     current->attempt = FenceAttempt{.index = state.index,
-                                    .level = begun.level,
+                                    .fence_level = begun.fence_level,
                                     .tasks = std::move(*tasks),
                                     .wall_seconds = begun.wall_seconds,
-                                    .seen_off = begun.seen_off};
+                                    .reported_off = begun.reported_off};
     return Refusal::none;
 }
 
@@ -288,8 +290,8 @@ bool record_self_fence(const ClusterState& state, const AgreedMember& member,
                        Condemnation& condemnation) {
     const auto& levels = member.fence.levels;
     const bool enough =
-        levels.empty() || std::any_of(levels.begin(), levels.end(), [](auto& level) {
-            return level.size() == 1 && has_self_fencing(level);
+        levels.empty() || std::any_of(levels.begin(), levels.end(), [](auto& fence_level) {
+            return fence_level.size() == 1 && has_self_fencing(fence_level);
         });
     if (enough) {
         condemnation.receipt = Receipt::self_fence_elapsed;

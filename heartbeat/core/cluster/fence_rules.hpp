@@ -24,7 +24,7 @@ void forget_in_devices(ClusterState& state, MemberId gone);
 
 /// Accepted for the member's present boot, and for a power device of its plan that is unchanged.
 /// A new boot, a change of the device and a plan without it each void an "on".
-EntryRefusal record_power(ClusterState& state, const PowerSeen& seen);
+EntryRefusal record_power(ClusterState& state, const PowerReported& seen);
 bool has_reported_on(const AgreedMember& member, const std::string& device);
 
 // ---- Attempts -----------------------------------------------------------------------------------

@@ -19,7 +19,7 @@ std::string name_of(const ClusterState& state, MemberId id) {
     return member == nullptr ? fmt::format("member {}", id.value) : member->name;
 }
 
-std::string told(const ClusterState& state, const FenceTask& task) {
+std::string describe_task(const ClusterState& state, const FenceTask& task) {
     std::string what = word(task.part);
     switch (task.part.kind) {
         case Kind::device: break;
@@ -93,7 +93,7 @@ std::string fence_headline(const ClusterState& state, const AgreedMember& member
     if (!stands.attempt) return why_nothing(state, member);
     std::string all;
     for (const FenceTask& task : stands.attempt->tasks)
-        all += (all.empty() ? "" : "; ") + told(state, task);
+        all += (all.empty() ? "" : "; ") + describe_task(state, task);
     return all;
 }
 
@@ -135,10 +135,10 @@ std::optional<Explanation> explain_fence(const ClusterState& state, const Agreed
         told_of.claim = headline;
     } else {
         told_of.claim = fmt::format("fencing attempt {}, level {} of {}", stands.attempts,
-                                    stands.attempt->level + 1,
+                                    stands.attempt->fence_level + 1,
                                     std::max<std::size_t>(member.fence.levels.size(), 1));
         for (const FenceTask& task : stands.attempt->tasks)
-            told_of.because.push_back(Explanation{.claim = told(state, task)});
+            told_of.because.push_back(Explanation{.claim = describe_task(state, task)});
         if (has_ended_in_failure(*stands.attempt))
             told_of.would_have_changed_it.push_back(
                 "a heartbeat from it, since no fence device is running now");

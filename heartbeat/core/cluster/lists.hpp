@@ -14,8 +14,8 @@ void keep_newest(List& list, std::size_t most) {
 
 template <typename List, typename Matches>
 auto* find_in(List& list, Matches matches) {
-    const auto place = std::find_if(list.begin(), list.end(), matches);
-    return place == list.end() ? nullptr : &*place;
+    const auto position = std::find_if(list.begin(), list.end(), matches);
+    return position == list.end() ? nullptr : &*position;
 }
 
 }  // namespace inquest

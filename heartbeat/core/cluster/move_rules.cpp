@@ -9,9 +9,9 @@ namespace inquest {
 namespace {
 
 void end_move(GuardedVm& vm, FailedMove::Cause cause, std::string why) {
-    vm.failed_move = FailedMove{std::exchange(vm.at, nobody), cause, std::move(why)};
+    vm.failed_move = FailedMove{std::exchange(vm.at, no_member_id), cause, std::move(why)};
     vm.move = {};
-    if (vm.home == vm.owner->member) vm.home = nobody;
+    if (vm.home == vm.owner->member) vm.home = no_member_id;
 }
 
 }  // namespace
@@ -22,9 +22,9 @@ bool is_move_under_way(const ClusterState& state, const GuardedVm& vm) {
     return state.level >= 3 && owner != nullptr && !owner->condemnation;
 }
 
-EntryRefusal change_move(GuardedVm& vm, const VmWanted& entry) {
+EntryRefusal change_move(GuardedVm& vm, const VmTargetSet& entry) {
     const VmMove before = vm.move;
-    if (entry.at == nobody || entry.at == vm.owner->member)
+    if (entry.at == no_member_id || entry.at == vm.owner->member)
         vm.move.is_cancelled = true;
     else if (entry.at == vm.at && !vm.move.is_cancelled)
         vm.move.is_live_only = entry.is_live_only;
@@ -38,7 +38,7 @@ EntryRefusal fail_move(ClusterState& state, const VmMoveFailed& entry) {
     if (vm == nullptr) return EntryRefusal::no_vm;
     if (!is_from_owner(*vm, entry)) return EntryRefusal::not_owner;
     if (entry.why.size() > vm_failure_why_bytes_max) return EntryRefusal::malformed;
-    if (vm->at == nobody || vm->move.index != entry.move) return EntryRefusal::already;
+    if (vm->at == no_member_id || vm->move.index != entry.move) return EntryRefusal::already;
     end_move(*vm, entry.cause, entry.why);
     return EntryRefusal::none;
 }
@@ -49,7 +49,7 @@ void end_moves_to(ClusterState& state, const AgreedMember& member) {
         if (vm.at != member.id) continue;
         if (state.level >= 3 && vm.owner)
             end_move(vm, FailedMove::Cause::error, member.name + " was lost");
-        vm.at = nobody;
+        vm.at = no_member_id;
     }
 }
 

@@ -42,7 +42,7 @@ EntryRefusal set_enforcement(ClusterState& state, const EnforcementSet& set) {
     if (set.enforcement == Enforcement::on && !member->self_fencing)
         return Refusal::no_self_fencing;
     const bool is_late =
-        member->enforcement == Enforcement::off && set.enforcement == Enforcement::unsure;
+        member->enforcement == Enforcement::off && set.enforcement == Enforcement::unknown;
     if (member->enforcement == set.enforcement || is_late) return Refusal::already;
     member->enforcement = set.enforcement;
     return Refusal::none;
@@ -51,7 +51,7 @@ EntryRefusal set_enforcement(ClusterState& state, const EnforcementSet& set) {
 void follow_arming(ClusterState& state) {
     state.armed_index = state.index;
     for (AgreedMember& member : state.members) {
-        if (member.enforcement == Enforcement::off) member.enforcement = Enforcement::unsure;
+        if (member.enforcement == Enforcement::off) member.enforcement = Enforcement::unknown;
     }
 }
 

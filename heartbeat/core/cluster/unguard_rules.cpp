@@ -12,10 +12,10 @@ bool has_hypervisor(const AgreedMember& member) {
     return member.standing == AgreedMember::Standing::joined && member.role != Role::witness;
 }
 
-EntryRefusal check_keeper(const ClusterState& state, const GuardedVm& vm, MemberId id) {
-    const AgreedMember* keeper = state.member(id);
-    if (keeper == nullptr) return EntryRefusal::no_member;
-    if (!has_hypervisor(*keeper)) return EntryRefusal::not_allowed;
+EntryRefusal check_keep_node(const ClusterState& state, const GuardedVm& vm, MemberId id) {
+    const AgreedMember* keep_node = state.member(id);
+    if (keep_node == nullptr) return EntryRefusal::no_member;
+    if (!has_hypervisor(*keep_node)) return EntryRefusal::not_allowed;
     if (is_owned(state, vm) && vm.owner->member != id) return EntryRefusal::owned;
     if (may_be_migrating(state, vm)) return EntryRefusal::owned;
     const bool has_drifted = vm.drift.what != VmDrift::What::none;
@@ -26,9 +26,10 @@ EntryRefusal check_keeper(const ClusterState& state, const GuardedVm& vm, Member
                                                         : EntryRefusal::no_room;
 }
 
-UnguardedVm unguarded(const ClusterState& state, const GuardedVm& vm, MemberId keeper) {
-    UnguardedVm record{.uuid = vm.uuid, .name = vm.name, .index = state.index, .keeper = keeper};
-    if (vm.drift.member != keeper) record.definition = vm.settings.definition;
+UnguardedVm unguarded(const ClusterState& state, const GuardedVm& vm, MemberId keep_node) {
+    UnguardedVm record{
+        .uuid = vm.uuid, .name = vm.name, .index = state.index, .keep_node = keep_node};
+    if (vm.drift.member != keep_node) record.definition = vm.settings.definition;
     for (const AgreedMember& member : state.members) {
         if (has_hypervisor(member)) record.pending.push_back(member.id);
     }
@@ -37,38 +38,38 @@ UnguardedVm unguarded(const ClusterState& state, const GuardedVm& vm, MemberId k
 
 void strike(GuardedVms& vms, UnguardedVm& vm, MemberId member) {
     std::erase(vm.pending, member);
-    if (member == vm.keeper) vm.definition = {};
+    if (member == vm.keep_node) vm.definition = {};
     if (vm.pending.empty())
         vms.unguarded.erase(vms.unguarded.begin() + (&vm - vms.unguarded.data()));
 }
 
 }  // namespace
 
-EntryRefusal unguard(ClusterState& state, const VmUnguarded& said) {
+EntryRefusal unguard(ClusterState& state, const VmUnguarded& entry) {
     GuardedVms& vms = state.vms;
-    const GuardedVm* vm = vms.vm(said.uuid);
+    const GuardedVm* vm = vms.vm(entry.uuid);
     if (vm == nullptr) return EntryRefusal::no_vm;
     if (is_owned(state, *vm)) {
         const AgreedMember* owner = state.member(vm->owner->member);
-        const bool says_so = owner != nullptr && owner->id == said.owner &&
+        const bool says_so = owner != nullptr && owner->id == entry.owner &&
                              owner->incarnation == vm->owner->incarnation && !owner->condemnation;
         if (!says_so) return EntryRefusal::owned;
     }
-    if (said.keeper != nobody) {
-        const EntryRefusal refusal = check_keeper(state, *vm, said.keeper);
+    if (entry.keep_node != no_member_id) {
+        const EntryRefusal refusal = check_keep_node(state, *vm, entry.keep_node);
         if (refusal != EntryRefusal::none) return refusal;
-        vms.unguarded.push_back(unguarded(state, *vm, said.keeper));
+        vms.unguarded.push_back(unguarded(state, *vm, entry.keep_node));
     }
     vms.list.erase(vms.list.begin() + (vm - vms.list.data()));
     return EntryRefusal::none;
 }
 
-EntryRefusal hand_back(ClusterState& state, const VmHandedBack& said) {
+EntryRefusal finish_unguard(ClusterState& state, const VmUnguardDone& entry) {
     UnguardedVm* vm = find_in(state.vms.unguarded, [&](const UnguardedVm& each) {
-        return each.uuid == said.uuid && each.index == said.unguarded;
+        return each.uuid == entry.uuid && each.index == entry.unguarded;
     });
-    if (vm == nullptr || !is_pending(*vm, said.member)) return EntryRefusal::already;
-    strike(state.vms, *vm, said.member);
+    if (vm == nullptr || !is_pending(*vm, entry.member)) return EntryRefusal::already;
+    strike(state.vms, *vm, entry.member);
     return EntryRefusal::none;
 }
 
@@ -77,7 +78,7 @@ void forget_in_unguarded(GuardedVms& vms, MemberId gone) {
 }
 
 bool may_be_migrating(const ClusterState& state, const GuardedVm& vm) {
-    return is_owned(state, vm) && vm.at != nobody && vm.at != vm.owner->member;
+    return is_owned(state, vm) && vm.at != no_member_id && vm.at != vm.owner->member;
 }
 
 bool is_pending(const UnguardedVm& vm, MemberId member) {

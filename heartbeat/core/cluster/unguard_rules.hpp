@@ -9,8 +9,8 @@
 namespace inquest {
 
 /// While a boot owns the VM, only that boot may ask, and only its node may keep the VM.
-EntryRefusal unguard(ClusterState& state, const VmUnguarded& said);
-EntryRefusal hand_back(ClusterState& state, const VmHandedBack& said);
+EntryRefusal unguard(ClusterState& state, const VmUnguarded& entry);
+EntryRefusal finish_unguard(ClusterState& state, const VmUnguardDone& entry);
 
 /// Drops a removed member from the pending nodes of each unguarded VM.
 void forget_in_unguarded(GuardedVms& vms, MemberId gone);

@@ -39,15 +39,15 @@ VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named) {
 }
 
 std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
-                                                      const VmGuarded& wanted) {
+                                                      const VmGuarded& request) {
     auto part_of_text =
-        wanted.keeps_definition ? std::nullopt : next_part(vms, wanted.settings.definition);
+        request.keeps_definition ? std::nullopt : next_part(vms, request.settings.definition);
     if (part_of_text) return std::move(*part_of_text);
-    const VmAnnex annex{wanted.settings.disks, wanted.settings.options};
+    const VmAnnex annex{request.settings.disks, request.settings.options};
     // An entry has room for a long name or for the disks.
-    const bool is_crowded = wanted.name.size() > name_bytes_max && !annex.disks.empty();
-    if (!annex.is_needed() && !is_crowded) return wanted;
-    VmGuarded entry = wanted;
+    const bool is_crowded = request.name.size() > name_bytes_max && !annex.disks.empty();
+    if (!annex.is_needed() && !is_crowded) return request;
+    VmGuarded entry = request;
     entry.settings.disks.clear();
     entry.settings.options.clear();
     entry.annex = VmDefinition(annex_text(annex));
@@ -55,12 +55,12 @@ std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
     return entry;
 }
 
-std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
-                                                        const VmFollowed& wanted) {
-    if (auto part = next_part(vms, wanted.definition)) return std::move(*part);
-    const VmAnnex annex{wanted.disks, {}};
-    if (!annex.is_needed()) return wanted;
-    VmFollowed entry = wanted;
+std::variant<DefinitionPart, VmRedefined> next_to_redefine(const GuardedVms& vms,
+                                                           const VmRedefined& request) {
+    if (auto part = next_part(vms, request.definition)) return std::move(*part);
+    const VmAnnex annex{request.disks, {}};
+    if (!annex.is_needed()) return request;
+    VmRedefined entry = request;
     entry.disks.clear();
     entry.annex = VmDefinition(annex_text(annex));
     if (auto part = next_part(vms, *entry.annex)) return std::move(*part);

@@ -47,38 +47,38 @@ struct VmGuarded {
 /// Stops guarding a VM. If its owner proposes this, the VM keeps running unguarded.
 struct VmUnguarded {
     VmUuid uuid{};
-    MemberId owner = nobody;  ///< the proposer; nobody: the VM has no owner
+    MemberId owner = no_member_id;  ///< the proposer; nobody: the VM has no owner
     /// The one node that keeps a definition of it; nobody: every node keeps what it has.
-    MemberId keeper = nobody;
+    MemberId keep_node = no_member_id;
 
     friend bool operator==(const VmUnguarded&, const VmUnguarded&) = default;
 };
 
 /// That node has cleaned up its definition of an unguarded VM (UnguardedVm).
-struct VmHandedBack {
+struct VmUnguardDone {
     VmUuid uuid{};
     std::uint64_t unguarded = 0;  ///< the index of that entry
     MemberId member;
 
-    friend bool operator==(const VmHandedBack&, const VmHandedBack&) = default;
+    friend bool operator==(const VmUnguardDone&, const VmUnguardDone&) = default;
 };
 
-struct VmWanted {
+struct VmTargetSet {
     VmUuid uuid{};
-    Wanted wanted = Wanted::running;
-    MemberId at = nobody;  ///< the target node; nobody: any node
+    TargetRole target_role = TargetRole::running;
+    MemberId at = no_member_id;  ///< the target node; nobody: any node
     /// An administrator's override: start from the stored definition although the VM has drifted.
     bool from_agreed = false;
     /// A drain or a shutdown moves the VM only while it should still run on this owner, so that it
-    /// never undoes a stop. `nobody`: no such condition.
-    MemberId from = nobody;
+    /// never undoes a stop. `no_member_id`: no such condition.
+    MemberId from = no_member_id;
     bool is_live_only = false;  ///< as in VmMove
 
-    friend bool operator==(const VmWanted&, const VmWanted&) = default;
+    friend bool operator==(const VmTargetSet&, const VmTargetSet&) = default;
 };
 
 /// Makes that boot of a member the VM's only owner.
-struct VmGiven {
+struct VmAssigned {
     VmUuid uuid{};
     MemberId member;
     Incarnation incarnation;
@@ -86,7 +86,7 @@ struct VmGiven {
     /// The VM is on that member already, so maintenance mode and `allowed` do not apply.
     bool has_copy = false;
 
-    friend bool operator==(const VmGiven&, const VmGiven&) = default;
+    friend bool operator==(const VmAssigned&, const VmAssigned&) = default;
 };
 
 /// The owner reports that the VM's process is gone and its last write is done. It has recorded that
@@ -96,8 +96,8 @@ struct VmReleased {
     MemberId member;
     Incarnation incarnation;
     std::uint64_t epoch = 0;
-    std::string how{};              ///< GuardedVm::last_stop, from level 1 on
-    MemberId migrated_to = nobody;  ///< as in VmArrival; nobody: the VM has stopped
+    std::string how{};                    ///< GuardedVm::last_stop, from level 1 on
+    MemberId migrated_to = no_member_id;  ///< as in VmArrival; nobody: the VM has stopped
     bool is_paused = false;
 
     friend bool operator==(const VmReleased&, const VmReleased&) = default;
@@ -138,7 +138,7 @@ struct VmFailed {
 
 /// The owner reports a changed definition, which later starts use. The definition's parts precede
 /// this entry. The administrator's settings (VmGuarded) stay.
-struct VmFollowed {
+struct VmRedefined {
     VmUuid uuid{};
     MemberId member;
     Incarnation incarnation;
@@ -150,7 +150,7 @@ struct VmFollowed {
     std::optional<VmDefinition> annex{};  ///< names the text that has `disks`
     std::string name{};                   ///< its new name; empty: unchanged
 
-    friend bool operator==(const VmFollowed&, const VmFollowed&) = default;
+    friend bool operator==(const VmRedefined&, const VmRedefined&) = default;
 };
 
 /// The owner reports that other nodes cannot start the VM with its current disks, or can again.
@@ -173,9 +173,9 @@ VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named);
 /// annex if it needs one, and then `wanted` itself. Call it until the state shows the VM. Pre: the
 /// definition has its text.
 std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
-                                                      const VmGuarded& wanted);
+                                                      const VmGuarded& request);
 /// The same for a changed definition.
-std::variant<DefinitionPart, VmFollowed> next_to_follow(const GuardedVms& vms,
-                                                        const VmFollowed& wanted);
+std::variant<DefinitionPart, VmRedefined> next_to_redefine(const GuardedVms& vms,
+                                                           const VmRedefined& request);
 
 }  // namespace inquest

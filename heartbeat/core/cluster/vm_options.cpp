@@ -21,9 +21,9 @@ void set_option(VmSettings& settings, std::string_view name, std::string_view va
     std::vector<VmOption>& options = settings.options;
     std::erase_if(options, [&](const VmOption& option) { return option.name == name; });
     if (value.empty()) return;
-    const auto place = std::find_if(options.begin(), options.end(),
-                                    [&](const VmOption& option) { return option.name > name; });
-    options.insert(place, {std::string(name), std::string(value)});
+    const auto position = std::find_if(options.begin(), options.end(),
+                                       [&](const VmOption& option) { return option.name > name; });
+    options.insert(position, {std::string(name), std::string(value)});
 }
 
 }  // namespace

@@ -111,10 +111,10 @@ Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarna
     ++vm.epoch;
     vm.is_released = false;
     vm.is_started_by_hand = false;
-    vm.at = nobody;
+    vm.at = no_member_id;
     vm.move = {};
     vm.failed_move.reset();
-    if (vm.home == id) vm.home = nobody;
+    if (vm.home == id) vm.home = no_member_id;
     return Refusal::none;
 }
 
@@ -122,8 +122,8 @@ Refusal own(ClusterState& state, GuardedVm& vm, MemberId id, Incarnation incarna
 /// move from a node that is not in maintenance mode is permanent.
 MemberId home_of(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
-    if (owner == nullptr || owner->maintenance == Maintenance::off) return nobody;
-    return vm.home == nobody ? owner->id : vm.home;
+    if (owner == nullptr || owner->maintenance == Maintenance::off) return no_member_id;
+    return vm.home == no_member_id ? owner->id : vm.home;
 }
 
 bool is_owner_condemned(const ClusterState& state, const GuardedVm& vm) {
@@ -134,7 +134,7 @@ bool is_owner_condemned(const ClusterState& state, const GuardedVm& vm) {
 /// A VM without an owner may already run on a node. That node reports it, and becomes its owner.
 Refusal adopt(ClusterState& state, GuardedVm& vm, const VmGuarded::Running& running) {
     const Refusal refusal = own(state, vm, running.member, running.incarnation);
-    if (refusal == Refusal::none) vm.wanted = Wanted::running;
+    if (refusal == Refusal::none) vm.target_role = TargetRole::running;
     vm.arrival.reset();
     return refusal;
 }
@@ -229,8 +229,8 @@ void clear_fenced_ownerships(ClusterState& state, MemberId member) {
 
 bool is_confirmed_by_devices(const FencePlan& plan) {
     return !plan.levels.empty() &&
-           std::all_of(plan.levels.begin(), plan.levels.end(), [](const auto& level) {
-               return !has_self_fencing(level) && has_device(level);
+           std::all_of(plan.levels.begin(), plan.levels.end(), [](const auto& fence_level) {
+               return !has_self_fencing(fence_level) && has_device(fence_level);
            });
 }
 
@@ -240,8 +240,8 @@ bool is_confirmed_by_power(const ClusterState& state, const FencePlan& plan) {
         return device != nullptr && device->proves == FenceProof::power;
     };
     return is_confirmed_by_devices(plan) &&
-           std::all_of(plan.levels.begin(), plan.levels.end(), [&](const FenceLevel& level) {
-               return std::any_of(level.begin(), level.end(), switches_power);
+           std::all_of(plan.levels.begin(), plan.levels.end(), [&](const FenceLevel& fence_level) {
+               return std::any_of(fence_level.begin(), fence_level.end(), switches_power);
            });
 }
 
@@ -275,8 +275,8 @@ EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberI
     if (vm.settings.on_isolation == OnIsolation::keep_running &&
         !is_confirmed_by_devices(member->fence))
         return Refusal::unconfirmed;
-    const bool can_follow = vm.drift.what == VmDrift::What::none || vm.drift.member == id;
-    return can_follow ? Refusal::none : Refusal::drifted;
+    const bool reaches_disks = vm.drift.what == VmDrift::What::none || vm.drift.member == id;
+    return reaches_disks ? Refusal::none : Refusal::drifted;
 }
 
 /// A first part starts or restarts the transfer. The oldest unfinished one is evicted if needed.
@@ -316,13 +316,13 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
     GuardedVm* vm = vms.vm(entry.uuid);
     if (vm == nullptr) {
         if (vms.list.size() >= limits_at(state.level).vms) return Refusal::no_room;
-        const auto place =
+        const auto position =
             std::find_if(vms.list.begin(), vms.list.end(),
                          [&](const GuardedVm& other) { return other.uuid > entry.uuid; });
         GuardedVm added;
         added.uuid = entry.uuid;
         added.name = entry.name;
-        vm = &*vms.list.insert(place, std::move(added));
+        vm = &*vms.list.insert(position, std::move(added));
         std::erase_if(vms.unguarded,
                       [&](const UnguardedVm& old) { return old.uuid == entry.uuid; });
     }
@@ -341,51 +341,51 @@ EntryRefusal guard(ClusterState& state, const VmGuarded& entry) {
     return adopts ? adopt(state, *vm, *entry.running) : Refusal::none;
 }
 
-EntryRefusal want(ClusterState& state, const VmWanted& entry) {
+EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry) {
     GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
-    if (entry.from != nobody) {
-        if (vm->wanted != Wanted::running) return Refusal::not_wanted;
+    if (entry.from != no_member_id) {
+        if (vm->target_role != TargetRole::running) return Refusal::target_stopped;
         if (!is_owned(state, *vm) || vm->owner->member != entry.from) return Refusal::not_owner;
     }
-    if (entry.wanted == Wanted::running && is_move_under_way(state, *vm))
+    if (entry.target_role == TargetRole::running && is_move_under_way(state, *vm))
         return change_move(*vm, entry);
     const bool had_drifted = vm->drift.what != VmDrift::What::none;
     // Without the drift mark, a storage cut could free a VM that still runs on other disks.
     if (entry.from_agreed && had_drifted && is_owner_condemned(state, *vm)) return Refusal::owned;
     if (entry.from_agreed) vm->drift = {};
     const bool is_there = is_owned(state, *vm) && vm->owner->member == entry.at;
-    if (entry.at != nobody && !is_there) {
-        if (entry.wanted != Wanted::running) return Refusal::malformed;
+    if (entry.at != no_member_id && !is_there) {
+        if (entry.target_role != TargetRole::running) return Refusal::malformed;
         const Refusal refusal = check_owner(state, *vm, entry.at);
         if (refusal != Refusal::none) return refusal;
     }
-    const MemberId at = is_there ? nobody : entry.at;
-    const bool is_retry = entry.wanted == Wanted::running &&
+    const MemberId at = is_there ? no_member_id : entry.at;
+    const bool is_retry = entry.target_role == TargetRole::running &&
                           (!vm->failures.empty() || (entry.from_agreed && had_drifted));
     const bool is_by_hand =
-        state.level >= 3 && entry.wanted == Wanted::running && !is_owned(state, *vm);
-    const bool is_same = vm->wanted == entry.wanted && vm->at == at;
+        state.level >= 3 && entry.target_role == TargetRole::running && !is_owned(state, *vm);
+    const bool is_same = vm->target_role == entry.target_role && vm->at == at;
     if (is_same && !is_retry && vm->is_started_by_hand == is_by_hand) return Refusal::already;
     vm->is_started_by_hand = is_by_hand;
     vm->failed_move.reset();
     vm->move =
-        state.level >= 3 && at != nobody ? VmMove{state.index, entry.is_live_only} : VmMove{};
-    vm->wanted = entry.wanted;
+        state.level >= 3 && at != no_member_id ? VmMove{state.index, entry.is_live_only} : VmMove{};
+    vm->target_role = entry.target_role;
     vm->at = at;
     vm->last_stop.clear();
-    if (at != nobody) vm->home = home_of(state, *vm);
+    if (at != no_member_id) vm->home = home_of(state, *vm);
     // A start request clears the failures, like a resource cleanup.
-    if (entry.wanted == Wanted::running) vm->failures.clear();
+    if (entry.target_role == TargetRole::running) vm->failures.clear();
     return Refusal::none;
 }
 
-EntryRefusal give(ClusterState& state, const VmGiven& entry) {
+EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry) {
     GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
     if (is_owned(state, *vm)) return Refusal::owned;
     if (entry.epoch != vm->epoch + 1) return Refusal::old_epoch;
-    if (vm->wanted != Wanted::running) return Refusal::not_wanted;
+    if (vm->target_role != TargetRole::running) return Refusal::target_stopped;
     if (vm->arrival && (vm->arrival->member != entry.member || vm->arrival->epoch != vm->epoch))
         vm->arrival.reset();
     return own(state, *vm, entry.member, entry.incarnation,
@@ -401,9 +401,9 @@ EntryRefusal release(ClusterState& state, const VmReleased& entry) {
     vm->last_stop = entry.how;
     vm->is_released = state.level >= 3;
     vm->arrival.reset();
-    if (entry.migrated_to != nobody)
+    if (entry.migrated_to != no_member_id)
         vm->arrival = {entry.migrated_to, entry.epoch, entry.is_paused};
-    if (vm->move.is_cancelled) vm->at = nobody;
+    if (vm->move.is_cancelled) vm->at = no_member_id;
     return Refusal::none;
 }
 
@@ -420,14 +420,14 @@ EntryRefusal record_failure(ClusterState& state, const VmFailed& entry) {
            {entry.what, entry.member, entry.epoch, entry.wall_seconds, entry.why, uses_restart});
     const bool is_switched_off = entry.what == What::shut_down || entry.what == What::destroyed;
     if (is_switched_off && on_shutdown(vm->settings) == OnShutdown::stay_off) {
-        vm->wanted = Wanted::stopped;
-        vm->at = nobody;
+        vm->target_role = TargetRole::stopped;
+        vm->at = no_member_id;
     }
     return Refusal::none;
 }
 
 /// Accepted only for the current epoch. A condemned owner's report comes too late.
-EntryRefusal follow(ClusterState& state, const VmFollowed& entry) {
+EntryRefusal redefine(ClusterState& state, const VmRedefined& entry) {
     GuardedVm* vm = state.vms.vm(entry.uuid);
     if (vm == nullptr) return Refusal::no_vm;
     if (!is_from_owner(*vm, entry)) return Refusal::not_owner;

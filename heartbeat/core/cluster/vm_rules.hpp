@@ -48,7 +48,7 @@ bool owns_one_that_keeps_running(const ClusterState& state, MemberId member);
 /// True if the VM's `--nodes` allow the member.
 bool is_allowed_on(const GuardedVm& vm, MemberId member);
 
-enum class HasCopy : std::uint8_t { no, yes };  ///< as in VmGiven
+enum class HasCopy : std::uint8_t { no, yes };  ///< as in VmAssigned
 
 /// Checks that the member's newest boot may own the VM. It does not check resources.
 EntryRefusal check_owner(const ClusterState& state, const GuardedVm& vm, MemberId member,
@@ -66,13 +66,13 @@ bool is_from_owner(const GuardedVm& vm, const Entry& entry) {
 EntryRefusal take_definition(ClusterState& state, const DefinitionPart& entry);
 /// `on_isolation` cannot change while the VM has an owner, because the owner acts on it.
 EntryRefusal guard(ClusterState& state, const VmGuarded& entry);
-EntryRefusal want(ClusterState& state, const VmWanted& entry);
-EntryRefusal give(ClusterState& state, const VmGiven& entry);
+EntryRefusal set_target(ClusterState& state, const VmTargetSet& entry);
+EntryRefusal assign_owner(ClusterState& state, const VmAssigned& entry);
 /// Also accepted from a condemned or an earlier boot: its report about itself is still true.
 EntryRefusal release(ClusterState& state, const VmReleased& entry);
 EntryRefusal record_failure(ClusterState& state, const VmFailed& entry);
 /// Replaces the stored definition with the owner's. Refused if the owner is condemned.
-EntryRefusal follow(ClusterState& state, const VmFollowed& entry);
+EntryRefusal redefine(ClusterState& state, const VmRedefined& entry);
 EntryRefusal record_drift(ClusterState& state, const VmDrifted& entry);
 
 }  // namespace inquest

@@ -43,7 +43,7 @@ bool shall_run_at(const GuardedVm& vm, MemberId owner) {
         std::any_of(vm.failures.begin(), vm.failures.end(), [&](const VmFailure& failure) {
             return failure.epoch == vm.epoch && is_failed_start(failure.what);
         });
-    return vm.wanted == Wanted::running && (vm.at == nobody || vm.at == owner) &&
+    return vm.target_role == TargetRole::running && (vm.at == no_member_id || vm.at == owner) &&
            !has_not_started && !has_given_up(vm);
 }
 

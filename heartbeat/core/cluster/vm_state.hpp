@@ -61,12 +61,12 @@ constexpr std::string_view word(OnIsolation way) {
 }
 inline constexpr std::size_t ways_on_isolation = word_count<OnIsolation>();
 
-enum class Wanted : std::uint8_t { stopped, running };
+enum class TargetRole : std::uint8_t { stopped, running };
 
-constexpr std::string_view word(Wanted wanted) {
-    switch (wanted) {
-        case Wanted::stopped: return "stopped";
-        case Wanted::running: return "running";
+constexpr std::string_view word(TargetRole role) {
+    switch (role) {
+        case TargetRole::stopped: return "stopped";
+        case TargetRole::running: return "running";
     }
     return "?";
 }
@@ -208,8 +208,8 @@ struct VmDrift {
         unreachable,  ///< it writes disks that other nodes do not reach
     };
     What what = What::none;
-    MemberId member = nobody;  ///< the only node where it starts without an override
-    std::string about;         ///< which disks, for display
+    MemberId member = no_member_id;  ///< the only node where it starts without an override
+    std::string about;               ///< which disks, for display
 
     friend bool operator==(const VmDrift&, const VmDrift&) = default;
 };
@@ -262,9 +262,9 @@ struct GuardedVm {
     VmUuid uuid{};
     std::string name;
     VmSettings settings;
-    Wanted wanted = Wanted::stopped;
-    MemberId at = nobody;    ///< the requested next node; nobody: wherever it fits
-    MemberId home = nobody;  ///< the node to which it returns after maintenance
+    TargetRole target_role = TargetRole::stopped;
+    MemberId at = no_member_id;    ///< the requested next node; nobody: wherever it fits
+    MemberId home = no_member_id;  ///< the node to which it returns after maintenance
     std::optional<VmOwner> owner;
     std::uint64_t epoch = 0;          ///< of the last owner; 0: it never had one
     std::vector<VmFailure> failures;  ///< oldest first
@@ -295,7 +295,7 @@ struct UnguardedVm {
     VmUuid uuid{};
     std::string name;
     std::uint64_t index = 0;  ///< of the entry that unguarded it
-    MemberId keeper;
+    MemberId keep_node;
     /// For the keeper to define. Without a text where the keeper's own is the newest.
     VmDefinition definition;
     std::vector<MemberId> pending;  ///< ascending; nodes that have not reported their part done

@@ -50,8 +50,8 @@ inline constexpr std::size_t answers_max = (members_max - 1 + answer_turns - 1) 
 
 struct Beat {
     MemberId sender;
-    MemberId via = nobody;  ///< the member that relays it; nobody: it came straight
-    PathId path;            ///< the path it travels on
+    MemberId via = no_member_id;  ///< the member that relays it; nobody: it came straight
+    PathId path;                  ///< the path it travels on
     Incarnation incarnation;
     Session session;
     Sequence sequence;

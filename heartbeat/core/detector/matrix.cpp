@@ -38,7 +38,7 @@ bool counts(const Cell& cell, Unheard unheard) {
 }
 
 /// Does the row only bring a newer age to what was claimed before?
-bool repeats(const PeerRow& row, std::size_t paths, const Claim& before) {
+bool repeats(const PeerRow& row, std::size_t paths, const PeerObservation& before) {
     return before.made && before.incarnation == row.incarnation && before.relayed == row.relayed &&
            before.left == row.left && row.age_ms != age_unknown_ms && row.cells.size() == paths &&
            before.cells == row.cells;
@@ -48,19 +48,21 @@ bool repeats(const PeerRow& row, std::size_t paths, const Claim& before) {
 std::optional<std::size_t> find_row(const Beat& beat, MemberId peer, std::size_t expected) {
     const std::size_t rows = beat.row.size();
     for (std::size_t i = 0; i < rows; ++i) {
-        const std::size_t place = expected + i < rows ? expected + i : expected + i - rows;
-        if (beat.row[place].peer == peer) return place;
+        const std::size_t index = expected + i < rows ? expected + i : expected + i - rows;
+        if (beat.row[index].peer == peer) return index;
     }
     return std::nullopt;
 }
 
 }  // namespace
 
-Claim claim(const PeerRow& row, std::size_t paths, Instant said, Unheard unheard) {
-    Claim made;
+PeerObservation observation_of(const PeerRow& row, std::size_t paths, Instant sent_at,
+                               Unheard unheard) {
+    PeerObservation made;
     made.made = true;
     made.incarnation = row.incarnation;
-    if (row.age_ms != age_unknown_ms) made.heard_at = said - std::chrono::milliseconds(row.age_ms);
+    if (row.age_ms != age_unknown_ms)
+        made.heard_at = sent_at - std::chrono::milliseconds(row.age_ms);
     made.relayed = row.relayed;
     made.left = row.left;
     bool all_fresh = true;
@@ -105,13 +107,14 @@ void Matrix::heard(std::size_t observer, const Beat& beat, Instant arrived) {
     for (std::size_t peer = 0; peer < ids_.size(); ++peer) {
         const std::optional<std::size_t> found = find_row(beat, ids_[peer], expected);
         if (found) expected = *found + 1;
-        Claim& made = view.of[peer];
+        PeerObservation& made = view.of[peer];
         if (found && repeats(beat.row[*found], paths, made)) {
             made.heard_at = arrived - std::chrono::milliseconds(beat.row[*found].age_ms);
             continue;
         }
-        const Claim before = made;
-        made = found ? claim(beat.row[*found], paths, arrived, Unheard::excused) : Claim{};
+        const PeerObservation before = made;
+        made = found ? observation_of(beat.row[*found], paths, arrived, Unheard::excused)
+                     : PeerObservation{};
         // An age too long to be said grows no shorter: its instant is known from before.
         if (same_session && !made.heard_at && made.incarnation == before.incarnation)
             made.heard_at = before.heard_at;
@@ -122,7 +125,7 @@ void Matrix::extend(Duration stall, Instant now) {
     for (View& view : views_) view.counted_from = std::min(view.counted_from + stall, now);
 }
 
-void Matrix::follow(const Roster& roster, const Places& before) {
+void Matrix::follow(const Roster& roster, const PreviousIndexes& before) {
     std::vector<View> views(roster.size());
     for (std::size_t observer = 0; observer < views.size(); ++observer) {
         if (!before[observer]) continue;
@@ -133,7 +136,7 @@ void Matrix::follow(const Roster& roster, const Places& before) {
         for (std::size_t peer = 0; peer < views.size(); ++peer) {
             if (before[peer]) view.of[peer] = kept.of[*before[peer]];
         }
-        if (view.via != nobody && !roster.place(view.via)) view.via = nobody;
+        if (view.via != no_member_id && !roster.index_of(view.via)) view.via = no_member_id;
     }
     views_ = std::move(views);
     self_ = roster.self();
@@ -162,7 +165,7 @@ bool Matrix::isolated(std::size_t observer) const {
     bool misses_somebody = false;
     for (std::size_t peer = 0; peer < views_.size(); ++peer) {
         if (peer == observer) continue;
-        const Claim& made = views_[observer].of[peer];
+        const PeerObservation& made = views_[observer].of[peer];
         const bool heard = made.relayed || made.testimony == Testimony::hears ||
                            made.testimony == Testimony::doubts;
         if (heard) return false;
@@ -174,7 +177,7 @@ bool Matrix::isolated(std::size_t observer) const {
 Testimony Matrix::says(std::size_t observer, std::size_t peer, Incarnation newest,
                        Instant now) const {
     const View& view = views_[observer];
-    const Claim& made = view.of[peer];
+    const PeerObservation& made = view.of[peer];
     if (made.testimony == Testimony::silent && (view.stalled || isolated(observer)))
         return Testimony::none;
     if (made.testimony != Testimony::hears || observer == self_) return made.testimony;
@@ -190,14 +193,14 @@ Testimony Matrix::says(std::size_t observer, std::size_t peer, Incarnation newes
 
 int Matrix::votes_together(const Roster& roster, Incarnation own, Instant now) const {
     int votes = roster.votes(self_) ? 1 : 0;
-    const auto hears = [](const Claim& claim) {
-        return claim.relayed || claim.testimony == Testimony::hears ||
-               claim.testimony == Testimony::doubts;
+    const auto hears = [](const PeerObservation& observation) {
+        return observation.relayed || observation.testimony == Testimony::hears ||
+               observation.testimony == Testimony::doubts;
     };
     for (std::size_t i = 0; i < views_.size(); ++i) {
         if (i == self_ || !roster.votes(i) || !current(i, now)) continue;
         // A current view is not enough: a node that is blind on all paths hears no peer.
-        const Claim& of_me = views_[i].of[self_];
+        const PeerObservation& of_me = views_[i].of[self_];
         const bool together =
             hears(views_[self_].of[i]) && hears(of_me) && of_me.incarnation == own;
         votes += together ? 1 : 0;

@@ -29,7 +29,7 @@ enum class Testimony : std::uint8_t {
 Testimony testimony(const FixedVector<Cell, paths_max>& cells);
 
 /// What one view says of one peer.
-struct Claim {
+struct PeerObservation {
     bool made = false;                ///< its observer knows the peer
     Incarnation incarnation;          ///< newest heard, 0 = never
     std::optional<Instant> heard_at;  ///< its newest direct beat, on this node's clock
@@ -48,17 +48,18 @@ struct View {
     Incarnation incarnation;  ///< of the observer
     Session session;
     Sequence sequence;
-    MemberId via = nobody;  ///< the relaying member
+    MemberId via = no_member_id;  ///< the relaying member
     Instant received{};
-    Instant counted_from{};             ///< received, plus own stalls since
-    std::array<Claim, members_max> of;  ///< by the peer's place in the roster
+    Instant counted_from{};                       ///< received, plus own stalls since
+    std::array<PeerObservation, members_max> of;  ///< by the peer's place in the roster
 };
 
 /// Whether a path that was not heard yet counts as a fault. It does only for this node's own paths.
 enum class Unheard : std::uint8_t { excused, counted };
 
 /// Converts a beat's row, sent at `said`, to a claim.
-Claim claim(const PeerRow& row, std::size_t paths, Instant said, Unheard unheard);
+PeerObservation observation_of(const PeerRow& row, std::size_t paths, Instant sent_at,
+                               Unheard unheard);
 
 class Matrix {
  public:
@@ -70,7 +71,7 @@ class Matrix {
     View& own() { return views_[self_]; }
     void extend(Duration stall, Instant now);
     /// Adopts a new roster. Only the views and claims of remaining members are kept.
-    void follow(const Roster& roster, const Places& before);
+    void follow(const Roster& roster, const PreviousIndexes& before);
     /// Sets the age at which a view expires.
     void end_views_after(Duration view_limit) { view_limit_ = view_limit; }
 

@@ -53,7 +53,7 @@ constexpr std::string_view word(BeatRefusal refusal) {
 inline constexpr std::size_t beat_refusals = word_count<BeatRefusal>();
 
 /// What this node knows of its own half of one path; shared by all peers on that path.
-struct LocalHalf {
+struct LocalSide {
     bool broken = false;
     bool known_good = false;  ///< netmon has seen link and address
     Instant broken_since{};
@@ -85,7 +85,7 @@ class PeerEvidence {
     /// The instants between which this node itself could not see.
     struct Gate {
         bool closed = false;
-        Instant listens_anew_until{};  ///< it heard nobody at all; silence from then is its own
+        Instant relistens_until{};  ///< it heard nobody at all; silence from then is its own
     };
 
     PeerEvidence(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant started);
@@ -119,9 +119,9 @@ class PeerEvidence {
     void excuse(PathId path, Instant now);
 
     /// New states of all paths.
-    void judge(Instant now, const std::vector<LocalHalf>& halves, Gate gate);
+    void judge(Instant now, const std::vector<LocalSide>& halves, Gate gate);
     /// The next instant at which judge() could find something else.
-    Instant next_deadline(Instant now, const std::vector<LocalHalf>& halves) const;
+    Instant next_deadline(Instant now, const std::vector<LocalSide>& halves) const;
 
     const PathNotes& path(std::size_t path) const { return paths_[path]; }
     std::size_t path_count() const { return paths_.size(); }
@@ -157,7 +157,7 @@ class PeerEvidence {
     /// Without any beat of its own: now, or at the worst of the last minutes; nothing: never heard.
     std::optional<Duration> longest_silence(Instant now) const;
     /// Why the path has its state, for a person.
-    std::string reason(std::size_t path, Instant now, const std::vector<LocalHalf>& halves) const;
+    std::string reason(std::size_t path, Instant now, const std::vector<LocalSide>& halves) const;
 
  private:
     BeatRefusal admit(const Beat& beat, Instant now);
@@ -171,10 +171,10 @@ class PeerEvidence {
     void begin_incarnation(const Beat& beat, Instant now);
     void forget(Instant now);
     void note_newest(const Beat& beat);
-    Cell judge_path(const PathNotes& notes, Instant now, const LocalHalf& half, Gate gate) const;
+    Cell judge_path(const PathNotes& notes, Instant now, const LocalSide& half, Gate gate) const;
     bool rests_on_put_off_deadline(const Detector& detector, PathState state, Instant now) const;
-    BlindReason why_put_off(const Detector& detector, const LocalHalf& half) const;
-    Cell never_heard(const PathNotes& notes, Instant now, const LocalHalf& half) const;
+    BlindReason why_put_off(const Detector& detector, const LocalSide& half) const;
+    Cell never_heard(const PathNotes& notes, Instant now, const LocalSide& half) const;
     Instant excused_until(const PathNotes& notes) const;
     bool overdue_together(Instant now) const;
     Instant together_late_after(Instant now) const;

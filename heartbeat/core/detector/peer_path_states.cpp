@@ -25,7 +25,7 @@ std::string owed_then(const PulseWaits& waits) {
 
 }  // namespace
 
-void PeerEvidence::judge(Instant now, const std::vector<LocalHalf>& halves, Gate gate) {
+void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& halves, Gate gate) {
     INQUEST_ASSERT(halves.size() == paths_.size());
     const bool overdue = overdue_together(now);
     for (std::size_t i = 0; i < paths_.size(); ++i) {
@@ -41,7 +41,7 @@ void PeerEvidence::judge(Instant now, const std::vector<LocalHalf>& halves, Gate
     }
 }
 
-Cell PeerEvidence::judge_path(const PathNotes& notes, Instant now, const LocalHalf& half,
+Cell PeerEvidence::judge_path(const PathNotes& notes, Instant now, const LocalSide& half,
                               Gate gate) const {
     if (!notes.connects) return off_cell;
     const bool heard_since_break =
@@ -63,9 +63,9 @@ Cell PeerEvidence::judge_path(const PathNotes& notes, Instant now, const LocalHa
     }
     // Who heard nobody at all has counted its own deafness: the others get their turn to beat
     // first. One that was heard since is late like any other.
-    const bool heard_anew =
-        notes.detector->last_arrival() >= gate.listens_anew_until - notes.detector->limits().limit;
-    if (state != PathState::fresh && now < gate.listens_anew_until && !heard_anew) {
+    const bool heard_after_restart =
+        notes.detector->last_arrival() >= gate.relistens_until - notes.detector->limits().limit;
+    if (state != PathState::fresh && now < gate.relistens_until && !heard_after_restart) {
         return {PathState::blind, BlindReason::not_heard_yet};
     }
     if (state != PathState::silent) return {state, BlindReason::none};
@@ -86,7 +86,7 @@ bool PeerEvidence::rests_on_put_off_deadline(const Detector& detector, PathState
     return state == PathState::late && silence >= detector.limits().limit;
 }
 
-BlindReason PeerEvidence::why_put_off(const Detector& detector, const LocalHalf& half) const {
+BlindReason PeerEvidence::why_put_off(const Detector& detector, const LocalSide& half) const {
     const bool dropped = half.overrun_until > detector.last_arrival();
     return dropped ? BlindReason::overrun : BlindReason::stall;
 }
@@ -99,7 +99,7 @@ Instant PeerEvidence::excused_until(const PathNotes& notes) const {
     return after(std::max(expected_since_, notes.expected_since), timing_.boot_grace);
 }
 
-Cell PeerEvidence::never_heard(const PathNotes& notes, Instant now, const LocalHalf& half) const {
+Cell PeerEvidence::never_heard(const PathNotes& notes, Instant now, const LocalSide& half) const {
     const bool excused = now < excused_until(notes);
     const bool hand_is_good =
         half.known_good || (half.heard_anyone && now - half.last_heard_anyone < patience_);
@@ -133,7 +133,7 @@ Instant PeerEvidence::together_late_after(Instant now) const {
 
 bool PeerEvidence::overdue_together(Instant now) const { return now > together_late_after(now); }
 
-Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalHalf>& halves) const {
+Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& halves) const {
     Instant next = never;
     const auto consider = [&](Instant instant) {
         if (instant > now) next = std::min(next, instant);
@@ -163,7 +163,7 @@ Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalHalf>& h
 }
 
 std::string PeerEvidence::reason(std::size_t path, Instant now,
-                                 const std::vector<LocalHalf>& halves) const {
+                                 const std::vector<LocalSide>& halves) const {
     const PathNotes& notes = paths_[path];
     const auto silence = [&] { return phrase(now - notes.detector->last_arrival()); };
     switch (notes.cell.state) {

@@ -13,16 +13,16 @@ class ReplayGuard {
  public:
     /// Takes note of the beat. False where it is no newer than the newest one taken.
     bool take(const Beat& beat) {
-        const Place place{beat.incarnation, beat.session, beat.sequence};
-        if (taken_ && place <= newest_) return false;
-        newest_ = place;
+        const Position position{beat.incarnation, beat.session, beat.sequence};
+        if (taken_ && position <= newest_) return false;
+        newest_ = position;
         taken_ = true;
         return true;
     }
 
  private:
-    using Place = std::tuple<Incarnation, Session, Sequence>;
-    Place newest_{};
+    using Position = std::tuple<Incarnation, Session, Sequence>;
+    Position newest_{};
     bool taken_ = false;
 };
 

@@ -19,19 +19,19 @@ Roster::Roster(const ClusterConfig& cluster, MemberId self) {
         members_.push_back({member.id, member.name, member.votes, member.joined, std::move(on)});
         voters_ += member.votes ? 1 : 0;
     }
-    const auto found = place(self);
+    const auto found = index_of(self);
     INQUEST_ASSERT(found && size() <= members_max && path_count() <= paths_max);
     self_ = *found;
 }
 
-std::optional<std::size_t> Roster::place(MemberId id) const {
+std::optional<std::size_t> Roster::index_of(MemberId id) const {
     for (std::size_t i = 0; i < members_.size(); ++i) {
         if (members_[i].id == id) return i;
     }
     return std::nullopt;
 }
 
-std::optional<std::size_t> Roster::place(std::string_view name) const {
+std::optional<std::size_t> Roster::index_of(std::string_view name) const {
     for (std::size_t i = 0; i < members_.size(); ++i) {
         if (members_[i].name == name) return i;
     }
@@ -42,16 +42,16 @@ bool Roster::connects(std::size_t path, std::size_t a, std::size_t b) const {
     return members_[a].on[path] && members_[b].on[path];
 }
 
-std::vector<bool> Roster::connections(std::size_t place) const {
+std::vector<bool> Roster::connections(std::size_t index) const {
     std::vector<bool> both(path_count());
     for (std::size_t path = 0; path < both.size(); ++path)
-        both[path] = connects(path, self_, place);
+        both[path] = connects(path, self_, index);
     return both;
 }
 
-Places places_before(const Roster& now, const Roster& before) {
-    Places places;
-    for (std::size_t i = 0; i < now.size(); ++i) places.push_back(before.place(now.id(i)));
+PreviousIndexes previous_indexes(const Roster& now, const Roster& before) {
+    PreviousIndexes places;
+    for (std::size_t i = 0; i < now.size(); ++i) places.push_back(before.index_of(now.id(i)));
     return places;
 }
 

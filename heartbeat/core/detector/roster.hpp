@@ -23,20 +23,20 @@ class Roster {
     std::size_t path_count() const { return path_names_.size(); }
     int voters() const { return voters_; }
 
-    std::optional<std::size_t> place(MemberId id) const;
-    std::optional<std::size_t> place(std::string_view name) const;
+    std::optional<std::size_t> index_of(MemberId id) const;
+    std::optional<std::size_t> index_of(std::string_view name) const;
 
-    MemberId id(std::size_t place) const { return members_[place].id; }
-    const std::string& name(std::size_t place) const { return members_[place].name; }
-    bool votes(std::size_t place) const { return members_[place].votes; }
-    bool joined(std::size_t place) const { return members_[place].joined; }
+    MemberId id(std::size_t index) const { return members_[index].id; }
+    const std::string& name(std::size_t index) const { return members_[index].name; }
+    bool votes(std::size_t index) const { return members_[index].votes; }
+    bool joined(std::size_t index) const { return members_[index].joined; }
     const std::string& path_name(std::size_t path) const { return path_names_[path]; }
     const std::string& fate(std::size_t path) const { return fates_[path]; }
 
     /// Are both on this path, and is it switched on?
     bool connects(std::size_t path, std::size_t a, std::size_t b) const;
     /// [path]: are this node and that member both on it, and is it switched on?
-    std::vector<bool> connections(std::size_t place) const;
+    std::vector<bool> connections(std::size_t index) const;
 
  private:
     struct Member {
@@ -55,7 +55,7 @@ class Roster {
 };
 
 /// [place now] = the place before of the same member, by its id; nothing for a newcomer.
-using Places = std::vector<std::optional<std::size_t>>;
-Places places_before(const Roster& now, const Roster& before);
+using PreviousIndexes = std::vector<std::optional<std::size_t>>;
+PreviousIndexes previous_indexes(const Roster& now, const Roster& before);
 
 }  // namespace inquest

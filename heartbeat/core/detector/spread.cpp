@@ -27,9 +27,9 @@ std::optional<Percentiles<Duration>> TimeSpread::percentiles() const {
     /// The middle of the bin.
     const auto length = [](std::size_t bin) {
         const std::size_t octave = bin / bins_an_octave;
-        const std::size_t place = bin % bins_an_octave;
+        const std::size_t index = bin % bins_an_octave;
         const Duration octave_begin = std::chrono::microseconds(std::int64_t{1} << octave);
-        return octave_begin + octave_begin * static_cast<Duration::rep>(2 * place + 1) /
+        return octave_begin + octave_begin * static_cast<Duration::rep>(2 * index + 1) /
                                   static_cast<Duration::rep>(2 * bins_an_octave);
     };
     const auto middle = counts_.percentile(50);

@@ -12,28 +12,28 @@ namespace {
 constexpr Duration age_max = std::chrono::milliseconds(age_unknown_ms);
 
 /// Sorts the members of this partition by their testimony about the peer.
-void collect_testimony(Finding& finding, const Matrix& matrix, const Roster& roster,
+void collect_testimony(PeerAssessment& assessment, const Matrix& matrix, const Roster& roster,
                        const VerdictInput& input, Instant now) {
     for (std::size_t i = 0; i < roster.size(); ++i) {
         if (i == input.peer || !matrix.current(i, now)) continue;
-        const Claim& claim = matrix.view(i).of[input.peer];
-        if (claim.heard_at) {
-            finding.last_heard =
-                std::max(finding.last_heard.value_or(*claim.heard_at), *claim.heard_at);
+        const PeerObservation& observation = matrix.view(i).of[input.peer];
+        if (observation.heard_at) {
+            assessment.last_heard = std::max(assessment.last_heard.value_or(*observation.heard_at),
+                                             *observation.heard_at);
         }
-        const auto place = static_cast<std::uint8_t>(i);
+        const auto index = static_cast<std::uint8_t>(i);
         switch (matrix.says(i, input.peer, input.newest, now)) {
-            case Testimony::hears: finding.hearing.push_back(place); break;
-            case Testimony::doubts: finding.doubting.push_back(place); break;
-            case Testimony::none: finding.abstaining.push_back(place); break;
+            case Testimony::hears: assessment.hearing.push_back(index); break;
+            case Testimony::doubts: assessment.doubting.push_back(index); break;
+            case Testimony::none: assessment.abstaining.push_back(index); break;
             case Testimony::silent:
                 // A member that has not joined may lack the current keys, and then hears no node.
                 if (!roster.joined(i) && i != roster.self()) {
-                    finding.abstaining.push_back(place);
+                    assessment.abstaining.push_back(index);
                     break;
                 }
-                finding.not_hearing.push_back(place);
-                finding.not_hearing_votes += roster.votes(i) ? 1 : 0;
+                assessment.not_hearing.push_back(index);
+                assessment.not_hearing_votes += roster.votes(i) ? 1 : 0;
                 break;
         }
     }
@@ -50,10 +50,11 @@ bool has_local_goodbye(const Matrix& matrix, const Roster& roster, const Verdict
     if (!input.left || !input.last_known) return input.left;
     for (std::size_t i = 0; i < roster.size(); ++i) {
         if (i == input.peer || i == roster.self() || !matrix.current(i, now)) continue;
-        const Claim& claim = matrix.view(i).of[input.peer];
-        if (claim.left || !claim.heard_at || claim.incarnation < input.newest) continue;
-        const Duration error = clock_error(*claim.heard_at, now);
-        if (*claim.heard_at - *input.last_known > input.path_limit + error) return false;
+        const PeerObservation& observation = matrix.view(i).of[input.peer];
+        if (observation.left || !observation.heard_at || observation.incarnation < input.newest)
+            continue;
+        const Duration error = clock_error(*observation.heard_at, now);
+        if (*observation.heard_at - *input.last_known > input.path_limit + error) return false;
     }
     return true;
 }
@@ -61,20 +62,21 @@ bool has_local_goodbye(const Matrix& matrix, const Roster& roster, const Verdict
 /// True if a member received a goodbye that is newer than every beat that the others heard. A
 /// member that missed the goodbye keeps reporting the peer until the path limit, but a peer that
 /// has come back has newer beats.
-bool has_reported_goodbye(const Finding& finding, const Matrix& matrix, const Roster& roster,
-                          const VerdictInput& input, Instant now) {
+bool has_reported_goodbye(const PeerAssessment& assessment, const Matrix& matrix,
+                          const Roster& roster, const VerdictInput& input, Instant now) {
     for (std::size_t i = 0; i < roster.size(); ++i) {
         if (i == input.peer || !matrix.current(i, now)) continue;
         const View& view = matrix.view(i);
-        const Claim& claim = view.of[input.peer];
-        if (!claim.left || claim.incarnation < input.newest) continue;
-        const Instant goodbye_at = claim.heard_at.value_or(view.received - age_max);
+        const PeerObservation& observation = view.of[input.peer];
+        if (!observation.left || observation.incarnation < input.newest) continue;
+        const Instant goodbye_at = observation.heard_at.value_or(view.received - age_max);
         // A goodbye long after the last beat is a replay, unless it was sent while this node was
         // cut off.
-        if (claim.heard_at && input.last_known &&
+        if (observation.heard_at && input.last_known &&
             goodbye_at - std::max(*input.last_known, input.alone_until) > input.path_limit)
             continue;
-        if (!finding.last_heard || *finding.last_heard <= goodbye_at + clock_error(goodbye_at, now))
+        if (!assessment.last_heard ||
+            *assessment.last_heard <= goodbye_at + clock_error(goodbye_at, now))
             return true;
     }
     return false;
@@ -83,33 +85,34 @@ bool has_reported_goodbye(const Finding& finding, const Matrix& matrix, const Ro
 /// True if every observer that can testify hears the peer on every path. An observer that stalled,
 /// has just started or has an outdated view does not count against the peer. This node must hear
 /// the peer itself, and the peer must hear at least one member.
-bool fresh_everywhere(const Finding& finding, const Matrix& matrix, const Roster& roster,
+bool fresh_everywhere(const PeerAssessment& assessment, const Matrix& matrix, const Roster& roster,
                       std::size_t peer) {
     const bool heard_here = matrix.view(roster.self()).of[peer].testimony == Testimony::hears;
-    const auto is_view_outdated = [&](std::uint8_t place) {
-        return matrix.view(place).of[peer].testimony == Testimony::hears;
+    const auto is_view_outdated = [&](std::uint8_t index) {
+        return matrix.view(index).of[peer].testimony == Testimony::hears;
     };
     return heard_here && !matrix.isolated(peer) &&
-           std::all_of(finding.doubting.begin(), finding.doubting.end(), is_view_outdated) &&
-           std::all_of(finding.hearing.begin(), finding.hearing.end(),
-                       [&](std::uint8_t place) { return matrix.view(place).of[peer].all_fresh; });
+           std::all_of(assessment.doubting.begin(), assessment.doubting.end(), is_view_outdated) &&
+           std::all_of(assessment.hearing.begin(), assessment.hearing.end(),
+                       [&](std::uint8_t index) { return matrix.view(index).of[peer].all_fresh; });
 }
 
-Verdict classify(const Finding& finding, const Matrix& matrix, const Roster& roster,
+Verdict classify(const PeerAssessment& assessment, const Matrix& matrix, const Roster& roster,
                  const VerdictInput& input) {
-    const bool heard = !finding.hearing.empty() || finding.relayed;
+    const bool heard = !assessment.hearing.empty() || assessment.relayed;
     if (heard) {
-        if (!finding.not_hearing.empty()) return Verdict::partitioned;
+        if (!assessment.not_hearing.empty()) return Verdict::partitioned;
         if (input.restarting) return Verdict::degraded;
-        return fresh_everywhere(finding, matrix, roster, input.peer) ? Verdict::alive
-                                                                     : Verdict::degraded;
+        return fresh_everywhere(assessment, matrix, roster, input.peer) ? Verdict::alive
+                                                                        : Verdict::degraded;
     }
     // An invited member may be powered off or never join, so it cannot be lost.
     if (!roster.joined(input.peer)) return Verdict::unknown;
-    const bool nothing_known = !finding.last_heard && !input.ever_heard;
+    const bool nothing_known = !assessment.last_heard && !input.ever_heard;
     if (nothing_known && !input.boot_grace_over) return Verdict::unknown;
-    const bool majority_misses_it = has_quorum(finding.not_hearing_votes, finding.voters);
-    if (finding.quorate && majority_misses_it && finding.doubting.empty()) return Verdict::lost;
+    const bool majority_misses_it = has_quorum(assessment.not_hearing_votes, assessment.voters);
+    if (assessment.quorate && majority_misses_it && assessment.doubting.empty())
+        return Verdict::lost;
     return Verdict::suspect;
 }
 
@@ -132,20 +135,21 @@ std::string_view word(Verdict verdict) {
     return "?";
 }
 
-Finding judge(const Matrix& matrix, const Roster& roster, const VerdictInput& input, Instant now) {
+PeerAssessment judge(const Matrix& matrix, const Roster& roster, const VerdictInput& input,
+                     Instant now) {
     INQUEST_ASSERT(input.peer != roster.self());
-    Finding finding;
-    finding.voters = roster.voters();
-    finding.votes_together = matrix.votes_together(roster, input.own, now);
-    finding.quorate = has_quorum(finding.votes_together, finding.voters);
-    finding.relayed = input.relayed;
-    finding.restarting = input.restarting;
-    collect_testimony(finding, matrix, roster, input, now);
+    PeerAssessment assessment;
+    assessment.voters = roster.voters();
+    assessment.votes_together = matrix.votes_together(roster, input.own, now);
+    assessment.quorate = has_quorum(assessment.votes_together, assessment.voters);
+    assessment.relayed = input.relayed;
+    assessment.restarting = input.restarting;
+    collect_testimony(assessment, matrix, roster, input, now);
     const bool left =
         has_local_goodbye(matrix, roster, input, now) ||
-        (!finding.relayed && has_reported_goodbye(finding, matrix, roster, input, now));
-    finding.verdict = left ? Verdict::left : classify(finding, matrix, roster, input);
-    return finding;
+        (!assessment.relayed && has_reported_goodbye(assessment, matrix, roster, input, now));
+    assessment.verdict = left ? Verdict::left : classify(assessment, matrix, roster, input);
+    return assessment;
 }
 
 }  // namespace inquest

@@ -36,7 +36,7 @@ enum class Verdict : std::uint8_t {
 std::string_view word(Verdict verdict);
 
 /// A verdict with its evidence. The lists hold indexes into the roster.
-struct Finding {
+struct PeerAssessment {
     Verdict verdict = Verdict::unknown;
     FixedVector<std::uint8_t, members_max> hearing;      ///< hear the peer
     FixedVector<std::uint8_t, members_max> doubting;     ///< have a late path to it
@@ -66,6 +66,7 @@ struct VerdictInput {
 };
 
 /// Pre: input.peer is not this node.
-Finding judge(const Matrix& matrix, const Roster& roster, const VerdictInput& input, Instant now);
+PeerAssessment judge(const Matrix& matrix, const Roster& roster, const VerdictInput& input,
+                     Instant now);
 
 }  // namespace inquest

@@ -24,7 +24,7 @@ struct KnownCondemnation {
         appended,   ///< in the log, and perhaps truncated again
         committed,  ///< decided
         held,       ///< decided, and the guard against fence storms waits
-        proven,     ///< a receipt says that the incarnation runs nothing any more
+        fenced,     ///< a receipt says that the incarnation runs nothing any more
     };
     MemberId member;
     Incarnation incarnation;  ///< this one and all before it
@@ -66,7 +66,7 @@ struct LedgerView {
     FixedVector<KnownBoot, members_max> boots{};
     /// False: the members know this node by another machine, on which its guests may run still. It
     /// sends no beat before they have accepted this one.
-    bool speaks = true;
+    bool may_send_beats = true;
 
     friend bool operator==(const LedgerView&, const LedgerView&) = default;
 };

@@ -24,16 +24,16 @@ Node::Node(const ClusterConfig& cluster, const Identity& identity, Instant now)
       self_since_(now),
       apart_until_(now),
       relisten_until_(now),
-      promised_(schedule_.due()) {
+      next_wake_(schedule_.due()) {
     INQUEST_ASSERT(identity.incarnation.value >= 1 && identity.session.value >= 1);
-    for (std::size_t place = 0; place < roster_.size(); ++place) {
-        peers_.push_back(meet(cluster, place, now));
+    for (std::size_t index = 0; index < roster_.size(); ++index) {
+        peers_.push_back(meet(cluster, index, now));
     }
     write_own_view(now);
 }
 
-Node::Peer Node::meet(const ClusterConfig& cluster, std::size_t place, Instant now) const {
-    return {.evidence = PeerEvidence(cluster, roster_.connections(place), now),
+Node::Peer Node::meet(const ClusterConfig& cluster, std::size_t index, Instant now) const {
+    return {.evidence = PeerEvidence(cluster, roster_.connections(index), now),
             .met = now,
             .since = now,
             .silent_from = now};
@@ -47,11 +47,11 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
     raw_ = wake.raw;
     woke_ = now;
     stopwatches_.read(reading(now));
-    if (const Duration stall = gate_.woke(now, promised_); stall > Duration::zero()) {
+    if (const Duration stall = gate_.woke(now, next_wake_); stall > Duration::zero()) {
         stalled(stall, now, out);
     }
     update_limits(now);
-    report_fitness(now, out);
+    report_ability_to_testify(now, out);
     judge_paths(now, out);
     write_own_view(now);
     // Who is about to leave has no vote any more, and must not act on the way out.
@@ -63,7 +63,7 @@ void Node::on(const Wake& wake, Instant now, Actions& out) {
     judge_lease(now, out);
     judge_watchdog(now, out);
     send_due(now, out);
-    promised_ = find_deadline(now);
+    next_wake_ = find_deadline(now);
 }
 
 Instant Node::find_deadline(Instant now) const {
@@ -76,9 +76,9 @@ Instant Node::find_deadline(Instant now) const {
         if (left && *left > Duration::zero()) next = std::min(next, after(now, *left));
     }
     if (relisten_until_ > now) next = std::min(next, relisten_until_);
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        const Peer& peer = peers_[place];
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index == roster_.self()) continue;
+        const Peer& peer = peers_[index];
         next = std::min(next, peer.evidence.next_deadline(now, halves_));
         if (peer.verdict == Verdict::lost && !peer.recorded) {
             const Instant due = silent_since(peer) + limits_.condemn;

@@ -57,16 +57,16 @@ class Node {
     /// Accepts any event in any order, also repeated or stale. Appends to `out`.
     void step(Instant now, const Event& event, Actions& out);
     /// The latest time for the next Wake. A later one counts as a stall.
-    Instant next_deadline() const { return promised_; }
+    Instant next_deadline() const { return next_wake_; }
 
     NodeReport report(Instant now) const;
     /// The verdict on the member at this index of the roster, from the evidence alone.
-    Verdict verdict(std::size_t place) const {
-        return place == roster_.self() ? self_verdict_ : peers_[place].verdict;
+    Verdict verdict(std::size_t index) const {
+        return index == roster_.self() ? self_verdict_ : peers_[index].verdict;
     }
     /// The verdict that users see: a lost node that was condemned may be `held` or `fenced`.
-    Verdict pronounced(std::size_t place) const {
-        return place == roster_.self() ? self_verdict_ : peers_[place].pronounced;
+    Verdict shown_verdict(std::size_t index) const {
+        return index == roster_.self() ? self_verdict_ : peers_[index].shown_verdict;
     }
     /// Why a member has its verdict; nothing if there is no such member.
     std::optional<Explanation> explain(std::string_view member, Instant now) const;
@@ -83,16 +83,16 @@ class Node {
     /// Both clocks at its last wake.
     Reading latest_reading() const { return {woke_, raw_}; }
     /// The data for the keeper's beats if the daemon dies; nullopt after a clean shutdown began.
-    std::optional<BeatHandover> will() const;
+    std::optional<BeatHandover> beat_handover() const;
 
  private:
     struct Peer {
         PeerEvidence evidence;
         Instant met{};  ///< when this node learnt of it; its boot grace starts then
-        Verdict verdict = Verdict::unknown;     ///< of the evidence alone
-        Verdict pronounced = Verdict::unknown;  ///< refined by the ledger's decisions
+        Verdict verdict = Verdict::unknown;        ///< of the evidence alone
+        Verdict shown_verdict = Verdict::unknown;  ///< refined by the ledger's decisions
         Instant since{};
-        Finding finding;
+        PeerAssessment assessment;
         Instant lost_at{};      ///< last found lost
         Instant silent_from{};  ///< newest beat that any member heard, plus local stalls
         std::optional<Instant> heard_since;  ///< heard by some member, without a break
@@ -100,18 +100,18 @@ class Node {
         std::string refused_as;              ///< the boot whose beats are being rejected
         Incarnation refused_incarnation;     ///< the newest boot for which that was logged
         /// A second machine sends beats under this peer's identity.
-        struct Twin {
+        struct Duplicate {
             Incarnation incarnation;
             Session session;
             Sequence newest;
             Instant first{};
             Instant last{};
-            bool told = false;
+            bool is_reported = false;
         };
-        std::optional<Twin> twin;
+        std::optional<Duplicate> duplicate;
         bool recorded = false;             ///< "would have failed over" for this loss
         std::optional<Instant> cut_since;  ///< found partitioned, without a break
-        std::optional<Instant> proven_at;  ///< when its receipt was committed
+        std::optional<Instant> fenced_at;  ///< when its receipt was committed
         Reach reach{};
         bool discards_grants = false;  ///< it uses other voters or another key
     };
@@ -124,76 +124,76 @@ class Node {
     void on(const Wake& wake, Instant now, Actions& out);
     void on(const Leave& leave, Instant now, Actions& out);
     void on(const Reconfigured& reconfigured, Instant now, Actions& out);
-    void on(const LedgerView& told, Instant now, Actions& out);
+    void on(const LedgerView& update, Instant now, Actions& out);
     void on(const WatchdogOpened& opened, Instant now, Actions& out);
-    void on(const RunningVmsUpdate& told, Instant now, Actions& out);
-    void on(const PoisonPillSeen& told, Instant now, Actions& out);
+    void on(const RunningVmsUpdate& update, Instant now, Actions& out);
+    void on(const PoisonPillSeen& update, Instant now, Actions& out);
     void on(const LeaseInherited& inherited, Instant now, Actions& out);
     void on(const PulseSeen& seen, Instant now, Actions& out);
     void on(const ConnectionClosed& closed, Instant now, Actions& out);
 
     // Configuration.
-    Peer meet(const ClusterConfig& cluster, std::size_t place, Instant now) const;
-    void follow_members(const ClusterConfig& cluster, const Places& before, Instant now);
+    Peer meet(const ClusterConfig& cluster, std::size_t index, Instant now) const;
+    void follow_members(const ClusterConfig& cluster, const PreviousIndexes& before, Instant now);
     void update_limits(Instant now);
     bool awaited(const PeerEvidence& evidence, Instant now) const;
     Duration pace(Instant now) const;
 
     // Evidence.
     bool know_boots(Instant now);
-    void accept(std::size_t place, const BeatHeard& heard, Instant now);
-    void note_twin(std::size_t place, const Beat& beat, Instant now, Actions& out);
-    bool has_twin(std::size_t place) const;
+    void accept(std::size_t index, const BeatHeard& heard, Instant now);
+    void note_duplicate(std::size_t index, const Beat& beat, Instant now, Actions& out);
+    bool has_duplicate(std::size_t index) const;
     void note_end_of_isolation(Instant arrived);
-    void note_echo(std::size_t place, const BeatHeard& heard);
-    void report_member_change(std::size_t place, Incarnation before, Session session_before,
+    void note_echo(std::size_t index, const BeatHeard& heard);
+    void report_member_change(std::size_t index, Incarnation before, Session session_before,
                               Instant now, Actions& out) const;
-    void report_old_incarnation(std::size_t place, const Beat& beat, Instant now, Actions& out);
+    void report_old_incarnation(std::size_t index, const Beat& beat, Instant now, Actions& out);
     void stalled(Duration stall, Instant now, Actions& out);
-    void report_fitness(Instant now, Actions& out);
+    void report_ability_to_testify(Instant now, Actions& out);
     void judge_paths(Instant now, Actions& out);
     void write_own_view(Instant now);
 
     // Verdicts.
     void judge_verdicts(Instant now, Actions& out);
-    Finding find(std::size_t place, Instant now) const;
+    PeerAssessment find(std::size_t index, Instant now) const;
     Verdict settle(Peer& peer, Verdict found, Instant now) const;
     void judge_self(Instant now, Actions& out);
     bool is_alone() const;
     bool hears_anyone(Instant now) const;
     bool boot_grace_over(Instant since, Instant now) const;
-    void pronounce(std::size_t place, Verdict verdict, Instant now, Actions& out);
-    void record_failover(std::size_t place, Instant now, Actions& out);
+    void publish_verdict(std::size_t index, Verdict verdict, Instant now, Actions& out);
+    void record_failover(std::size_t index, Instant now, Actions& out);
     Instant silent_since(const Peer& peer) const;
 
     // Condemnations.
-    const KnownCondemnation* condemnation(std::size_t place) const;
-    bool is_condemned(std::size_t place, Incarnation incarnation) const;
-    Verdict refine_by_ledger(std::size_t place, Verdict verdict) const;
-    bool is_frozen(std::size_t place, Instant now) const;
+    const KnownCondemnation* condemnation(std::size_t index) const;
+    bool is_condemned(std::size_t index, Incarnation incarnation) const;
+    Verdict refine_by_ledger(std::size_t index, Verdict verdict) const;
+    bool is_frozen(std::size_t index, Instant now) const;
     void record_receipt_times(Instant now);
-    bool contradicts_fence_device(std::size_t place) const;
-    Incarnation heard_incarnation(std::size_t place) const;
+    bool contradicts_fence_device(std::size_t index) const;
+    Incarnation heard_incarnation(std::size_t index) const;
     bool is_heard_itself(Instant now) const;
-    bool is_back(std::size_t place, const KnownCondemnation& known, Instant now) const;
-    void propose_condemnation(std::size_t place, Instant now, Proposals& proposals) const;
+    bool is_back(std::size_t index, const KnownCondemnation& known, Instant now) const;
+    void propose_condemnation(std::size_t index, Instant now, Proposals& proposals) const;
     void emit_proposals(Instant now, Actions& out) const;
-    Explanation explain_condemnation(std::size_t place, Instant now) const;
+    Explanation explain_condemnation(std::size_t index, Instant now) const;
     std::optional<Duration> self_fence_left(const KnownCondemnation& known, Instant now) const;
 
     // The leases of peers.
-    bool is_agreed_boot(std::size_t place, Incarnation heard) const;
-    Reach::Directions directions(std::size_t place, MemberId voter, bool in_doubt,
+    bool is_agreed_boot(std::size_t index, Incarnation heard) const;
+    Reach::Directions directions(std::size_t index, MemberId voter, bool in_doubt,
                                  Instant now) const;
     void judge_reach(Instant now);
-    bool is_reached(std::size_t place, Instant now) const;
+    bool is_reached(std::size_t index, Instant now) const;
     Instant unreached_due(const Peer& peer) const;
-    std::optional<Explanation> explain_reach(std::size_t place, Instant now) const;
+    std::optional<Explanation> explain_reach(std::size_t index, Instant now) const;
 
     // Leases.
     Reading reading(Instant now) const;
     void take_grant(const BeatHeard& heard);
-    std::optional<Grant> grant_for(std::size_t place) const;
+    std::optional<Grant> grant_for(std::size_t index) const;
     void judge_lease(Instant now, Actions& out);
     LeaseReport report_lease(Instant now) const;
     Explanation explain_lease(Instant now) const;
@@ -208,22 +208,22 @@ class Node {
     // Sending.
     void send_due(Instant now, Actions& out);
     void send(Schedule::Slot slot, Instant now, Actions& out);
-    PeerRow row(std::size_t place, std::size_t path, Instant now) const;
+    PeerRow row(std::size_t index, std::size_t path, Instant now) const;
     bool on_path(std::size_t path) const;
 
     // Reports and explanations.
     Instant find_deadline(Instant now) const;
     Transition transition(Transition::Kind kind, std::size_t peer, Instant now) const;
     static std::optional<Instant> newest_beat(const Peer& peer);
-    std::string verdict_reason(std::size_t place, Instant now) const;
-    std::string verdict_facts(std::size_t place, Instant now) const;
-    std::string unsettled(std::size_t place, Instant now) const;
-    std::string faults(std::size_t place, Instant now) const;
+    std::string verdict_reason(std::size_t index, Instant now) const;
+    std::string verdict_facts(std::size_t index, Instant now) const;
+    std::string unsettled(std::size_t index, Instant now) const;
+    std::string faults(std::size_t index, Instant now) const;
     std::vector<std::string> faults(Instant now) const;
     std::string fault_on(std::size_t path, Instant now) const;
     Explanation explain_self(Instant now) const;
-    Explanation explain_peer(std::size_t place, Instant now) const;
-    Explanation explain_witness(std::size_t observer, std::size_t place, Instant now) const;
+    Explanation explain_peer(std::size_t index, Instant now) const;
+    Explanation explain_testifier(std::size_t observer, std::size_t index, Instant now) const;
 
     /// The longer of the old and new timings, while some member still uses the old ones.
     struct EffectiveLimits {
@@ -262,7 +262,7 @@ class Node {
     bool vms_outlive_lease_ = false;
     Duration raw_{};  ///< the raw hardware clock at the last wake
     Instant woke_;    ///< when that was
-    std::vector<LocalHalf> halves_;
+    std::vector<LocalSide> halves_;
     std::vector<Peer> peers_;  ///< by place; this node's own entry is unused
     Verdict self_verdict_ = Verdict::unknown;
     Instant self_since_;
@@ -275,7 +275,7 @@ class Node {
     Stalls stalls_;
     std::array<std::uint64_t, beat_refusals> refused_{};
     std::uint64_t beats_heard_ = 0;
-    Instant promised_;
+    Instant next_wake_;
 };
 
 }  // namespace inquest

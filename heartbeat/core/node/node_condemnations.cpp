@@ -24,65 +24,65 @@ std::string_view describe_receipt(Receipt receipt) {
 
 }  // namespace
 
-const KnownCondemnation* Node::condemnation(std::size_t place) const {
+const KnownCondemnation* Node::condemnation(std::size_t index) const {
     const auto* const found = std::find_if(
         ledger_.condemned.begin(), ledger_.condemned.end(),
-        [&](const KnownCondemnation& known) { return known.member == roster_.id(place); });
+        [&](const KnownCondemnation& known) { return known.member == roster_.id(index); });
     return found == ledger_.condemned.end() ? nullptr : found;
 }
 
 /// Includes an uncommitted entry, because this node may have acknowledged it already.
-bool Node::is_condemned(std::size_t place, Incarnation incarnation) const {
-    const KnownCondemnation* known = condemnation(place);
+bool Node::is_condemned(std::size_t index, Incarnation incarnation) const {
+    const KnownCondemnation* known = condemnation(index);
     return known != nullptr && incarnation <= known->incarnation;
 }
 
 /// Refines a verdict with the ledger's decisions. A peer that is heard is never shown as fenced.
-Verdict Node::refine_by_ledger(std::size_t place, Verdict verdict) const {
+Verdict Node::refine_by_ledger(std::size_t index, Verdict verdict) const {
     using Stage = KnownCondemnation::Stage;
-    if (verdict == Verdict::alive && has_twin(place)) return Verdict::degraded;
-    if (!is_condemned(place, peers_[place].evidence.incarnation())) return verdict;
-    const Stage stage = condemnation(place)->stage;
+    if (verdict == Verdict::alive && has_duplicate(index)) return Verdict::degraded;
+    if (!is_condemned(index, peers_[index].evidence.incarnation())) return verdict;
+    const Stage stage = condemnation(index)->stage;
     const bool missed =
         verdict == Verdict::lost || verdict == Verdict::suspect || verdict == Verdict::unknown;
     // A returning node may reach the ledger a moment before its beats arrive.
-    const bool returns = condemnation(place)->receipt == Receipt::no_vms &&
-                         woke_ < peers_[place].proven_at.value_or(woke_) + 2 * limits_.limit;
-    if (stage == Stage::proven && missed && !returns) return Verdict::fenced;
+    const bool returns = condemnation(index)->receipt == Receipt::no_vms &&
+                         woke_ < peers_[index].fenced_at.value_or(woke_) + 2 * limits_.limit;
+    if (stage == Stage::fenced && missed && !returns) return Verdict::fenced;
     if (stage == Stage::held && verdict == Verdict::lost) return Verdict::held;
-    return verdict == Verdict::alive && contradicts_fence_device(place) ? Verdict::degraded
+    return verdict == Verdict::alive && contradicts_fence_device(index) ? Verdict::degraded
                                                                         : verdict;
 }
 
 void Node::record_receipt_times(Instant now) {
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        const KnownCondemnation* known = condemnation(place);
-        const bool proven = known != nullptr && known->stage == KnownCondemnation::Stage::proven;
-        std::optional<Instant>& since = peers_[place].proven_at;
-        since = !proven ? std::nullopt : since ? since : std::optional(now);
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        const KnownCondemnation* known = condemnation(index);
+        const bool is_fenced = known != nullptr && known->stage == KnownCondemnation::Stage::fenced;
+        std::optional<Instant>& since = peers_[index].fenced_at;
+        since = !is_fenced ? std::nullopt : since ? since : std::optional(now);
     }
 }
 
 /// True if the peer is heard although a fence device has reported it off. With other receipts the
 /// peer is acquitted, but a wrong device needs the administrator's attention. Beats sent just
 /// before the power-off count for one path limit here, and for one more in other members' views.
-bool Node::contradicts_fence_device(std::size_t place) const {
-    const KnownCondemnation* known = condemnation(place);
-    if (known == nullptr || known->stage != KnownCondemnation::Stage::proven) return false;
+bool Node::contradicts_fence_device(std::size_t index) const {
+    const KnownCondemnation* known = condemnation(index);
+    if (known == nullptr || known->stage != KnownCondemnation::Stage::fenced) return false;
     const bool by_device =
         known->receipt == Receipt::power_off || known->receipt == Receipt::storage_cut;
-    const auto proven_at = peers_[place].proven_at;
-    if (!proven_at || woke_ < *proven_at + 2 * limits_.limit) return false;
-    return by_device && heard_incarnation(place) == known->incarnation;
+    const auto fenced_at = peers_[index].fenced_at;
+    if (!fenced_at || woke_ < *fenced_at + 2 * limits_.limit) return false;
+    return by_device && heard_incarnation(index) == known->incarnation;
 }
 
 /// The peer's newest incarnation that a member of this partition hears now; 0: none.
-Incarnation Node::heard_incarnation(std::size_t place) const {
-    const Peer& peer = peers_[place];
+Incarnation Node::heard_incarnation(std::size_t index) const {
+    const Peer& peer = peers_[index];
     Incarnation newest;
-    for (const std::uint8_t observer : peer.finding.hearing)
-        newest = std::max(newest, matrix_.view(observer).of[place].incarnation);
-    if (peer.finding.relayed) newest = std::max(newest, peer.evidence.incarnation());
+    for (const std::uint8_t observer : peer.assessment.hearing)
+        newest = std::max(newest, matrix_.view(observer).of[index].incarnation);
+    if (peer.assessment.relayed) newest = std::max(newest, peer.evidence.incarnation());
     return newest;
 }
 
@@ -101,20 +101,20 @@ bool Node::is_heard_itself(Instant now) const {
 
 /// True if the cause of the condemnation has ended. Being heard is not enough after a lost lease,
 /// since a node that receives nothing can still send.
-bool Node::is_back(std::size_t place, const KnownCondemnation& known, Instant now) const {
-    const bool is_heard = place == roster_.self()
+bool Node::is_back(std::size_t index, const KnownCondemnation& known, Instant now) const {
+    const bool is_heard = index == roster_.self()
                               ? known.incarnation == identity_.incarnation && is_heard_itself(now)
-                              : heard_incarnation(place) == known.incarnation;
-    return is_heard && (known.cause != Cause::no_lease || is_reached(place, now));
+                              : heard_incarnation(index) == known.incarnation;
+    return is_heard && (known.cause != Cause::no_lease || is_reached(index, now));
 }
 
 /// Pre: the peer is lost.
-void Node::propose_condemnation(std::size_t place, Instant now, Proposals& proposals) const {
-    const Peer& peer = peers_[place];
+void Node::propose_condemnation(std::size_t index, Instant now, Proposals& proposals) const {
+    const Peer& peer = peers_[index];
     const Instant silent = silent_since(peer);
-    CondemnProposal proposal{roster_.id(place), now - silent, {}};
-    for (const std::uint8_t witness : peer.finding.not_hearing) {
-        if (roster_.votes(witness)) proposal.witnesses.push_back(roster_.id(witness));
+    CondemnProposal proposal{roster_.id(index), now - silent, {}};
+    for (const std::uint8_t testifier : peer.assessment.not_hearing) {
+        if (roster_.votes(testifier)) proposal.testifiers.push_back(roster_.id(testifier));
     }
     (now < silent + limits_.condemn ? proposals.condemn_if_off : proposals.condemn)
         .push_back(proposal);
@@ -124,32 +124,32 @@ void Node::propose_condemnation(std::size_t place, Instant now, Proposals& propo
 /// acquittal.
 void Node::emit_proposals(Instant now, Actions& out) const {
     Proposals proposals;
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        const KnownCondemnation* known = condemnation(place);
-        if (known != nullptr && is_back(place, *known, now))
-            proposals.acquit.push_back({roster_.id(place), known->index});
-        if (place == roster_.self()) continue;
-        const Peer& peer = peers_[place];
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        const KnownCondemnation* known = condemnation(index);
+        if (known != nullptr && is_back(index, *known, now))
+            proposals.acquit.push_back({roster_.id(index), known->index});
+        if (index == roster_.self()) continue;
+        const Peer& peer = peers_[index];
         const bool may_condemn = known == nullptr && ledger_.armed;
         if (may_condemn && now > unreached_due(peer))
             proposals.condemn_if_owner.push_back(
-                {roster_.id(place), now - peer.reach.last(), peer.reach.missing()});
-        if (peer.finding.verdict == Verdict::left) proposals.left.push_back(roster_.id(place));
-        if (peer.finding.verdict != Verdict::lost) continue;
-        proposals.lost.push_back(roster_.id(place));
-        if (may_condemn) propose_condemnation(place, now, proposals);
+                {roster_.id(index), now - peer.reach.last(), peer.reach.missing()});
+        if (peer.assessment.verdict == Verdict::left) proposals.left.push_back(roster_.id(index));
+        if (peer.assessment.verdict != Verdict::lost) continue;
+        proposals.lost.push_back(roster_.id(index));
+        if (may_condemn) propose_condemnation(index, now, proposals);
     }
     proposals.executors.push_back(identity_.self);
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
         const bool fit =
-            peers_[place].verdict == Verdict::alive || peers_[place].verdict == Verdict::degraded;
-        if (place != roster_.self() && fit) proposals.executors.push_back(roster_.id(place));
+            peers_[index].verdict == Verdict::alive || peers_[index].verdict == Verdict::degraded;
+        if (index != roster_.self() && fit) proposals.executors.push_back(roster_.id(index));
     }
     for (const KnownCondemnation& known : ledger_.condemned) {
         proposals.awaits_receipt = proposals.awaits_receipt || awaits_receipt(known.stage);
-        const auto place = roster_.place(known.member);
+        const auto index = roster_.index_of(known.member);
         const std::optional<Duration> left = self_fence_left(known, now);
-        if (!place || *place == roster_.self() || left != Duration::zero()) continue;
+        if (!index || *index == roster_.self() || left != Duration::zero()) continue;
         proposals.elapsed.push_back(
             {known.member, known.index, *stopwatches_.elapsed(known.index, reading(now))});
     }
@@ -164,10 +164,10 @@ std::optional<Duration> Node::self_fence_left(const KnownCondemnation& known, In
 }
 
 /// Explains the condemnation of a member, and what would end it.
-Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
+Explanation Node::explain_condemnation(std::size_t index, Instant now) const {
     using Stage = KnownCondemnation::Stage;
-    const KnownCondemnation& known = *condemnation(place);
-    const std::string& name = roster_.name(place);
+    const KnownCondemnation& known = *condemnation(index);
+    const std::string& name = roster_.name(index);
     Explanation leaf;
     switch (known.stage) {
         case Stage::appended:
@@ -188,7 +188,7 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
                 "too, or may have been fenced recently",
                 known.incarnation.value, known.index);
             break;
-        case Stage::proven:
+        case Stage::fenced:
             leaf.claim =
                 fmt::format("its incarnation {} is condemned by entry {}, and {}",
                             known.incarnation.value, known.index, describe_receipt(known.receipt));
@@ -213,11 +213,11 @@ Explanation Node::explain_condemnation(std::size_t place, Instant now) const {
             fmt::format("a heartbeat from {} which shows that it hears enough voters again", name));
     }
     // Only a reboot ends this state: the receipt rules out beats of this incarnation.
-    if (contradicts_fence_device(place))
+    if (contradicts_fence_device(index))
         leaf.would_have_changed_it.push_back(fmt::format(
             "a reboot of {}, after which it rejoins{}", name,
             known.receipt == Receipt::power_off ? "; check the fence device first" : ""));
-    else if (known.stage == Stage::proven && heard_incarnation(place) == known.incarnation)
+    else if (known.stage == Stage::fenced && heard_incarnation(index) == known.incarnation)
         leaf.would_have_changed_it.push_back(
             fmt::format("a reboot of {}, if a fence device was asked and has not answered", name));
     // The verdict's own explanation already names a beat and a new boot.

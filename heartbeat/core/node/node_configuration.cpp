@@ -13,7 +13,7 @@ namespace inquest {
 void Node::on(const Reconfigured& reconfigured, Instant now, Actions&) {
     const ClusterConfig& cluster = reconfigured.cluster;
     Roster roster(cluster, identity_.self);
-    const Places before = places_before(roster, roster_);
+    const PreviousIndexes before = previous_indexes(roster, roster_);
     roster_ = std::move(roster);
     timing_ = cluster.timing;
     config_hash_ = cluster.hash;
@@ -27,21 +27,22 @@ void Node::on(const Reconfigured& reconfigured, Instant now, Actions&) {
     update_limits(now);
     write_own_view(now);
     // Findings name members by their places, and those have moved.
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place != roster_.self()) peers_[place].finding = find(place, now);
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index != roster_.self()) peers_[index].assessment = find(index, now);
     }
-    promised_ = std::min(promised_, find_deadline(now));
+    next_wake_ = std::min(next_wake_, find_deadline(now));
 }
 
-void Node::follow_members(const ClusterConfig& cluster, const Places& before, Instant now) {
+void Node::follow_members(const ClusterConfig& cluster, const PreviousIndexes& before,
+                          Instant now) {
     std::vector<Peer> peers;
-    for (std::size_t place = 0; place < roster_.size(); ++place) {
-        if (!before[place]) {
-            peers.push_back(meet(cluster, place, now));
+    for (std::size_t index = 0; index < roster_.size(); ++index) {
+        if (!before[index]) {
+            peers.push_back(meet(cluster, index, now));
             continue;
         }
-        peers.push_back(std::move(peers_[*before[place]]));
-        peers.back().evidence.follow(cluster, roster_.connections(place), now);
+        peers.push_back(std::move(peers_[*before[index]]));
+        peers.back().evidence.follow(cluster, roster_.connections(index), now);
     }
     peers_ = std::move(peers);
     know_boots(now);
@@ -51,9 +52,9 @@ void Node::follow_members(const ClusterConfig& cluster, const Places& before, In
 /// all beats on their way have come: views and relayed beats are as old as patience allows.
 void Node::update_limits(Instant now) {
     EffectiveLimits wanted{timing_.path_limit, timing_.condemn_after};
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        const PeerEvidence& evidence = peers_[place].evidence;
-        if (place == roster_.self() || !awaited(evidence, now)) continue;
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        const PeerEvidence& evidence = peers_[index].evidence;
+        if (index == roster_.self() || !awaited(evidence, now)) continue;
         wanted.limit = std::max(wanted.limit, evidence.lenient().path_limit);
         wanted.condemn = std::max(wanted.condemn, evidence.lenient().condemn_after);
     }
@@ -82,9 +83,9 @@ bool Node::awaited(const PeerEvidence& evidence, Instant now) const {
 /// How often this node beats on each path.
 Duration Node::pace(Instant now) const {
     Duration interval = timing_.beat_interval;
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        const PeerEvidence& evidence = peers_[place].evidence;
-        if (place == roster_.self() || !awaited(evidence, now)) continue;
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        const PeerEvidence& evidence = peers_[index].evidence;
+        if (index == roster_.self() || !awaited(evidence, now)) continue;
         interval = std::min(interval, evidence.interval_expected());
     }
     return interval;

@@ -26,103 +26,103 @@ std::string name_of(Incarnation incarnation, Session session) {
 void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
     const auto refuse = [&](BeatRefusal refusal) { ++refused_[static_cast<std::size_t>(refusal)]; };
     if (heard.beat.sender == identity_.self) return refuse(BeatRefusal::own);
-    const auto place = roster_.place(heard.beat.sender);
-    if (!place) return refuse(BeatRefusal::unknown_member);
+    const auto index = roster_.index_of(heard.beat.sender);
+    if (!index) return refuse(BeatRefusal::unknown_member);
 
-    PeerEvidence& evidence = peers_[*place].evidence;
+    PeerEvidence& evidence = peers_[*index].evidence;
     const Incarnation incarnation = evidence.incarnation();
     const Session session = evidence.session();
     const Instant arrived = std::min(heard.arrived, now);
-    const BeatRefusal refusal = heard.beat.via == nobody
+    const BeatRefusal refusal = heard.beat.via == no_member_id
                                     ? evidence.heard(heard.beat, heard.path, arrived, now)
                                     : evidence.relayed(heard.beat, arrived, now);
     if (refusal != BeatRefusal::none) {
         if (refusal == BeatRefusal::ancient || refusal == BeatRefusal::other_boot) {
-            report_old_incarnation(*place, heard.beat, now, out);
-            note_twin(*place, heard.beat, now, out);
+            report_old_incarnation(*index, heard.beat, now, out);
+            note_duplicate(*index, heard.beat, now, out);
         }
         return refuse(refusal);
     }
-    report_member_change(*place, incarnation, session, now, out);
-    accept(*place, heard, now);
+    report_member_change(*index, incarnation, session, now, out);
+    accept(*index, heard, now);
 }
 
 /// True: what was taken for a member's beats was not its own.
 bool Node::know_boots(Instant now) {
     bool forgets = false;
     for (const KnownBoot& boot : ledger_.boots) {
-        const auto place = roster_.place(boot.member);
-        if (!place || *place == roster_.self()) continue;
-        forgets = peers_[*place].evidence.agree_on(boot.incarnation, boot.boot_tag, now) || forgets;
+        const auto index = roster_.index_of(boot.member);
+        if (!index || *index == roster_.self()) continue;
+        forgets = peers_[*index].evidence.agree_on(boot.incarnation, boot.boot_tag, now) || forgets;
     }
     return forgets;
 }
 
-void Node::accept(std::size_t place, const BeatHeard& heard, Instant now) {
+void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
     ++beats_heard_;
     ever_heard_anyone_ = true;
-    peers_[place].refused_as.clear();
-    peers_[place].refused_incarnation = {};
+    peers_[index].refused_as.clear();
+    peers_[index].refused_incarnation = {};
     const Instant arrived = std::min(heard.arrived, now);
-    matrix_.heard(place, heard.beat, arrived);
-    if (matrix_.view(place).of[roster_.self()].made)
-        peers_[place].evidence.speaks_to_us(now);
+    matrix_.heard(index, heard.beat, arrived);
+    if (matrix_.view(index).of[roster_.self()].made)
+        peers_[index].evidence.speaks_to_us(now);
     else
-        peers_[place].evidence.speaks_to_others(now);
+        peers_[index].evidence.speaks_to_others(now);
     take_grant(heard);
     if (heard.retired_key)
-        relays_.heard(place, without_grants(heard.beat), arrived);
+        relays_.heard(index, without_grants(heard.beat), arrived);
     else
-        relays_.heard(place, heard.beat, arrived);
-    const bool is_direct = heard.beat.via == nobody;
+        relays_.heard(index, heard.beat, arrived);
+    const bool is_direct = heard.beat.via == no_member_id;
     const Electorate& voters = heard.beat.electorate;
-    peers_[place].discards_grants =
+    peers_[index].discards_grants =
         (is_direct && heard.retired_key) || (!voters.empty() && voters != ledger_.voters);
     if (!is_direct) return;
     note_end_of_isolation(arrived);
-    LocalHalf& half = halves_[heard.path.value];
+    LocalSide& half = halves_[heard.path.value];
     half.heard_anyone = true;
     half.last_heard_anyone = std::max(half.last_heard_anyone, arrived);
-    note_echo(place, heard);
+    note_echo(index, heard);
 }
 
 /// The first beat after a silence of everybody ends it for one peer alone. To testify against the
 /// others now would accuse whoever beats last.
 void Node::note_end_of_isolation(Instant arrived) {
     std::optional<Instant> newest;
-    for (const LocalHalf& half : halves_) {
+    for (const LocalSide& half : halves_) {
         if (half.heard_anyone) newest = std::max(newest, std::optional(half.last_heard_anyone));
     }
     if (newest && arrived - *newest >= limits_.limit)
         relisten_until_ = std::max(relisten_until_, arrived + limits_.limit);
 }
 
-void Node::note_echo(std::size_t place, const BeatHeard& heard) {
+void Node::note_echo(std::size_t index, const BeatHeard& heard) {
     for (const PeerRow& row : heard.beat.row) {
         if (row.peer != identity_.self || !row.echo || row.incarnation != identity_.incarnation)
             continue;
         if (const auto trip = sent_.round_trip(*row.echo, heard.arrived)) {
-            peers_[place].evidence.round_trip(heard.path, *trip);
+            peers_[index].evidence.round_trip(heard.path, *trip);
         }
     }
 }
 
-void Node::report_member_change(std::size_t place, Incarnation before, Session session_before,
+void Node::report_member_change(std::size_t index, Incarnation before, Session session_before,
                                 Instant now, Actions& out) const {
-    const PeerEvidence& evidence = peers_[place].evidence;
+    const PeerEvidence& evidence = peers_[index].evidence;
     if (evidence.incarnation() == before && evidence.session() == session_before) return;
     const bool rebooted = evidence.incarnation() != before;
-    Transition told = transition(Transition::Kind::member, place, now);
-    told.from = name_of(before, session_before);
-    told.to = name_of(evidence.incarnation(), evidence.session());
-    told.reason = before == Incarnation{} ? "first heard"
-                  : rebooted              ? "new incarnation: it has booted"
-                                          : "new session: its daemon has restarted";
-    out.push_back(std::move(told));
+    Transition change = transition(Transition::Kind::member, index, now);
+    change.from = name_of(before, session_before);
+    change.to = name_of(evidence.incarnation(), evidence.session());
+    change.reason = before == Incarnation{} ? "first heard"
+                    : rebooted              ? "new incarnation: it has booted"
+                                            : "new session: its daemon has restarted";
+    out.push_back(std::move(change));
 }
 
-void Node::report_old_incarnation(std::size_t place, const Beat& beat, Instant now, Actions& out) {
-    Peer& peer = peers_[place];
+void Node::report_old_incarnation(std::size_t index, const Beat& beat, Instant now, Actions& out) {
+    Peer& peer = peers_[index];
     // A life that has been told is no news, and two of them that take turns would never end.
     if (beat.incarnation <= peer.refused_incarnation) return;
     // Nor is a beat that was only delayed; a node that lives in the past is.
@@ -130,64 +130,65 @@ void Node::report_old_incarnation(std::size_t place, const Beat& beat, Instant n
     if (heard && now - *heard < timing_.path_limit) return;
     peer.refused_incarnation = beat.incarnation;
     peer.refused_as = fmt::format("{}.{}", beat.incarnation.value, beat.session.value);
-    Transition told = transition(Transition::Kind::member, place, now);
-    told.from = name_of(peer.evidence.incarnation(), peer.evidence.session());
-    told.to = "refused";
-    told.facts = "as=" + peer.refused_as;
-    told.reason =
+    Transition change = transition(Transition::Kind::member, index, now);
+    change.from = name_of(peer.evidence.incarnation(), peer.evidence.session());
+    change.to = "refused";
+    change.facts = "as=" + peer.refused_as;
+    change.reason =
         "older than what was heard, or another boot under its number: was its boot file lost?";
-    out.push_back(std::move(told));
+    out.push_back(std::move(change));
 }
 
 /// Beats that were only delayed come to an end; those of a second machine count on for as long as
 /// it runs.
-void Node::note_twin(std::size_t place, const Beat& beat, Instant now, Actions& out) {
-    Peer& peer = peers_[place];
+void Node::note_duplicate(std::size_t index, const Beat& beat, Instant now, Actions& out) {
+    Peer& peer = peers_[index];
     const auto heard = std::max(peer.evidence.last_heard(), peer.evidence.last_relayed());
     if (!heard || now - *heard >= timing_.path_limit) return;
-    const bool goes_on = peer.twin && peer.twin->incarnation == beat.incarnation &&
-                         peer.twin->session == beat.session &&
-                         now - peer.twin->last < timing_.condemn_after;
-    if (!goes_on) peer.twin = Peer::Twin{beat.incarnation, beat.session, beat.sequence, now, now};
-    Peer::Twin& twin = *peer.twin;
-    if (beat.sequence <= twin.newest) return;
-    twin.newest = beat.sequence;
-    twin.last = now;
-    if (twin.told || now - twin.first < timing_.condemn_after) return;
-    twin.told = true;
-    Transition told = transition(Transition::Kind::member, place, now);
-    told.from = name_of(peer.evidence.incarnation(), peer.evidence.session());
-    told.to = "refused";
-    told.facts = "as=" + name_of(twin.incarnation, twin.session);
-    told.reason = "two machines run under this name: one of them is a copy";
-    out.push_back(std::move(told));
+    const bool goes_on = peer.duplicate && peer.duplicate->incarnation == beat.incarnation &&
+                         peer.duplicate->session == beat.session &&
+                         now - peer.duplicate->last < timing_.condemn_after;
+    if (!goes_on)
+        peer.duplicate = Peer::Duplicate{beat.incarnation, beat.session, beat.sequence, now, now};
+    Peer::Duplicate& duplicate = *peer.duplicate;
+    if (beat.sequence <= duplicate.newest) return;
+    duplicate.newest = beat.sequence;
+    duplicate.last = now;
+    if (duplicate.is_reported || now - duplicate.first < timing_.condemn_after) return;
+    duplicate.is_reported = true;
+    Transition change = transition(Transition::Kind::member, index, now);
+    change.from = name_of(peer.evidence.incarnation(), peer.evidence.session());
+    change.to = "refused";
+    change.facts = "as=" + name_of(duplicate.incarnation, duplicate.session);
+    change.reason = "two machines run under this name: one of them is a copy";
+    out.push_back(std::move(change));
 }
 
-bool Node::has_twin(std::size_t place) const {
-    const auto& twin = peers_[place].twin;
-    return twin && twin->told && woke_ - twin->last < timing_.condemn_after;
+bool Node::has_duplicate(std::size_t index) const {
+    const auto& duplicate = peers_[index].duplicate;
+    return duplicate && duplicate->is_reported && woke_ - duplicate->last < timing_.condemn_after;
 }
 
 void Node::on(const LocalSideBroken& broken, Instant now, Actions&) {
     if (broken.path.value >= halves_.size()) return;
-    LocalHalf& half = halves_[broken.path.value];
+    LocalSide& half = halves_[broken.path.value];
     half.known_good = false;
     half.reason = broken.reason;
     if (half.broken) return;
     half.broken = true;
     half.broken_since = now;
-    promised_ = std::min(promised_, now);
+    next_wake_ = std::min(next_wake_, now);
 }
 
 void Node::on(const LocalSideGood& good, Instant now, Actions&) {
     if (good.path.value >= halves_.size()) return;
-    LocalHalf& half = halves_[good.path.value];
+    LocalSide& half = halves_[good.path.value];
     half.known_good = true;
     // What was not heard while the link was down is no silence: the count begins anew.
     if (half.broken) half.blind_until = now + limits_.limit;
     half.broken = false;
     half.reason.clear();
-    promised_ = std::min(promised_, now);
+    next_wake_ = std::min(next_wake_, now);
 }
 
 void Node::on(const Overrun& overrun, Instant now, Actions&) {
@@ -197,16 +198,16 @@ void Node::on(const Overrun& overrun, Instant now, Actions&) {
 }
 
 void Node::on(const PulseSeen& seen, Instant now, Actions&) {
-    const auto place = roster_.place(seen.member);
-    if (!place || *place == roster_.self()) return;
-    peers_[*place].evidence.pulse_seen(seen.path, seen.count, std::min(seen.begun, now),
+    const auto index = roster_.index_of(seen.member);
+    if (!index || *index == roster_.self()) return;
+    peers_[*index].evidence.pulse_seen(seen.path, seen.count, std::min(seen.begun, now),
                                        seen.waits);
 }
 
 void Node::on(const ConnectionClosed& closed, Instant now, Actions&) {
-    const auto place = roster_.place(closed.member);
-    if (!place || *place == roster_.self()) return;
-    peers_[*place].evidence.connection_closed(closed.path, std::min(closed.when, now));
+    const auto index = roster_.index_of(closed.member);
+    if (!index || *index == roster_.self()) return;
+    peers_[*index].evidence.connection_closed(closed.path, std::min(closed.when, now));
 }
 
 void Node::stalled(Duration stall, Instant now, Actions& out) {
@@ -221,40 +222,40 @@ void Node::stalled(Duration stall, Instant now, Actions& out) {
     stalls_.longest = std::max(stalls_.longest, stall);
     // Small stalls are counted, not told: they are many on a shared machine, and harmless.
     if (stall < timing_.path_limit) return;
-    Transition told = transition(Transition::Kind::stall, roster_.self(), now);
-    told.from = "running";
-    told.to = "woke-late";
-    told.reason =
+    Transition change = transition(Transition::Kind::stall, roster_.self(), now);
+    change.from = "running";
+    change.to = "woke-late";
+    change.reason =
         fmt::format("woke {} late; abstains for {}", phrase(stall), phrase(timing_.beat_interval));
-    out.push_back(std::move(told));
+    out.push_back(std::move(change));
 }
 
-void Node::report_fitness(Instant now, Actions& out) {
+void Node::report_ability_to_testify(Instant now, Actions& out) {
     if (gate_.cannot_testify() == unfit_reported_) return;
     unfit_reported_ = gate_.cannot_testify();
-    Transition told = transition(Transition::Kind::stall, roster_.self(), now);
-    told.from = unfit_reported_ ? "running" : "cannot-testify";
-    told.to = unfit_reported_ ? "cannot-testify" : "running";
-    if (unfit_reported_) told.reason = "woke late three times in a row";
-    out.push_back(std::move(told));
+    Transition change = transition(Transition::Kind::stall, roster_.self(), now);
+    change.from = unfit_reported_ ? "running" : "cannot-testify";
+    change.to = unfit_reported_ ? "cannot-testify" : "running";
+    if (unfit_reported_) change.reason = "woke late three times in a row";
+    out.push_back(std::move(change));
 }
 
 void Node::judge_paths(Instant now, Actions& out) {
     const PeerEvidence::Gate gate{gate_.closed(now), relisten_until_};
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        PeerEvidence& evidence = peers_[place].evidence;
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index == roster_.self()) continue;
+        PeerEvidence& evidence = peers_[index].evidence;
         const FixedVector<Cell, paths_max> before = evidence.cells();
         evidence.judge(now, halves_, gate);
         for (std::size_t path = 0; path < before.size(); ++path) {
             const Cell& cell = evidence.path(path).cell;
             if (cell.state == before[path].state) continue;
-            Transition told = transition(Transition::Kind::path, place, now);
-            told.path = roster_.path_name(path);
-            told.from = word(before[path].state);
-            told.to = word(cell.state);
-            told.reason = evidence.reason(path, now, halves_);
-            out.push_back(std::move(told));
+            Transition change = transition(Transition::Kind::path, index, now);
+            change.path = roster_.path_name(path);
+            change.from = word(before[path].state);
+            change.to = word(cell.state);
+            change.reason = evidence.reason(path, now, halves_);
+            out.push_back(std::move(change));
         }
     }
 }
@@ -266,10 +267,11 @@ void Node::write_own_view(Instant now) {
     view.session = identity_.session;
     view.received = now;
     view.counted_from = now;
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        view.of[place] = claim(row(place, 0, now), roster_.path_count(), now, Unheard::counted);
-        view.of[place].heard_at = peers_[place].evidence.last_heard();
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index == roster_.self()) continue;
+        view.of[index] =
+            observation_of(row(index, 0, now), roster_.path_count(), now, Unheard::counted);
+        view.of[index].heard_at = peers_[index].evidence.last_heard();
     }
 }
 

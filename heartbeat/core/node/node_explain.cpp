@@ -45,12 +45,12 @@ class FaultList {
     }
 
     std::vector<std::string> sentences() const {
-        std::vector<std::string> told;
+        std::vector<std::string> lines;
         for (const Entry& entry : entries_) {
-            told.push_back(entry.paths.empty() ? entry.fault
-                                               : entry.fault + " on " + listing(entry.paths));
+            lines.push_back(entry.paths.empty() ? entry.fault
+                                                : entry.fault + " on " + listing(entry.paths));
         }
-        return told;
+        return lines;
     }
 
  private:
@@ -64,17 +64,17 @@ class FaultList {
 }  // namespace
 
 /// The faults that make this peer's paths less than fresh, each with the side that it is on.
-std::string Node::faults(std::size_t place, Instant now) const {
+std::string Node::faults(std::size_t index, Instant now) const {
     FaultList found;
     for (std::size_t path = 0; path < roster_.path_count(); ++path) {
         bool concerned = false;
         for (std::size_t observer = 0; observer < roster_.size(); ++observer) {
-            const auto& cells = matrix_.view(observer).of[place].cells;
-            if (observer == place || !matrix_.current(observer, now) || path >= cells.size())
+            const auto& cells = matrix_.view(observer).of[index].cells;
+            if (observer == index || !matrix_.current(observer, now) || path >= cells.size())
                 continue;
             concerned = concerned || is_bad(cells[path]);
         }
-        concerned = concerned || (matrix_.current(place, now) && matrix_.isolated(place));
+        concerned = concerned || (matrix_.current(index, now) && matrix_.isolated(index));
         if (!concerned) continue;
         if (std::string text = fault_on(path, now); !text.empty()) {
             found.add(std::move(text), roster_.path_name(path));
@@ -105,47 +105,47 @@ std::string Node::fault_on(std::size_t path, Instant now) const {
 
 /// The newest beat that anybody told of, or that came here by relay.
 std::optional<Instant> Node::newest_beat(const Peer& peer) {
-    return std::max(peer.finding.last_heard, peer.evidence.last_relayed());
+    return std::max(peer.assessment.last_heard, peer.evidence.last_relayed());
 }
 
-std::string Node::verdict_reason(std::size_t place, Instant now) const {
-    const Peer& peer = peers_[place];
-    const Finding& finding = peer.finding;
+std::string Node::verdict_reason(std::size_t index, Instant now) const {
+    const Peer& peer = peers_[index];
+    const PeerAssessment& assessment = peer.assessment;
     const auto newest = newest_beat(peer);
     const std::string last = newest ? "last beat " + phrase(now - *newest) + " ago" : "never heard";
     switch (peer.verdict) {
         case Verdict::unknown:
-            return roster_.joined(place) ? "" : "invited, and has not joined yet";
+            return roster_.joined(index) ? "" : "invited, and has not joined yet";
         case Verdict::isolated:
         case Verdict::alive:
-            if (has_twin(place)) return two_machines;
-            return contradicts_fence_device(place) ? why_still_fenced(*condemnation(place)) : "";
+            if (has_duplicate(index)) return two_machines;
+            return contradicts_fence_device(index) ? why_still_fenced(*condemnation(index)) : "";
         case Verdict::left: return "stopped cleanly";
         case Verdict::degraded: {
-            if (has_twin(place)) return two_machines;
-            if (contradicts_fence_device(place)) return why_still_fenced(*condemnation(place));
-            if (finding.restarting) return "daemon-restart: inquestd has died, the node is up";
-            std::string text = faults(place, now);
+            if (has_duplicate(index)) return two_machines;
+            if (contradicts_fence_device(index)) return why_still_fenced(*condemnation(index));
+            if (assessment.restarting) return "daemon-restart: inquestd has died, the node is up";
+            std::string text = faults(index, now);
             if (!text.empty()) return text;
-            return peer.well_since ? "recovering" : unsettled(place, now);
+            return peer.well_since ? "recovering" : unsettled(index, now);
         }
         case Verdict::partitioned: {
-            const std::vector<std::string> deaf = names(finding.not_hearing, roster_);
-            std::vector<std::string> hearing = names(finding.hearing, roster_);
+            const std::vector<std::string> deaf = names(assessment.not_hearing, roster_);
+            std::vector<std::string> hearing = names(assessment.hearing, roster_);
             if (hearing.empty()) hearing.push_back("a relaying member");
             return fmt::format("{} {} not hear it, {} {}", listing(deaf),
                                deaf.size() == 1 ? "does" : "do", listing(hearing),
                                hearing.size() == 1 ? "does" : "do");
         }
         case Verdict::suspect:
-            return finding.quorate ? "not responding, " + last : "no quorum here, " + last;
+            return assessment.quorate ? "not responding, " + last : "no quorum here, " + last;
         case Verdict::lost:
             return fmt::format(
                 "{}{} of {} voters report it silent, {}{}",
-                peer.pronounced == Verdict::hung
+                peer.shown_verdict == Verdict::hung
                     ? "its RDMA adapter answers, but its software makes no progress; "
                     : "",
-                finding.not_hearing_votes, finding.voters, last,
+                assessment.not_hearing_votes, assessment.voters, last,
                 peer.refused_as.empty() ? "" : "; its beats arrive and are refused");
         case Verdict::hung:
         case Verdict::held:
@@ -156,13 +156,13 @@ std::string Node::verdict_reason(std::size_t place, Instant now) const {
 
 /// What keeps a peer from being well where no path has a fault: beats that are late, or a path that
 /// nobody has heard yet.
-std::string Node::unsettled(std::size_t place, Instant now) const {
+std::string Node::unsettled(std::size_t index, Instant now) const {
     std::vector<std::string> late;
     std::vector<std::string> unheard;
     for (std::size_t path = 0; path < roster_.path_count(); ++path) {
         for (std::size_t observer = 0; observer < roster_.size(); ++observer) {
-            const auto& cells = matrix_.view(observer).of[place].cells;
-            if (observer == place || !matrix_.current(observer, now) || path >= cells.size())
+            const auto& cells = matrix_.view(observer).of[index].cells;
+            if (observer == index || !matrix_.current(observer, now) || path >= cells.size())
                 continue;
             const std::string where = roster_.path_name(path) + " at " + roster_.name(observer);
             if (cells[path].state == PathState::late) late.push_back(where);
@@ -174,8 +174,8 @@ std::string Node::unsettled(std::size_t place, Instant now) const {
     return "not heard on every path";
 }
 
-std::string Node::verdict_facts(std::size_t place, Instant now) const {
-    const Peer& peer = peers_[place];
+std::string Node::verdict_facts(std::size_t index, Instant now) const {
+    const Peer& peer = peers_[index];
     if (peer.verdict != Verdict::suspect && peer.verdict != Verdict::lost) return "";
     std::size_t fresh = 0;
     std::size_t all = 0;
@@ -185,37 +185,38 @@ std::string Node::verdict_facts(std::size_t place, Instant now) const {
     }
     const auto last = newest_beat(peer);
     return fmt::format("paths={}/{} votes={}/{} last_beat={}", fresh, all,
-                       peer.finding.not_hearing_votes, peer.finding.voters,
+                       peer.assessment.not_hearing_votes, peer.assessment.voters,
                        last ? phrase(now - *last) : "never");
 }
 
 std::optional<Explanation> Node::explain(std::string_view member, Instant now) const {
-    const auto place = roster_.place(member);
-    if (!place) return std::nullopt;
-    return *place == roster_.self() ? explain_self(now) : explain_peer(*place, now);
+    const auto index = roster_.index_of(member);
+    if (!index) return std::nullopt;
+    return *index == roster_.self() ? explain_self(now) : explain_peer(*index, now);
 }
 
-Explanation Node::explain_peer(std::size_t place, Instant now) const {
-    const Peer& peer = peers_[place];
-    const std::string& name = roster_.name(place);
-    const std::string where = faults(place, now);
+Explanation Node::explain_peer(std::size_t index, Instant now) const {
+    const Peer& peer = peers_[index];
+    const std::string& name = roster_.name(index);
+    const std::string where = faults(index, now);
     // The verdict may be older than this instant's finding only while this node woke late.
     Explanation root;
-    const bool restarting = peer.verdict == Verdict::degraded && peer.finding.restarting;
+    const bool restarting = peer.verdict == Verdict::degraded && peer.assessment.restarting;
     root.claim = restarting ? fmt::format(
                                   "{} is degraded: its inquestd has died, but its keeper reports "
                                   "that the node is up.",
                                   name)
                  : peer.verdict == Verdict::degraded
                      ? degraded_headline(name, where, peer.well_since.has_value(), timing_)
-                     : headline(peer.finding, peer.pronounced, name, roster_);
-    if (const auto since = peer.evidence.frozen_since(); since && peer.pronounced == Verdict::hung)
+                     : headline(peer.assessment, peer.shown_verdict, name, roster_);
+    if (const auto since = peer.evidence.frozen_since();
+        since && peer.shown_verdict == Verdict::hung)
         root.claim = fmt::format(
             "{} is hung: its RDMA adapter answers, but its software has made no progress for {}.",
             name, phrase(now - *since));
     root.instant = peer.since;
     root.age = now - peer.since;
-    root.rule = rule_of(peer.finding, peer.pronounced, timing_);
+    root.rule = rule_of(peer.assessment, peer.shown_verdict, timing_);
     if (restarting) {
         root.rule = fmt::format(
             "a keeper's heartbeats count for restart_grace, {}, once in {}; they renew no lease",
@@ -224,7 +225,8 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
         root.rule = fmt::format("a node is alive again after {} without a fault",
                                 phrase(timing_.path_limit));
     }
-    root.would_have_changed_it = changers(peer.finding, peer.pronounced, name, roster_, timing_);
+    root.would_have_changed_it =
+        changers(peer.assessment, peer.shown_verdict, name, roster_, timing_);
 
     root.because.push_back(explain_last_beat(newest_beat(peer), name, now));
     if (!peer.refused_as.empty()) {
@@ -239,16 +241,16 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
         root.because.push_back(std::move(refused));
     }
     for (std::size_t observer = 0; observer < roster_.size(); ++observer) {
-        if (observer == place || !matrix_.view(observer).present) continue;
-        root.because.push_back(explain_witness(observer, place, now));
+        if (observer == index || !matrix_.view(observer).present) continue;
+        root.because.push_back(explain_testifier(observer, index, now));
     }
     if (peer.verdict == Verdict::partitioned && !where.empty()) {
         Explanation side;
         side.claim = "network fault: " + where;
         root.because.push_back(std::move(side));
     }
-    if (is_condemned(place, peer.evidence.incarnation())) {
-        root.because.push_back(explain_condemnation(place, now));
+    if (is_condemned(index, peer.evidence.incarnation())) {
+        root.because.push_back(explain_condemnation(index, now));
     } else if (peer.verdict == Verdict::lost) {
         // A node that was never heard is lost only when boot_grace is over.
         const Instant due = std::max(peer.since, silent_since(peer) + limits_.condemn);
@@ -259,42 +261,43 @@ Explanation Node::explain_peer(std::size_t place, Instant now) const {
                      "boot_grace, {}",
                      phrase(timing_.boot_grace))});
         root.because.push_back(explain_failover(due, timing_, ledger_.armed, now));
-    } else if (auto reach = explain_reach(place, now)) {
+    } else if (auto reach = explain_reach(index, now)) {
         root.because.push_back(std::move(*reach));
     }
     return root;
 }
 
-Explanation Node::explain_witness(std::size_t observer, std::size_t place, Instant now) const {
+Explanation Node::explain_testifier(std::size_t observer, std::size_t index, Instant now) const {
     const View& view = matrix_.view(observer);
-    const Claim& claim = view.of[place];
+    const PeerObservation& observation = view.of[index];
     const bool here = observer == roster_.self();
-    Explanation witness;
+    Explanation testifier;
     std::string who = roster_.name(observer);
     if (here) {
         who += " (this node)";
     } else {
-        const auto via = roster_.place(view.via);
+        const auto via = roster_.index_of(view.via);
         who += fmt::format(" (its view is {} old{})", phrase(now - view.received),
                            via ? ", relayed by " + roster_.name(*via) : "");
     }
     if (!here && !matrix_.current(observer, now)) {
-        witness.claim = view.left ? fmt::format("{} has left and does not count", who)
-                                  : fmt::format("{} is unreachable and does not count", who);
-        return witness;
+        testifier.claim = view.left ? fmt::format("{} has left and does not count", who)
+                                    : fmt::format("{} is unreachable and does not count", who);
+        return testifier;
     }
-    const Incarnation newest = peers_[place].evidence.incarnation();
-    const Testimony testimony = matrix_.says(observer, place, newest, now);
-    witness.claim = fmt::format("{} {}", who, testimony_words(testimony, claim.testimony));
-    if (claim.left) witness.claim += "; it saw the clean stop";
-    witness.instant = claim.heard_at;
-    if (claim.heard_at) witness.age = now - *claim.heard_at;
-    for (std::size_t path = 0; path < claim.cells.size(); ++path) {
-        if (claim.cells[path] == off_cell) continue;
-        const std::string detail = here ? peers_[place].evidence.reason(path, now, halves_) : "";
-        witness.because.push_back(explain_cell(claim.cells[path], roster_.path_name(path), detail));
+    const Incarnation newest = peers_[index].evidence.incarnation();
+    const Testimony testimony = matrix_.says(observer, index, newest, now);
+    testifier.claim = fmt::format("{} {}", who, testimony_words(testimony, observation.testimony));
+    if (observation.left) testifier.claim += "; it saw the clean stop";
+    testifier.instant = observation.heard_at;
+    if (observation.heard_at) testifier.age = now - *observation.heard_at;
+    for (std::size_t path = 0; path < observation.cells.size(); ++path) {
+        if (observation.cells[path] == off_cell) continue;
+        const std::string detail = here ? peers_[index].evidence.reason(path, now, halves_) : "";
+        testifier.because.push_back(
+            explain_cell(observation.cells[path], roster_.path_name(path), detail));
     }
-    return witness;
+    return testifier;
 }
 
 Explanation Node::explain_self(Instant now) const {
@@ -322,7 +325,7 @@ Explanation Node::explain_self(Instant now) const {
     if (watchdog_) root.because.push_back(explain_watchdog(now));
     for (std::size_t path = 0; path < halves_.size(); ++path) {
         if (!on_path(path)) continue;
-        const LocalHalf& half = halves_[path];
+        const LocalSide& half = halves_[path];
         Explanation leaf;
         leaf.claim =
             half.broken ? fmt::format("{}: {}", roster_.path_name(path), half.reason)

@@ -27,25 +27,26 @@ std::string describe_poison_pill(std::uint64_t condemnation) {
 /// earlier reading, which can only shorten a lease.
 Reading Node::reading(Instant now) const { return {now, raw_}; }
 
-void Node::on(const LedgerView& told, Instant now, Actions&) {
+void Node::on(const LedgerView& update, Instant now, Actions&) {
     // A new boot alone needs no new verdict: the member's beats announce it too.
-    LedgerView before = std::exchange(ledger_, told);
-    before.boots = told.boots;
-    const bool must_rejudge = know_boots(now) || before != told;
-    const bool grants_itself = told.grants && !is_condemned(roster_.self(), identity_.incarnation);
-    lease_.follow(told.voters, grants_itself, reading(now));
+    LedgerView before = std::exchange(ledger_, update);
+    before.boots = update.boots;
+    const bool must_rejudge = know_boots(now) || before != update;
+    const bool grants_itself =
+        update.grants && !is_condemned(roster_.self(), identity_.incarnation);
+    lease_.follow(update.voters, grants_itself, reading(now));
     limit_lease();
-    stopwatches_.follow(told);
+    stopwatches_.follow(update);
     record_receipt_times(now);
-    if (must_rejudge) promised_ = std::min(promised_, now);
+    if (must_rejudge) next_wake_ = std::min(next_wake_, now);
 }
 
 /// A condemned node gets no new grants anyway. The pill only ends its current lease early.
-void Node::on(const PoisonPillSeen& told, Instant now, Actions&) {
-    if (!warning_.told(told.condemnation, now, poison_pill_patience(timing_))) return;
+void Node::on(const PoisonPillSeen& update, Instant now, Actions&) {
+    if (!warning_.on_seen(update.condemnation, now, poison_pill_patience(timing_))) return;
     lease_.end();
-    lease_ended_by_ = told.condemnation;
-    promised_ = std::min(promised_, now);
+    lease_ended_by_ = update.condemnation;
+    next_wake_ = std::min(next_wake_, now);
 }
 
 void Node::on(const LeaseInherited& inherited, Instant, Actions&) { lease_.inherit(inherited.end); }
@@ -70,10 +71,10 @@ void Node::take_grant(const BeatHeard& heard) {
 
 /// The grant to include in the next beat. A keeper's beat gets none, because no daemon runs there
 /// that could use it.
-std::optional<Grant> Node::grant_for(std::size_t place) const {
-    const PeerEvidence& evidence = peers_[place].evidence;
+std::optional<Grant> Node::grant_for(std::size_t index) const {
+    const PeerEvidence& evidence = peers_[index].evidence;
     if (!ledger_.grants || !evidence.ever_heard() || evidence.restarting()) return std::nullopt;
-    if (is_condemned(place, evidence.incarnation())) return std::nullopt;
+    if (is_condemned(index, evidence.incarnation())) return std::nullopt;
     return Grant{evidence.session(), evidence.newest()};
 }
 
@@ -81,18 +82,18 @@ void Node::judge_lease(Instant now, Actions& out) {
     const bool holds = lease_.remaining(reading(now)) > Duration::zero();
     const std::string_view word = holds ? "granted" : lease_word_ == "none" ? "none" : "ended";
     if (word == lease_word_) return;
-    Transition told = transition(Transition::Kind::lease, roster_.self(), now);
-    told.from = lease_word_;
-    told.to = word;
-    told.facts = fmt::format("length={}", phrase(lease_.length()));
+    Transition change = transition(Transition::Kind::lease, roster_.self(), now);
+    change.from = lease_word_;
+    change.to = word;
+    change.facts = fmt::format("length={}", phrase(lease_.length()));
     if (!holds)
-        told.reason = lease_ended_by_ != 0 ? describe_poison_pill(lease_ended_by_)
-                                           : fmt::format("too few voters have renewed it for {}",
-                                                         phrase(lease_.length()));
+        change.reason = lease_ended_by_ != 0 ? describe_poison_pill(lease_ended_by_)
+                                             : fmt::format("too few voters have renewed it for {}",
+                                                           phrase(lease_.length()));
     else
         lease_ended_by_ = 0;
     lease_word_ = word;
-    out.push_back(std::move(told));
+    out.push_back(std::move(change));
 }
 
 LeaseReport Node::report_lease(Instant now) const {
@@ -102,9 +103,9 @@ LeaseReport Node::report_lease(Instant now) const {
     if (lease_.expected()) report.remaining = lease_.remaining(reading);
     report.length = lease_.length();
     for (const GrantHeld& grant : lease_.grants(reading)) {
-        const auto place = roster_.place(grant.voter);
+        const auto index = roster_.index_of(grant.voter);
         report.grants.push_back(
-            {place ? roster_.name(*place) : fmt::format("member-{}", grant.voter.value),
+            {index ? roster_.name(*index) : fmt::format("member-{}", grant.voter.value),
              grant.sent ? std::optional(at_most_between(*grant.sent, reading)) : std::nullopt});
     }
     return report;
@@ -126,9 +127,9 @@ Explanation Node::explain_lease(Instant now) const {
         "rest cannot form a majority",
         phrase(report.length), blocking(report.grants.size()), report.grants.size());
     for (const GrantHeld& grant : lease_.grants(reading)) {
-        const auto place = roster_.place(grant.voter);
+        const auto index = roster_.index_of(grant.voter);
         const std::string name =
-            place ? roster_.name(*place) : fmt::format("member-{}", grant.voter.value);
+            index ? roster_.name(*index) : fmt::format("member-{}", grant.voter.value);
         Explanation voter;
         voter.claim = grant.voter == identity_.self && grant.sent
                           ? name + " (this node) renews it continuously"

@@ -8,7 +8,7 @@
 namespace inquest {
 namespace {
 
-bool gets_beats(const Claim& made) {
+bool gets_beats(const PeerObservation& made) {
     return !made.left && (made.relayed || made.testimony == Testimony::hears ||
                           made.testimony == Testimony::doubts);
 }
@@ -16,49 +16,49 @@ bool gets_beats(const Claim& made) {
 }  // namespace
 
 /// VMs belong to the boot that the ledger knows. Beats of a later one renew no lease of it.
-bool Node::is_agreed_boot(std::size_t place, Incarnation heard) const {
+bool Node::is_agreed_boot(std::size_t index, Incarnation heard) const {
     return std::none_of(ledger_.boots.begin(), ledger_.boots.end(), [&](const KnownBoot& boot) {
-        return boot.member == roster_.id(place) && boot.incarnation < heard;
+        return boot.member == roster_.id(index) && boot.incarnation < heard;
     });
 }
 
 /// `in_doubt`: the answer for a direction of which no current view speaks.
-Reach::Directions Node::directions(std::size_t place, MemberId voter, bool in_doubt,
+Reach::Directions Node::directions(std::size_t index, MemberId voter, bool in_doubt,
                                    Instant now) const {
-    const auto at = roster_.place(voter);
+    const auto at = roster_.index_of(voter);
     if (!at) return {in_doubt, in_doubt};
-    if (*at == place) return {true, true};
+    if (*at == index) return {true, true};
     const auto speaks = [&](std::size_t observer) {
         return matrix_.current(observer, now) && !matrix_.view(observer).stalled;
     };
-    const Claim& of_peer = matrix_.view(*at).of[place];
-    const Claim& of_voter = matrix_.view(place).of[*at];
+    const PeerObservation& of_peer = matrix_.view(*at).of[index];
+    const PeerObservation& of_voter = matrix_.view(index).of[*at];
     return {
-        speaks(*at) ? gets_beats(of_peer) && is_agreed_boot(place, of_peer.incarnation) : in_doubt,
-        speaks(place) ? gets_beats(of_voter) && !peers_[place].discards_grants : in_doubt};
+        speaks(*at) ? gets_beats(of_peer) && is_agreed_boot(index, of_peer.incarnation) : in_doubt,
+        speaks(index) ? gets_beats(of_voter) && !peers_[index].discards_grants : in_doubt};
 }
 
 /// Only time that this node has watched, with a quorum, counts against a peer.
 void Node::judge_reach(Instant now) {
     const bool has_watched = now - reach_judged_ <= limits_.limit && apart_until_ < now;
     reach_judged_ = now;
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        Reach& reach = peers_[place].reach;
-        if (!has_watched || reach.voters() != ledger_.voters || condemnation(place) != nullptr) {
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index == roster_.self()) continue;
+        Reach& reach = peers_[index].reach;
+        if (!has_watched || reach.voters() != ledger_.voters || condemnation(index) != nullptr) {
             reach.restart(ledger_.voters, now);
             continue;
         }
         for (std::size_t voter = 0; voter < ledger_.voters.size(); ++voter)
-            reach.note(voter, directions(place, ledger_.voters[voter], true, now), now);
+            reach.note(voter, directions(index, ledger_.voters[voter], true, now), now);
     }
 }
 
 /// Do the views show that a blocking set of voters and this member hear each other?
-bool Node::is_reached(std::size_t place, Instant now) const {
+bool Node::is_reached(std::size_t index, Instant now) const {
     std::size_t reaching = 0;
     for (const MemberId voter : ledger_.voters) {
-        const Reach::Directions working = directions(place, voter, false, now);
+        const Reach::Directions working = directions(index, voter, false, now);
         reaching += working.to_voter && working.to_peer ? 1 : 0;
     }
     return !ledger_.voters.empty() && reaching >= blocking(ledger_.voters.size());
@@ -72,8 +72,8 @@ Instant Node::unreached_due(const Peer& peer) const {
     return std::max(after(peer.reach.last(), wait), after(booted, timing_.boot_grace));
 }
 
-std::optional<Explanation> Node::explain_reach(std::size_t place, Instant now) const {
-    const Peer& peer = peers_[place];
+std::optional<Explanation> Node::explain_reach(std::size_t index, Instant now) const {
+    const Peer& peer = peers_[index];
     if (!ledger_.armed || peer.reach.voters().empty()) return std::nullopt;
     const Duration without = now - peer.reach.last();
     if (without < 2 * limits_.limit) return std::nullopt;
@@ -93,15 +93,15 @@ Contacts Node::contacts() const {
     all.may_lead = !is_cut_off && lease_word_ != "ended";
     all.heard.push_back(identity_.self);
     if (gate_.cannot_testify()) return all;
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        const Finding& finding = peers_[place].finding;
-        const bool is_lost = finding.verdict == Verdict::lost;
-        if (finding.verdict == Verdict::alive || finding.verdict == Verdict::degraded)
-            all.heard.push_back(roster_.id(place));
-        if (is_lost || (finding.verdict == Verdict::suspect && finding.quorate))
-            all.missed.push_back(roster_.id(place));
-        if (is_lost) all.lost.push_back(roster_.id(place));
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index == roster_.self()) continue;
+        const PeerAssessment& assessment = peers_[index].assessment;
+        const bool is_lost = assessment.verdict == Verdict::lost;
+        if (assessment.verdict == Verdict::alive || assessment.verdict == Verdict::degraded)
+            all.heard.push_back(roster_.id(index));
+        if (is_lost || (assessment.verdict == Verdict::suspect && assessment.quorate))
+            all.missed.push_back(roster_.id(index));
+        if (is_lost) all.lost.push_back(roster_.id(index));
     }
     return all;
 }

@@ -15,7 +15,7 @@ std::optional<Duration> age_at(std::optional<Instant> instant, Instant now) {
 }
 
 PathReport report_path(const PeerEvidence& evidence, std::size_t path,
-                       const std::vector<LocalHalf>& halves, Instant now) {
+                       const std::vector<LocalSide>& halves, Instant now) {
     const PeerEvidence::PathNotes& notes = evidence.path(path);
     PathReport report;
     report.path = path;
@@ -43,13 +43,14 @@ ViewReport report_view(const View& view, std::size_t observer, const Matrix& mat
     report.observer = roster.name(observer);
     report.current = matrix.current(observer, now);
     report.stalled = view.stalled;
-    if (const auto via = roster.place(view.via)) report.via = roster.name(*via);
+    if (const auto via = roster.index_of(view.via)) report.via = roster.name(*via);
     report.age = now - view.received;
     for (std::size_t peer = 0; peer < roster.size(); ++peer) {
         if (peer == observer) continue;
-        const Claim& claim = view.of[peer];
-        report.rows.push_back({roster.name(peer), age_at(claim.heard_at, now), claim.relayed,
-                               std::vector<Cell>(claim.cells.begin(), claim.cells.end())});
+        const PeerObservation& observation = view.of[peer];
+        report.rows.push_back(
+            {roster.name(peer), age_at(observation.heard_at, now), observation.relayed,
+             std::vector<Cell>(observation.cells.begin(), observation.cells.end())});
     }
     return report;
 }
@@ -70,25 +71,25 @@ NodeReport Node::report(Instant now) const {
     report.watchdog = report_watchdog(now);
     report.stalls = stalls_;
     report.stalls.cannot_testify = gate_.cannot_testify();
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        const View& view = matrix_.view(place);
-        if (view.present) report.views.push_back(report_view(view, place, matrix_, roster_, now));
-        if (place == roster_.self()) continue;
-        const Peer& peer = peers_[place];
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        const View& view = matrix_.view(index);
+        if (view.present) report.views.push_back(report_view(view, index, matrix_, roster_, now));
+        if (index == roster_.self()) continue;
+        const Peer& peer = peers_[index];
         PeerReport& entry = report.peers.emplace_back();
-        entry.name = roster_.name(place);
-        entry.verdict = peer.pronounced;
+        entry.name = roster_.name(index);
+        entry.verdict = peer.shown_verdict;
         entry.since = peer.since;
-        entry.reason = verdict_reason(place, now);
+        entry.reason = verdict_reason(index, now);
         entry.incarnation = peer.evidence.incarnation();
         entry.session = peer.evidence.session();
-        entry.votes = roster_.votes(place);
+        entry.votes = roster_.votes(index);
         entry.relayed = peer.evidence.hears_by_relay(now);
-        if (const KnownCondemnation* known = condemnation(place))
+        if (const KnownCondemnation* known = condemnation(index))
             entry.self_fence_left = self_fence_left(*known, now);
         if (const auto silence = peer.evidence.longest_silence(now))
             entry.margin = std::max(timing_.path_limit - *silence, Duration::zero());
-        entry.has_twin = has_twin(place);
+        entry.has_duplicate = has_duplicate(index);
         entry.config_differs =
             peer.evidence.ever_heard() && peer.evidence.config_hash() != config_hash_;
         for (std::size_t path = 0; path < roster_.path_count(); ++path) {

@@ -18,18 +18,18 @@ Sequence number_of(std::uint32_t boot_tag, Sequence slot) {
 void answer_in_turn(Beat& beat, Sequence slot) {
     if (beat.row.size() <= whole_rows_max) return;
     const std::size_t turn = slot.value / beat.paths % answer_turns;
-    for (std::size_t place = 0; place < beat.row.size(); ++place) {
-        if (place % answer_turns == turn) continue;
-        beat.row[place].echo.reset();
-        beat.row[place].grant.reset();
+    for (std::size_t index = 0; index < beat.row.size(); ++index) {
+        if (index % answer_turns == turn) continue;
+        beat.row[index].echo.reset();
+        beat.row[index].grant.reset();
     }
 }
 
 }  // namespace
 
 bool Node::on_path(std::size_t path) const {
-    for (std::size_t place = 0; place < roster_.size(); ++place) {
-        if (place != roster_.self() && roster_.connects(path, roster_.self(), place)) return true;
+    for (std::size_t index = 0; index < roster_.size(); ++index) {
+        if (index != roster_.self() && roster_.connects(path, roster_.self(), index)) return true;
     }
     return false;
 }
@@ -39,7 +39,7 @@ void Node::send_due(Instant now, Actions& out) {
 }
 
 void Node::send(Schedule::Slot slot, Instant now, Actions& out) {
-    if (!on_path(slot.path.value) || !ledger_.speaks) return;
+    if (!on_path(slot.path.value) || !ledger_.may_send_beats) return;
     Beat& beat = std::get<SendBeat>(out.emplace_back(SendBeat{})).beat;
     beat.sender = identity_.self;
     beat.path = slot.path;
@@ -51,8 +51,8 @@ void Node::send(Schedule::Slot slot, Instant now, Actions& out) {
     beat.goodbye = leaving_;
     beat.stalled = gate_.closed(now);
     beat.paths = static_cast<std::uint8_t>(roster_.path_count());
-    for (std::size_t place = 0; place < roster_.size(); ++place) {
-        if (place != roster_.self()) beat.row.push_back(row(place, slot.path.value, now));
+    for (std::size_t index = 0; index < roster_.size(); ++index) {
+        if (index != roster_.self()) beat.row.push_back(row(index, slot.path.value, now));
     }
     answer_in_turn(beat, slot.sequence);
     if (ledger_.grants) beat.electorate = ledger_.voters;
@@ -61,11 +61,11 @@ void Node::send(Schedule::Slot slot, Instant now, Actions& out) {
     if (!leaving_) relays_.send(slot.path.value, matrix_, roster_, now, out);
 }
 
-PeerRow Node::row(std::size_t place, std::size_t path, Instant now) const {
+PeerRow Node::row(std::size_t index, std::size_t path, Instant now) const {
     using std::chrono::milliseconds;
-    const PeerEvidence& evidence = peers_[place].evidence;
+    const PeerEvidence& evidence = peers_[index].evidence;
     PeerRow row;
-    row.peer = roster_.id(place);
+    row.peer = roster_.id(index);
     row.incarnation = evidence.incarnation();
     // A goodbye is told with its own age, however it came.
     const auto newest = evidence.left() ? evidence.last_life() : evidence.last_heard();
@@ -83,13 +83,13 @@ PeerRow Node::row(std::size_t place, std::size_t path, Instant now) const {
                             static_cast<std::uint32_t>(held.count())};
         }
     }
-    row.grant = grant_for(place);
+    row.grant = grant_for(index);
     row.cells = evidence.cells();
     return row;
 }
 
-std::optional<BeatHandover> Node::will() const {
-    if (leaving_ || !ledger_.speaks) return std::nullopt;
+std::optional<BeatHandover> Node::beat_handover() const {
+    if (leaving_ || !ledger_.may_send_beats) return std::nullopt;
     BeatHandover will{.self = identity_.self,
                       .incarnation = identity_.incarnation,
                       .session = identity_.session,
@@ -101,8 +101,8 @@ std::optional<BeatHandover> Node::will() const {
     for (std::uint8_t path = 0; path < will.paths; ++path) {
         if (on_path(path)) will.speaks_on.push_back(PathId(path));
     }
-    for (std::size_t place = 0; place < roster_.size(); ++place) {
-        if (place != roster_.self()) will.peers.push_back(roster_.id(place));
+    for (std::size_t index = 0; index < roster_.size(); ++index) {
+        if (index != roster_.self()) will.peers.push_back(roster_.id(index));
     }
     return will;
 }

@@ -14,10 +14,10 @@ bool Node::boot_grace_over(Instant since, Instant now) const {
     return now >= after(since, timing_.boot_grace);
 }
 
-Finding Node::find(std::size_t place, Instant now) const {
-    const PeerEvidence& evidence = peers_[place].evidence;
+PeerAssessment Node::find(std::size_t index, Instant now) const {
+    const PeerEvidence& evidence = peers_[index].evidence;
     return judge(matrix_, roster_,
-                 {.peer = place,
+                 {.peer = index,
                   .newest = evidence.incarnation(),
                   .own = identity_.incarnation,
                   .last_known = std::max(evidence.last_heard(), evidence.last_relayed()),
@@ -27,7 +27,7 @@ Finding Node::find(std::size_t place, Instant now) const {
                   .left = evidence.left(),
                   .restarting = evidence.restarting(),
                   .ever_heard = evidence.ever_heard(),
-                  .boot_grace_over = boot_grace_over(peers_[place].met, now)},
+                  .boot_grace_over = boot_grace_over(peers_[index].met, now)},
                  now);
 }
 
@@ -35,35 +35,35 @@ void Node::judge_verdicts(Instant now, Actions& out) {
     judge_self(now, out);
     const int together = matrix_.votes_together(roster_, identity_.incarnation, now);
     if (!has_quorum(together, roster_.voters())) apart_until_ = now;
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        Peer& peer = peers_[place];
-        if (!roster_.joined(place)) peer.met = now;
-        peer.finding = find(place, now);
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index == roster_.self()) continue;
+        Peer& peer = peers_[index];
+        if (!roster_.joined(index)) peer.met = now;
+        peer.assessment = find(index, now);
         // Said once is enough: the younger beat that took a farewell back grows old as well.
-        if (peer.finding.verdict != Verdict::left) peer.evidence.farewell_is_over();
-        for (const auto heard : {peer.finding.last_heard, peer.evidence.last_relayed()}) {
+        if (peer.assessment.verdict != Verdict::left) peer.evidence.farewell_is_over();
+        for (const auto heard : {peer.assessment.last_heard, peer.evidence.last_relayed()}) {
             if (heard) peer.silent_from = std::max(peer.silent_from, *heard);
         }
-        const Verdict verdict = settle(peer, peer.finding.verdict, now);
+        const Verdict verdict = settle(peer, peer.assessment.verdict, now);
         if (verdict != peer.verdict) {
             peer.verdict = verdict;
             peer.since = now;
             // Doubt whether all can say so is no new loss; only being heard ends one.
             if (verdict != Verdict::lost && verdict != Verdict::suspect) peer.recorded = false;
         }
-        const Verdict known = refine_by_ledger(place, verdict);
-        const bool hangs = known == Verdict::lost && is_frozen(place, now);
-        pronounce(place, hangs ? Verdict::hung : known, now, out);
-        record_failover(place, now, out);
+        const Verdict known = refine_by_ledger(index, verdict);
+        const bool hangs = known == Verdict::lost && is_frozen(index, now);
+        publish_verdict(index, hangs ? Verdict::hung : known, now, out);
+        record_failover(index, now, out);
     }
 }
 
 /// Does somebody in this component read its memory, and find its software standing still?
-bool Node::is_frozen(std::size_t place, Instant now) const {
+bool Node::is_frozen(std::size_t index, Instant now) const {
     for (std::size_t observer = 0; observer < roster_.size(); ++observer) {
-        if (observer == place || !matrix_.current(observer, now)) continue;
-        const auto& cells = matrix_.view(observer).of[place].cells;
+        if (observer == index || !matrix_.current(observer, now)) continue;
+        const auto& cells = matrix_.view(observer).of[index].cells;
         if (std::any_of(cells.begin(), cells.end(),
                         [](const Cell& cell) { return cell.state == PathState::frozen; }))
             return true;
@@ -71,16 +71,16 @@ bool Node::is_frozen(std::size_t place, Instant now) const {
     return false;
 }
 
-void Node::pronounce(std::size_t place, Verdict verdict, Instant now, Actions& out) {
-    Peer& peer = peers_[place];
-    if (verdict == peer.pronounced) return;
-    Transition told = transition(Transition::Kind::verdict, place, now);
-    told.from = word(peer.pronounced);
-    told.to = word(verdict);
-    peer.pronounced = verdict;
-    told.facts = verdict_facts(place, now);
-    told.reason = verdict_reason(place, now);
-    out.push_back(std::move(told));
+void Node::publish_verdict(std::size_t index, Verdict verdict, Instant now, Actions& out) {
+    Peer& peer = peers_[index];
+    if (verdict == peer.shown_verdict) return;
+    Transition change = transition(Transition::Kind::verdict, index, now);
+    change.from = word(peer.shown_verdict);
+    change.to = word(verdict);
+    peer.shown_verdict = verdict;
+    change.facts = verdict_facts(index, now);
+    change.reason = verdict_reason(index, now);
+    out.push_back(std::move(change));
 }
 
 /// Keeps a verdict from flickering. Views are a little old, so that two of them contradict each
@@ -104,8 +104,8 @@ Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
     const Verdict before = peer.verdict;
     if (found == Verdict::lost) peer.lost_at = now;
     // A witness that cannot speak for a moment takes nothing back.
-    if (before == Verdict::lost && found == Verdict::suspect && peer.finding.quorate &&
-        peer.finding.doubting.empty() && now - peer.lost_at < limits_.limit) {
+    if (before == Verdict::lost && found == Verdict::suspect && peer.assessment.quorate &&
+        peer.assessment.doubting.empty() && now - peer.lost_at < limits_.limit) {
         return before;
     }
     const bool missed =
@@ -118,16 +118,16 @@ Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
 
 /// Nobody has joined but itself: there is nobody to hear.
 bool Node::is_alone() const {
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place != roster_.self() && roster_.joined(place)) return false;
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index != roster_.self() && roster_.joined(index)) return false;
     }
     return true;
 }
 
 bool Node::hears_anyone(Instant now) const {
-    for (std::size_t place = 0; place < peers_.size(); ++place) {
-        if (place == roster_.self()) continue;
-        const PeerEvidence& evidence = peers_[place].evidence;
+    for (std::size_t index = 0; index < peers_.size(); ++index) {
+        if (index == roster_.self()) continue;
+        const PeerEvidence& evidence = peers_[index].evidence;
         const Testimony heard = testimony(evidence.cells());
         if (heard == Testimony::hears || heard == Testimony::doubts) return true;
         if (evidence.hears_by_relay(now)) return true;
@@ -137,7 +137,7 @@ bool Node::hears_anyone(Instant now) const {
 
 void Node::judge_self(Instant now, Actions& out) {
     const bool all_broken = std::all_of(halves_.begin(), halves_.end(),
-                                        [](const LocalHalf& half) { return half.broken; });
+                                        [](const LocalSide& half) { return half.broken; });
     Verdict verdict = Verdict::alive;
     if (!is_alone() && !hears_anyone(now)) {
         const bool can_tell = ever_heard_anyone_ || all_broken || boot_grace_over(started_, now);
@@ -147,13 +147,13 @@ void Node::judge_self(Instant now, Actions& out) {
     const Verdict before = self_verdict_;
     self_verdict_ = verdict;
     self_since_ = now;
-    Transition told = transition(Transition::Kind::verdict, roster_.self(), now);
-    told.from = word(before);
-    told.to = word(verdict);
+    Transition change = transition(Transition::Kind::verdict, roster_.self(), now);
+    change.from = word(before);
+    change.to = word(verdict);
     if (verdict == Verdict::isolated) {
-        told.reason = all_broken ? "all local links are down" : "no heartbeats on any path";
+        change.reason = all_broken ? "all local links are down" : "no heartbeats on any path";
     }
-    out.push_back(std::move(told));
+    out.push_back(std::move(change));
 }
 
 /// Since when the silence counts: the newest beat that anyone heard, put off by this node's own
@@ -164,23 +164,23 @@ Instant Node::silent_since(const Peer& peer) const {
     return peer.evidence.ever_heard() ? counted : std::max(counted, peer.since);
 }
 
-void Node::record_failover(std::size_t place, Instant now, Actions& out) {
-    Peer& peer = peers_[place];
-    if (peer.finding.verdict != Verdict::lost || peer.recorded) return;
+void Node::record_failover(std::size_t index, Instant now, Actions& out) {
+    Peer& peer = peers_[index];
+    if (peer.assessment.verdict != Verdict::lost || peer.recorded) return;
     // Of whom it is proven that they run nothing, nothing more is wanted.
-    if (refine_by_ledger(place, Verdict::lost) == Verdict::fenced) return;
+    if (refine_by_ledger(index, Verdict::lost) == Verdict::fenced) return;
     if (now < silent_since(peer) + limits_.condemn) return;
     peer.recorded = true;
     const auto kind = ledger_.armed ? Transition::Kind::calls_for_condemnation
                                     : Transition::Kind::would_have_failed_over;
-    Transition told = transition(kind, place, now);
-    told.from = ledger_.armed ? "armed" : "observing";
-    told.to = word(kind);
-    told.facts =
-        fmt::format("silence={} condemn_after={} votes={}/{}", phrase(now - silent_since(peer)),
-                    phrase(limits_.condemn), peer.finding.not_hearing_votes, peer.finding.voters);
-    if (!ledger_.armed) told.reason = "an armed cluster would have condemned it now";
-    out.push_back(std::move(told));
+    Transition change = transition(kind, index, now);
+    change.from = ledger_.armed ? "armed" : "observing";
+    change.to = word(kind);
+    change.facts = fmt::format("silence={} condemn_after={} votes={}/{}",
+                               phrase(now - silent_since(peer)), phrase(limits_.condemn),
+                               peer.assessment.not_hearing_votes, peer.assessment.voters);
+    if (!ledger_.armed) change.reason = "an armed cluster would have condemned it now";
+    out.push_back(std::move(change));
 }
 
 }  // namespace inquest

@@ -11,13 +11,13 @@ namespace inquest {
 void Node::on(const WatchdogOpened& opened, Instant now, Actions&) {
     const auto starved_since = watchdog_ ? watchdog_->starved_since : std::nullopt;
     watchdog_ = OpenWatchdog{opened.feed_interval, opened.reset_within, now, now, starved_since};
-    promised_ = std::min(promised_, now);
+    next_wake_ = std::min(next_wake_, now);
 }
 
-void Node::on(const RunningVmsUpdate& told, Instant now, Actions&) {
-    guests_ = told.guests;
-    vms_outlive_lease_ = told.outlive_lease;
-    promised_ = std::min(promised_, now);
+void Node::on(const RunningVmsUpdate& update, Instant now, Actions&) {
+    guests_ = update.guests;
+    vms_outlive_lease_ = update.outlive_lease;
+    next_wake_ = std::min(next_wake_, now);
 }
 
 /// A lease allows it, whatever runs here; without one, only that nothing does that needs one.
@@ -37,17 +37,17 @@ void Node::judge_watchdog(Instant now, Actions& out) {
     // A daemon that has just started has no lease yet, and mostly has one soon.
     const bool is_late = now >= after(watchdog_->feed_due, watchdog_->feed_interval);
     if (may == !watchdog_->starved_since || !(may || is_late)) return;
-    Transition told = transition(Transition::Kind::watchdog, roster_.self(), now);
-    told.from = may ? "starved" : "fed";
-    told.to = may ? "fed" : "starved";
-    told.facts =
+    Transition change = transition(Transition::Kind::watchdog, roster_.self(), now);
+    change.from = may ? "starved" : "fed";
+    change.to = may ? "fed" : "starved";
+    change.facts =
         fmt::format("reset_within={} guests={}", phrase(watchdog_->reset_within), word(guests_));
     if (!may)
-        told.reason =
+        change.reason =
             fmt::format("no lease, and VMs may be running; this machine is reset within {}",
                         phrase(watchdog_->reset_within));
     watchdog_->starved_since = may ? std::nullopt : std::optional(watchdog_->fed_at);
-    out.push_back(std::move(told));
+    out.push_back(std::move(change));
 }
 
 WatchdogReport Node::report_watchdog(Instant now) const {

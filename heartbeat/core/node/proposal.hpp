@@ -18,8 +18,8 @@ namespace inquest {
 /// Proposes to condemn a member.
 struct CondemnProposal {
     MemberId member;
-    Duration silence{};    ///< since the last beat that any member heard
-    Electorate witnesses;  ///< voters that testify to the silence, ascending
+    Duration silence{};     ///< since the last beat that any member heard
+    Electorate testifiers;  ///< voters that testify to the silence, ascending
 
     friend bool operator==(const CondemnProposal&, const CondemnProposal&) = default;
 };

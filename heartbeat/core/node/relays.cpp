@@ -40,8 +40,8 @@ Relays::Relays(const Roster& roster, Duration interval)
 
 void Relays::heard(std::size_t sender, const Beat& beat, Instant arrived) {
     Newest& newest = newest_[sender];
-    const auto place = [](const Beat& b) { return std::tie(b.incarnation, b.session, b.sequence); };
-    if (newest.present && place(beat) <= place(newest.beat)) return;
+    const auto index = [](const Beat& b) { return std::tie(b.incarnation, b.session, b.sequence); };
+    if (newest.present && index(beat) <= index(newest.beat)) return;
     newest.present = true;
     newest.arrived = arrived;
     copy_used(beat, newest.beat);
@@ -72,7 +72,7 @@ void Relays::send(std::size_t path, const Matrix& matrix, const Roster& roster, 
     }
 }
 
-void Relays::follow(const Places& before) {
+void Relays::follow(const PreviousIndexes& before) {
     const std::size_t members = before.size();
     std::vector<Newest> newest(members);
     std::vector<std::vector<Passed>> passed(members, std::vector<Passed>(members));

@@ -31,7 +31,7 @@ class Relays {
               Actions& out);
 
     /// Another configuration: what is known of members that stay is kept.
-    void follow(const Places& before);
+    void follow(const PreviousIndexes& before);
     /// From now on each beat is passed on at most once in this time.
     void pace(Duration interval) { interval_ = interval; }
 

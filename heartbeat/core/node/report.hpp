@@ -42,7 +42,7 @@ struct PeerReport {
     bool votes = false;
     bool relayed = false;  ///< its beats come through another member
     bool config_differs = false;
-    bool has_twin = false;  ///< two machines beat under its name
+    bool has_duplicate = false;  ///< two machines beat under its name
     /// How short of being silent on all paths it was at the worst of the last minutes, or is now;
     /// zero: it was silent. Nothing: never heard.
     std::optional<Duration> margin;

@@ -4,9 +4,9 @@
 
 namespace inquest {
 
-void Stopwatches::follow(const LedgerView& told) {
+void Stopwatches::follow(const LedgerView& update) {
     FixedVector<Stopwatch, members_max> wanted;
-    for (const KnownCondemnation& known : told.condemned) {
+    for (const KnownCondemnation& known : update.condemned) {
         if (!awaits_receipt(known.stage)) continue;
         const Stopwatch* running = find(known.index);
         wanted.push_back(running != nullptr ? *running : Stopwatch{known.index, std::nullopt});

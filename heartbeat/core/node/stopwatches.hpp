@@ -17,7 +17,7 @@ namespace inquest {
 class Stopwatches {
  public:
     /// One for each condemnation that is committed there and waits for a proof; no other.
-    void follow(const LedgerView& told);
+    void follow(const LedgerView& update);
     /// The clocks were read together: those that are new start here, a moment late.
     void read(const Reading& now);
     /// At least so long; nothing for a condemnation that is unknown, or whose stopwatch was not

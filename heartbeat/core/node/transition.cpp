@@ -62,7 +62,7 @@ std::string log_line(const Transition& transition) {
         case Transition::Kind::calls_for_condemnation:
             line += fmt::format(" {}", word(transition.kind));
             break;
-        case Transition::Kind::last_words:
+        case Transition::Kind::final_log:
             return fmt::format("peer={} last-words: {}", transition.peer, transition.reason);
         case Transition::Kind::agreed: line += fmt::format(" agreed={}", transition.to); break;
     }

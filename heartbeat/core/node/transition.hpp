@@ -26,7 +26,7 @@ struct Transition {
         fencing,                 ///< whether devices could switch the peer off
         leg,                     ///< of a bond below paths of this node: `good`, `broken`, ...
         flapping,                ///< a path or leg goes up and down all the time, or is calm again
-        last_words,              ///< a line that a hung peer told last, read from its memory
+        final_log,               ///< a line that a hung peer told last, read from its memory
         vm,                      ///< a finding about a guarded VM begins or ends on `peer`
     };
 
@@ -58,7 +58,7 @@ constexpr std::string_view word(Transition::Kind kind) {
         case Transition::Kind::fencing: return "fencing";
         case Transition::Kind::leg: return "leg";
         case Transition::Kind::flapping: return "flapping";
-        case Transition::Kind::last_words: return "last-words";
+        case Transition::Kind::final_log: return "last-words";
         case Transition::Kind::vm: return "vm";
     }
     return "?";

@@ -16,7 +16,7 @@ class Warning {
  public:
     /// The word was read, now. True where it has to be believed from now on, once for each
     /// condemnation. `patience`: how long it must stand.
-    bool told(std::uint64_t condemnation, Instant now, Duration patience) {
+    bool on_seen(std::uint64_t condemnation, Instant now, Duration patience) {
         if (condemnation != condemnation_) since_ = now;
         condemnation_ = condemnation;
         if (condemnation == believed_ || now - since_ < patience) return false;

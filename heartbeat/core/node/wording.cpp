@@ -13,7 +13,7 @@ namespace inquest {
 std::vector<std::string> names(const FixedVector<std::uint8_t, members_max>& places,
                                const Roster& roster) {
     std::vector<std::string> result;
-    for (std::uint8_t place : places) result.push_back(roster.name(place));
+    for (std::uint8_t index : places) result.push_back(roster.name(index));
     return result;
 }
 
@@ -41,8 +41,8 @@ std::string_view testimony_words(Testimony now, Testimony made) {
     return "abstains, because it is blind on every path to it";
 }
 
-std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timing) {
-    const int needed = votes_needed(finding.voters);
+std::string rule_of(const PeerAssessment& assessment, Verdict verdict, const Timing& timing) {
+    const int needed = votes_needed(assessment.voters);
     switch (verdict) {
         case Verdict::alive: return "every node hears it on every enabled path";
         case Verdict::degraded:
@@ -55,21 +55,21 @@ std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timin
             return fmt::format(
                 "a node is lost when no node of the quorate partition hears it and a majority of "
                 "all voters reports it silent ({} of {}, needed {})",
-                finding.not_hearing_votes, finding.voters, needed);
+                assessment.not_hearing_votes, assessment.voters, needed);
         case Verdict::suspect:
-            if (!finding.doubting.empty()) {
+            if (!assessment.doubting.empty()) {
                 return fmt::format(
                     "no path is fresh, and the timeout of {} has not expired on every node",
                     phrase(timing.path_limit));
             }
-            if (!finding.quorate) {
+            if (!assessment.quorate) {
                 return fmt::format(
                     "a partition without quorum declares no node lost (this one has {} of {} votes "
                     "and needs {})",
-                    finding.votes_together, finding.voters, needed);
+                    assessment.votes_together, assessment.voters, needed);
             }
             return fmt::format("only {} of {} voters report it silent, and {} are needed",
-                               finding.not_hearing_votes, finding.voters, needed);
+                               assessment.not_hearing_votes, assessment.voters, needed);
         case Verdict::left: return "it announced a clean stop, and has been silent since";
         case Verdict::unknown:
             return fmt::format("too little evidence yet; the wait ends after boot_grace, {}",
@@ -88,16 +88,17 @@ std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timin
     return "?";
 }
 
-std::vector<std::string> changers(const Finding& finding, Verdict verdict, const std::string& name,
-                                  const Roster& roster, const Timing& timing) {
-    const int needed = votes_needed(finding.voters);
+std::vector<std::string> changers(const PeerAssessment& assessment, Verdict verdict,
+                                  const std::string& name, const Roster& roster,
+                                  const Timing& timing) {
+    const int needed = votes_needed(assessment.voters);
     switch (verdict) {
         case Verdict::alive:
             return {
                 fmt::format("more than {} without a heartbeat on one path would make it degraded",
                             phrase(2 * timing.beat_interval))};
         case Verdict::degraded:
-            if (finding.restarting)
+            if (assessment.restarting)
                 return {fmt::format(
                             "a restarted inquestd, heard on every path for {}, would make it alive",
                             phrase(timing.path_limit)),
@@ -112,13 +113,13 @@ std::vector<std::string> changers(const Finding& finding, Verdict verdict, const
         case Verdict::partitioned:
             return {
                 fmt::format("if {} heard {} on any path, it would be degraded",
-                            listing(names(finding.not_hearing, roster)), name),
+                            listing(names(assessment.not_hearing, roster)), name),
                 fmt::format("if {} stopped hearing it too, it would be lost, with {} of {} votes",
-                            finding.hearing.empty() ? "the relaying member"
-                                                    : listing(names(finding.hearing, roster)),
-                            needed, finding.voters)};
+                            assessment.hearing.empty() ? "the relaying member"
+                                                       : listing(names(assessment.hearing, roster)),
+                            needed, assessment.voters)};
         case Verdict::lost: {
-            const int spare = finding.not_hearing_votes - needed + 1;
+            const int spare = assessment.not_hearing_votes - needed + 1;
             return {fmt::format("a heartbeat from {} on any path would clear the verdict", name),
                     spare == 1
                         ? "with one vote fewer against it, it would only be suspect"
@@ -127,11 +128,11 @@ std::vector<std::string> changers(const Finding& finding, Verdict verdict, const
         }
         case Verdict::suspect:
             return {fmt::format("a heartbeat from {} would make it degraded", name),
-                    finding.quorate
+                    assessment.quorate
                         ? fmt::format("{} of {} voters reporting it silent would make it lost",
-                                      needed, finding.voters)
+                                      needed, assessment.voters)
                         : fmt::format("only a partition with {} of {} votes can declare it lost",
-                                      needed, finding.voters)};
+                                      needed, assessment.voters)};
         case Verdict::left: return {fmt::format("{} rejoins when its inquestd starts", name)};
         case Verdict::unknown:
             return {fmt::format("a heartbeat from {} would make it alive", name),
@@ -156,10 +157,11 @@ std::string degraded_headline(const std::string& name, const std::string& faults
                        phrase(timing.path_limit));
 }
 
-std::string headline(const Finding& finding, Verdict verdict, const std::string& name,
+std::string headline(const PeerAssessment& assessment, Verdict verdict, const std::string& name,
                      const Roster& roster) {
-    const std::string hearing =
-        finding.hearing.empty() ? "a relaying member" : listing(names(finding.hearing, roster));
+    const std::string hearing = assessment.hearing.empty()
+                                    ? "a relaying member"
+                                    : listing(names(assessment.hearing, roster));
     switch (verdict) {
         case Verdict::degraded: break;  // has a sentence of its own, above
         case Verdict::alive:
@@ -171,13 +173,13 @@ std::string headline(const Finding& finding, Verdict verdict, const std::string&
         case Verdict::partitioned:
             return fmt::format(
                 "{} is partitioned: {} {} it, {} {} not. The node is up; check the network.", name,
-                hearing, finding.hearing.size() <= 1 ? "hears" : "hear",
-                listing(names(finding.not_hearing, roster)),
-                finding.not_hearing.size() == 1 ? "does" : "do");
+                hearing, assessment.hearing.size() <= 1 ? "hears" : "hear",
+                listing(names(assessment.not_hearing, roster)),
+                assessment.not_hearing.size() == 1 ? "does" : "do");
         case Verdict::lost:
             return fmt::format(
                 "{} is lost: {} of {} voters report it silent, and no node hears it.", name,
-                finding.not_hearing_votes, finding.voters);
+                assessment.not_hearing_votes, assessment.voters);
         case Verdict::left: return fmt::format("{} has left: it stopped cleanly.", name);
         case Verdict::unknown:
             return fmt::format("{} is unknown: there is too little evidence yet.", name);

@@ -24,12 +24,13 @@ Explanation explain_cell(const Cell& cell, const std::string& path, const std::s
 /// What a witness says; `made` is what its view said, `now` what that is worth by now.
 std::string_view testimony_words(Testimony now, Testimony made);
 /// The rule that makes this verdict of this finding.
-std::string rule_of(const Finding& finding, Verdict verdict, const Timing& timing);
+std::string rule_of(const PeerAssessment& assessment, Verdict verdict, const Timing& timing);
 /// What would have changed the verdict.
-std::vector<std::string> changers(const Finding& finding, Verdict verdict, const std::string& name,
-                                  const Roster& roster, const Timing& timing);
+std::vector<std::string> changers(const PeerAssessment& assessment, Verdict verdict,
+                                  const std::string& name, const Roster& roster,
+                                  const Timing& timing);
 /// The verdict in one sentence; `degraded` has one of its own, with the fault in it.
-std::string headline(const Finding& finding, Verdict verdict, const std::string& name,
+std::string headline(const PeerAssessment& assessment, Verdict verdict, const std::string& name,
                      const Roster& roster);
 std::string degraded_headline(const std::string& name, const std::string& faults, bool well,
                               const Timing& timing);

@@ -292,7 +292,7 @@ void check_member_ids(const ClusterConfig& cluster, Findings& findings) {
     for (std::size_t i = 0; i < cluster.members.size(); ++i) {
         const MemberId id = cluster.members[i].id;
         const std::size_t earlier = ids.take(id);
-        if (id == nobody) {
+        if (id == no_member_id) {
             findings.error(key("node", i, "id"), "0 is nobody's id",
                            "set it to a number from 1 to 65535 that no other node has");
         } else if (earlier != i) {

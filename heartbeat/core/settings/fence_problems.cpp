@@ -52,11 +52,11 @@ class Checker {
             {Problem::Severity::warning, std::move(where), std::move(what), std::move(remedy)});
     }
 
-    static std::string device_key(std::size_t place, std::string_view field) {
-        return fmt::format("fence.device.{}.{}", place + 1, field);
+    static std::string device_key(std::size_t position, std::string_view field) {
+        return fmt::format("fence.device.{}.{}", position + 1, field);
     }
-    static std::string plan_key(std::size_t place, std::string_view field) {
-        return fmt::format("node.{}.fence.{}", place + 1, field);
+    static std::string plan_key(std::size_t position, std::string_view field) {
+        return fmt::format("node.{}.fence.{}", position + 1, field);
     }
     const MemberConfig* member(MemberId id) const {
         const auto found = std::find_if(cluster_.members.begin(), cluster_.members.end(),
@@ -119,17 +119,18 @@ class Checker {
         return bytes;
     }
 
-    void check_device(std::size_t place) {
-        const FenceDevice& device = cluster_.devices[place];
-        check_device_name(place);
+    void check_device(std::size_t position) {
+        const FenceDevice& device = cluster_.devices[position];
+        check_device_name(position);
         if (!is_agent(device.agent))
-            error(device_key(place, "agent"), fmt::format("\"{}\" is no fence agent", device.agent),
+            error(device_key(position, "agent"),
+                  fmt::format("\"{}\" is no fence agent", device.agent),
                   "name a program of /usr/sbin such as \"fence_ipmilan\"");
-        check_options(place);
+        check_options(position);
         for (const FencePlug& plug : device.plugs) {
             if (plug.plug.empty() || plug.plug.size() > fence_word_bytes_max ||
                 !is_one_line(plug.plug))
-                error(device_key(place, "plugs"), "a plug is empty, too long or not one line",
+                error(device_key(position, "plugs"), "a plug is empty, too long or not one line",
                       fmt::format("write it with 1 to {} characters", fence_word_bytes_max));
         }
         const bool plain =
@@ -137,48 +138,48 @@ class Checker {
             (device.secrets.front() != '.' && is_one_line(device.secrets) &&
              device.secrets.size() <= 63 && device.secrets.find('/') == std::string::npos);
         if (!plain)
-            error(device_key(place, "secrets"),
+            error(device_key(position, "secrets"),
                   fmt::format("\"{}\" is no name of a file in /etc/inquest/fence", device.secrets),
                   "write the file's name alone, without a folder");
         if (device.timeout < fence_timeout_min || device.timeout > fence_timeout_max)
-            error(device_key(place, "timeout"),
+            error(device_key(position, "timeout"),
                   fmt::format("{} is out of bounds", text(device.timeout)),
                   fmt::format("set it to a time from {} to {}", text(fence_timeout_min),
                               text(fence_timeout_max)));
         if (bytes_of(device) > fence_device_bytes_max)
-            error(device_key(place, "options"),
+            error(device_key(position, "options"),
                   fmt::format("all that is said of {} together is longer than {} bytes",
                               device.name, fence_device_bytes_max),
                   "leave out options that are at their defaults");
     }
 
-    void check_device_name(std::size_t place) {
-        const std::string& name = cluster_.devices[place].name;
+    void check_device_name(std::size_t position) {
+        const std::string& name = cluster_.devices[position].name;
         if (name == "self" || name == "operator") {
-            error(device_key(place, "name"), fmt::format("\"{}\" has a meaning of its own", name),
-                  "choose another name");
+            error(device_key(position, "name"),
+                  fmt::format("\"{}\" has a meaning of its own", name), "choose another name");
         } else if (!is_device_name(name)) {
-            error(device_key(place, "name"),
+            error(device_key(position, "name"),
                   name.empty() ? "is empty or missing" : fmt::format("\"{}\" is no name", name),
                   fmt::format("use 1 to {} of a-z, 0-9 and -", fence_name_bytes_max));
         } else if (const auto same =
                        std::count_if(cluster_.devices.begin(), cluster_.devices.end(),
                                      [&](const FenceDevice& each) { return each.name == name; });
                    same > 1) {
-            error(device_key(place, "name"),
+            error(device_key(position, "name"),
                   fmt::format("\"{}\" is the name of another device too", name),
                   "give each device a name of its own");
         }
     }
 
-    void check_options(std::size_t place) {
-        const FenceDevice& device = cluster_.devices[place];
+    void check_options(std::size_t position) {
+        const FenceDevice& device = cluster_.devices[position];
         if (device.options.size() > fence_options_max)
-            error(device_key(place, "options"),
+            error(device_key(position, "options"),
                   fmt::format("has more than {} options", fence_options_max),
                   "leave out options that are at their defaults");
         for (const FenceOption& option : device.options) {
-            const std::string where = device_key(place, "options." + option.name);
+            const std::string where = device_key(position, "options." + option.name);
             if (is_said_for_it(option.name)) {
                 error(where, "is said by Inquest itself",
                       is_plug(option.name) ? "write the plug of each node into `plugs`"
@@ -198,24 +199,24 @@ class Checker {
 
     // ---- Plans ----------------------------------------------------------------------------------
 
-    void check_plan(std::size_t place) {
-        const MemberConfig& target = cluster_.members[place];
+    void check_plan(std::size_t position) {
+        const MemberConfig& target = cluster_.members[position];
         const FencePlan& plan = target.fence;
         if (plan.levels.size() > fence_levels_max)
-            error(plan_key(place, "levels"),
+            error(plan_key(position, "levels"),
                   fmt::format("has more than {} levels", fence_levels_max),
                   "leave out the last ones");
-        for (const FenceLevel& level : plan.levels) check_level(place, level);
+        for (const FenceLevel& level : plan.levels) check_level(position, level);
         if (plan.delay < Duration::zero() || plan.delay > fence_delay_max)
-            error(plan_key(place, "delay"), fmt::format("{} is out of bounds", text(plan.delay)),
+            error(plan_key(position, "delay"), fmt::format("{} is out of bounds", text(plan.delay)),
                   fmt::format("set it to a time from 0s to {}", text(fence_delay_max)));
         if (plan.fate.size() > 63 || !is_one_line(plan.fate))
-            error(plan_key(place, "fate"), "is too long, or not one line",
+            error(plan_key(position, "fate"), "is too long, or not one line",
                   "name the rack, chassis or power that it shares with others");
     }
 
-    void check_level(std::size_t place, const FenceLevel& level) {
-        const std::string where = plan_key(place, "levels");
+    void check_level(std::size_t position, const FenceLevel& level) {
+        const std::string where = plan_key(position, "levels");
         const std::string written = text(level);
         if (level.empty() || level.size() > fence_parts_max)
             error(where, fmt::format("a level has {} parts", level.size()),
@@ -229,22 +230,23 @@ class Checker {
             if (level[i].kind == Kind::operator_confirmed && level.size() > 1)
                 error(where, fmt::format("\"{}\" asks for more than a person's word", written),
                       "put `operator` into a level of its own: it is a proof by itself");
-            if (level[i].kind == Kind::device) check_part(place, level[i].device);
+            if (level[i].kind == Kind::device) check_part(position, level[i].device);
         }
     }
 
-    void check_part(std::size_t place, const std::string& name) {
-        const MemberConfig& target = cluster_.members[place];
+    void check_part(std::size_t position, const std::string& name) {
+        const MemberConfig& target = cluster_.members[position];
         const FenceDevice* named = device(name);
         if (named == nullptr) {
-            error(plan_key(place, "levels"), fmt::format("there is no fence device \"{}\"", name),
+            error(plan_key(position, "levels"),
+                  fmt::format("there is no fence device \"{}\"", name),
                   "add it under [[fence.device]], or correct the name");
             return;
         }
         const auto& by = named->run_by;
         const bool only_itself = by.size() == 1 && by.front() == target.id;
         if (only_itself || (by.empty() && cluster_.members.size() == 1))
-            error(plan_key(place, "levels"),
+            error(plan_key(position, "levels"),
                   fmt::format("only {} itself may run {}, and no node switches itself off",
                               target.name, name),
                   "name another node in its `run_by`, or remove that");
@@ -253,18 +255,18 @@ class Checker {
     // ---- Between them ---------------------------------------------------------------------------
 
     struct Use {
-        std::size_t place;  ///< of the member
+        std::size_t position;  ///< of the member
         const FenceDevice* device;
     };
 
     std::vector<Use> uses() const {
         std::vector<Use> all;
-        for (std::size_t place = 0; place < cluster_.members.size(); ++place) {
-            for (const FenceLevel& level : cluster_.members[place].fence.levels) {
+        for (std::size_t position = 0; position < cluster_.members.size(); ++position) {
+            for (const FenceLevel& level : cluster_.members[position].fence.levels) {
                 for (const FencePart& part : level) {
                     const FenceDevice* named =
                         part.kind == Kind::device ? device(part.device) : nullptr;
-                    if (named != nullptr) all.push_back({place, named});
+                    if (named != nullptr) all.push_back({position, named});
                 }
             }
         }
@@ -288,8 +290,8 @@ class Checker {
 
     /// Would the two orders reach one and the same switch?
     bool reach_the_same(const Use& a, const Use& b) const {
-        if (plug_of(*a.device, cluster_.members[a.place].id) !=
-            plug_of(*b.device, cluster_.members[b.place].id))
+        if (plug_of(*a.device, cluster_.members[a.position].id) !=
+            plug_of(*b.device, cluster_.members[b.position].id))
             return false;
         if (a.device == b.device) return true;
         if (a.device->agent != b.device->agent) return false;
@@ -307,11 +309,11 @@ class Checker {
         const std::vector<Use> all = uses();
         for (std::size_t b = 1; b < all.size(); ++b) {
             for (std::size_t a = 0; a < b; ++a) {
-                if (all[a].place == all[b].place || !reach_the_same(all[a], all[b])) continue;
-                const std::string& first = cluster_.members[all[a].place].name;
-                const std::string& second = cluster_.members[all[b].place].name;
+                if (all[a].position == all[b].position || !reach_the_same(all[a], all[b])) continue;
+                const std::string& first = cluster_.members[all[a].position].name;
+                const std::string& second = cluster_.members[all[b].position].name;
                 const bool one = all[a].device == all[b].device;
-                error(plan_key(all[b].place, "levels"),
+                error(plan_key(all[b].position, "levels"),
                       one ? fmt::format("{} would switch off {} and {} alike: it has no plug that "
                                         "tells them apart",
                                         all[b].device->name, first, second)
@@ -325,13 +327,13 @@ class Checker {
 
     void check_unused() {
         const std::vector<Use> all = uses();
-        for (std::size_t place = 0; place < cluster_.devices.size(); ++place) {
+        for (std::size_t position = 0; position < cluster_.devices.size(); ++position) {
             const bool used = std::any_of(all.begin(), all.end(), [&](const Use& use) {
-                return use.device == &cluster_.devices[place];
+                return use.device == &cluster_.devices[position];
             });
-            if (!used && !cluster_.devices[place].name.empty())
-                warning(device_key(place, "name"),
-                        fmt::format("no node's levels name {}", cluster_.devices[place].name),
+            if (!used && !cluster_.devices[position].name.empty())
+                warning(device_key(position, "name"),
+                        fmt::format("no node's levels name {}", cluster_.devices[position].name),
                         "add it to the `levels` of the node that it switches off");
         }
     }
@@ -339,10 +341,10 @@ class Checker {
     void check_missing_plans() {
         const auto has_plan = [](const MemberConfig& each) { return !each.fence.levels.empty(); };
         if (std::none_of(cluster_.members.begin(), cluster_.members.end(), has_plan)) return;
-        for (std::size_t place = 0; place < cluster_.members.size(); ++place) {
-            const MemberConfig& target = cluster_.members[place];
+        for (std::size_t position = 0; position < cluster_.members.size(); ++position) {
+            const MemberConfig& target = cluster_.members[position];
             if (has_plan(target) || target.role == Role::witness) continue;
-            warning(plan_key(place, "levels"),
+            warning(plan_key(position, "levels"),
                     fmt::format("nothing switches {} off, though others have levels", target.name),
                     fmt::format("add `levels` under [node.fence] of {}", target.name));
         }

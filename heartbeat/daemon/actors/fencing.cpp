@@ -68,7 +68,7 @@ bool Fencing::connect() {
 void Fencing::ask(const agreement::FenceRequest& order) {
     journal_.log(Level::notice,
                  fmt::format("fence: asking {} to fence {}{}", order.device.name, order.node,
-                             order.look_first ? " (checking status first)" : ""));
+                             order.check_first ? " (checking status first)" : ""));
     this->order(
         {.id = order.id,
          .gives_up = read_clocks().now + order.device.timeout + fence_answer_time / 2,
@@ -79,7 +79,7 @@ void Fencing::ask(const agreement::FenceRequest& order) {
             return wire::FenceOff{
                 .id = number,
                 .call = wire::call_of(order.device, order.target, order.node),
-                .look_first = order.look_first ? wire::LookFirst::yes : wire::LookFirst::no};
+                .check_first = order.check_first ? wire::CheckFirst::yes : wire::CheckFirst::no};
         });
 }
 
@@ -127,7 +127,7 @@ std::uint64_t Fencing::cut_again(const FenceDevice& device, MemberId target,
           [&](wire::AgentJobId number) -> wire::AgentJob {
               return wire::FenceOff{.id = number,
                                     .call = wire::call_of(device, target, node),
-                                    .look_first = wire::LookFirst::yes};
+                                    .check_first = wire::CheckFirst::yes};
           });
     return last_number_;
 }

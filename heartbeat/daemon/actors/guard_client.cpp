@@ -14,7 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// The guard reports its fitness every 10 s.
-constexpr Duration fitness_counts_for = 30s;
+constexpr Duration preflight_lifetime = 30s;
 
 /// Short enough for the shortest lease.
 constexpr Duration interval_without_ledger = 200ms;
@@ -61,7 +61,7 @@ void GuardClient::on_disconnect(const std::string& why) {
         journal_.log(Level::error,
                      fmt::format("guard: {}: the state of this node's VMs is unknown", why));
     status_.reset();
-    fitness_.reset();
+    preflight_.reset();
     timer_.set(never);
     static_cast<void>(callbacks_.on_status(status_));
 }
@@ -87,33 +87,33 @@ void GuardClient::take(const wire::GuardStatus& status) {
     if (is_first && status_) send_desired_state();
 }
 
-void GuardClient::take(const wire::PieceRequest& wanted) {
+void GuardClient::take(const wire::PieceRequest& request) {
     const ClusterState* state = callbacks_.state();
-    const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(wanted.uuid);
-    if (vm != nullptr) socket_.send(wire::piece_of(*vm, wanted.offset));
+    const GuardedVm* vm = state == nullptr ? nullptr : state->vms.vm(request.uuid);
+    if (vm != nullptr) socket_.send(wire::piece_of(*vm, request.offset));
 }
 
 void GuardClient::take(const wire::CandidateFound& found) {
     inquiry_.take(found, read_clocks().now);
-    if (const auto wanted = inquiry_.due(read_clocks().now)) socket_.send(*wanted);
+    if (const auto request = inquiry_.due(read_clocks().now)) socket_.send(*request);
 }
 
-void GuardClient::take(const wire::Fitness& fitness) {
-    const bool has_changed = fitness_ != fitness;
-    fitness_ = fitness;
-    fitness_heard_ = read_clocks().now;
-    if (has_changed && status_) callbacks_.on_fitness();
+void GuardClient::take(const wire::Preflight& preflight) {
+    const bool has_changed = preflight_ != preflight;
+    preflight_ = preflight;
+    preflight_heard_ = read_clocks().now;
+    if (has_changed && status_) callbacks_.on_preflight();
 }
 
-const wire::Fitness* GuardClient::fitness() const {
-    const bool counts = fitness_ && read_clocks().now - fitness_heard_ <= fitness_counts_for;
-    return counts ? &*fitness_ : nullptr;
+const wire::Preflight* GuardClient::preflight() const {
+    const bool counts = preflight_ && read_clocks().now - preflight_heard_ <= preflight_lifetime;
+    return counts ? &*preflight_ : nullptr;
 }
 
 const wire::CandidateFound* GuardClient::find(const std::string& name) {
     const Instant now = read_clocks().now;
     const wire::CandidateFound* found = inquiry_.about(name, now);
-    if (const auto wanted = inquiry_.due(now)) socket_.send(*wanted);
+    if (const auto request = inquiry_.due(now)) socket_.send(*request);
     return found;
 }
 
@@ -127,7 +127,7 @@ bool GuardClient::may_send(const wire::LeaseUpdate& lease) {
 /// A daemon that has not met a coordinator since its start cannot say which VMs it owns. Its lease
 /// is valid nevertheless. A guard of release 0.3 does not read this message.
 void GuardClient::send_lease() {
-    const wire::LeaseUpdate lease = callbacks_.bare_lease();
+    const wire::LeaseUpdate lease = callbacks_.lease_without_ledger();
     const bool is_known =
         lease.left > Duration::zero() || !lease.is_enforced || lease.read.now >= silent_until_;
     if (is_known && socket_.level() >= 2) socket_.send(lease);
@@ -139,7 +139,7 @@ void GuardClient::send_desired_state() {
     const ClusterState* state = callbacks_.state();
     const Instant now = read_clocks().now;
     timer_.set(now + (state == nullptr ? interval_without_ledger : update_interval(*state)));
-    if (const auto wanted = inquiry_.due(now)) socket_.send(*wanted);
+    if (const auto request = inquiry_.due(now)) socket_.send(*request);
     const wire::LeaseUpdate lease = callbacks_.lease();
     if (!status_) return;
     if (state == nullptr || !may_send(lease)) return send_lease();

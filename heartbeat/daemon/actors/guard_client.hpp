@@ -36,15 +36,15 @@ class GuardClient {
         /// This node's right to run VMs; zero if it has none.
         std::function<wire::LeaseUpdate()> lease;
         /// The lease alone: it keeps running VMs alive while no DesiredState can be sent.
-        std::function<wire::LeaseUpdate()> bare_lease;
+        std::function<wire::LeaseUpdate()> lease_without_ledger;
         /// The highest number of a VM failure that has been handled.
         std::function<std::uint32_t()> failures_acked;
         /// The guard has sent its status, or has disconnected (nothing). After an error the guard
         /// is not trusted, and gets no desired state.
         std::function<tl::expected<void, std::string>(const std::optional<wire::GuardStatus>&)>
             on_status;
-        /// newest_fitness() has changed.
-        std::function<void()> on_fitness;
+        /// newest_preflight() has changed.
+        std::function<void()> on_preflight;
         /// The members' reports, which show whether a migration's target is ready.
         std::function<placement::Hosts()> hosts;
         std::function<void(const wire::DefinitionProposal&)> on_proposal;
@@ -81,18 +81,18 @@ class GuardClient {
     /// Nothing unless a trusted guard is connected.
     const std::optional<wire::GuardStatus>& status() const { return status_; }
     /// What would hinder or harm VMs here; nullptr if the guard has not reported it lately.
-    const wire::Fitness* fitness() const;
+    const wire::Preflight* preflight() const;
     /// The same at any age; nullptr if this guard has sent none.
-    const wire::Fitness* newest_fitness() const { return fitness_ ? &*fitness_ : nullptr; }
+    const wire::Preflight* newest_preflight() const { return preflight_ ? &*preflight_ : nullptr; }
 
  private:
     void on_connect();
     void on_report(const wire::GuardReport& report);
     void on_disconnect(const std::string& why);
     void take(const wire::GuardStatus& status);
-    void take(const wire::PieceRequest& wanted);
+    void take(const wire::PieceRequest& request);
     void take(const wire::CandidateFound& found);
-    void take(const wire::Fitness& fitness);
+    void take(const wire::Preflight& preflight);
     void take(const wire::DefinitionProposal& proposal) { callbacks_.on_proposal(proposal); }
     void send_lease();
     bool may_send(const wire::LeaseUpdate& lease);
@@ -105,8 +105,8 @@ class GuardClient {
     guests::CandidateInquiry inquiry_;
     Instant heard_at_{};
     std::optional<wire::GuardStatus> status_;
-    std::optional<wire::Fitness> fitness_;
-    Instant fitness_heard_{};
+    std::optional<wire::Preflight> preflight_;
+    Instant preflight_heard_{};
     std::optional<std::string> distrust_;  ///< why the guard is not trusted, as logged last
     Instant silent_until_;                 ///< see may_send()
     BootTimer timer_;

@@ -9,7 +9,7 @@
 #include "heartbeat/daemon/control/paths_reply.hpp"
 #include "heartbeat/daemon/control/status_reply.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
-#include "heartbeat/guests/asked_vms.hpp"
+#include "heartbeat/guests/vm_requests.hpp"
 #include "vmguard/domain/back_end.hpp"
 
 #include <fmt/format.h>

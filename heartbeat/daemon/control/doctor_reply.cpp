@@ -40,9 +40,9 @@ void check_bus(const ReplyContext& k, ordered_json& checks) {
     for (std::size_t i = 0; i < k.config.cluster.paths.size(); ++i) {
         std::vector<std::string> up, down, narrow;
         for (const bus::LinkState& link : links) {
-            const auto place = k.node.roster().place(link.peer);
-            if (link.path.value != i || !place) continue;
-            const std::string& peer = k.config.cluster.members[*place].name;
+            const auto position = k.node.roster().index_of(link.peer);
+            if (link.path.value != i || !position) continue;
+            const std::string& peer = k.config.cluster.members[*position].name;
             const bool is_up = link.carrying == bus::Carrying::up;
             (is_up ? up : down).push_back(peer);
             if (is_up && link.mtu_bytes > 0 && link.mtu_bytes < bus::message_bytes_max)
@@ -72,7 +72,7 @@ bool bus_is_up(const ReplyContext& k) {
 
 void check_peers(const NodeReport& report, ordered_json& checks) {
     for (const PeerReport& peer : report.peers) {
-        if (peer.has_twin)
+        if (peer.has_duplicate)
             checks.push_back(check("machine of " + peer.name, "failed",
                                    "two machines run under this name, and one of them is a copy",
                                    "power off the copy, or run `inquest reset-node` on it"));

@@ -30,10 +30,10 @@ void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, ordered_json& che
 }
 
 /// Could this node take them all over?
-void check_fitness(const ReplyContext& k, const ClusterState& state, MemberId self,
-                   ordered_json& checks) {
+void check_preflight(const ReplyContext& k, const ClusterState& state, MemberId self,
+                     ordered_json& checks) {
     constexpr const char* name = "guarded VMs";
-    if (k.fitness == nullptr) {
+    if (k.preflight == nullptr) {
         checks.push_back(
             check(name, "warning", "it is not known yet whether they could run here",
                   "try again in a few seconds; if this persists, check the hypervisor and "
@@ -41,7 +41,7 @@ void check_fitness(const ReplyContext& k, const ClusterState& state, MemberId se
         return;
     }
     const std::vector<guests::HostFinding> findings =
-        guests::host_findings(*k.fitness, state, self);
+        guests::host_findings(*k.preflight, state, self);
     for (const guests::HostFinding& finding : findings)
         checks.push_back(check(name, "warning", finding.what, finding.remedy));
     if (findings.empty())
@@ -62,15 +62,15 @@ void check_hook(const ReplyContext& k, ordered_json& checks) {
 
 void check_unguarded(const ClusterState& state, ordered_json& checks) {
     for (const UnguardedVm& vm : state.vms.unguarded) {
-        const std::string keeper = guests::name_of(state, vm.keeper);
+        const std::string keep_node = guests::name_of(state, vm.keep_node);
         for (const MemberId member : vm.pending) {
             const std::string node = guests::name_of(state, member);
             const std::string what =
-                member == vm.keeper
+                member == vm.keep_node
                     ? fmt::format("{} keeps the unguarded VM, and has not defined it yet", node)
                     : fmt::format(
                           "{} keeps the unguarded VM, and {} may still define or run a copy",
-                          keeper, node);
+                          keep_node, node);
             checks.push_back(check(
                 "vm " + vm.name, "warning", what,
                 fmt::format("on {}, see `virsh list --all` and `journalctl -u inquest-guardd`",
@@ -80,10 +80,10 @@ void check_unguarded(const ClusterState& state, ordered_json& checks) {
 }
 
 /// A cluster without live migration works, so the line never changes the exit code.
-void check_migration(const wire::Fitness& fitness, ordered_json& checks) {
+void check_migration(const wire::Preflight& preflight, ordered_json& checks) {
     std::vector<std::string> reached, unreached;
     std::string error;
-    for (const wire::PeerConnection& peer : fitness.connections) {
+    for (const wire::PeerConnection& peer : preflight.connections) {
         (peer.error.empty() ? reached : unreached).push_back(peer.node);
         if (error.empty()) error = peer.error;
     }
@@ -146,7 +146,7 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     }
     check_unguarded(state, checks);
     check_hook(k, checks);
-    if (k.fitness != nullptr) check_migration(*k.fitness, checks);
+    if (k.preflight != nullptr) check_migration(*k.preflight, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
     if (room != nullptr && room->error.starts_with(wire::hook_unproven)) return;
@@ -161,7 +161,7 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
                            fmt::format("connected to the hypervisor; {} of {} MiB are free",
                                        room->memory_free_mib, room->memory_mib),
                            ""));
-    check_fitness(k, state, self, checks);
+    check_preflight(k, state, self, checks);
     check_placement(k, *member, checks);
     for (const GuardedVm& vm : state.vms.list) {
         const wire::VmStatus* seen = runner->vm_view().vm(self, vm.uuid, k.clocks.now);

@@ -42,11 +42,11 @@ std::vector<Explanation> fencing_of(const std::string& name, const ReplyContext&
 }
 
 /// The last events of a hung peer; nothing if none were read, or the peer is alive again.
-std::optional<Explanation> last_words_of(const std::string& name, const ReplyContext& k) {
-    const auto found = k.last_words.find(name);
-    const auto place = k.node.roster().place(name);
-    if (found == k.last_words.end() || !place) return std::nullopt;
-    const Verdict verdict = k.node.verdict(*place);
+std::optional<Explanation> final_log_of(const std::string& name, const ReplyContext& k) {
+    const auto found = k.final_log.find(name);
+    const auto position = k.node.roster().index_of(name);
+    if (found == k.final_log.end() || !position) return std::nullopt;
+    const Verdict verdict = k.node.verdict(*position);
     if (verdict == Verdict::alive || verdict == Verdict::degraded) return std::nullopt;
     Explanation report;
     report.claim = "its last report, read from its memory over RDMA";
@@ -149,13 +149,13 @@ std::string explain_reply(const ReplyContext& k, const std::string& node) {
         json.update(tree(guest->explanation, k));
         return dump(json);
     }
-    if (auto words = last_words_of(name, k)) explanation->because.push_back(std::move(*words));
+    if (auto words = final_log_of(name, k)) explanation->because.push_back(std::move(*words));
     for (Explanation& part : fencing_of(name, k)) explanation->because.push_back(std::move(part));
     Verdict verdict = report.isolated ? Verdict::isolated : Verdict::alive;
     for (const PeerReport& peer : report.peers) {
         if (peer.name == name) verdict = peer.verdict;
     }
-    const MemberId id = k.node.roster().id(k.node.roster().place(name).value_or(0));
+    const MemberId id = k.node.roster().id(k.node.roster().index_of(name).value_or(0));
     const ReportedVerdict reported = reported_verdict(verdict, "", id, k);
     if (!reported.storage.empty()) explanation = with_storage(*explanation, name, reported.storage);
     if (const auto disk = disk_error(disk_of(id, k));

@@ -47,7 +47,7 @@ ordered_json moves(const ClusterState& state, const std::vector<placement::Move>
         all.push_back({{"uuid", wire::uuid_text(vm.uuid)},
                        {"vm", vm.name},
                        {"from", guests::name_of(state, move.from)},
-                       {"to", to == nobody ? "" : guests::name_of(state, to)},
+                       {"to", to == no_member_id ? "" : guests::name_of(state, to)},
                        {"restart_reason", is_under_way ? "" : move.restart_reason},
                        {"under_way", is_under_way}});
     }
@@ -57,8 +57,9 @@ ordered_json moves(const ClusterState& state, const std::vector<placement::Move>
 ordered_json arriving(const ClusterState& state, MemberId member) {
     ordered_json names = ordered_json::array();
     for (const GuardedVm& vm : state.vms.list) {
-        const bool has_migrated = !vm.owner && vm.wanted == Wanted::running && vm.arrival &&
-                                  vm.arrival->member == member && vm.arrival->epoch == vm.epoch;
+        const bool has_migrated = !vm.owner && vm.target_role == TargetRole::running &&
+                                  vm.arrival && vm.arrival->member == member &&
+                                  vm.arrival->epoch == vm.epoch;
         if (has_migrated || (may_be_migrating(state, vm) && vm.at == member))
             names.push_back(vm.name);
     }

@@ -79,7 +79,7 @@ std::string paths_reply(const ReplyContext& k) {
             for (const PathReport& path : peer.paths) {
                 if (path.path != i) continue;
                 const MemberId id =
-                    k.node.roster().id(k.node.roster().place(peer.name).value_or(0));
+                    k.node.roster().id(k.node.roster().index_of(peer.name).value_or(0));
                 const config::Endpoint* there = k.config.endpoint(id, path_id);
                 ordered_json entry = path_of_peer(path, k);
                 entry["name"] = peer.name;

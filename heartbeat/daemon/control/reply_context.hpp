@@ -26,7 +26,7 @@
 namespace inquest::daemon {
 
 /// A hung peer's last events, read from its memory over RDMA.
-struct LastWords {
+struct FinalLog {
     Instant read{};
     std::vector<std::string> lines;  ///< oldest first
 };
@@ -43,11 +43,11 @@ struct ReplyContext {
     const WatchdogControl& watchdog;
     const Links& links;
     const PathHistory& history;
-    const std::map<std::string, LastWords>& last_words;  ///< by name of the peer
+    const std::map<std::string, FinalLog>& final_log;  ///< by name of the peer
     const guests::OutageWatch& outages;
-    bool kept = false;                         ///< inquest-keeper supervises this daemon
-    const wire::Fitness* fitness = nullptr;    ///< of this node for guarded VMs; null: not known
-    const wire::GuardStatus* guard = nullptr;  ///< null: none, or one of 0.1, which tests no hook
+    bool kept = false;                           ///< inquest-keeper supervises this daemon
+    const wire::Preflight* preflight = nullptr;  ///< of this node for guarded VMs; null: not known
+    const wire::GuardStatus* guard = nullptr;    ///< null: none, or one of 0.1, which tests no hook
 };
 
 }  // namespace inquest::daemon

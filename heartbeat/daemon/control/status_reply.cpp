@@ -37,9 +37,9 @@ bool in_maintenance(MemberId id, const ReplyContext& k) {
 ordered_json names_of(const Electorate& voters, const ReplyContext& k) {
     ordered_json names = ordered_json::array();
     for (const MemberId voter : voters) {
-        const auto place = k.node.roster().place(voter);
-        names.push_back(place ? k.node.roster().name(*place)
-                              : fmt::format("member-{}", voter.value));
+        const auto position = k.node.roster().index_of(voter);
+        names.push_back(position ? k.node.roster().name(*position)
+                                 : fmt::format("member-{}", voter.value));
     }
     return names;
 }
@@ -56,7 +56,7 @@ ordered_json condemned(MemberId id, const ReplyContext& k) {
             {"time", reboot_reason::wall_phrase(reboot_reason::Wall(since_1970))},
             {"cause", stands.requested_by.empty() ? word(stands.cause) : "person"},
             {"silence_ms", ms(stands.silence)},
-            {"witnesses", names_of(stands.witnesses, k)},
+            {"witnesses", names_of(stands.testifiers, k)},
             {"attempts", stands.attempts},
             {"held", stands.hold != Hold::none},
             {"fencing", fence_headline(k.membership.runner()->agreement().state(), *member)},
@@ -99,8 +99,8 @@ std::string version_of(MemberId id, const PeerReport& report, const ReplyContext
 ordered_json peer(const PeerReport& report, const ReplyContext& k) {
     ordered_json paths = ordered_json::array();
     for (const PathReport& path : report.paths) paths.push_back(path_of_peer(path, k));
-    const auto place = k.node.roster().place(report.name);
-    const MemberConfig& member = k.config.cluster.members[place.value_or(0)];
+    const auto position = k.node.roster().index_of(report.name);
+    const MemberConfig& member = k.config.cluster.members[position.value_or(0)];
     const ReportedVerdict reported = reported_verdict(report.verdict, report.reason, member.id, k);
     return {{"name", report.name},
             {"role", word(member.role)},

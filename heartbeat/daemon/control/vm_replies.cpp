@@ -117,8 +117,8 @@ std::string vm(const guests::VmOverview& picture, const StorageNames& known, con
         .add("down_ms", down)
         .add("seen_ms", seen_ms(standing))
         .add("storage", standing.storage)
-        .add("wanted", word(vm.wanted))
-        .add("home", vm.home == nobody ? ordered_json(nullptr) : name_of(state, vm.home))
+        .add("wanted", word(vm.target_role))
+        .add("home", vm.home == no_member_id ? ordered_json(nullptr) : name_of(state, vm.home))
         .add("moving_to", may_be_migrating(state, vm) ? ordered_json(name_of(state, vm.at))
                                                       : ordered_json(nullptr))
         .add("move_cancelled", may_be_migrating(state, vm) && vm.move.is_cancelled)
@@ -164,7 +164,7 @@ ordered_json stranded(const ClusterState& state, const std::vector<placement::Sh
     ordered_json names = ordered_json::array();
     for (const placement::Shortage& shortage : shortages) {
         if (shortage.lost != lost) continue;
-        for (const VmUuid& uuid : shortage.homeless) names.push_back(state.vms.vm(uuid)->name);
+        for (const VmUuid& uuid : shortage.unplaced) names.push_back(state.vms.vm(uuid)->name);
     }
     return names;
 }
@@ -173,10 +173,10 @@ ordered_json stranded(const ClusterState& state, const std::vector<placement::Sh
 void add_placement(const guests::VmOverview& picture, MemberId member, ordered_json& room) {
     const placement::Host* host = picture.fit.host(member);
     const HostMemory memory = host == nullptr ? HostMemory{} : host->room.memory;
-    room["memory_promised_mib"] = memory.promised_mib;
+    room["memory_promised_mib"] = memory.committed_mib;
     // Placement hears of small changes late, so its figure can lie above the newest report.
     room["memory_placeable_mib"] = std::clamp<std::int64_t>(
-        picture.fit.unpromised_mib(member), 0, room["memory_free_mib"].get<std::int64_t>());
+        picture.fit.uncommitted_mib(member), 0, room["memory_free_mib"].get<std::int64_t>());
     room["huge_pages"] = ordered_json::array();
     for (const HugePagePool& pool : memory.pools)
         room["huge_pages"].push_back({{"page_kib", pool.page_kib}, {"free_mib", pool.free_mib}});
@@ -220,7 +220,7 @@ ordered_json unguarded(const guests::VmOverview& picture) {
                                {"reached", told != nullptr && told->ready}});
         }
         all.push_back({{"name", vm.name},
-                       {"keeper", guests::name_of(picture.state, vm.keeper)},
+                       {"keeper", guests::name_of(picture.state, vm.keep_node)},
                        {"pending", std::move(pending)}});
     }
     return all;
@@ -232,7 +232,7 @@ VmSnapshot vm_snapshot(const ReplyContext& k) {
     const ClusterState* state = agreed(k);
     if (state == nullptr) return {{}, {}, {}, k.clocks};
     const AgreementRunner& runner = *k.membership.runner();
-    const bool is_in_quorum = runner.agreement().coordinator() != nobody &&
+    const bool is_in_quorum = runner.agreement().coordinator() != no_member_id &&
                               k.node.lease().remaining(k.node.latest_reading()) > Duration::zero();
     return {*state,   runner.vm_view(), runner.agreement().vm_hosts(),
             k.clocks, is_in_quorum,     k.outages};
@@ -266,8 +266,8 @@ std::string vms_of_status(const VmSnapshot& known) {
 
 LongReply vms_reply(const ReplyContext& k) {
     StorageNames names;
-    if (k.fitness != nullptr) {
-        for (const std::string& name : k.fitness->storages)
+    if (k.preflight != nullptr) {
+        for (const std::string& name : k.preflight->storages)
             names.emplace_back(digest_of(name), name);
     }
     return

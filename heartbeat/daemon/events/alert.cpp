@@ -41,7 +41,7 @@ bool is_alert(const Transition& transition) {
         case Kind::coordinator:
         case Kind::agreed:
         case Kind::configuration:
-        case Kind::last_words: return false;
+        case Kind::final_log: return false;
     }
     return false;
 }

@@ -24,14 +24,14 @@ using std::filesystem::path;
 constexpr std::array fatal{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGSYS, SIGXCPU};
 
 /// What the catcher needs, made ready beforehand: it may call nothing but pwrite(2) and send(2).
-struct LastWords {
+struct FinalLog {
     int supervisor = -1;
     int fd = -1;
     std::array<std::array<char, 64>, fatal.size()> text{};
     std::size_t bytes = 0;
     off_t place = 0;
 };
-LastWords last_words;
+FinalLog final_log;
 
 /// A stack that ran over has no room for this, and its end stays without a word. SA_RESETHAND has
 /// put the default action back, which ends the process at the second time.
@@ -40,11 +40,11 @@ void catch_fatal(int signal) {
     // Before anything that waits for a disk, as the kernel does when it keeps the dead one's
     // memory.
     static_cast<void>(
-        ::send(last_words.supervisor, &wire::exit_notice, 1, MSG_DONTWAIT | MSG_NOSIGNAL));
+        ::send(final_log.supervisor, &wire::exit_notice, 1, MSG_DONTWAIT | MSG_NOSIGNAL));
     for (std::size_t i = 0; i < fatal.size(); ++i) {
         if (fatal[i] != signal) continue;
         const ssize_t written =
-            ::pwrite(last_words.fd, last_words.text[i].data(), last_words.bytes, last_words.place);
+            ::pwrite(final_log.fd, final_log.text[i].data(), final_log.bytes, final_log.place);
         if (written < 0) break;
     }
     errno = error;
@@ -108,17 +108,17 @@ Result<void> RunFile::write(const reboot_reason::Piece& piece) {
 }
 
 void report_fatal_signals_to(int line) {
-    last_words.supervisor = line < 0 ? -1 : ::fcntl(line, F_DUPFD_CLOEXEC, 0);
+    final_log.supervisor = line < 0 ? -1 : ::fcntl(line, F_DUPFD_CLOEXEC, 0);
 }
 
 void RunFile::catch_fatal_signals() const {
-    last_words.fd = ::fcntl(fd_.get(), F_DUPFD_CLOEXEC, 0);
+    final_log.fd = ::fcntl(fd_.get(), F_DUPFD_CLOEXEC, 0);
     for (std::size_t i = 0; i < fatal.size(); ++i) {
         const reboot_reason::Piece piece =
             reboot_reason::ending_piece({reboot_reason::Word::died, fatal[i]});
-        last_words.bytes = piece.text.size();
-        last_words.place = static_cast<off_t>(piece.place);
-        std::memcpy(last_words.text[i].data(), piece.text.data(), piece.text.size());
+        final_log.bytes = piece.text.size();
+        final_log.place = static_cast<off_t>(piece.place);
+        std::memcpy(final_log.text[i].data(), piece.text.data(), piece.text.size());
     }
     struct sigaction action {};
     action.sa_handler = catch_fatal;

@@ -28,7 +28,7 @@ agreement::OwnStatus Admission::own_status() const {
 }
 
 void Admission::submit_next() {
-    if (port_.agreement().coordinator() == nobody || error_) return;
+    if (port_.agreement().coordinator() == no_member_id || error_) return;
     const AgreedMember* self = port_.state().member(port_.identity().self);
     const bool joined = self != nullptr && self->standing == AgreedMember::Standing::joined;
     if (joined && secret_) {

@@ -68,8 +68,8 @@ void AgreementRunner::begin(const std::string& own_name) {
 }
 
 /// A frozen agreement sets no timer, so the reports of such a node leave from here.
-void AgreementRunner::tend(DiskEvidence of_run_record) {
-    disk_.tend(std::move(of_run_record));
+void AgreementRunner::tick(DiskEvidence of_run_record) {
+    disk_.tick(std::move(of_run_record));
     versions_.send_if_due();
     vms_.report_missing_guard();
 }
@@ -93,13 +93,14 @@ std::optional<std::string> AgreementRunner::error() const {
 
 fencing::Context AgreementRunner::storage_context() const {
     const Instant now = read_clocks().now;
-    return {.state = agreement_.state(),
-            .now = now,
-            .is_current = agreement_.is_current(now),
-            .has_coordinator = agreement_.coordinator() != nobody && agreement_.is_caught_up(),
-            .has_lease = has_lease_(),
-            .guests = admission_.guests(),
-            .has_only_own_vms = vms_.reports().has_only_own_vms(agreement_.state())};
+    return {
+        .state = agreement_.state(),
+        .now = now,
+        .is_current = agreement_.is_current(now),
+        .has_coordinator = agreement_.coordinator() != no_member_id && agreement_.is_caught_up(),
+        .has_lease = has_lease_(),
+        .guests = admission_.guests(),
+        .has_only_own_vms = vms_.reports().has_only_own_vms(agreement_.state())};
 }
 
 // ---- Steps --------------------------------------------------------------------------------------
@@ -107,7 +108,7 @@ fencing::Context AgreementRunner::storage_context() const {
 void AgreementRunner::wake() {
     bus_.receive();
     step(agreement::Wake{wall_seconds()});
-    bus_.tend(agreement_.ledger());
+    bus_.tick(agreement_.ledger());
     admission_.submit_next();
     fence_.submit_result();
     versions_.send_if_due();
@@ -182,7 +183,7 @@ void AgreementRunner::carry(const agreement::Applied& applied) {
     // A definition takes up to a thousand parts, and only its sender waits for them.
     if (std::holds_alternative<DefinitionPart>(applied.entry.body)) return vms_.submit_requests();
     // An "on" follows every boot, and is not worth an event.
-    if (const auto* seen = std::get_if<PowerSeen>(&applied.entry.body); seen && seen->is_on)
+    if (const auto* seen = std::get_if<PowerReported>(&applied.entry.body); seen && seen->is_on)
         return state_changed();
     Transition event = transition(Transition::Kind::agreed);
     event.peer = name_of(applied.entry.asked_by);
@@ -215,7 +216,7 @@ void AgreementRunner::carry(const agreement::Answered& answered) {
 void AgreementRunner::carry(const agreement::CoordinatorChanged& changed) {
     Transition event = transition(Transition::Kind::coordinator);
     const auto shown = [&](MemberId member) {
-        return member == nobody ? std::string("none") : name_of(member);
+        return member == no_member_id ? std::string("none") : name_of(member);
     };
     event.peer = name_;
     event.from = shown(coordinator_);

@@ -81,7 +81,7 @@ class AgreementRunner final : private LedgerPort {
     /// `own_name` is this node's.
     void begin(const std::string& own_name);
     /// `of_run_record` is what the writes of the run record show of the state disk.
-    void tend(DiskEvidence of_run_record);
+    void tick(DiskEvidence of_run_record);
 
     // Inputs. The parts' headers have the contracts.
 

@@ -41,7 +41,7 @@ class Translator {
         member.invitation = wire::digest(secret);
         const AgreedMember* known = state_.member(change.name);
         if (known != nullptr && known->standing == AgreedMember::Standing::invited)
-            return AskedChange{anew(known->id, std::move(member)), secret};
+            return AskedChange{reinvited(known->id, std::move(member)), secret};
         return AskedChange{Invited{std::move(member)}, secret};
     }
 
@@ -201,7 +201,7 @@ class Translator {
         return answer(guests::entry_for(change, state_, here_.boot));
     }
 
-    Answer operator()(const wire::VmWantChange& change) const {
+    Answer operator()(const wire::VmTargetChange& change) const {
         return answer(guests::entry_for(change, state_));
     }
 
@@ -212,7 +212,7 @@ class Translator {
     }
 
     /// A member that never joined keeps its id, and gets this new secret.
-    static InvitedAnew anew(MemberId id, AgreedMember settings) {
+    static Reinvited reinvited(MemberId id, AgreedMember settings) {
         return {.member = id,
                 .role = settings.role,
                 .may_vote = settings.may_vote,
@@ -222,18 +222,18 @@ class Translator {
 
     tl::expected<PathAddress, wire::Complaint> address_on(const std::string& path,
                                                           const std::string& written) const {
-        const auto place = place_of(path);
-        if (!place) return refused("there is no path " + path, "see `inquest config show`");
+        const auto position = place_of(path);
+        if (!position) return refused("there is no path " + path, "see `inquest config show`");
         const auto address = config::parse_address(written);
-        const auto problem =
-            address ? config::misfit(*address, state_.paths[place->value].kind) : address.error();
+        const auto problem = address ? config::misfit(*address, state_.paths[position->value].kind)
+                                     : address.error();
         if (problem)
             return refused(fmt::format("{} on {}: {}", written, path, problem->what),
                            problem->remedy);
-        if (const auto other = of_another_family(*place, address->family))
+        if (const auto other = of_another_family(*position, address->family))
             return refused(fmt::format("{} on {}: it cannot reach {}", written, path, *other),
                            "use either IPv4 or IPv6 on one path");
-        return PathAddress{*place, address->text};
+        return PathAddress{*position, address->text};
     }
 
     /// A committed address of another family on that path, if there is one.

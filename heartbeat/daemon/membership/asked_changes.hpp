@@ -3,7 +3,7 @@
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_entry.hpp"
-#include "heartbeat/guests/asked_vms.hpp"
+#include "heartbeat/guests/vm_requests.hpp"
 #include "heartbeat/wire/bus/join_token.hpp"
 #include "heartbeat/wire/local/change.hpp"
 #include "heartbeat/wire/local/control.hpp"

@@ -26,12 +26,12 @@ fs::path ledger_file(const fs::path& state) { return state / "ledger.db"; }
 
 // ---- The founding -------------------------------------------------------------------------------
 
-AgreedPath settings_of(const config::HostConfig& here, std::size_t place) {
-    const PathConfig& path = here.cluster.paths[place];
+AgreedPath settings_of(const config::HostConfig& here, std::size_t position) {
+    const PathConfig& path = here.cluster.paths[position];
     return {.name = path.name,
             .kind = path.kind,
             .fate = path.fate,
-            .port = here.ports[place],
+            .port = here.ports[position],
             .admin = path.admin};
 }
 
@@ -42,8 +42,8 @@ AgreedMember founder(const config::HostConfig& here) {
                         .role = self.role,
                         .votes = Vote::yes,
                         .standing = AgreedMember::Standing::joined};
-    for (std::size_t place = 0; place < here.cluster.paths.size(); ++place) {
-        const PathId path(static_cast<std::uint8_t>(place));
+    for (std::size_t position = 0; position < here.cluster.paths.size(); ++position) {
+        const PathId path(static_cast<std::uint8_t>(position));
         if (const config::Endpoint* end = here.endpoint(here.self, path))
             member.addresses.push_back({path, end->address.text});
     }
@@ -54,9 +54,9 @@ std::vector<ClusterEntry::Body> first_sentences(const config::HostConfig& here,
                                                 const ClusterUuid& uuid, std::string_view keys) {
     std::vector<ClusterEntry::Body> bodies;
     bodies.emplace_back(Founded{here.cluster.name, uuid, here.cluster.timing});
-    for (std::size_t place = 0; place < here.cluster.paths.size(); ++place)
+    for (std::size_t position = 0; position < here.cluster.paths.size(); ++position)
         bodies.emplace_back(
-            PathSet{PathId(static_cast<std::uint8_t>(place)), settings_of(here, place)});
+            PathSet{PathId(static_cast<std::uint8_t>(position)), settings_of(here, position)});
     if (here.cluster.storm != StormGuard{}) bodies.emplace_back(StormGuardSet{here.cluster.storm});
     bodies.emplace_back(Invited{founder(here)});
     for (const AgreedKey& key : wire::agreed_keys(keys)) bodies.emplace_back(KeyAdded{key});

@@ -131,7 +131,7 @@ void BusEndpoint::add_unknown_peer(MemberId stranger, const bus::Lane& lane,
     apply_peers();
 }
 
-void BusEndpoint::tend(const ledger::Ledger& ledger) {
+void BusEndpoint::tick(const ledger::Ledger& ledger) {
     const Instant now = read_clocks().now;
     const bool slows_pings = quick_pings_until_ && now >= *quick_pings_until_;
     if (slows_pings) quick_pings_until_.reset();

@@ -42,7 +42,7 @@ class BusEndpoint final : private bus::Sink {
     void add_unknown_peer(MemberId stranger, const bus::Lane& lane,
                           const agreement::Agreement& agreement);
     /// Drops the peers that are no longer needed, and ends the quick pings of the start.
-    void tend(const ledger::Ledger& ledger);
+    void tick(const ledger::Ledger& ledger);
 
     std::vector<bus::LinkState> links() const { return bus_->links(); }
     bus::Counters counters() const { return bus_->counters(); }

@@ -48,7 +48,7 @@ void FenceRunner::take_result(const agreement::FenceResult& result) {
 }
 
 void FenceRunner::submit_result() {
-    if (open_request_ || port_.agreement().coordinator() == nobody) return;
+    if (open_request_ || port_.agreement().coordinator() == no_member_id) return;
     if (auto body = port_.agreement().unrecorded_result())
         port_.ask_tracked(open_request_, std::move(*body), own_request_time);
     else if (port_.agreement().needs_barrier())

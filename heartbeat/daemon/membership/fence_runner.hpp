@@ -61,7 +61,7 @@ class FenceRunner {
  private:
     void take_result(const agreement::FenceResult& result);
     void publish(const fencing::Fenceability& seen);
-    void report_readiness(MemberId only = nobody);
+    void report_readiness(MemberId only = no_member_id);
     void report_cut(const fencing::CutAlert& alert);
 
     LedgerPort& port_;

@@ -61,7 +61,7 @@ void LedgerDisk::take_answer(const store::Answer& answer) {
     update_own_state();
 }
 
-void LedgerDisk::tend(DiskEvidence of_run_record) {
+void LedgerDisk::tick(DiskEvidence of_run_record) {
     run_record_ = std::move(of_run_record);
     update_own_state();
     if (own_disk_.report().state != wire::StateDisk::ok) broadcast_report();

@@ -30,7 +30,7 @@ class LedgerDisk {
     /// Queues a write. The ledger is stepped when it is durable. False: the queue is full.
     [[nodiscard]] bool write(ledger::Persist persist);
     /// `of_run_record` is what the writes of the run record show of the same disk.
-    void tend(DiskEvidence of_run_record);
+    void tick(DiskEvidence of_run_record);
     void update_own_state();
     void take_report(const bus::Message& message);
     void forget_removed_members() { peer_disks_.follow(port_.state()); }

@@ -212,9 +212,9 @@ std::string list(const std::vector<std::string>& names) {
 
 bool reached(const LedgerContext& k, const AgreedMember& member) {
     if (member.id == k.self) return true;
-    const auto place = k.node == nullptr ? std::nullopt : k.node->roster().place(member.id);
-    if (!place) return false;
-    const Verdict verdict = k.node->verdict(*place);
+    const auto position = k.node == nullptr ? std::nullopt : k.node->roster().index_of(member.id);
+    if (!position) return false;
+    const Verdict verdict = k.node->verdict(*position);
     return verdict == Verdict::alive || verdict == Verdict::degraded ||
            verdict == Verdict::partitioned;
 }
@@ -356,11 +356,12 @@ Reply backup_reply(const LedgerContext& k, const std::string& made) {
     if (!backup.state.founded())
         return error_reply("there is no backup", "this node has not joined yet",
                            "create it on a node that has joined");
-    return LongReply([copy = std::move(backup), coordinated = agreement.coordinator() != nobody] {
-        return dump({{"backup", wire::encode(copy)},
-                     {"summary", wire::summary(copy)},
-                     {"coordinated", coordinated}});
-    });
+    return LongReply(
+        [copy = std::move(backup), coordinated = agreement.coordinator() != no_member_id] {
+            return dump({{"backup", wire::encode(copy)},
+                         {"summary", wire::summary(copy)},
+                         {"coordinated", coordinated}});
+        });
 }
 
 std::string no_ledger_reply(const LedgerContext& k) {

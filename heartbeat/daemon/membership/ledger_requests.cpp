@@ -29,8 +29,8 @@ reboot_reason::Wall read_wall() { return reboot_reason::Wall(read_clock(CLOCK_RE
 void describe_keeper(const VmUnguarded& unguarded, const ClusterState& state,
                      nlohmann::ordered_json& reply) {
     const std::string_view definition = state.vms.vm(unguarded.uuid)->settings.definition.text();
-    if (const AgreedMember* keeper = state.member(unguarded.keeper))
-        reply["keeper"] = keeper->name;
+    if (const AgreedMember* keep_node = state.member(unguarded.keep_node))
+        reply["keeper"] = keep_node->name;
     else
         reply["leaves_copies"] = domain::back_end_of(definition).defines_on_each_node;
 }
@@ -109,7 +109,7 @@ std::string LedgerRequests::ask(const wire::Request& request, AgreementRunner& r
     nlohmann::ordered_json reply;
     if (const auto* invited = std::get_if<Invited>(&entry->body))
         reply["id"] = invited->member.id.value;
-    if (const auto* again = std::get_if<InvitedAnew>(&entry->body)) {
+    if (const auto* again = std::get_if<Reinvited>(&entry->body)) {
         reply["id"] = again->member.value;
         reply["anew"] = true;
     }

@@ -66,8 +66,8 @@ class Membership {
     /// Callbacks run from now on. `name` is this node's.
     void begin(const std::string& name);
     /// `of_run_record` is what the writes of the run record show of the state disk.
-    void tend(DiskEvidence of_run_record) {
-        if (runner_ && !removed()) runner_->tend(std::move(of_run_record));
+    void tick(DiskEvidence of_run_record) {
+        if (runner_ && !removed()) runner_->tick(std::move(of_run_record));
     }
 
     /// Passes on what the core proposes to the cluster.

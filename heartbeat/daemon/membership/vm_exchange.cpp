@@ -25,8 +25,8 @@ VmExchange::VmExchange(LedgerPort& port)
 void VmExchange::take(GuardReports guard) {
     std::optional<wire::GuardStatus>& status = guard.status;
     guard_heard_at_ = read_clocks().now;
-    port_.step(guests::hypervisor_seen(port_.state(), port_.identity().self, status, guard.fitness,
-                                       guard.guard_level, guard.is_leased));
+    port_.step(guests::hypervisor_status(port_.state(), port_.identity().self, status,
+                                         guard.preflight, guard.guard_level, guard.is_leased));
     if (status && guard.guard_level < 2)
         status->moves = guests::move_ends_of_old_guard(port_.state().vms, *status);
     reports_.take(status);

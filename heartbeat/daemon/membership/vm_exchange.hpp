@@ -20,7 +20,7 @@ namespace inquest::daemon {
 /// The newest reports of this node's guard.
 struct GuardReports {
     std::optional<wire::GuardStatus> status;  ///< nothing: there is no trusted guard
-    const wire::Fitness* fitness = nullptr;
+    const wire::Preflight* preflight = nullptr;
     std::uint8_t guard_level = 0;
     bool is_leased = false;  ///< VMs may run here
 };

@@ -15,7 +15,7 @@ constexpr std::uint32_t together_min = 3;
 }  // namespace
 
 void JointLosses::heard(MemberId peer, PathId path, Instant now) {
-    tend(now);
+    tick(now);
     Paths& paths = heard_[peer];
     if (paths.none()) {
         for (Doubt& doubt : doubts_) {
@@ -33,7 +33,7 @@ void JointLosses::heard(MemberId peer, PathId path, Instant now) {
 }
 
 void JointLosses::lost(MemberId peer, PathId path, Instant now) {
-    tend(now);
+    tick(now);
     Paths& paths = heard_[peer];
     if (!paths.test(path.value)) return;
     paths.reset(path.value);
@@ -41,21 +41,21 @@ void JointLosses::lost(MemberId peer, PathId path, Instant now) {
 }
 
 void JointLosses::unseen(MemberId peer, PathId path, Instant now) {
-    tend(now);
+    tick(now);
     heard_[peer].reset(path.value);
 }
 
 void JointLosses::broke(PathId path, Instant now) {
-    tend(now);
+    tick(now);
     loss(now).here.set(path.value);
 }
 
-void JointLosses::began_anew(MemberId peer, Instant now) {
-    tend(now);
+void JointLosses::started_over(MemberId peer, Instant now) {
+    tick(now);
     for (Doubt& doubt : doubts_) doubt.away.erase(peer);
 }
 
-void JointLosses::tend(Instant now) {
+void JointLosses::tick(Instant now) {
     if (!loss_ || now - loss_->began < window) return;
     judge(*std::exchange(loss_, std::nullopt));
 }

@@ -43,9 +43,9 @@ class JointLosses {
     /// This node's own half of the path broke.
     void broke(PathId path, Instant now);
     /// The peer has booted, or its daemon has started again.
-    void began_anew(MemberId peer, Instant now);
+    void started_over(MemberId peer, Instant now);
     /// Judges a loss that is complete. To be called now and then.
-    void tend(Instant now);
+    void tick(Instant now);
 
     /// Pairs that were lost together several times, and seldom one without the other.
     std::vector<Pair> meaningful() const;

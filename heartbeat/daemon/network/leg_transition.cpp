@@ -27,18 +27,18 @@ Words words_of(To to) {
 Transition transition_of(const netmon::LegChange& change, const ClusterConfig& cluster,
                          const std::string& self, Instant now) {
     const Words words = words_of(change.to);
-    Transition told{.kind = Transition::Kind::leg,
-                    .when = now,
-                    .observer = self,
-                    .peer = self,
-                    .path = "",
-                    .from = words.from,
-                    .to = words.to,
-                    .facts = fmt::format("bond={} leg={}", change.bond, change.leg),
-                    .reason = change.reason};
+    Transition update{.kind = Transition::Kind::leg,
+                      .when = now,
+                      .observer = self,
+                      .peer = self,
+                      .path = "",
+                      .from = words.from,
+                      .to = words.to,
+                      .facts = fmt::format("bond={} leg={}", change.bond, change.leg),
+                      .reason = change.reason};
     for (const PathId path : change.paths)
-        told.path += (told.path.empty() ? "" : ",") + cluster.paths[path.value].name;
-    return told;
+        update.path += (update.path.empty() ? "" : ",") + cluster.paths[path.value].name;
+    return update;
 }
 
 }  // namespace inquest::daemon

@@ -66,7 +66,7 @@ std::vector<netmon::Change> Links::read(Instant now) {
     return std::move(news->changes);
 }
 
-void Links::tend(Instant now) {
+void Links::tick(Instant now) {
     if (now >= retry_at_) callbacks_.ready();
     if (surveying_ || (now < survey_due_ && !watch_.needs_survey())) return;
     surveying_ = true;

@@ -39,7 +39,7 @@ class Links {
     /// What has changed in the local halves of paths. Does not wait.
     std::vector<netmon::Change> read(Instant now);
     /// At each wake: has a survey made when one is due.
-    void tend(Instant now);
+    void tick(Instant now);
 
     const netmon::Table& table() const { return watch_.table(); }
     const netmon::Legs& legs() const { return legs_; }

@@ -15,7 +15,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration tend_interval = 1s;
+constexpr Duration tick_interval = 1s;
 /// While one of its paths flaps, a peer is called partitioned in an alert this often at most.
 constexpr Duration cut_interval = 5min;
 
@@ -56,7 +56,7 @@ std::optional<Transition> PathHistory::heed(const Transition& transition, const 
     using Kind = Transition::Kind;
     if (transition.kind == Kind::member && transition.to != "refused") {
         if (const MemberConfig* peer = named(cluster_.members, transition.peer))
-            losses_.began_anew(peer->id, transition.when);
+            losses_.started_over(peer->id, transition.when);
     }
     if (transition.kind == Kind::path) {
         heed_path(transition);
@@ -94,33 +94,33 @@ std::optional<Transition> PathHistory::own_half(PathId path, Way way, const Cloc
 std::optional<Transition> PathHistory::went(const Subject& subject, Way way, const Clocks& clocks) {
     const auto flap = flapping_.went(subject, way, clocks.now);
     if (!flap) return std::nullopt;
-    Transition told = transition(subject, clocks.now);
-    told.from = "calm";
-    told.to = "flaps";
-    told.facts = fmt::format("changes={}", flap->changes);
-    told.reason = fmt::format(
+    Transition change = transition(subject, clocks.now);
+    change.from = "calm";
+    change.to = "flaps";
+    change.facts = fmt::format("changes={}", flap->changes);
+    change.reason = fmt::format(
         "{} flaps: {} changes in {}; further ones are suppressed until it is stable for {} ({})",
         subject.name, flap->changes, phrase(flap->within), text(flap->calm_at - clocks.now),
         time_of_day(flap->calm_at, clocks));
-    return told;
+    return change;
 }
 
-std::vector<Transition> PathHistory::tend(const Clocks& clocks) {
+std::vector<Transition> PathHistory::tick(const Clocks& clocks) {
     std::vector<Transition> news;
-    if (clocks.now < tend_at_) return news;
-    tend_at_ = clocks.now + tend_interval;
-    losses_.tend(clocks.now);
+    if (clocks.now < tick_at_) return news;
+    tick_at_ = clocks.now + tick_interval;
+    losses_.tick(clocks.now);
     std::erase_if(cut_told_,
-                  [&](const auto& told) { return clocks.now - told.second >= cut_interval; });
+                  [&](const auto& change) { return clocks.now - change.second >= cut_interval; });
     for (const Flapping::Flap& flap : flapping_.take_calm(clocks.now)) {
-        Transition told = transition(flap.subject, clocks.now);
-        told.from = "flaps";
-        told.to = "calm";
-        told.facts = fmt::format("held={}", flap.held);
-        told.reason =
+        Transition change = transition(flap.subject, clocks.now);
+        change.from = "flaps";
+        change.to = "calm";
+        change.facts = fmt::format("held={}", flap.held);
+        change.reason =
             fmt::format("{} is stable again, and {}; changes suppressed: {}", flap.subject.name,
                         flap.way == Way::up ? "up" : "DOWN", flap.held);
-        news.push_back(std::move(told));
+        news.push_back(std::move(change));
     }
     return news;
 }

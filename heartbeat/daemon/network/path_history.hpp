@@ -25,7 +25,7 @@ class PathHistory {
     /// The same for this node's own half of a path.
     std::optional<Transition> own_half(PathId path, Way way, const Clocks& clocks);
     /// At each wake: what has become calm.
-    std::vector<Transition> tend(const Clocks& clocks);
+    std::vector<Transition> tick(const Clocks& clocks);
 
     /// Nobody is told of this alert: that its path or leg flaps was told already.
     bool holds_back(const Transition& alert);
@@ -44,7 +44,7 @@ class PathHistory {
     Flapping flapping_;
     /// By peer: when an alert called it partitioned last.
     std::map<std::string, Instant> cut_told_;
-    Instant tend_at_{};
+    Instant tick_at_{};
 };
 
 }  // namespace inquest::daemon

@@ -26,7 +26,7 @@ class Port {
  public:
     using Datagram = std::span<const std::byte>;
     using Counts = std::map<std::string, std::uint64_t>;
-    using LastWords = std::vector<std::pair<MemberId, std::vector<std::string>>>;
+    using FinalLog = std::vector<std::pair<MemberId, std::vector<std::string>>>;
 
     /// Takes what drain() finds.
     class Sink {
@@ -96,8 +96,8 @@ class Port {
     virtual void show_pulse(const wire::Pulse&) {}
     virtual void record_log_line(std::string_view) {}
     /// False: this port cannot read them.
-    virtual bool want_last_words(MemberId) { return false; }
-    virtual void take_last_words(LastWords&) {}
+    virtual bool request_final_log(MemberId) { return false; }
+    virtual void take_final_log(FinalLog&) {}
 
  protected:
     using Peers = std::vector<std::pair<MemberId, paths::Endpoint>>;

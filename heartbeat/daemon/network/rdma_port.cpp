@@ -56,14 +56,14 @@ class RdmaPort final : public DevicePort<rdma::CardPath> {
         if (device_) device_->record_log_line(line);
     }
 
-    bool want_last_words(MemberId of) override {
-        if (good()) device_->want_last_words(of);
+    bool request_final_log(MemberId of) override {
+        if (good()) device_->request_final_log(of);
         return good();
     }
 
-    void take_last_words(LastWords& all) override {
+    void take_final_log(FinalLog& all) override {
         if (!device_) return;
-        device_->drain_last_words([&](MemberId of, std::vector<std::string> lines) {
+        device_->drain_final_log([&](MemberId of, std::vector<std::string> lines) {
             all.emplace_back(of, std::move(lines));
         });
     }

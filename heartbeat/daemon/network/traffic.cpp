@@ -87,15 +87,15 @@ void Traffic::record_log_line(std::string_view line) {
 }
 
 /// One port is enough: all of them read the same memory.
-void Traffic::want_last_words(MemberId of) {
+void Traffic::request_final_log(MemberId of) {
     for (const auto& port : ports_) {
-        if (port->want_last_words(of)) return;
+        if (port->request_final_log(of)) return;
     }
 }
 
-Port::LastWords Traffic::take_last_words() {
-    Port::LastWords all;
-    for (const auto& port : ports_) port->take_last_words(all);
+Port::FinalLog Traffic::take_final_log() {
+    Port::FinalLog all;
+    for (const auto& port : ports_) port->take_final_log(all);
     return all;
 }
 
@@ -103,7 +103,7 @@ void Traffic::take(std::span<const std::byte> datagram, const Origin& origin, No
                    Actions& out) {
     const auto decoded = wire::decode(datagram, keyring_, beat_);
     if (decoded) {
-        if (!node.roster().place(beat_.sender) && beat_.via == nobody)
+        if (!node.roster().index_of(beat_.sender) && beat_.via == no_member_id)
             on_non_member(origin, decoded->id);
         const bool retired = decoded->key == wire::Signature::Key::retired;
         node.step(origin.now, BeatHeard{beat_, origin.path, origin.arrived, retired}, out);

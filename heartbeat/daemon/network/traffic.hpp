@@ -82,8 +82,8 @@ class Traffic {
     void show_pulse(const wire::Pulse& pulse);
     void record_log_line(std::string_view line);
     /// Requests a hung peer's last log lines from its memory; the next function returns them.
-    void want_last_words(MemberId of);
-    Port::LastWords take_last_words();
+    void request_final_log(MemberId of);
+    Port::FinalLog take_final_log();
 
     const Port& port(std::size_t path) const { return *ports_[path]; }
     std::size_t size() const { return ports_.size(); }

@@ -58,12 +58,12 @@ void EventReporter::report(const Transition& transition, const Clocks& clocks) {
                            alert_environment(transition, wall_time(transition.when, clocks)));
     event_log_.note(std::move(event));
     if (flaps) report(*flaps, clocks);
-    if (transition.kind == Transition::Kind::last_words) return;
+    if (transition.kind == Transition::Kind::final_log) return;
     traffic_.record_log_line(
         fmt::format("{} {}", wall_time(transition.when, clocks), log_line(transition)));
-    const auto peer = core_.node().roster().place(transition.peer);
+    const auto peer = core_.node().roster().index_of(transition.peer);
     if (transition.kind == Transition::Kind::verdict && transition.to == "hung" && peer)
-        traffic_.want_last_words(core_.node().roster().id(*peer));
+        traffic_.request_final_log(core_.node().roster().id(*peer));
 }
 
 void EventReporter::report_local_side(std::size_t path, bool good, const std::string& reason) {
@@ -77,13 +77,13 @@ void EventReporter::report_local_side(std::size_t path, bool good, const std::st
         report(*flaps, clocks);
 }
 
-void EventReporter::report_last_words(const Clocks& clocks) {
-    for (const auto& [member, lines] : traffic_.take_last_words()) {
-        const auto peer = core_.node().roster().place(member);
+void EventReporter::report_final_log(const Clocks& clocks) {
+    for (const auto& [member, lines] : traffic_.take_final_log()) {
+        const auto peer = core_.node().roster().index_of(member);
         if (!peer) continue;
-        last_words_[core_.node().roster().name(*peer)] = {clocks.now, lines};
+        final_log_[core_.node().roster().name(*peer)] = {clocks.now, lines};
         for (const std::string& line : lines)
-            report({.kind = Transition::Kind::last_words,
+            report({.kind = Transition::Kind::final_log,
                     .when = clocks.now,
                     .observer = core_.name(),
                     .peer = core_.node().roster().name(*peer),
@@ -92,8 +92,8 @@ void EventReporter::report_last_words(const Clocks& clocks) {
     }
 }
 
-void EventReporter::tend(const Clocks& clocks) {
-    for (const Transition& calm : history_.tend(clocks)) report(calm, clocks);
+void EventReporter::tick(const Clocks& clocks) {
+    for (const Transition& calm : history_.tick(clocks)) report(calm, clocks);
 }
 
 }  // namespace inquest::daemon

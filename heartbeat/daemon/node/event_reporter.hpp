@@ -40,11 +40,11 @@ class EventReporter {
     /// This node's end of a path has failed or recovered.
     void report_local_side(std::size_t path, bool good, const std::string& reason);
     /// Reports the events that have been read from hung peers since the last call.
-    void report_last_words(const Clocks& clocks);
-    void tend(const Clocks& clocks);
+    void report_final_log(const Clocks& clocks);
+    void tick(const Clocks& clocks);
 
     const PathHistory& history() const { return history_; }
-    const std::map<std::string, LastWords>& last_words() const { return last_words_; }
+    const std::map<std::string, FinalLog>& final_log() const { return final_log_; }
 
  private:
     const config::HostConfig& config_;
@@ -55,7 +55,7 @@ class EventReporter {
     EventLogThread& event_log_;
     Traffic& traffic_;
     PathHistory history_;
-    std::map<std::string, LastWords> last_words_;  ///< the newest, by the peer's name
+    std::map<std::string, FinalLog> final_log_;  ///< the newest, by the peer's name
 };
 
 }  // namespace inquest::daemon

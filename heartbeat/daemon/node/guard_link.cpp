@@ -16,14 +16,14 @@ GuardLink::GuardLink(const Parts& parts)
 GuardClient::Callbacks GuardLink::callbacks() {
     return {.state = [this] { return current_state(); },
             .lease = [this] { return lease_.vm_lease(); },
-            .bare_lease = [this] { return lease_.bare_lease(); },
+            .lease_without_ledger = [this] { return lease_.lease_without_ledger(); },
             .failures_acked =
                 [this] {
                     const AgreementRunner* runner = membership_.runner();
                     return runner == nullptr ? 0 : runner->failures_acked();
                 },
             .on_status = [this](const auto& status) { return take_status(status); },
-            .on_fitness = [this] { report_hypervisor(client_.status()); },
+            .on_preflight = [this] { report_hypervisor(client_.status()); },
             .hosts = [this] { return membership_.runner()->agreement().vm_hosts(); },
             .on_proposal = [this](const auto& proposal) { membership_.propose(proposal); },
             .peer_report =
@@ -54,7 +54,7 @@ tl::expected<void, std::string> GuardLink::take_status(
 void GuardLink::report_hypervisor(const std::optional<wire::GuardStatus>& status) {
     membership_.take(
         {.status = status,
-         .fitness = client_.newest_fitness(),
+         .preflight = client_.newest_preflight(),
          .guard_level = client_.guard_level(),
          .is_leased = !is_shutting_down_ && lease_.vm_lease().left > Duration::zero()});
 }

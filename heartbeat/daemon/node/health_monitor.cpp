@@ -12,7 +12,7 @@ void HealthMonitor::check(const Clocks& clocks) {
     report_storage(clocks);
     if (clocks.now < health_due_) return;
     health_due_ = clocks.now + std::chrono::seconds(1);
-    membership_.tend(
+    membership_.tick(
         {.error = event_log_.record_error(), .is_pending = event_log_.is_record_overdue()});
     watchdog_.set_disk_hangs(is_disk_hanging());
     report_holder(clocks);
@@ -34,8 +34,8 @@ void HealthMonitor::report_storage(const Clocks& clocks) {
     const auto changes =
         storage_.follow(runner->agreement().state(), runner->vm_view(), clocks.now);
     for (const guests::StorageWatch::Change& change : changes) {
-        const auto place = core_.node().roster().place(change.node);
-        const Verdict heard = place ? core_.node().pronounced(*place) : Verdict::unknown;
+        const auto position = core_.node().roster().index_of(change.node);
+        const Verdict heard = position ? core_.node().shown_verdict(*position) : Verdict::unknown;
         if (heard != Verdict::alive && heard != Verdict::degraded) continue;
         const bool over = change.error.empty();
         events_.report({.kind = Transition::Kind::verdict,
@@ -86,9 +86,10 @@ void HealthMonitor::report_holder(const Clocks& clocks) {
 
 void HealthMonitor::report_outages(const AgreementRunner& runner, const Clocks& clocks) {
     const agreement::Agreement& agreement = runner.agreement();
-    const auto changes = outages_.follow(agreement.state(), runner.vm_view(), agreement.vm_hosts(),
-                                         clocks.now, clocks.realtime / std::chrono::seconds(1),
-                                         agreement.coordinator() != nobody && core_.has_lease());
+    const auto changes =
+        outages_.follow(agreement.state(), runner.vm_view(), agreement.vm_hosts(), clocks.now,
+                        clocks.realtime / std::chrono::seconds(1),
+                        agreement.coordinator() != no_member_id && core_.has_lease());
     const std::string& self = core_.name();
     for (const guests::OutageWatch::Change& change : changes) {
         const bool is_down = change.kind == guests::OutageWatch::Change::Kind::down;

@@ -108,7 +108,7 @@ void LeaseEnforcer::publish_enforcement() {
 }
 
 wire::LeaseUpdate LeaseEnforcer::vm_lease() const {
-    wire::LeaseUpdate lease = bare_lease();
+    wire::LeaseUpdate lease = lease_without_ledger();
     const AgreedMember* self = membership_.own_member();
     if (self == nullptr || membership_.runner()->awaits_storage() ||
         !may_run_vms(*self, core_.identity().incarnation, watchdog_.watchdog()))
@@ -116,7 +116,7 @@ wire::LeaseUpdate LeaseEnforcer::vm_lease() const {
     return lease;
 }
 
-wire::LeaseUpdate LeaseEnforcer::bare_lease() const {
+wire::LeaseUpdate LeaseEnforcer::lease_without_ledger() const {
     wire::LeaseUpdate lease{.read = read_clocks().reading()};
     if (membership_.removed()) return lease;
     lease.left = std::min(core_.node().lease().remaining(lease.read), wire::lease_left_max);

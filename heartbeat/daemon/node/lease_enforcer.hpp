@@ -39,7 +39,7 @@ class LeaseEnforcer {
     void save_lease_if_needed();
     void save_lease();
     /// Opens the watchdog once the cluster is armed and this node holds a lease.
-    void tend_watchdog(Instant now) { watchdog_.consider(core_.node(), config_, armed_, now); }
+    void tick_watchdog(Instant now) { watchdog_.consider(core_.node(), config_, armed_, now); }
     void feed_watchdog() { watchdog_.feed(); }
     /// Disarms the watchdog unless a VM may run here. `is_removed`: the node owns no VM any more.
     void release_watchdog(bool is_removed, bool has_guard);
@@ -58,7 +58,7 @@ class LeaseEnforcer {
     /// A condemnation does not shorten it: the node is heard and acquitted, or its lease expires.
     wire::LeaseUpdate vm_lease() const;
     /// The lease by the heartbeats alone, whatever the ledger says.
-    wire::LeaseUpdate bare_lease() const;
+    wire::LeaseUpdate lease_without_ledger() const;
     Armed armed() const { return armed_; }
 
  private:

@@ -34,14 +34,14 @@ void SystemdStatus::send_keep_alive(Instant now) {
 
 void SystemdStatus::show_state(Armed armed) {
     std::size_t alive = 0;
-    for (std::size_t place = 0; place < core_.node().roster().size(); ++place) {
-        const Verdict verdict = core_.node().verdict(place);
+    for (std::size_t position = 0; position < core_.node().roster().size(); ++position) {
+        const Verdict verdict = core_.node().verdict(position);
         alive += verdict == Verdict::alive || verdict == Verdict::degraded ? 1 : 0;
     }
     const AgreementRunner* runner = membership_.runner();
     const AgreedMember* self = membership_.own_member();
     const std::string_view remark = self == nullptr ? ""
-                                    : runner->agreement().coordinator() == nobody
+                                    : runner->agreement().coordinator() == no_member_id
                                         ? ", no coordinator"
                                     : self->maintenance == Maintenance::on ? ", in maintenance mode"
                                                                            : "";

@@ -35,7 +35,7 @@ bool send_with_descriptors(int line, std::span<std::byte> bytes, std::span<const
 std::optional<wire::BeatHandoverMessage> last_will_of(const Node& node,
                                                       const config::HostConfig& config,
                                                       const wire::Keyring& keyring) {
-    auto will = node.will();
+    auto will = node.beat_handover();
     if (!will) return std::nullopt;
     wire::BeatHandoverMessage last_will{
         .will = *will, .cluster = keyring.cluster(), .key_id = keyring.signing()};

@@ -250,7 +250,7 @@ void WatchdogControl::leave(bool may_start, Duration lease_left) {
                     word(guests_), phrase(lease_left)));
 }
 
-void WatchdogControl::hand_back() {
+void WatchdogControl::finish_unguard() {
     // Only the last close disarms a device, and it must be the holder's. leave() has waited for the
     // feeder; if that is still busy, its thread is writing to this device.
     if (feeder_ && feeder_->settle(Duration::zero())) feeder_.reset();

@@ -5,7 +5,8 @@
 //   the guard's status ───> guests()
 //
 // The core decides when to feed. The caller must call take_opened() and consider() in each wake,
-// and leave() and then hand_back() before it exits. The watchdog stays armed while a VM may run.
+// and leave() and then finish_unguard() before it exits. The watchdog stays armed while a VM may
+// run.
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
@@ -57,7 +58,7 @@ class WatchdogControl {
     void leave(bool may_start, Duration lease_left);
     /// After leave() and the last feed. The holder feeds from now on, however long the daemon's
     /// exit waits for its disk.
-    void hand_back();
+    void finish_unguard();
     /// While the state disk hangs, nothing here writes to it.
     void set_disk_hangs(bool hangs) { disk_hangs_ = hangs; }
 

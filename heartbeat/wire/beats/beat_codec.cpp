@@ -112,7 +112,7 @@ bool sound_grant(const PeerRow& peer_row, const Beat& beat) {
 }
 
 bool sound(const PeerRow& peer_row, const Beat& beat) {
-    return peer_row.peer != nobody && peer_row.peer != beat.sender &&
+    return peer_row.peer != no_member_id && peer_row.peer != beat.sender &&
            peer_row.cells.size() == beat.paths && sound_grant(peer_row, beat) &&
            std::all_of(peer_row.cells.begin(), peer_row.cells.end(),
                        [](Cell cell) { return sound(cell); });
@@ -123,13 +123,13 @@ bool sound_electorate(const Beat& beat) {
     if (voters.empty()) return true;
     const bool ascending =
         std::adjacent_find(voters.begin(), voters.end(), std::greater_equal<>{}) == voters.end();
-    return voters[0] != nobody && ascending &&
+    return voters[0] != no_member_id && ascending &&
            std::find(voters.begin(), voters.end(), beat.sender) != voters.end();
 }
 
 bool sound_header(const Beat& beat) {
     const bool sound_supervisor = !beat.restarting || (!beat.goodbye && beat.electorate.empty());
-    return sound_electorate(beat) && sound_supervisor && beat.sender != nobody &&
+    return sound_electorate(beat) && sound_supervisor && beat.sender != no_member_id &&
            beat.via != beat.sender && beat.path.value < beat.paths && beat.paths <= paths_max &&
            beat.incarnation.value != 0 && beat.session.value != 0;
 }
@@ -168,7 +168,7 @@ void write_header(const Beat& beat, const Keyring& keyring, std::byte* to) {
     store_little_endian(to + header::session, beat.session.value);
     store_little_endian(to + header::sequence, beat.sequence.value);
     for (std::size_t i = 0; i < voters_max; ++i) {
-        const MemberId voter = i < beat.electorate.size() ? beat.electorate[i] : nobody;
+        const MemberId voter = i < beat.electorate.size() ? beat.electorate[i] : no_member_id;
         store_little_endian(to + header::electorate + 2 * i, voter.value);
     }
 }
@@ -286,7 +286,7 @@ bool read_electorate(const std::byte* from, Electorate& voters) {
     bool over = false;
     for (std::size_t i = 0; i < voters_max; ++i) {
         const MemberId voter{load_u16(from + 2 * i)};
-        if (voter == nobody) {
+        if (voter == no_member_id) {
             over = true;
         } else if (over) {
             return false;
@@ -362,7 +362,7 @@ bool read_row(const std::byte* from, const std::byte* answer_from, const Beat& b
     if (has_grant) peer_row.grant = grant;
     return (flags & ~row_flags) == 0 && (has_echo || echo == Echo{}) &&
            (has_grant || grant == Grant{}) && sound_grant(peer_row, beat) &&
-           peer_row.peer != nobody && peer_row.peer != beat.sender;
+           peer_row.peer != no_member_id && peer_row.peer != beat.sender;
 }
 
 bool read_whole_rows(const std::byte* from, Beat& beat) {

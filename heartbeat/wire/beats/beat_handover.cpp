@@ -51,10 +51,10 @@ bool sound(const BeatHandover& will) {
                            std::all_of(will.speaks_on.begin(), will.speaks_on.end(),
                                        [&](PathId path) { return path.value < will.paths; });
     const bool has_peers = std::all_of(will.peers.begin(), will.peers.end(), [&](MemberId peer) {
-        return peer != nobody && peer != will.self &&
+        return peer != no_member_id && peer != will.self &&
                std::count(will.peers.begin(), will.peers.end(), peer) == 1;
     });
-    return will.self != nobody && will.incarnation.value != 0 && will.session.value != 0 &&
+    return will.self != no_member_id && will.incarnation.value != 0 && will.session.value != 0 &&
            will.beat_interval >= beat_interval_min && will.beat_interval <= beat_interval_max &&
            will.restart_grace > Duration::zero() && has_paths && has_peers;
 }

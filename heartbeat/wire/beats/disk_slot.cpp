@@ -127,7 +127,7 @@ bool DiskSlotWriter::add(std::span<const std::byte> datagram) {
 }
 
 void DiskSlotWriter::finish(MemberId owner, std::uint64_t number, DiskBlockBytes to) const {
-    INQUEST_ASSERT(owner != nobody && number != 0);
+    INQUEST_ASSERT(owner != no_member_id && number != 0);
     std::fill(to.begin(), to.end(), std::byte{0});
     put(to, 0, slot_magic);
     store_little_endian(to.data() + slot_version_at, slot_version);
@@ -159,7 +159,8 @@ tl::expected<DiskSlot, DiskRefusal> decode_disk_slot(DiskBlock block) {
     if (slot.number_ != load_u64(block.data() + number_again_at) || !is_sealed(block, digest_at))
         return tl::unexpected(DiskRefusal::torn);
     slot.owner_ = MemberId(load_u16(block.data() + owner_at));
-    if (slot.owner_ == nobody || slot.number_ == 0) return tl::unexpected(DiskRefusal::malformed);
+    if (slot.owner_ == no_member_id || slot.number_ == 0)
+        return tl::unexpected(DiskRefusal::malformed);
 
     const auto room = block.subspan<disk_slot_head_bytes, disk_slot_room>();
     std::size_t used = 0;

@@ -21,8 +21,8 @@ constexpr std::size_t version = 4, pill = 5, key = 6, cluster = 8, sender = 12, 
 static_assert(pill_at::mac + mac_bytes == poison_pill_bytes);
 
 bool sound(const PoisonPill& pill) {
-    return pill.sender != nobody && pill.condemned != nobody && pill.sender != pill.condemned &&
-           pill.incarnation != Incarnation{} && pill.index != 0;
+    return pill.sender != no_member_id && pill.condemned != no_member_id &&
+           pill.sender != pill.condemned && pill.incarnation != Incarnation{} && pill.index != 0;
 }
 
 void write(const PoisonPill& pill, const Keyring& keyring, std::size_t key, KeyId id,

@@ -29,7 +29,7 @@ std::uint32_t clamped_ms(Duration length) {
 }
 
 bool sound(const Pulse& pulse) {
-    return pulse.member != nobody && pulse.incarnation != Incarnation{} &&
+    return pulse.member != no_member_id && pulse.incarnation != Incarnation{} &&
            pulse.session != Session{};
 }
 

@@ -16,8 +16,8 @@ constexpr std::size_t version = 3, cluster = 4, key = 8, sender = 10, removed = 
 static_assert(dismissal_at::mac + mac_bytes == removal_notice_bytes);
 
 bool sound(const RemovalNotice& notice) {
-    return notice.sender != nobody && notice.removed != nobody && notice.sender != notice.removed &&
-           notice.index != 0;
+    return notice.sender != no_member_id && notice.removed != no_member_id &&
+           notice.sender != notice.removed && notice.index != 0;
 }
 
 }  // namespace

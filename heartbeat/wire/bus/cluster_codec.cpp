@@ -40,7 +40,8 @@ bool sound(const SelfFencing& fencing) {
 bool members_in_order(const ClusterState& state) {
     const auto& members = state.members;
     if (!ascending(members, [](const AgreedMember& member) { return member.id; })) return false;
-    if (!members.empty() && (members.front().id == nobody || members.back().id > state.newest_id))
+    if (!members.empty() &&
+        (members.front().id == no_member_id || members.back().id > state.newest_id))
         return false;
     return std::all_of(members.begin(), members.end(), [&](const AgreedMember& member) {
         const auto& on = member.addresses;
@@ -100,7 +101,7 @@ std::optional<ClusterEntry> decode_entry(std::span<const std::byte> bytes) {
     reader.number(version);
     reader.number(number);
     reader.must(version >= entry_version && version <= entry_version + level_read &&
-                number < std::variant_size_v<Sentence>);
+                number < std::variant_size_v<EntryVariant>);
     const auto level = static_cast<Level>(version - entry_version);
     reader.read_as(level);
     ClusterEntry entry;

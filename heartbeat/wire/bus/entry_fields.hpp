@@ -80,12 +80,12 @@ void fields(Pack& pack, typename Pack::template Of<IncarnationBegun>& begun) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<InvitedAnew>& anew) {
-    pack.number(anew.member);
-    pack.word(anew.role, word_count<Role>());
-    pack.word(anew.may_vote, truth_values);
-    pack.fixed(anew.invitation);
-    addresses(pack, anew.addresses);
+void fields(Pack& pack, typename Pack::template Of<Reinvited>& reinvited) {
+    pack.number(reinvited.member);
+    pack.word(reinvited.role, word_count<Role>());
+    pack.word(reinvited.may_vote, truth_values);
+    pack.fixed(reinvited.invitation);
+    addresses(pack, reinvited.addresses);
 }
 
 template <typename Pack>
@@ -103,7 +103,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemned>& condemned) {
     pack.number(condemned.incarnation);
     pack.word(condemned.hold, holds);
     pack.length(condemned.silence);
-    electorate(pack, condemned.witnesses);
+    electorate(pack, condemned.testifiers);
     pack.number(condemned.wall_seconds);
     pack.text(condemned.person, name_bytes_max);
     if (pack.level() >= 1) pack.word(condemned.cause, word_count<Cause>());
@@ -181,12 +181,12 @@ void fields(Pack& pack, typename Pack::template Of<FenceBegun>& begun) {
     pack.number(begun.member);
     pack.number(begun.condemnation);
     pack.number(begun.number);
-    pack.number(begun.level);
+    pack.number(begun.fence_level);
     pack.list(begun.by, fence_parts_max, [&](auto& member) { pack.number(member); });
     pack.number(begun.wall_seconds);
     if (pack.level() >= 1)
         pack.optional(begun.last_fence_age, [&](auto& age) { pack.length(age); });
-    if (pack.level() >= 3) pack.word(begun.seen_off, truth_values);
+    if (pack.level() >= 3) pack.word(begun.reported_off, truth_values);
 }
 
 template <typename Pack>
@@ -256,7 +256,7 @@ void fields(Pack& pack, typename Pack::template Of<EnforcementSet>& set) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<PowerSeen>& seen) {
+void fields(Pack& pack, typename Pack::template Of<PowerReported>& seen) {
     pack.number(seen.member);
     pack.number(seen.incarnation);
     fields(pack, seen.device);

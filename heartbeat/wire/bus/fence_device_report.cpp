@@ -32,7 +32,7 @@ std::optional<FenceDeviceReport> decode_fence_device_report(std::span<const std:
     reader.must(version == fence_device_report_version);
     FenceDeviceReport report;
     fields(reader, report);
-    reader.must(!report.device.empty() && report.target != nobody);
+    reader.must(!report.device.empty() && report.target != no_member_id);
     reader.must(Duration::zero() <= report.age && report.age <= report.held);
     if (!reader.complete()) return std::nullopt;
     return report;

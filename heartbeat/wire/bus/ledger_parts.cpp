@@ -19,7 +19,7 @@ template <std::size_t Capacity>
 bool ascending(const FixedVector<MemberId, Capacity>& members) {
     const bool falls =
         std::adjacent_find(members.begin(), members.end(), std::greater_equal<>()) != members.end();
-    return !falls && !ledger::contains(members, nobody);
+    return !falls && !ledger::contains(members, no_member_id);
 }
 
 template <std::size_t Capacity>

@@ -9,7 +9,7 @@ namespace inquest::wire {
 /// The fields that follow `total_mib` and `available_mib`, which older forms have alone.
 template <typename Pack>
 void memory_details(Pack& pack, typename Pack::template Of<HostMemory>& memory) {
-    pack.number(memory.promised_mib);
+    pack.number(memory.committed_mib);
     pack.list(memory.pools, huge_page_pools_max, [&](auto& pool) {
         pack.number(pool.page_kib);
         pack.number(pool.free_mib);

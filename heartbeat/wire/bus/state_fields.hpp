@@ -93,7 +93,7 @@ void fields(Pack& pack, typename Pack::template Of<StormGuard>& storm) {
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<FenceAttempt>& attempt) {
     pack.number(attempt.index);
-    pack.number(attempt.level);
+    pack.number(attempt.fence_level);
     pack.list(attempt.tasks, fence_parts_max, [&](auto& task) {
         fields(pack, task.part);
         pack.word(task.proves, fence_proofs);
@@ -103,7 +103,7 @@ void fields(Pack& pack, typename Pack::template Of<FenceAttempt>& attempt) {
         if (pack.level() >= 3) pack.word(task.races_unfencing, truth_values);
     });
     pack.number(attempt.wall_seconds);
-    if (pack.level() >= 3) pack.word(attempt.seen_off, truth_values);
+    if (pack.level() >= 3) pack.word(attempt.reported_off, truth_values);
 }
 
 template <typename Pack>
@@ -119,7 +119,7 @@ void fields(Pack& pack, typename Pack::template Of<Condemnation>& condemnation) 
     pack.number(condemnation.incarnation);
     pack.word(condemnation.hold, holds);
     pack.length(condemnation.silence);
-    electorate(pack, condemnation.witnesses);
+    electorate(pack, condemnation.testifiers);
     pack.number(condemnation.wall_seconds);
     pack.word(condemnation.receipt, receipts);
     pack.text(condemnation.person, name_bytes_max);
@@ -173,7 +173,7 @@ void fields(Pack& pack, typename Pack::template Of<AgreedMember>& member) {
     pack.number(member.loss_index);
     pack.word(member.enforcement, enforcements);
     pack.word(member.keeps_vms, truth_values);
-    pack.list(member.said_on, fence_levels_max * fence_parts_max,
+    pack.list(member.reported_on, fence_levels_max * fence_parts_max,
               [&](auto& device) { pack.text(device, fence_name_bytes_max); });
 }
 

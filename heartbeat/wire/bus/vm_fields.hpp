@@ -124,7 +124,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVm>& vm) {
         pack.length(vm.settings.shutdown_timeout);
     }
     whole(pack, vm.settings.definition);
-    pack.word(vm.wanted, word_count<Wanted>());
+    pack.word(vm.target_role, word_count<TargetRole>());
     pack.number(vm.at);
     pack.number(vm.home);
     pack.optional(vm.owner, [&](auto& owner) {
@@ -181,7 +181,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardedVms>& vms) {
         pack.fixed(vm.uuid);
         pack.text(vm.name, limits_at(pack.level()).vm_name_bytes);
         pack.number(vm.index);
-        pack.number(vm.keeper);
+        pack.number(vm.keep_node);
         whole_if_any(pack, vm.definition);
         pack.list(vm.pending, members_max, [&](auto& member) { pack.number(member); });
     });
@@ -218,29 +218,29 @@ template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<VmUnguarded>& unguarded) {
     pack.fixed(unguarded.uuid);
     pack.number(unguarded.owner);
-    if (pack.level() >= 3) pack.number(unguarded.keeper);
+    if (pack.level() >= 3) pack.number(unguarded.keep_node);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmHandedBack>& said) {
+void fields(Pack& pack, typename Pack::template Of<VmUnguardDone>& said) {
     pack.fixed(said.uuid);
     pack.number(said.unguarded);
     pack.number(said.member);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmWanted>& wanted) {
-    pack.fixed(wanted.uuid);
-    pack.word(wanted.wanted, word_count<Wanted>());
-    pack.number(wanted.at);
-    if (pack.level() >= 1) pack.word(wanted.from_agreed, truth_values);
+void fields(Pack& pack, typename Pack::template Of<VmTargetSet>& request) {
+    pack.fixed(request.uuid);
+    pack.word(request.target_role, word_count<TargetRole>());
+    pack.number(request.at);
+    if (pack.level() >= 1) pack.word(request.from_agreed, truth_values);
     if (pack.level() < 3) return;
-    pack.number(wanted.from);
-    pack.word(wanted.is_live_only, truth_values);
+    pack.number(request.from);
+    pack.word(request.is_live_only, truth_values);
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmGiven>& given) {
+void fields(Pack& pack, typename Pack::template Of<VmAssigned>& given) {
     pack.fixed(given.uuid);
     pack.number(given.member);
     pack.number(given.incarnation);
@@ -288,7 +288,7 @@ void fields(Pack& pack, typename Pack::template Of<VmFailed>& failed) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<VmFollowed>& followed) {
+void fields(Pack& pack, typename Pack::template Of<VmRedefined>& followed) {
     pack.fixed(followed.uuid);
     pack.number(followed.member);
     pack.number(followed.incarnation);

@@ -231,13 +231,14 @@ void change_fields(Pack&, typename Pack::template Of<BarrierChange>&) {}
 template <typename Pack>
 void change_fields(Pack& pack, typename Pack::template Of<VmUnguardChange>& change) {
     pack.field("vm", change.vm, VmNameForm{});
-    pack.optional("keeper", change.keeper, name_form);
+    pack.optional("keeper", change.keep_node, name_form);
 }
 
 template <typename Pack>
-void change_fields(Pack& pack, typename Pack::template Of<VmWantChange>& change) {
+void change_fields(Pack& pack, typename Pack::template Of<VmTargetChange>& change) {
     pack.field("vm", change.vm, VmNameForm{});
-    pack.field("running", change.wanted, form::Flag<Wanted::running, Wanted::stopped>{});
+    pack.field("running", change.target_role,
+               form::Flag<TargetRole::running, TargetRole::stopped>{});
     pack.field("node", change.node, free_text(name_bytes_max));
     pack.optional("from_agreed", change.from_agreed, form::Flag<>{});
     pack.optional("from", change.from, name_form);

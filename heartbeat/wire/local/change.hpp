@@ -187,20 +187,20 @@ struct AddressChange {
 
 struct VmUnguardChange {
     std::string vm;
-    std::string keeper{};  ///< the node that keeps its definition; empty: the daemon chooses
+    std::string keep_node{};  ///< the node that keeps its definition; empty: the daemon chooses
 
     friend bool operator==(const VmUnguardChange&, const VmUnguardChange&) = default;
 };
 
-struct VmWantChange {
+struct VmTargetChange {
     std::string vm;
-    Wanted wanted = Wanted::running;
+    TargetRole target_role = TargetRole::running;
     std::string node;           ///< where it should run next; empty: where it is, or fits
     bool from_agreed = false;   ///< though it has drifted from what is agreed
     std::string from{};         ///< only if it should now run on that node; empty: always
     bool is_live_only = false;  ///< as in VmMove
 
-    friend bool operator==(const VmWantChange&, const VmWantChange&) = default;
+    friend bool operator==(const VmTargetChange&, const VmTargetChange&) = default;
 };
 
 struct OvercommitChange {
@@ -218,7 +218,7 @@ using Change =
     std::variant<InviteChange, RemoveChange, ArmChange, MaintenanceChange, RekeyChange,
                  TimingChange, PathChange, ConfirmOffChange, ReleaseChange, FenceDeviceChange,
                  FenceDeviceDropChange, FencePlanChange, StormGuardChange, WithdrawWordChange,
-                 SwitchOffChange, VmGuardChange, VmUnguardChange, VmWantChange, AddressChange,
+                 SwitchOffChange, VmGuardChange, VmUnguardChange, VmTargetChange, AddressChange,
                  BarrierChange, OvercommitChange>;
 
 }  // namespace inquest::wire

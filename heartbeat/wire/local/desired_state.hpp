@@ -20,7 +20,7 @@
 namespace inquest::wire {
 
 /// A DesiredState names at most this many unguarded VMs, and carries the definition of one of them.
-inline constexpr std::size_t hand_backs_max = 64;
+inline constexpr std::size_t unguardings_max = 64;
 /// The longest lease that a message may carry.
 inline constexpr Duration lease_left_max = std::chrono::hours(1);
 
@@ -119,14 +119,14 @@ struct LeaseUpdate {
 Duration remaining(const LeaseUpdate& lease, const Reading& now);
 
 /// A VM that is no longer guarded, and whose clean-up this node has not reported yet.
-struct HandBack {
+struct Unguarding {
     VmUuid uuid{};
     std::uint64_t index = 0;  ///< of the entry that unguarded it
     std::string name;
-    std::string keeper;        ///< the name of the node that keeps it; the others undefine it
+    std::string keep_node;     ///< the name of the node that keeps it; the others undefine it
     std::string definition{};  ///< for the keeper to define; empty: its own is the newest
 
-    friend bool operator==(const HandBack&, const HandBack&) = default;
+    friend bool operator==(const Unguarding&, const Unguarding&) = default;
 };
 
 /// Another node that could take VMs.
@@ -146,13 +146,13 @@ struct DesiredState {  // NOLINT(clang-analyzer-optin.performance.Padding): a pr
     std::uint32_t failures_acked = 0;  ///< the highest VmFailureReport::number that inquestd has
                                        ///< handled since this guard connected
     std::vector<DesiredVm> vms;        ///< every guarded VM of the cluster, ascending by uuid
-    bool follows = false;              ///< the cluster's level accepts a DefinitionProposal
+    bool syncs_definitions = false;    ///< the cluster's level accepts a DefinitionProposal
     DiskReport peer_report{};          ///< questions and answers of the other nodes' guards
     /// Another node is shutting down its VMs, and needs this node's vote to keep its lease.
     bool vote_needed = false;
     std::vector<std::string> off{};  ///< the nodes that a receipt proves to be off or reset
     std::uint16_t disks_max = inline_disks_max;  ///< of one VM, at the cluster's level
-    std::vector<HandBack> hand_backs{};
+    std::vector<Unguarding> unguardings{};
     /// Of one VM, at the cluster's level.
     std::uint32_t definition_bytes_max = limits_at(2).definition_bytes_of_vm;
     std::vector<MigrationPeer> peers{};  ///< those whose hypervisors are ready

@@ -41,7 +41,7 @@ void job_fields(Pack& pack, Job& job) {
     pack.field("id", job.id, job_id_form);
     if constexpr (requires { job.call; }) call_fields(pack, job.call);
     if constexpr (std::is_same_v<const Job, const FenceOff>)
-        pack.field("look_first", job.look_first, form::Flag<LookFirst::yes, LookFirst::no>{});
+        pack.field("look_first", job.check_first, form::Flag<CheckFirst::yes, CheckFirst::no>{});
     if constexpr (std::is_same_v<const Job, const FenceNotify>) {
         pack.field("program", job.program, form::Line{1, notify_program_bytes_max});
         pack.field("environment", job.environment,

@@ -3,7 +3,7 @@
 //
 //   {"order":"off","id":7,"device":{"name":"bmc-n3","agent":"fence_ipmilan",
 //    "options":{"ip":"192.0.2.9","username":"inquest"},"secrets":"bmc-n3"},
-//    "node":"n3","plug":"","timeout_ms":60000,"look_first":false}
+//    "node":"n3","plug":"","timeout_ms":60000,"check_first":false}
 //   {"order":"on","id":11,"device":{..},"node":"n3","plug":"","timeout_ms":60000}
 //   {"order":"probe","id":8,"device":{..},"node":"n3","plug":"","timeout_ms":20000}
 //   {"order":"rehearse","id":9,"device":{..},"node":"n3","plug":"","timeout_ms":20000}
@@ -68,12 +68,12 @@ struct AgentCall {
 };
 
 /// Whether to query the status first. If it says off, that is the proof, and no action follows.
-enum class LookFirst : std::uint8_t { no, yes };
+enum class CheckFirst : std::uint8_t { no, yes };
 
 struct FenceOff {
     AgentJobId id;
     AgentCall call;
-    LookFirst look_first = LookFirst::no;
+    CheckFirst check_first = CheckFirst::no;
 
     friend bool operator==(const FenceOff&, const FenceOff&) = default;
 };

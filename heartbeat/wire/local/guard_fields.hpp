@@ -24,7 +24,7 @@ constexpr std::uint8_t tag_of(const CandidateRequest*) { return first_guard_tag 
 constexpr std::uint8_t tag_of(const GuardStatus*) { return first_guard_tag + 3; }
 constexpr std::uint8_t tag_of(const PieceRequest*) { return first_guard_tag + 4; }
 constexpr std::uint8_t tag_of(const CandidateFound*) { return first_guard_tag + 5; }
-constexpr std::uint8_t tag_of(const Fitness*) { return first_guard_tag + 6; }
+constexpr std::uint8_t tag_of(const Preflight*) { return first_guard_tag + 6; }
 constexpr std::uint8_t tag_of(const DefinitionProposal*) { return first_guard_tag + 7; }
 constexpr std::uint8_t tag_of(const LeaseUpdate*) { return first_guard_tag + 8; }
 
@@ -131,17 +131,17 @@ void fields(Pack& pack, typename Pack::template Of<DesiredState>& desired) {
     pack.list(desired.vms, guarded_vms_max, [&](auto& vm) { fields(pack, vm); });
     pack.must(ascend_by_uuid(desired.vms));
     if (pack.level() < 1) return;
-    pack.word(desired.follows, truth_values);
+    pack.word(desired.syncs_definitions, truth_values);
     fields(pack, desired.peer_report);
     pack.word(desired.vote_needed, truth_values);
     pack.list(desired.off, members_max, [&](auto& name) { pack.text(name, name_bytes_max); });
     if (pack.level() < 2) return;
     pack.number(desired.disks_max);
-    pack.list(desired.hand_backs, hand_backs_max, [&](auto& vm) {
+    pack.list(desired.unguardings, unguardings_max, [&](auto& vm) {
         pack.fixed(vm.uuid);
         pack.number(vm.index);
         vm_name_field(pack, vm.name);
-        pack.text(vm.keeper, name_bytes_max);
+        pack.text(vm.keep_node, name_bytes_max);
         whole_definition(pack, vm.definition);
     });
     pack.number(desired.definition_bytes_max);
@@ -197,7 +197,7 @@ void fields(Pack& pack, typename Pack::template Of<GuardStatus>& status) {
     fields(pack, status.disk_report);
     pack.word(status.shuts_down, truth_values);
     if (pack.level() < 2) return;
-    pack.list(status.handed_back, hand_backs_max, [&](auto& index) { pack.number(index); });
+    pack.list(status.unguards_done, unguardings_max, [&](auto& index) { pack.number(index); });
     pack.word(status.has_offer, truth_values);
     memory_details(pack, status.memory);
     pack.list(status.moves, guarded_vms_max, [&](auto& end) {
@@ -248,18 +248,18 @@ void fields(Pack& pack, typename Pack::template Of<VmFault>& fault) {
 }
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<Fitness>& fitness) {
-    pack.list(fitness.faults, reported_faults_max, [&](auto& fault) { fields(pack, fault); });
+void fields(Pack& pack, typename Pack::template Of<Preflight>& preflight) {
+    pack.list(preflight.faults, reported_faults_max, [&](auto& fault) { fields(pack, fault); });
     if (pack.level() < 1) return;
-    pack.list(fitness.storages, reported_storages_max,
+    pack.list(preflight.storages, reported_storages_max,
               [&](auto& name) { pack.text(name, storage_name_bytes_max); });
     if (pack.level() < 2) return;
-    pack.list(fitness.huge_pages, guarded_vms_max, [&](auto& use) {
+    pack.list(preflight.huge_pages, guarded_vms_max, [&](auto& use) {
         pack.fixed(use.vm);
         pack.number(use.page_kib);
     });
-    pack.list(fitness.arrivals, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
-    pack.list(fitness.connections, members_max, [&](auto& connection) {
+    pack.list(preflight.arrivals, guarded_vms_max, [&](auto& vm) { pack.fixed(vm); });
+    pack.list(preflight.connections, members_max, [&](auto& connection) {
         pack.text(connection.node, name_bytes_max);
         pack.text(connection.error, vm_fault_bytes_max);
     });

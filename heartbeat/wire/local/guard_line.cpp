@@ -85,20 +85,20 @@ CandidateFound fitting(CandidateFound found, std::uint8_t level) {
     return found;
 }
 
-Fitness fitting(Fitness fitness, std::uint8_t level) {
-    for (VmFault& fault : fitness.faults) {
+Preflight fitting(Preflight preflight, std::uint8_t level) {
+    for (VmFault& fault : preflight.faults) {
         if (level < 2 && fault.what == VmFault::What::unusable) fault.what = VmFault::What::unfit;
     }
     const std::array known{vm_faults_of_level_0, vm_faults_of_level_1, vm_faults};
-    std::erase_if(fitness.faults, [&](const VmFault& fault) {
+    std::erase_if(preflight.faults, [&](const VmFault& fault) {
         return static_cast<std::size_t>(fault.what) >= known.at(level);
     });
-    shorten(fitness.faults, level < 2 ? reported_faults_at_level_1 : reported_faults_max);
-    for (PeerConnection& connection : fitness.connections)
+    shorten(preflight.faults, level < 2 ? reported_faults_at_level_1 : reported_faults_max);
+    for (PeerConnection& connection : preflight.connections)
         fit(connection.error, vm_fault_bytes_max);
-    for (VmFault& fault : fitness.faults) fit(fault.about, vm_fault_bytes_max);
-    fit(fitness.storages, reported_storages_max, storage_name_bytes_max);
-    return fitness;
+    for (VmFault& fault : preflight.faults) fit(fault.about, vm_fault_bytes_max);
+    fit(preflight.storages, reported_storages_max, storage_name_bytes_max);
+    return preflight;
 }
 
 DefinitionProposal fitting(DefinitionProposal proposal, std::uint8_t level) {

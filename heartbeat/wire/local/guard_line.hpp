@@ -22,8 +22,8 @@
 
 #include "heartbeat/wire/bytes/packing.hpp"
 #include "heartbeat/wire/local/desired_state.hpp"
-#include "heartbeat/wire/local/fitness.hpp"
 #include "heartbeat/wire/local/guard_status.hpp"
+#include "heartbeat/wire/local/preflight.hpp"
 #include "heartbeat/wire/local/vm_definitions.hpp"
 
 #include <cstddef>
@@ -47,7 +47,7 @@ inline constexpr PieceRequest guard_hello{.domain = guard_line_level};
 
 using GuardOrder = std::variant<DesiredState, DefinitionPiece, CandidateRequest, LeaseUpdate>;
 using GuardReport =
-    std::variant<GuardStatus, PieceRequest, CandidateFound, Fitness, DefinitionProposal>;
+    std::variant<GuardStatus, PieceRequest, CandidateFound, Preflight, DefinitionProposal>;
 
 /// Texts for people become one line and are cut to their limits; the caller keeps all other fields
 /// within theirs. A lower level omits the fields that it lacks; level 0 has no DefinitionProposal.

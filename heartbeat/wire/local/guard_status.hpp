@@ -61,7 +61,7 @@ struct GuardStatus {
     std::vector<VmFailureReport> failures;  ///< ascending by number
     DiskReport disk_report{};
     bool shuts_down = false;  ///< systemd stops the machine: the guard hands its VMs over
-    std::vector<std::uint64_t> handed_back{};  ///< HandBack::index of those that are done here
+    std::vector<std::uint64_t> unguards_done{};  ///< Unguarding::index of those that are done here
     /// `inquest vm guard` has asked for a running VM. The cluster may have made this node its owner
     /// before a DesiredState says so.
     bool has_offer = false;

@@ -30,7 +30,7 @@ AgreedKey key(std::uint8_t number) {
     return result;
 }
 
-Electorate witnesses() {
+Electorate testifiers() {
     Electorate result;
     for (const MemberId voter : {MemberId(1), MemberId(3)}) result.push_back(voter);
     return result;
@@ -80,7 +80,7 @@ GuardedVm vm() {
     result.uuid = web;
     result.name = "web";
     result.settings = vm_settings();
-    result.wanted = Wanted::running;
+    result.target_role = TargetRole::running;
     result.owner = VmOwner{MemberId(2), Incarnation(2), 4, 7};
     result.epoch = 3;
     result.failures = {{VmFailure::What::crashed, MemberId(2), 3, 1000}};
@@ -107,9 +107,9 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
         {"armed_set", ArmedSet{Armed::yes}},
         {"maintenance_set", MaintenanceSet{second, Maintenance::on}},
         {"incarnation_begun", IncarnationBegun{second, Incarnation(3), 5}},
-        {"invited_anew", InvitedAnew{second, Role::voter, Vote::no, {}, member(2).addresses}},
+        {"invited_anew", Reinvited{second, Role::voter, Vote::no, {}, member(2).addresses}},
         {"recovered", Recovered{2, second, key(3), "root", 1000}},
-        {"condemned", Condemned{second, Incarnation(2), Hold::none, 3s, witnesses(), 1000}},
+        {"condemned", Condemned{second, Incarnation(2), Hold::none, 3s, testifiers(), 1000}},
         {"switched_off", Condemned{.member = second,
                                    .incarnation = Incarnation(2),
                                    .wall_seconds = 1000,
@@ -135,8 +135,8 @@ std::vector<std::pair<std::string, ClusterEntry::Body>> sentences() {
          VmGuarded{web, "web", vm_settings(), VmGuarded::Running{second, Incarnation(2)}}},
         {"address_set", AddressSet{second, {PathId(0), "192.0.2.22"}}},
         {"vm_unguarded", VmUnguarded{web, second}},
-        {"vm_wanted", VmWanted{web, Wanted::running, MemberId(1)}},
-        {"vm_given", VmGiven{web, second, Incarnation(2), 4}},
+        {"vm_wanted", VmTargetSet{web, TargetRole::running, MemberId(1)}},
+        {"vm_given", VmAssigned{web, second, Incarnation(2), 4}},
         {"vm_released", VmReleased{web, second, Incarnation(2), 3}},
         {"vm_failed",
          VmFailed{web, second, Incarnation(2), 3, VmFailure::What::start_failed, 1000}},
@@ -161,7 +161,7 @@ ClusterState state() {
     result.members[1].condemnation = {.index = 8,
                                       .incarnation = Incarnation(3),
                                       .silence = 3s,
-                                      .witnesses = witnesses(),
+                                      .testifiers = testifiers(),
                                       .receipt = Receipt::self_fence_elapsed};
     result.tombstones = {{MemberId(2), "n2", 5}};
     result.keys = {key(1), key(2)};
@@ -173,7 +173,7 @@ ClusterState state() {
     result.members[1].fence = plan();
     result.members[1].condemnation->attempts = 1;
     result.members[1].condemnation->attempt =
-        FenceAttempt{.index = 9, .level = 0, .tasks = {}, .wall_seconds = 1000};
+        FenceAttempt{.index = 9, .fence_level = 0, .tasks = {}, .wall_seconds = 1000};
     result.members[1].condemnation->attempt->tasks = {
         {.part = {FencePart::Kind::device, "pdu"}, .by = MemberId(1), .why = "no route"}};
     result.fences = {{8, MemberId(3), 1000}};

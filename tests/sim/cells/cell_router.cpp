@@ -23,7 +23,7 @@ bool CellRouter::is_unconfirmed(Instant now) const {
 
 void CellRouter::note_confirmation(const Beat& beat, Instant now) {
     const std::size_t sender = CellLayout::host_of(beat.sender);
-    if (!CellLayout::votes(sender) || beat.via != nobody) return;
+    if (!CellLayout::votes(sender) || beat.via != no_member_id) return;
     const auto hears_us = [&](const PeerRow& row) {
         return row.peer == CellLayout::id_of(self_) && testimony(row.cells) == Testimony::hears;
     };

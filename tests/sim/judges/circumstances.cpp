@@ -134,9 +134,10 @@ void Circumstances::power_reported(const World& world, const FenceWork& work,
     OfHost& known = hosts_[work.target];
     const std::string& device = work.order.device.name;
     if (power == agreement::Power::on && is_in_quorum(work.target))
-        known.said_on[{device, work.by}] = {work.run, world.now()};
+        known.reported_on[{device, work.by}] = {work.run, world.now()};
     if (power == agreement::Power::off && world.host(work.target).power() != Host::Power::off) {
-        std::erase_if(known.said_on, [&](const auto& one) { return one.first.first == device; });
+        std::erase_if(known.reported_on,
+                      [&](const auto& one) { return one.first.first == device; });
         known.known_on.erase(device);
     }
 }
@@ -194,7 +195,7 @@ bool Circumstances::is_working(const World& world, std::size_t host) const {
     const Host& machine = world.host(host);
     const AgreedMember* member = state_.member(machine.self());
     return machine.is_member() && machine.awake(world.now()) && member != nullptr &&
-           member->standing == AgreedMember::Standing::joined && machine.told().speaks &&
+           member->standing == AgreedMember::Standing::joined && machine.told().may_send_beats &&
            machine.leaves_at() == end_of_time && machine.lag() < state_.timing.stall_limit();
 }
 
@@ -301,7 +302,7 @@ void Circumstances::follow_lease(const World& world, std::size_t host) {
 void Circumstances::follow_power(const World& world, std::size_t host) {
     OfHost& known = hosts_[host];
     if (state_.level < 3 || state_.armed == Armed::no || !known.in_quorum) return;
-    for (const auto& [key, answer] : known.said_on) {
+    for (const auto& [key, answer] : known.reported_on) {
         const auto& [device, asker] = key;
         const std::optional<Moment>& asker_since = hosts_[asker].in_quorum;
         if (asker_since && answer.run == world.host(asker).run() &&
@@ -311,15 +312,15 @@ void Circumstances::follow_power(const World& world, std::size_t host) {
     }
 }
 
-bool Circumstances::is_seen_off(const World& world, const AgreedMember& member) const {
+bool Circumstances::is_reported_off(const World& world, const AgreedMember& member) const {
     const auto host = world.place(member.id);
     if (!host || world.host(*host).power() != Host::Power::off) return false;
     const auto says_off = [&](const FenceDevice& device) {
         for (std::size_t asker = 0; asker < hosts_.size(); ++asker) {
-            const auto heard = at(*host).said_on.find({device.name, asker});
-            const bool knows_on =
-                at(*host).known_on.contains(device.name) ||
-                (heard != at(*host).said_on.end() && heard->second.run == world.host(asker).run());
+            const auto heard = at(*host).reported_on.find({device.name, asker});
+            const bool knows_on = at(*host).known_on.contains(device.name) ||
+                                  (heard != at(*host).reported_on.end() &&
+                                   heard->second.run == world.host(asker).run());
             if (knows_on && is_in_quorum(asker) && device_works(world, asker, *host, device))
                 return true;
         }

@@ -57,7 +57,7 @@ class Circumstances : public Watcher {
     bool is_unfenced(std::size_t host) const { return at(host).is_unfenced; }
     /// Is it off, and would all power devices of one level say so, to a daemon that has heard
     /// their "on" in this boot? The ledger does not keep that "on".
-    bool is_seen_off(const World& world, const AgreedMember& member) const;
+    bool is_reported_off(const World& world, const AgreedMember& member) const;
     /// The maintenance that the world's clients toggle all the time does not count.
     bool is_in_maintenance(const AgreedMember& member) const;
     /// Has its last ownership ended by a release?
@@ -84,7 +84,7 @@ class Circumstances : public Watcher {
         /// The hosts that its goodbye reached, each with the run of its daemon then.
         std::map<std::size_t, std::uint32_t> goodbye_heard_by;
         /// Each "on" of this boot, by device and asking host.
-        std::map<std::pair<std::string, std::size_t>, PowerAnswer> said_on;
+        std::map<std::pair<std::string, std::size_t>, PowerAnswer> reported_on;
         /// The devices whose "on" the asker has had time to commit: no restart excuses forgetting.
         std::set<std::string> known_on;
     };

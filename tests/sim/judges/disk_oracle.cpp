@@ -55,7 +55,7 @@ void DiskOracle::agreed(const World&, std::size_t, const agreement::Action& acti
     const auto* told = std::get_if<agreement::Applied>(&action);
     if (told == nullptr || told->outcome != EntryRefusal::none || told->index <= applied_) return;
     applied_ = told->index;
-    const auto* wanted = std::get_if<VmWanted>(&told->entry.body);
+    const auto* wanted = std::get_if<VmTargetSet>(&told->entry.body);
     if (wanted != nullptr && wanted->from_agreed) histories_[wanted->uuid].has_word = true;
 }
 

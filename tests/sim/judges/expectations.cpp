@@ -51,7 +51,7 @@ std::string said_by(const World& world, std::size_t observer, std::size_t node) 
     const Host& host = world.host(observer);
     if (!host.runs()) return "nothing: it does not run";
     if (!host.is_member()) return "nothing: it was removed";
-    const auto verdict = world.pronounced(observer, node);
+    const auto verdict = world.shown_verdict(observer, node);
     return verdict ? std::string(word(*verdict)) : std::string(membership_words[0]);
 }
 

@@ -47,7 +47,7 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
         Standing* known = standing(said->condemnation);
         if (known == nullptr) return;
         known->attempt = told->index;
-        known->level = said->level;
+        known->level = said->fence_level;
     }
     if (const auto* said = std::get_if<FenceResultRecorded>(&body)) judge_answer(world, *said);
 }

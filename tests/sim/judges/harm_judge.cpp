@@ -23,7 +23,7 @@ constexpr Duration reporting_takes = 3s;
 
 /// Does its move allow a restart, and could the target run it?
 bool may_restart(const World& world, const GuardedVm& vm) {
-    const auto target = vm.at == nobody ? std::nullopt : world.place(vm.at);
+    const auto target = vm.at == no_member_id ? std::nullopt : world.place(vm.at);
     if (!target || vm.move.is_live_only || vm.move.is_cancelled) return false;
     const Host& machine = world.host(*target);
     if (!machine.runs() || !machine.is_up(world.now()) || machine.guard() == nullptr) return false;
@@ -52,7 +52,8 @@ void HarmJudge::applied(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
     const ClusterState& state = machine.scribe().agreement().state();
     for (const GuardedVm& vm : state.vms.list) {
-        if (vm.wanted == Wanted::stopped) guests_[{host, vm.uuid}].stop_wanted = world.now();
+        if (vm.target_role == TargetRole::stopped)
+            guests_[{host, vm.uuid}].stop_wanted = world.now();
         if (may_restart(world, vm) && truth_.reports_to(world, *world.place(vm.at), host))
             guests_[{host, vm.uuid}].restart_allowed = world.now();
     }

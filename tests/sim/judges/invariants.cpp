@@ -176,7 +176,7 @@ void Oracle::told(const World& world, std::size_t host, const Transition& transi
         case Transition::Kind::coordinator:
         case Transition::Kind::lease:
         case Transition::Kind::watchdog:
-        case Transition::Kind::last_words:
+        case Transition::Kind::final_log:
         case Transition::Kind::vm:
         case Transition::Kind::space:
         case Transition::Kind::fencing:

@@ -382,7 +382,8 @@ void LedgerOracle::judge_duties(const World& world, std::size_t leads) {
         // A person's wish stands until another member can ask a device. A waiting clone cannot.
         const std::vector<std::size_t> there = community(world, leads);
         const auto could_ask = [&](std::size_t other) {
-            return other != *place && world.host(other).scribe().agreement().ledger_view().speaks;
+            return other != *place &&
+                   world.host(other).scribe().agreement().ledger_view().may_send_beats;
         };
         if (!member.condemnation->requested_by.empty() &&
             std::none_of(there.begin(), there.end(), could_ask))

@@ -45,7 +45,7 @@ void Log::note_entry(const World& world, std::size_t host, const agreement::Appl
     agreed_ = applied.index;
     const bool boot = std::holds_alternative<IncarnationBegun>(applied.entry.body) &&
                       applied.outcome == EntryRefusal::none;
-    const auto* power = std::get_if<PowerSeen>(&applied.entry.body);
+    const auto* power = std::get_if<PowerReported>(&applied.entry.body);
     if (boot || (power != nullptr && power->is_on) ||
         std::holds_alternative<NoChange>(applied.entry.body) ||
         Clients::made(applied.entry.request))

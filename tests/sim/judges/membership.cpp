@@ -28,7 +28,7 @@ std::vector<std::size_t> community(const World& world, std::size_t best) {
 
 bool votes(const World& world, std::size_t host, MemberId member) {
     const Roster& roster = world.host(host).node().roster();
-    const auto place = roster.place(member);
+    const auto place = roster.index_of(member);
     return place && roster.votes(*place);
 }
 

@@ -167,7 +167,7 @@ void Oracle::Memory::judge_gone(const World& world, std::size_t peer,
         }
         const Duration silent = world.now() - facts.disturbed();
         // Of whom it is proven that they run nothing, nothing is called for.
-        const bool says_lost = world.pronounced(host, peer) == Verdict::lost;
+        const bool says_lost = world.shown_verdict(host, peer) == Verdict::lost;
         if (says_lost && !facts.ear(host, peer).recorded &&
             silent > settling(timing) + timing.condemn_after + timing.boot_grace)
             broken(

@@ -132,8 +132,8 @@ void Facts::begin_run(const World& world, std::size_t place) {
 void Facts::meet_members(const World& world, std::size_t place) {
     const Roster& roster = world.host(place).node().roster();
     for (std::size_t peer = 0; peer < hosts_.size(); ++peer) {
-        const auto known = roster.place(std::string_view(cluster_.members[peer].name));
-        const MemberId id = known ? roster.id(*known) : nobody;
+        const auto known = roster.index_of(std::string_view(cluster_.members[peer].name));
+        const MemberId id = known ? roster.id(*known) : no_member_id;
         Ear& ear = hosts_[place].ears[peer];
         if (ear.of == id) continue;
         ear = {};
@@ -226,7 +226,7 @@ void Facts::heard(const World& world, std::size_t place, const BeatHeard& event,
     if (!peer || *peer == place || hosts_[place].ears[*peer].of != event.beat.sender) return;
     const Beat& beat = event.beat;
     if (is_another_boot(world, place, beat.sender, beat.incarnation, beat.boot_tag)) return;
-    const bool straight = beat.via == nobody;
+    const bool straight = beat.via == no_member_id;
     if (straight && (beat.path != event.path || !connects(event.path.value, place, *peer))) return;
     HostFacts& host = hosts_[place];
     Ear& ear = host.ears[*peer];

@@ -130,13 +130,13 @@ bool OutageCauses::is_missing(const AgreedMember& member) const {
     return host && member.standing == AgreedMember::Standing::joined &&
            !truth_.is_in_quorum(*host) && !is_accounted_for &&
            !truth_.is_goodbye_remembered(*host) && !truth_.is_in_maintenance(member) &&
-           !truth_.is_seen_off(world_, member);
+           !truth_.is_reported_off(world_, member);
 }
 
 /// `inquest release` ends a hold, so it is a person's turn while its reason is true.
 bool OutageCauses::is_rightly_held(const AgreedMember& member) const {
     if (!member.condemnation || member.condemnation->hold_lifted) return false;
-    if (truth_.is_seen_off(world_, member)) return false;
+    if (truth_.is_reported_off(world_, member)) return false;
     const auto lately = std::ranges::count_if(fences_, [&](const auto& fence) {
         return fence.first != member.condemnation->index &&
                world_.now() - fence.second <= state_.storm.window;

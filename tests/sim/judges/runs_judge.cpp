@@ -13,7 +13,7 @@ namespace {
 /// Does a person's command give the cluster new work for that VM?
 bool concerns(const ClusterEntry& entry, const VmUuid& vm) {
     if (Clients::made(entry.request)) return false;
-    if (const auto* wanted = std::get_if<VmWanted>(&entry.body)) return wanted->uuid == vm;
+    if (const auto* wanted = std::get_if<VmTargetSet>(&entry.body)) return wanted->uuid == vm;
     if (const auto* condemned = std::get_if<Condemned>(&entry.body))
         return !condemned->person.empty();
     return std::holds_alternative<MaintenanceSet>(entry.body) ||
@@ -46,7 +46,7 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     }
     const auto* begun = std::get_if<FenceBegun>(&applied->entry.body);
     const AgreedMember* target = begun == nullptr ? nullptr : truth_.state().member(begun->member);
-    if (target == nullptr || truth_.is_seen_off(world, *target)) return;
+    if (target == nullptr || truth_.is_reported_off(world, *target)) return;
     if (target->condemnation && target->condemnation->requested_by.empty())
         fences_.emplace(begun->condemnation, world.now());
 }
@@ -54,8 +54,8 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
 void RunsJudge::sampled(const World& world) {
     for (const GuardedVm& vm : truth_.state().vms.list) {
         if (has_fictitious_owner(truth_.state(), vm)) continue;
-        if (vm.wanted == Wanted::running) findings_.availability.wanted += sample_interval;
-        if (vm.wanted != Wanted::running || !world.executing(vm.uuid).empty()) {
+        if (vm.target_role == TargetRole::running) findings_.availability.wanted += sample_interval;
+        if (vm.target_role != TargetRole::running || !world.executing(vm.uuid).empty()) {
             outages_.erase(vm.uuid);
             have_run_.insert(vm.uuid);
             continue;

@@ -62,7 +62,7 @@ void TruthJudge::follow_vms(const World& world) {
             if (is_paused(world.host(host), vm.uuid)) history.paused[host] = world.now();
         }
         if (where.empty()) history.was_down = world.now();
-        if (where.empty() && vm.wanted == Wanted::running) continue;
+        if (where.empty() && vm.target_role == TargetRole::running) continue;
         history.was_fine = world.now();
         history.alert_due.clear();
     }
@@ -86,7 +86,7 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
     guests::VmOverview picture = guests::overview_of(
         agreement.state(), machine.guard_line()->view(), agreement.vm_hosts(),
         machine.clock().since_boot(world.now()), machine.clock().realtime(world.now()) / 1s);
-    picture.is_in_quorum = agreement.coordinator() != nobody &&
+    picture.is_in_quorum = agreement.coordinator() != no_member_id &&
                            machine.lease_remaining(world.now()) > Duration::zero();
     for (const GuardedVm& vm : picture.state.vms.list) {
         const guests::VmSummary shown = guests::summary_of(picture, vm);
@@ -125,7 +125,7 @@ void TruthJudge::judge_alerts(const World& world, std::size_t host) {
     const Duration bound = alert_bound(state);
     for (const GuardedVm& vm : state.vms.list) {
         History& history = vms_[vm.uuid];
-        if (vm.wanted != Wanted::running) history.unwanted[host] = world.now();
+        if (vm.target_role != TargetRole::running) history.unwanted[host] = world.now();
         const Moment since = std::max({history.was_fine, history.unwanted[host],
                                        truth_.daemon_started(host), machine.paused_until()});
         if (world.now() - since <= bound || !history.alert_due.insert(host).second) continue;

@@ -95,7 +95,7 @@ void Recording::told(const World& world, std::size_t host, const Transition& tra
         case Transition::Kind::coordinator:
         case Transition::Kind::lease:
         case Transition::Kind::watchdog:
-        case Transition::Kind::last_words:
+        case Transition::Kind::final_log:
         case Transition::Kind::vm:
         case Transition::Kind::space:
         case Transition::Kind::fencing:
@@ -118,12 +118,12 @@ void Recording::look(const World& world, std::size_t host) {
     if (first && !machine.runs() && now < first_look) return;
     if (machine.run() != lane.run) {
         lane.run = machine.run();
-        begin_anew(lane, host, now, machine.runs());
+        start_over(lane, host, now, machine.runs());
     }
     lane.condition.become(first ? 0ns : now, condition(world, host, lane));
 }
 
-void Recording::begin_anew(Lane& lane, std::size_t host, Duration now, bool runs_now) {
+void Recording::start_over(Lane& lane, std::size_t host, Duration now, bool runs_now) {
     lane.unfit = false;
     if (runs_now) troubles_.runs_again(host, now);
     for (std::size_t peer = 0; peer < lane.regards.size(); ++peer) {

@@ -76,7 +76,7 @@ class Recording {
 
  private:
     void look(const World& world, std::size_t host);
-    void begin_anew(Lane& lane, std::size_t host, Duration now, bool runs_now);
+    void start_over(Lane& lane, std::size_t host, Duration now, bool runs_now);
 
     ClusterConfig cluster_;
     Duration length_;

@@ -22,7 +22,7 @@ constexpr Duration turn_time = 100us;
 
 Guard::Guard()
     : hypervisor_(
-          [this](const vmguard::HookQuestion& question, Moment now) -> std::optional<std::string> {
+          [this](const vmguard::HookRequest& question, Moment now) -> std::optional<std::string> {
               if (reconciler_) return reconciler_->answer(question, clocks(now));
               if (question.marked) return "inquest-guardd does not run";
               return std::nullopt;
@@ -99,8 +99,8 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
         look_soon(now);
         acts_at_ = now;
     }
-    for (const auto& [number, fitness] : hypervisor_.take_examined()) {
-        reconciler_.value().examined(number, fitness, clocks(now));
+    for (const auto& [number, preflight] : hypervisor_.take_examined()) {
+        reconciler_.value().examined(number, preflight, clocks(now));
         acts_at_ = now;
     }
     if (now < acts_at_) return;
@@ -122,7 +122,7 @@ void Guard::turn(Moment now, const Hypervisor::Peers& peers) {
 
 void Guard::act(Moment now) {
     const Clocks here = clocks(now);
-    if (now >= connects_at_ && !reported_) reconciler_->repeat_fitness();
+    if (now >= connects_at_ && !reported_) reconciler_->repeat_preflight();
     if (now >= looks_at_) {
         looks_at_ = now + interval;
         if (!hypervisor_.hangs(now)) {
@@ -138,7 +138,7 @@ void Guard::act(Moment now) {
     store(tasks, here);
     check_writes(tasks, here);
     if (now < connects_at_) return;
-    if (tasks.fitness) reports_.emplace_back(std::move(*tasks.fitness));
+    if (tasks.preflight) reports_.emplace_back(std::move(*tasks.preflight));
     reports_.insert(reports_.end(), tasks.wants.begin(), tasks.wants.end());
     reports_.insert(reports_.end(), tasks.proposals.begin(), tasks.proposals.end());
 }

@@ -24,8 +24,8 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
             has_news = true;
             reports_.take(presence_);
             pressed_index_ = 0;
-        } else if (auto* fitness = std::get_if<wire::Fitness>(&report)) {
-            fitness_ = std::move(*fitness);
+        } else if (auto* preflight = std::get_if<wire::Preflight>(&report)) {
+            preflight_ = std::move(*preflight);
             has_news = true;
         } else if (const auto* proposal = std::get_if<wire::DefinitionProposal>(&report)) {
             reports_.propose(*proposal);
@@ -36,8 +36,8 @@ void GuardLine::exchange(Moment now, Guard& guard, const agreement::Agreement& a
         }
     }
     if (has_news)
-        news_ = guests::hypervisor_seen(state, here_.self, presence_, &fitness_,
-                                        wire::guard_line_level, lease.left > Duration::zero());
+        news_ = guests::hypervisor_status(state, here_.self, presence_, &preflight_,
+                                          wire::guard_line_level, lease.left > Duration::zero());
     level_ = state.level;
     const bool is_due = lease.read.now >= duty_due_ || state.index != duty_index_ ||
                         lease.is_enforced != told_enforced_;
@@ -84,13 +84,13 @@ void GuardLine::watch_outages(const agreement::Agreement& agreement, Instant now
 
 void GuardLine::guard_left() {
     presence_.reset();
-    fitness_ = {};
+    preflight_ = {};
     reports_.take(presence_);
-    news_ = placement::HypervisorSeen{};
+    news_ = placement::HypervisorStatus{};
     duty_due_ = {};
 }
 
-std::optional<placement::HypervisorSeen> GuardLine::take_news() {
+std::optional<placement::HypervisorStatus> GuardLine::take_news() {
     return std::exchange(news_, std::nullopt);
 }
 

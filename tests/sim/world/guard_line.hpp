@@ -34,7 +34,7 @@ class GuardLine {
     const std::optional<wire::GuardStatus>& presence() const { return presence_; }
 
     /// The state of the hypervisor for the agreement, once after each report.
-    std::optional<placement::HypervisorSeen> take_news();
+    std::optional<placement::HypervisorStatus> take_news();
     /// A member's guard, or this node's, asks or answers about disks.
     void hear(MemberId from, const wire::DiskReport& news, Instant now);
     wire::HypervisorReport sight() const { return reports_.status(level_); }
@@ -61,9 +61,9 @@ class GuardLine {
     std::set<VmUuid> alerted_;
     guests::DefinitionDigests digests_;
     std::optional<wire::GuardStatus> presence_;
-    wire::Fitness fitness_;
+    wire::Preflight preflight_;
     Level level_ = 0;
-    std::optional<placement::HypervisorSeen> news_;
+    std::optional<placement::HypervisorStatus> news_;
     Instant silent_until_;
     Instant duty_due_{};
     bool told_enforced_ = true;

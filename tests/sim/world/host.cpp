@@ -80,7 +80,7 @@ void Host::start_daemon(Moment now) {
     stored_.session = Session(stored_.session.value + 1);
     const std::uint64_t seed = random_.next();
     // A bare machine has no daemon, and that of a removed one only answers people.
-    if (papers_.self == nobody || papers_.removed || refuses_to_start()) return;
+    if (papers_.self == no_member_id || papers_.removed || refuses_to_start()) return;
     const Instant started = clock_.since_boot(now);
     scribe_.start(started, {papers_.self, stored_.incarnation, boot_tag_, machine_},
                   papers_.cluster.timing, *onlooker_);
@@ -100,7 +100,7 @@ void Host::start_daemon(Moment now) {
     } else {
         enforces_lease_ = true;
     }
-    supervisor_.daemon_speaks(node_->will());
+    supervisor_.daemon_speaks(node_->beat_handover());
     life_ = stored_;
     open_guard_line(now);
     told_ = {};
@@ -194,7 +194,7 @@ bool Host::follow(Moment now, Actions& out) {
     std::sort(audience_.begin(), audience_.end());
     audience_.erase(std::unique(audience_.begin(), audience_.end()), audience_.end());
     node_->step(local, Reconfigured{papers_.cluster}, out);
-    supervisor_.daemon_speaks(node_->will());
+    supervisor_.daemon_speaks(node_->beat_handover());
     return true;
 }
 
@@ -298,7 +298,7 @@ void Host::read_links(Moment now, Actions& out) {
 void Host::leave(Moment now, Actions& out) {
     leaves_at_ = std::min(leaves_at_, now + 2 * papers_.cluster.timing.beat_interval);
     node_->step(clock_.since_boot(now), Leave{}, out);
-    supervisor_.daemon_speaks(node_->will());
+    supervisor_.daemon_speaks(node_->beat_handover());
 }
 
 /// Where its ledger has come so far, that knows better.
@@ -321,7 +321,7 @@ void Host::wake(Moment now, const Heard& heard, Actions& out) {
     asked_for_ = node_->next_deadline();
     read_links(now, out);
     drain(now, heard, out);
-    tend_vms(now, out);
+    tick_vms(now, out);
     node_->step(clock_.since_boot(now), Wake{clock_.raw(now)}, out);
     ++turns_;
     hand_lease_on(now);
@@ -338,7 +338,7 @@ void Host::drain(Moment now, const Heard& heard, Actions& out) {
                 const bool retired = post_->key(waiting.letter) != signing();
                 const BeatHeard event{*beat, id, arrival(waiting.stamp, clocks, emptied_), retired};
                 heard(event, waiting.arrived);
-                if (beat->via == nobody && !knows(beat->sender))
+                if (beat->via == no_member_id && !knows(beat->sender))
                     bus_peers_.meet(beat->sender, scribe_.agreement(), clocks.now);
                 node_->step(clocks.now, event, out);
             }

@@ -189,7 +189,7 @@ class Host {
     bool runs() const { return node_ != nullptr && power_ == Power::on; }  ///< its daemon
     /// Its disk is damaged: the daemon says so and ends, until the node is reset.
     bool refuses_to_start() const {
-        return power_ == Power::on && node_ == nullptr && papers_.self != nobody &&
+        return power_ == Power::on && node_ == nullptr && papers_.self != no_member_id &&
                !papers_.removed && scribe_.disk().damaged();
     }
     /// One that was removed beats no more, and answers nobody but those who settle its removal.
@@ -240,7 +240,7 @@ class Host {
 
     // host_vms.cpp
     void open_guard_line(Moment now);
-    void tend_vms(Moment now, Actions& out);
+    void tick_vms(Moment now, Actions& out);
     void hand_lease_on(Moment now);
     void end_vms();
     void open_watchdog(Moment now, const ClusterState& state, Actions& out);

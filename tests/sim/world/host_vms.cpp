@@ -77,7 +77,7 @@ bool Host::hold_watchdog(Moment now) {
     return card_.fires_at() > now;
 }
 
-void Host::tend_vms(Moment now, Actions& out) {
+void Host::tick_vms(Moment now, Actions& out) {
     if (!guard_) return;
     const ClusterState& state = scribe_.agreement().state();
     const AgreedMember* self = state.founded() ? state.member(papers_.self) : nullptr;
@@ -121,7 +121,7 @@ fencing::Steps Host::step_storage(Moment now) {
         {.state = agreement.state(),
          .now = local,
          .is_current = agreement.is_current(local),
-         .has_coordinator = agreement.coordinator() != nobody && agreement.is_caught_up(),
+         .has_coordinator = agreement.coordinator() != no_member_id && agreement.is_caught_up(),
          .has_lease = lease_remaining(now) > Duration::zero(),
          .guests = node_->guests(),
          .has_only_own_vms = guard_line_->has_only_own_vms(agreement.state())});

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 using vmguard::VmAction;
 using ErrorKind = vmguard::ActionError::Kind;
 using Is = vmguard::ListedVm::Is;
-using Operation = vmguard::HookQuestion::Operation;
+using Operation = vmguard::HookRequest::Operation;
 
 constexpr Duration order_time = 10ms;
 /// For a guest to shut down, or a migration to connect.
@@ -67,18 +67,18 @@ void Hypervisor::examine(vmguard::Tasks::Examination examination, Moment now) {
     examinations_.emplace_back(std::move(examination), now + order_time);
 }
 
-wire::Fitness Hypervisor::faults_of(const vmguard::Tasks::Examination& examination) const {
+wire::Preflight Hypervisor::faults_of(const vmguard::Tasks::Examination& examination) const {
     using What = wire::VmFault::What;
-    wire::Fitness fitness;
+    wire::Preflight preflight;
     for (const vmguard::Examined& vm : examination.vms) {
-        if (!has_bridge) fitness.faults.push_back({What::no_link, "br0", vm.uuid});
+        if (!has_bridge) preflight.faults.push_back({What::no_link, "br0", vm.uuid});
         if (cut_.empty()) continue;
         for (const std::string& path : images_of(vm.definition)) {
             if (is_covered_by_cut(cut_, path))
-                fitness.faults.push_back({What::no_file, path, vm.uuid});
+                preflight.faults.push_back({What::no_file, path, vm.uuid});
         }
     }
-    return fitness;
+    return preflight;
 }
 
 Moment Hypervisor::due() const {
@@ -147,7 +147,7 @@ std::optional<std::string> Hypervisor::advance(Job& job, Moment now, const Peers
             break;
         case VmAction::secure: domain.seen.marked = true; break;
         case VmAction::undefine:
-        case VmAction::hand_back:
+        case VmAction::finish_unguard:
         case VmAction::unmark: domain.seen.marked = false; break;
         case VmAction::move: return migrate(job, domain, now, peers(order.to));
         case VmAction::shut_down:

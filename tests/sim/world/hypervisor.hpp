@@ -39,7 +39,7 @@ class Hypervisor {
         std::optional<Moment> button_pressed{};  ///< first, while its storage stalled
     };
     /// Returns why the operation is refused; empty: it may go on.
-    using Hook = std::function<std::optional<std::string>(const vmguard::HookQuestion&, Moment)>;
+    using Hook = std::function<std::optional<std::string>(const vmguard::HookRequest&, Moment)>;
     /// Returns the hypervisor at an address; nullptr: the network does not reach it now.
     using Peers = std::function<Hypervisor*(const std::string&)>;
 
@@ -49,7 +49,7 @@ class Hypervisor {
     void take(vmguard::ActionRequest order, Moment now);
     /// It takes a moment, and hangs with the hypervisor or the storage.
     void examine(vmguard::Tasks::Examination examination, Moment now);
-    std::vector<std::pair<std::uint64_t, wire::Fitness>> take_examined() {
+    std::vector<std::pair<std::uint64_t, wire::Preflight>> take_examined() {
         return std::exchange(examined_, {});
     }
     /// The guard has died: its orders go on, and their outcomes are lost.
@@ -119,9 +119,9 @@ class Hypervisor {
     std::optional<std::string> advance(Job& job, Moment now, const Peers& peers);
     std::optional<std::string> migrate(Job& job, Domain& domain, Moment now, Hypervisor* peer);
     std::optional<std::string> abort_move(Job& job, Moment now);
-    wire::Fitness faults_of(const vmguard::Tasks::Examination& examination) const;
+    wire::Preflight faults_of(const vmguard::Tasks::Examination& examination) const;
     std::string receive(const Domain& source, std::uint64_t epoch, Moment now);
-    std::optional<std::string> admit(vmguard::HookQuestion::Operation operation,
+    std::optional<std::string> admit(vmguard::HookRequest::Operation operation,
                                      const Domain& domain, Moment now,
                                      std::uint64_t migration_epoch = 0);
     std::string why_busy(const VmUuid& uuid) const;
@@ -137,7 +137,7 @@ class Hypervisor {
     std::set<VmUuid> late_writers_;
     std::vector<Harm> harms_;
     std::vector<std::pair<vmguard::Tasks::Examination, Moment>> examinations_;  ///< with their ends
-    std::vector<std::pair<std::uint64_t, wire::Fitness>> examined_;
+    std::vector<std::pair<std::uint64_t, wire::Preflight>> examined_;
     std::optional<std::uint32_t> memory_mib_;
     Moment stalls_until_{};
     Moment hangs_until_{};

@@ -37,7 +37,7 @@ GuardedVms founded_vms(std::size_t count, const ClusterConfig& machines, const N
         vm.settings.vcpus = 1;
         vm.settings.definition = VmDefinition(domain_text(vm.uuid, vm.name, first_images(number)));
         vm.settings.disks = agreed_disks(first_images(number));
-        vm.wanted = Wanted::running;
+        vm.target_role = TargetRole::running;
         const std::size_t place = (number - 1) % machines.members.size();
         const bool is_there = std::find(absent.begin(), absent.end(), place) == absent.end() &&
                               machines.members[place].role != Role::witness;

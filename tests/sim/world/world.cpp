@@ -209,19 +209,19 @@ std::optional<std::size_t> World::place(MemberId member) const {
 
 std::optional<Verdict> World::verdict(std::size_t host, std::size_t of) const {
     const Node& node = hosts_[host].node();
-    const auto place = node.roster().place(std::string_view(setup_.cluster.members[of].name));
+    const auto place = node.roster().index_of(std::string_view(setup_.cluster.members[of].name));
     return place ? std::optional(node.verdict(*place)) : std::nullopt;
 }
 
-std::optional<Verdict> World::pronounced(std::size_t host, std::size_t of) const {
+std::optional<Verdict> World::shown_verdict(std::size_t host, std::size_t of) const {
     const Node& node = hosts_[host].node();
-    const auto place = node.roster().place(std::string_view(setup_.cluster.members[of].name));
-    return place ? std::optional(node.pronounced(*place)) : std::nullopt;
+    const auto place = node.roster().index_of(std::string_view(setup_.cluster.members[of].name));
+    return place ? std::optional(node.shown_verdict(*place)) : std::nullopt;
 }
 
 bool World::in_touch(std::size_t a, std::size_t b) const {
     const auto hears = [](const Host& listener, const Host& speaker) {
-        return speaker.told().speaks && listener.knows(speaker.self()) &&
+        return speaker.told().may_send_beats && listener.knows(speaker.self()) &&
                listener.understands(speaker.signing());
     };
     const Host& one = hosts_[a];

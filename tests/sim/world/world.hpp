@@ -89,7 +89,7 @@ class World {
     /// Pre: it runs.
     std::optional<Verdict> verdict(std::size_t host, std::size_t of) const;
     /// The same as it is told, with what the ledger makes of it.
-    std::optional<Verdict> pronounced(std::size_t host, std::size_t of) const;
+    std::optional<Verdict> shown_verdict(std::size_t host, std::size_t of) const;
     /// Are both running members, each of the other's configuration, that understand each other's
     /// key?
     bool in_touch(std::size_t a, std::size_t b) const;

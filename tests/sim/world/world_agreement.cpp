@@ -228,7 +228,7 @@ void World::follow(std::size_t place) {
 void World::introduce(std::size_t place) {
     Host& host = hosts_[place];
     const agreement::Agreement& agreement = host.scribe().agreement();
-    if (agreement.coordinator() == nobody || host.scribe().introducing) return;
+    if (agreement.coordinator() == no_member_id || host.scribe().introducing) return;
     if (now_ < host.scribe().introduces_at) return;
     auto owed = agreement::next_self_report(agreement.state(), host.own_status());
     if (!owed) return;

@@ -116,7 +116,7 @@ void World::tell_fence(std::size_t place) {
     if (!host.runs() || host.scribe().telling_fence) return;
     const agreement::Agreement& agreement = host.scribe().agreement();
     auto owed = agreement.unrecorded_result();
-    if (agreement.coordinator() == nobody || (!owed && !agreement.needs_barrier())) return;
+    if (agreement.coordinator() == no_member_id || (!owed && !agreement.needs_barrier())) return;
     ClusterEntry entry{.request = RequestId(people_.next() >> 1 | 1)};
     entry.body = owed ? ClusterEntry::Body(std::move(*owed)) : NoChange{};
     host.scribe().telling_fence = entry.request;

@@ -94,7 +94,7 @@ std::optional<std::size_t> World::whom_to_ask(const Errand& errand) const {
         if (self == nullptr || self->standing != AgreedMember::Standing::joined) continue;
         if (errand.event.verb == Verb::leave && place != errand.node()) continue;
         if (errand.event.verb == Verb::remove && place == errand.node()) continue;
-        if (agreement.coordinator() != nobody) return place;
+        if (agreement.coordinator() != no_member_id) return place;
         if (!found) found = place;
     }
     return found;
@@ -109,10 +109,10 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
     if (verb == Verb::rekey) return KeyAdded{keys_.draw(state.keys)};
     if (verb == Verb::invite || verb == Verb::join) return invitation_of(errand, asked, why_not);
     if (verb == Verb::vm_start || verb == Verb::vm_stop)
-        return VmWanted{vm_uuid(errand.event.vms.front()),
-                        verb == Verb::vm_start ? Wanted::running : Wanted::stopped};
+        return VmTargetSet{vm_uuid(errand.event.vms.front()),
+                           verb == Verb::vm_start ? TargetRole::running : TargetRole::stopped};
     if (verb == Verb::vm_start_from_agreed)
-        return VmWanted{.uuid = vm_uuid(errand.event.vms.front()), .from_agreed = true};
+        return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()), .from_agreed = true};
     const std::string& name = setup_.cluster.members[errand.node()].name;
     const AgreedMember* member = state.member(name);
     if (member == nullptr) {
@@ -120,9 +120,9 @@ std::optional<ClusterEntry::Body> World::body_of(const Errand& errand, std::size
         return std::nullopt;
     }
     if (verb == Verb::vm_move || verb == Verb::vm_move_restart)
-        return VmWanted{.uuid = vm_uuid(errand.event.vms.front()),
-                        .at = member->id,
-                        .is_live_only = verb == Verb::vm_move && state.level >= 3};
+        return VmTargetSet{.uuid = vm_uuid(errand.event.vms.front()),
+                           .at = member->id,
+                           .is_live_only = verb == Verb::vm_move && state.level >= 3};
     if (verb == Verb::maintenance)
         return MaintenanceSet{member->id,
                               errand.event.word == "off" ? Maintenance::off : Maintenance::on,
@@ -197,7 +197,7 @@ void World::hand_token(std::size_t newcomer, std::size_t inviting) {
     const AgreedMember* member = state.member(setup_.cluster.members[newcomer].name);
     Host& host = hosts_[newcomer];
     if (member == nullptr) return;  // removed in the same instant
-    if (host.self() == nobody) host.scribe().disk().format();
+    if (host.self() == no_member_id) host.scribe().disk().format();
     host.enroll({.self = member->id,
                  .cluster = configuration(state),
                  .keys = hosts_[inviting].papers().keys,
@@ -223,7 +223,7 @@ void World::meet(MemberId member, const std::string& name) {
 /// As heartbeat/daemon/network/traffic.cpp does: whoever was removed and beats all the same is told
 /// so, on the path on which the beat came and under its key.
 void World::answer_stranger(std::size_t place, const Beat& beat, PathId path) {
-    if (beat.via != nobody || hosts_[place].knows(beat.sender)) return;
+    if (beat.via != no_member_id || hosts_[place].knows(beat.sender)) return;
     if (now_ - strangers_answered_[place] < strangers_every) return;
     const Tombstone* gone = hosts_[place].scribe().agreement().state().tombstone(beat.sender);
     const auto to = this->place(beat.sender);

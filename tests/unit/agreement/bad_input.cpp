@@ -121,7 +121,7 @@ TEST_CASE("agreement: a reply counts only of the coordinator, and of its term") 
         world.inject(asks, from, Channel::reply, encode(Answer(reply)));
         return world.answer(request).has_value();
     };
-    MemberId third = nobody;
+    MemberId third = no_member_id;
     for (const MemberId id : world.running()) {
         if (id != leader && id != asks) third = id;
     }

@@ -64,7 +64,8 @@ const Agreement& left_alone(AgreementWorld& world) {
     world.grow_to(3);
     const MemberId alone = world.follower();
     world.isolate(alone);
-    REQUIRE(world.run_until(5s, [&] { return world.member(alone.value).coordinator() == nobody; }));
+    REQUIRE(world.run_until(
+        5s, [&] { return world.member(alone.value).coordinator() == no_member_id; }));
     return world.member(alone.value);
 }
 
@@ -117,7 +118,7 @@ TEST_CASE("company: who was met is reached on when a coordinator is there, and o
     BusPeers bus_peers = of_three();
     REQUIRE(bus_peers.meet(id(4), alone, at(1s)));
     world.heal();
-    REQUIRE(world.run_until(5s, [&] { return alone.coordinator() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return alone.coordinator() != no_member_id; }));
     CHECK_MESSAGE(bus_peers.meet(id(4), alone, at(5s)), "it may be the one that leads");
     CHECK_FALSE(bus_peers.meet(id(5), alone, at(5s)));
     CHECK_FALSE(bus_peers.expire(alone.ledger(), at(14s)));

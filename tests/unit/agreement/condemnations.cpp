@@ -27,7 +27,7 @@ TEST_CASE("agreement: the coordinator alone writes a condemnation, and once") {
     CHECK(world.condemnations(leader) == 1);
     CHECK(world.condemnation(lost).incarnation == Incarnation(1));
     CHECK(world.condemnation(lost).silence == 3s);
-    CHECK(world.condemnation(lost).witnesses.size() == 2);
+    CHECK(world.condemnation(lost).testifiers.size() == 2);
     CHECK(world.condemnation(lost).hold == Hold::none);
     CHECK(world.fault() == "");
 }
@@ -42,7 +42,7 @@ TEST_CASE("agreement: whoever appends a condemnation stops granting, until it is
     CHECK_MESSAGE(world.told(leader, lost) == Stage::appended, "in the same step");
     CHECK(world.told(lost, lost) == std::nullopt);
     REQUIRE(world.run_until(
-        10s, [&] { return world.coordinator() != nobody && world.coordinator() != leader; }));
+        10s, [&] { return world.coordinator() != no_member_id && world.coordinator() != leader; }));
     CHECK_MESSAGE(world.told(leader, lost) == Stage::appended, "it knows nothing of that yet");
     world.heal();
     CHECK(world.soon_told(lost, std::nullopt));
@@ -118,7 +118,7 @@ TEST_CASE("agreement: a coordinator may die at any moment of a condemnation") {
         world.crash(leader);
         REQUIRE(world.run_until(10s, [&] {
             // Whoever leads says so at each wake.
-            if (world.coordinator() != nobody)
+            if (world.coordinator() != no_member_id)
                 world.move(world.coordinator(), world.missed({lost}));
             return world.all_told(lost, Stage::committed);
         }));
@@ -172,7 +172,7 @@ TEST_CASE("agreement: who is proven off counts no more") {
     REQUIRE(world.soon_told(first, Stage::committed));
     const std::uint64_t index = world.condemnation(first).index;
     REQUIRE(world.fate(world.ask(leader, ConfirmedOff{first, index, "alice"})) == "accepted");
-    CHECK(world.soon_told(first, Stage::proven));
+    CHECK(world.soon_told(first, Stage::fenced));
     world.move(leader, world.missed({second}));
     CHECK(world.soon_told(second, Stage::committed));
 }

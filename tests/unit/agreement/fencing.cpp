@@ -34,7 +34,7 @@ class FencedWorld : public ArmedWorld {
         while (state(coordinator().value).vms.vm(uuid(number)) == nullptr)
             std::visit([this](const auto& said) { accept(said); },
                        next_to_guard(state(coordinator().value).vms, guarded(number)));
-        accept(VmWanted{uuid(number), Wanted::running});
+        accept(VmTargetSet{uuid(number), TargetRole::running});
         accept(given(number, number, 1, 1));
     }
 
@@ -45,7 +45,7 @@ class FencedWorld : public ArmedWorld {
     /// The coordinator's core says so at each wake.
     void keep_moving(const std::vector<MemberId>& lost, Duration length) {
         run_until(length, [&] {
-            if (coordinator() != nobody) move(coordinator(), missed(lost));
+            if (coordinator() != no_member_id) move(coordinator(), missed(lost));
             for (const MemberId each : running()) {
                 if (member(each.value).needs_barrier()) ask(each, NoChange{}, 100ms);
             }
@@ -90,14 +90,14 @@ TEST_CASE("agreement: a condemned node is switched off by one order, and a recei
     CHECK(order.target == lost);
     CHECK(order.node == "n" + std::to_string(lost.value));
     CHECK(order.device.name == "bmc-" + order.node);
-    CHECK_FALSE(order.look_first);
+    CHECK_FALSE(order.check_first);
     world.reply(leader, {order.id, FenceStatus::done, ""});
     world.tell(leader);
     CHECK(word(world.receipt(lost)) == "power_off");
     world.keep_moving({lost}, 2min);
     CHECK_MESSAGE(world.orders().size() == 1, "nothing is asked twice");
     CHECK_FALSE(world.member(leader.value).unrecorded_result().has_value());
-    CHECK(world.soon_told(lost, Stage::proven));
+    CHECK(world.soon_told(lost, Stage::fenced));
     CHECK(world.fault() == "");
 }
 
@@ -171,13 +171,13 @@ TEST_CASE("agreement: a coordinator that dies over it is followed by one that lo
     world.keep_moving({lost}, 3s);
     REQUIRE(world.orders().size() == 1);
     world.crash(leader);
-    REQUIRE(world.run_until(10s, [&] { return world.coordinator() != nobody; }));
+    REQUIRE(world.run_until(10s, [&] { return world.coordinator() != no_member_id; }));
     world.keep_moving({lost}, 3s);
     const std::vector<FenceRequest> all = world.orders();
     REQUIRE(all.size() == 2);
     CHECK(all[0].id != all[1].id);
     CHECK(std::count_if(all.begin(), all.end(),
-                        [](const FenceRequest& order) { return order.look_first; }) == 1);
+                        [](const FenceRequest& order) { return order.check_first; }) == 1);
     SUBCASE("the answer of the first counts for nothing any more") {
         world.start(leader);
         world.run(3s);
@@ -199,7 +199,7 @@ TEST_CASE("agreement: a restart asks again, and looks first") {
         if (world.member(leader.value).needs_barrier()) world.ask(leader, NoChange{}, 100ms);
         return world.heard(leader.value).orders.size() == 2;
     }));
-    CHECK(world.heard(leader.value).orders[1].look_first);
+    CHECK(world.heard(leader.value).orders[1].check_first);
     CHECK(world.heard(leader.value).orders[1].id == world.heard(leader.value).orders[0].id);
     CHECK(world.fault() == "");
 }
@@ -215,7 +215,7 @@ TEST_CASE("agreement: an old order waits for the report of the boot that restore
     world.start(leader);
     world.run(1min);
     world.start(lost);
-    REQUIRE(world.run_until(10s, [&] { return world.coordinator() != nobody; }));
+    REQUIRE(world.run_until(10s, [&] { return world.coordinator() != no_member_id; }));
     world.keep_moving({}, own_report_time - 1s);
     CHECK(world.orders().size() == 1);
     SUBCASE("and is void after that report") {
@@ -276,7 +276,7 @@ TEST_CASE("agreement: the plan begins again after a last level whose reset canno
     CHECK(world.condemnation(lost).attempts == 2);
     world.keep_moving({lost}, 4s);
     REQUIRE(world.condemnation(lost).attempts == 3);
-    CHECK(world.condemnation(lost).attempt->level == 0);
+    CHECK(world.condemnation(lost).attempt->fence_level == 0);
     answer(FenceStatus::failed);
     world.move(leader, world.heard_again(lost));
     CHECK_MESSAGE(world.soon_told(lost, std::nullopt), "a node that is heard again is acquitted");
@@ -305,7 +305,7 @@ TEST_CASE("agreement: an order is taken back when nobody waits for it any more")
     const auto& orders = world.heard(leader.value).orders;
     REQUIRE(orders.size() == 2);
     CHECK(orders[1].id == orders[0].id);
-    CHECK(orders[1].look_first);
+    CHECK(orders[1].check_first);
     CHECK(world.fault() == "");
 }
 

@@ -85,7 +85,7 @@ TEST_CASE("agreement: a member whose program is too old takes no part, and grant
     append_to(world, old, entry_of_later());
     REQUIRE(world.heard(old.value).outdated == std::vector<std::string>{"a later release"});
     CHECK(world.member(old.value).outdated().has_value());
-    CHECK(world.member(old.value).coordinator() == nobody);
+    CHECK(world.member(old.value).coordinator() == no_member_id);
     // What it cannot read is not in its log: an acknowledgement would say that it heeds it.
     CHECK(world.member(old.value).ledger().log().last() == last);
     CHECK(world.member(old.value).ledger_view().grants);

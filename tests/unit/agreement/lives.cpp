@@ -83,7 +83,7 @@ class Trouble {
     }
 
     void trouble() {
-        if (world_.coordinator() != nobody) {
+        if (world_.coordinator() != no_member_id) {
             const ClusterState& state = world_.state(world_.coordinator().value);
             for (const AgreedMember& member : state.members)
                 newest_ = std::max<int>(newest_, world_.knows(member.id) ? member.id.value : 0);
@@ -230,7 +230,8 @@ class Trouble {
             start_all();
             for (const MemberId member : world_.running())
                 world_.tell_space(member, AgreementWorld::Space::enough);
-            if (world_.run_until(10s, [&] { return world_.coordinator() != nobody; })) remedy();
+            if (world_.run_until(10s, [&] { return world_.coordinator() != no_member_id; }))
+                remedy();
             const bool settled = world_.run_until(40s, [&] { return world_.all_settled(); });
             if (!settled && round == 1 && world_.fault().empty())
                 life_.fault = "it does not settle: " + where_it_stands();
@@ -258,7 +259,7 @@ class Trouble {
         std::string text = "leader " + std::to_string(leader.value) + " unsettled";
         for (const MemberId id : world_.unsettled()) {
             text += " " + std::to_string(id.value);
-            if (leader == nobody) continue;
+            if (leader == no_member_id) continue;
             const AgreedMember* member = world_.state(leader.value).member(id);
             if (member->standing == AgreedMember::Standing::invited) text += " invited";
             if (member->votes == Vote::yes) text += " votes";

@@ -73,7 +73,7 @@ TEST_CASE(
     CHECK(world.fate(world.ask(world.follower(), Invited{lost})) == "accepted");
     world.run(2s);
     CHECK(world.state(1).member(id(4))->standing == AgreedMember::Standing::invited);
-    CHECK(world.fate(world.ask(world.follower(), anew(newcomer(4)))) == "accepted");
+    CHECK(world.fate(world.ask(world.follower(), reinvited(newcomer(4)))) == "accepted");
     REQUIRE(settles(world));
     CHECK(voting(world.state(1)) == std::vector{1, 2, 3, 4});
     CHECK(world.fault() == "");
@@ -140,7 +140,7 @@ TEST_CASE("agreement: members are removed: a learner, a voter, the coordinator i
     const MemberId leader = world.coordinator();
     world.ask(leader, Removed{leader, key(4)});
     REQUIRE(world.run_until(20s, [&] {
-        return world.coordinator() != nobody && world.coordinator() != leader &&
+        return world.coordinator() != no_member_id && world.coordinator() != leader &&
                world.all_settled();
     }));
     CHECK(world.heard(leader.value).dismissed == 1);
@@ -324,7 +324,7 @@ TEST_CASE("agreement: a removal waits until those who stay are known to understa
         world.grow_to(3);
         const MemberId first = world.coordinator();
         world.crash(first);
-        REQUIRE(world.run_until(10s, [&] { return world.coordinator() != nobody; }));
+        REQUIRE(world.run_until(10s, [&] { return world.coordinator() != no_member_id; }));
         world.start(first);
         // A new coordinator knows of nobody yet how far he is.
         const MemberId leader = world.coordinator();

@@ -58,7 +58,7 @@ TEST_CASE("requests: a refusal is committed at once, wherever the request is ask
 TEST_CASE("requests: a removal that would leave too few waits, and is withdrawn") {
     AgreementWorld world(29);
     world.grow_to(3);
-    REQUIRE(world.run_until(5s, [&] { return world.coordinator() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.coordinator() != no_member_id; }));
     const MemberId leads = world.coordinator();
     const MemberId lost = leads == id(3) ? id(2) : id(3);
     const MemberId other = id(6 - leads.value - lost.value);
@@ -103,9 +103,9 @@ TEST_CASE("requests: whoever has not joined is invited anew, without a change of
     AgreementWorld world(24);
     world.grow_to(3);
     CHECK(world.fate(world.ask(world.coordinator(), Invited{newcomer(4)})) == "accepted");
-    const InvitedAnew anew{
+    const Reinvited reinvited{
         .member = id(4), .invitation = secret_of(104), .addresses = newcomer(4).addresses};
-    CHECK(world.fate(world.ask(world.follower(), anew)) == "accepted");
+    CHECK(world.fate(world.ask(world.follower(), reinvited)) == "accepted");
     world.run(1s);
     REQUIRE(world.state(1).member(id(4)) != nullptr);
     CHECK(world.state(1).member(id(4))->invitation == secret_of(104));
@@ -250,7 +250,7 @@ TEST_CASE("space: without room a member takes no part, says so, and comes back")
     const int number = full.value;
     world.tell_space(full, Space::low);
     CHECK(world.member(number).frozen());
-    CHECK(world.member(number).coordinator() == nobody);
+    CHECK(world.member(number).coordinator() == no_member_id);
     const RequestId request = world.ask(full, ArmedSet{Armed::yes}, 10s);
     const std::uint64_t index = world.state(number).index;
     CHECK(world.fate(world.ask(world.coordinator(), MaintenanceSet{id(1), Maintenance::on})) ==
@@ -278,7 +278,7 @@ TEST_CASE("space: a coordinator without room is replaced, and does not lead when
     world.grow_to(3);
     const MemberId full = world.coordinator();
     world.tell_space(full, Space::low);
-    REQUIRE(world.run_until(5s, [&] { return world.coordinator() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.coordinator() != no_member_id; }));
     const MemberId next = world.coordinator();
     CHECK(next != full);
     CHECK(world.fate(world.ask(next, ArmedSet{Armed::yes})) == "accepted");

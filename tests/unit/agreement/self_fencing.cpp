@@ -47,7 +47,7 @@ OwnStatus second() {
 
 void condemn(ClusterState& state, Receipt receipt = Receipt::none) {
     state.member(id(2))->condemnation = {
-        .index = 17, .incarnation = boot, .witnesses = {}, .receipt = receipt, .person = {}};
+        .index = 17, .incarnation = boot, .testifiers = {}, .receipt = receipt, .person = {}};
 }
 
 // ---- Worlds -------------------------------------------------------------------------------------
@@ -218,8 +218,8 @@ TEST_CASE("introduction: what is owed is accepted, and then it is owed no more")
     tell();
     CHECK_FALSE(next_self_report(told.state, oneself).has_value());
     Condemned said{.member = id(2), .incarnation = boot, .silence = 3s};
-    said.witnesses.push_back(id(1));
-    said.witnesses.push_back(id(3));
+    said.testifiers.push_back(id(1));
+    said.testifiers.push_back(id(3));
     told.accept(said);
     told.accept(with_lease(told.state, 5s));
     CHECK_FALSE(next_self_report(told.state, oneself).has_value());
@@ -272,7 +272,7 @@ TEST_CASE("agreement: timings that are truncated shorten no lease any more") {
         CHECK(at_most() == 10s);
     }
     REQUIRE(world.run_until(
-        10s, [&] { return world.coordinator() != nobody && world.coordinator() != leader; }));
+        10s, [&] { return world.coordinator() != no_member_id && world.coordinator() != leader; }));
     world.run(1s);
     CHECK_MESSAGE(at_most() == 10s, "it knows nothing of that yet");
     world.heal();
@@ -359,7 +359,7 @@ TEST_CASE("agreement: the coordinator makes a receipt of the wait, once and not 
     const Proposals proposals = world.elapsed(world.wait());
     for (int wake = 0; wake < 5; ++wake) world.move(world.leader, proposals);
     CHECK_MESSAGE(world.written() == before + 1, "while it is on its way");
-    REQUIRE(world.soon_told(world.lost, Stage::proven));
+    REQUIRE(world.soon_told(world.lost, Stage::fenced));
     for (int wake = 0; wake < 5; ++wake) {
         world.move(world.leader, proposals);
         world.run(10ms);
@@ -405,7 +405,7 @@ TEST_CASE("agreement: who is held proves itself too") {
     // One after the other: each is said again at each wake.
     CHECK(world.run_until(5s, [&] {
         world.move(leader, proposals);
-        return world.all_told(lost[0], Stage::proven) && world.all_told(lost[1], Stage::proven);
+        return world.all_told(lost[0], Stage::fenced) && world.all_told(lost[1], Stage::fenced);
     }));
     CHECK(world.fault() == "");
 }
@@ -442,8 +442,8 @@ TEST_CASE("agreement: a coordinator that cannot agree on anything proves nothing
         CHECK(world.told(world.leader, world.lost) == Stage::committed);
         world.heal();
         REQUIRE(world.run_until(10s, [&] {
-            if (world.coordinator() != nobody) world.move(world.coordinator(), proposals);
-            return world.all_told(world.lost, Stage::proven);
+            if (world.coordinator() != no_member_id) world.move(world.coordinator(), proposals);
+            return world.all_told(world.lost, Stage::fenced);
         }));
     }
     CHECK(world.fault() == "");
@@ -453,7 +453,7 @@ TEST_CASE("agreement: a condemned node without guests is proven by its own word"
     CondemnedWorld world(std::nullopt);
     const NoVmsDeclared said{world.lost, world.condemnation(world.lost).index};
     CHECK(world.fate(world.ask(world.lost, said)) == "accepted");
-    CHECK(world.soon_told(world.lost, Stage::proven));
+    CHECK(world.soon_told(world.lost, Stage::fenced));
     CHECK(world.known(world.other, world.lost)->receipt == Receipt::no_vms);
     CHECK(world.fate(world.ask(world.lost, said)) == "refused: already");
 }

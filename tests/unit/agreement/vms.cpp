@@ -29,7 +29,7 @@ class VmWorld : public ArmedWorld {
     bool guards_until(Duration longest, const Done& done) {
         for (const Instant end = now() + longest; now() < end && !done();) {
             for (const MemberId member : running()) {
-                placement::HypervisorSeen seen{
+                placement::HypervisorStatus seen{
                     .ready = true, .memory = {free_mib, free_mib}, .vcpus = 4};
                 const GuardedVm* vm = state(member.value).vms.vm(web);
                 if (vm != nullptr && vm->owner && vm->owner->member == member) seen.running = {web};
@@ -53,14 +53,14 @@ class VmWorld : public ArmedWorld {
             std::visit([&](const auto& said) { body = said; }, next);
             REQUIRE(fate(ask(asked, std::move(body))) == "accepted");
         }
-        REQUIRE(fate(ask(asked, VmWanted{web, Wanted::running})) == "accepted");
+        REQUIRE(fate(ask(asked, VmTargetSet{web, TargetRole::running})) == "accepted");
     }
 
     /// As the coordinator knows it; nobody: nobody owns it, or nobody coordinates.
     MemberId owner() const {
         const MemberId leads = coordinator();
-        const GuardedVm* vm = leads == nobody ? nullptr : state(leads.value).vms.vm(web);
-        return vm != nullptr && vm->owner ? vm->owner->member : nobody;
+        const GuardedVm* vm = leads == no_member_id ? nullptr : state(leads.value).vms.vm(web);
+        return vm != nullptr && vm->owner ? vm->owner->member : no_member_id;
     }
     std::uint64_t epoch() const { return state(coordinator().value).vms.vm(web)->epoch; }
 
@@ -73,8 +73,8 @@ TEST_CASE("agreement: a VM is guarded, with a long XML, and belongs to somebody 
     VmWorld world;
     const std::string xml(5 * definition_part_bytes_max + 7, 'x');
     world.guard(world.follower(), xml);
-    CHECK(world.owner() == nobody);
-    CHECK(world.guards_until(5s, [&] { return world.owner() != nobody; }));
+    CHECK(world.owner() == no_member_id);
+    CHECK(world.guards_until(5s, [&] { return world.owner() != no_member_id; }));
     world.run(1s);
     for (int number = 1; number <= 3; ++number) {
         CHECK(world.state(number).vms.vm(web)->settings.definition.text() == xml);
@@ -87,12 +87,12 @@ TEST_CASE("agreement: a VM is guarded, with a long XML, and belongs to somebody 
 TEST_CASE("agreement: a lost owner's VM is given away once, and not before a proof") {
     VmWorld world;
     world.guard(world.coordinator(), "<domain/>");
-    REQUIRE(world.guards_until(5s, [&] { return world.owner() != nobody; }));
+    REQUIRE(world.guards_until(5s, [&] { return world.owner() != no_member_id; }));
     const MemberId lost = world.owner();
     world.crash(lost);
     const auto is_condemned = [&] {
         const MemberId leads = world.coordinator();
-        if (leads == nobody) return false;
+        if (leads == no_member_id) return false;
         world.move(leads, world.missed({lost}));
         return world.state(leads.value).member(lost)->condemnation.has_value();
     };
@@ -102,7 +102,7 @@ TEST_CASE("agreement: a lost owner's VM is given away once, and not before a pro
     REQUIRE(world.fate(world.ask(world.coordinator(), ConfirmedOff{lost, condemnation, "root"})) ==
             "accepted");
     CHECK(world.guards_until(2s, [&] { return world.owner() != lost; }));
-    CHECK(world.owner() != nobody);
+    CHECK(world.owner() != no_member_id);
     CHECK(world.epoch() == 2);
     world.guards_until(5s, [] { return false; });
     CHECK(world.epoch() == 2);
@@ -113,17 +113,17 @@ TEST_CASE("agreement: nobody is given a VM whose guard is silent, or who has no 
     VmWorld world;
     world.free_mib = 1023;
     world.guard(world.coordinator(), "<domain/>");
-    CHECK_FALSE(world.guards_until(5s, [&] { return world.owner() != nobody; }));
+    CHECK_FALSE(world.guards_until(5s, [&] { return world.owner() != no_member_id; }));
     world.free_mib = 1024;
-    CHECK(world.guards_until(5s, [&] { return world.owner() != nobody; }));
+    CHECK(world.guards_until(5s, [&] { return world.owner() != no_member_id; }));
     const MemberId owner = world.owner();
     const VmReleased released{web, owner, Incarnation(1), 1};
     world.run(placement::report_age_max + 2s);
     for (const placement::Host& host : world.member(1).vm_hosts()) CHECK_FALSE(host.room.ready);
     REQUIRE(world.fate(world.ask(owner, released)) == "accepted");
     world.run(5s);
-    CHECK(world.owner() == nobody);
-    CHECK(world.guards_until(5s, [&] { return world.owner() != nobody; }));
+    CHECK(world.owner() == no_member_id);
+    CHECK(world.guards_until(5s, [&] { return world.owner() != no_member_id; }));
     CHECK(world.epoch() == 2);
 }
 

@@ -111,7 +111,7 @@ Proposals AgreementWorld::missed(const std::vector<MemberId>& members) const {
     Proposals proposals;
     for (const MemberId member : members) proposals.lost.push_back(member);
     const MemberId leader = coordinator();
-    if (leader == nobody) return proposals;
+    if (leader == no_member_id) return proposals;
     proposals.executors.push_back(leader);
     for (const MemberId member : running()) {
         if (member != leader && !has(members, member)) proposals.executors.push_back(member);
@@ -120,7 +120,7 @@ Proposals AgreementWorld::missed(const std::vector<MemberId>& members) const {
         CondemnProposal proposal{member, 3s, {}};
         for (const AgreedMember& voter : state(leader.value).members) {
             if (voter.votes == Vote::yes && runs(voter.id) && !has(members, voter.id))
-                proposal.witnesses.push_back(voter.id);
+                proposal.testifiers.push_back(voter.id);
         }
         proposals.condemn.push_back(proposal);
     }
@@ -174,7 +174,7 @@ std::vector<ClusterEntry> AgreementWorld::asked() const {
 }
 
 void AgreementWorld::grow_to(int count) {
-    REQUIRE(run_until(5s, [&] { return coordinator() != nobody; }));
+    REQUIRE(run_until(5s, [&] { return coordinator() != no_member_id; }));
     for (int number = 2; number <= count; ++number) {
         REQUIRE(fate(ask(coordinator(), Invited{newcomer(number)})) == "accepted");
         REQUIRE(run_until(20s, [&] { return all_settled(); }));
@@ -184,7 +184,7 @@ void AgreementWorld::grow_to(int count) {
 /// Everybody has joined, has got the vote that it is to have, and stands where all others do.
 bool AgreementWorld::all_settled() const {
     const MemberId leader = coordinator();
-    if (leader == nobody) return false;
+    if (leader == no_member_id) return false;
     const Agreement& led = *members_.at(leader).agreement;
     if (led.ledger().committed() != led.ledger().log().last()) return false;
     if (!led.ledger().membership().settled_by(led.ledger().committed())) return false;
@@ -193,7 +193,7 @@ bool AgreementWorld::all_settled() const {
 
 std::vector<MemberId> AgreementWorld::unsettled() const {
     const MemberId leader = coordinator();
-    if (leader == nobody) return running();
+    if (leader == no_member_id) return running();
     const ClusterState& led = members_.at(leader).agreement->state();
     const std::vector<MemberId> voting = expected_votes(led, Counting::joined_only);
     std::vector<MemberId> found;
@@ -312,7 +312,7 @@ void AgreementWorld::step(MemberId id, const Event& event) {
 /// As the daemon does: whoever is invited shows the secret that it was given.
 void AgreementWorld::show_oneself(MemberId id) {
     Member& member = members_.at(id);
-    if (member.agreement == nullptr || member.agreement->coordinator() == nobody) return;
+    if (member.agreement == nullptr || member.agreement->coordinator() == no_member_id) return;
     const AgreedMember* self = member.agreement->state().member(id);
     if (self == nullptr || self->standing == AgreedMember::Standing::joined) return;
     if (member.shown && !answers_.contains(*member.shown)) return;
@@ -429,7 +429,7 @@ void AgreementWorld::note_condemnations(const Applied& applied) {
     if (const auto* condemned = std::get_if<Condemned>(&applied.entry.body))
         condemned_[condemned->member] = {.index = applied.index,
                                          .incarnation = condemned->incarnation,
-                                         .witnesses = {},
+                                         .testifiers = {},
                                          .person = {}};
     if (const auto* acquitted = std::get_if<Acquitted>(&applied.entry.body))
         condemned_.erase(acquitted->member);
@@ -527,12 +527,12 @@ std::vector<MemberId> AgreementWorld::running() const {
 }
 
 MemberId AgreementWorld::coordinator() const {
-    MemberId found = nobody;
+    MemberId found = no_member_id;
     ledger::Term newest;
     for (const auto& [id, member] : members_) {
         if (member.agreement == nullptr || !member.agreement->coordinates()) continue;
         const ledger::Term term = member.agreement->ledger().term();
-        if (found == nobody || term > newest) {
+        if (found == no_member_id || term > newest) {
             found = id;
             newest = term;
         }
@@ -544,7 +544,7 @@ MemberId AgreementWorld::follower() const {
     for (const MemberId id : running()) {
         if (id != coordinator()) return id;
     }
-    return nobody;
+    return no_member_id;
 }
 
 }  // namespace inquest::test

@@ -68,7 +68,7 @@ class AgreementWorld {
     /// A device has answered to it. Pre: it runs.
     void reply(MemberId member, const agreement::FenceResult& reply) { step(member, reply); }
     /// Its guard has looked at its hypervisor. Pre: it runs.
-    void see(MemberId member, const placement::HypervisorSeen& seen) { step(member, seen); }
+    void see(MemberId member, const placement::HypervisorStatus& seen) { step(member, seen); }
     /// What a core says that has missed these for long: those voters testify that run.
     Proposals missed(const std::vector<MemberId>& members) const;
     /// Hands bytes over as if they had just come.

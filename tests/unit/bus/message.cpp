@@ -152,8 +152,8 @@ TEST_CASE("any bytes are answered") {
         CHECK(std::equal(header.begin(), header.end(), bytes.begin()));
         CHECK(read->body.size() + header_bytes == bytes.size());
     }
-    CHECK(sender_of({}) == nobody);
-    CHECK(receiver_of(Bytes(header_bytes)) == nobody);
+    CHECK(sender_of({}) == no_member_id);
+    CHECK(receiver_of(Bytes(header_bytes)) == no_member_id);
 }
 
 TEST_CASE("the links' timers follow from the cluster's") {

@@ -42,7 +42,7 @@ TEST_CASE("compat 0995000: a member's ledger opens, with all that was agreed") {
     REQUIRE(state.vms.list.size() == 2);
     for (const GuardedVm& vm : state.vms.list) {
         CHECK((vm.settings.definition.has_text() && vm.settings.disks.empty()));
-        CHECK(vm.owner.has_value() == (vm.wanted == Wanted::running));
+        CHECK(vm.owner.has_value() == (vm.target_role == TargetRole::running));
         CHECK(vm.drift == VmDrift{});
     }
     // Members of the first release read the snapshots of this one until all are upgraded.

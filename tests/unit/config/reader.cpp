@@ -236,7 +236,7 @@ TEST_SUITE("config reader") {
         REQUIRE(config);
         CHECK(config->warnings.empty());
         CHECK(config->cluster.hash == read({node_toml, cluster_toml})->cluster.hash);
-        CHECK(config->self == nobody);
+        CHECK(config->self == no_member_id);
         CHECK(config->endpoints.size() == 6);
         REQUIRE(config->interfaces.size() == 2);
         CHECK(config->interfaces[0].name.empty());

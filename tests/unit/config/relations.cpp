@@ -212,7 +212,7 @@ TEST_SUITE("config relations") {
             {"two nodes of one id",
              [](auto& c) { c.members[2].id = MemberId(1); },
              {"error node.3.id"}},
-            {"nobody's id", [](auto& c) { c.members[2].id = nobody; }, {"error node.3.id"}},
+            {"nobody's id", [](auto& c) { c.members[2].id = no_member_id; }, {"error node.3.id"}},
             {"two paths of one name",
              [](auto& c) { c.paths[1].name = "lan-a"; },
              {"error path.2.name"}},

@@ -210,13 +210,13 @@ TEST_CASE("a node that is invited already is invited anew, under its number") {
                                     .addresses = {{"lan-a", "192.0.2.2"}}};
     const auto asked = entry_for(change, state, {});
     REQUIRE(asked.has_value());
-    const auto* anew = std::get_if<InvitedAnew>(&asked->body);
-    REQUIRE(anew != nullptr);
+    const auto* reinvited = std::get_if<Reinvited>(&asked->body);
+    REQUIRE(reinvited != nullptr);
     REQUIRE(asked->secret.has_value());
-    CHECK(anew->member == MemberId(2));
-    CHECK(anew->invitation == wire::digest(*asked->secret));
-    CHECK((anew->role == Role::witness && anew->may_vote == Vote::no));
-    CHECK(anew->addresses.size() == 1);
+    CHECK(reinvited->member == MemberId(2));
+    CHECK(reinvited->invitation == wire::digest(*asked->secret));
+    CHECK((reinvited->role == Role::witness && reinvited->may_vote == Vote::no));
+    CHECK(reinvited->addresses.size() == 1);
 
     state.members.back().standing = AgreedMember::Standing::joined;
     const auto taken = entry_for(change, state, {});

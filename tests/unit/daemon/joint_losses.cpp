@@ -29,7 +29,7 @@ class Teller {
 
     /// "ab 3/4": so often together, out of so many times.
     std::string found() {
-        losses_.tend(now_ + 10s);
+        losses_.tick(now_ + 10s);
         std::string text;
         for (const JointLosses::Pair& pair : losses_.meaningful())
             text += fmt::format("{}{}{} {}/{}", text.empty() ? "" : ", ", letter(pair.one),
@@ -44,7 +44,7 @@ class Teller {
     void tell_one(const std::string& word) {
         if (word.size() == 2 && word[0] == '-') return losses_.broke(path(word[1]), now_);
         const MemberId peer(static_cast<std::uint16_t>(word[1] - '0'));
-        if (word[0] == '!') return losses_.began_anew(peer, now_);
+        if (word[0] == '!') return losses_.started_over(peer, now_);
         if (word[0] == '+') return losses_.heard(peer, path(word[2]), now_);
         if (word[0] == '-') return losses_.lost(peer, path(word[2]), now_);
         losses_.unseen(peer, path(word[2]), now_);

@@ -91,9 +91,9 @@ TEST_CASE("path history: the seventh change is told, in words that say what foll
     CHECK_FALSE(story.heed(*told).has_value());
 
     story.pass(5min - 2s);
-    CHECK(story.history.tend(story.clocks()).empty());
+    CHECK(story.history.tick(story.clocks()).empty());
     story.pass(1s);
-    const auto calm = story.history.tend(story.clocks());
+    const auto calm = story.history.tick(story.clocks());
     REQUIRE(calm.size() == 1);
     CHECK(calm[0].reason == "lan-a to n2 is stable again, and up; changes suppressed: 1");
     CHECK(is_alert(calm[0]));
@@ -128,7 +128,7 @@ TEST_CASE("path history: which alerts wait") {
     CHECK(holds("n3", "partitioned"));
     for (const char* word : {"lost", "isolated", "held", "fenced"}) CHECK_FALSE(holds("n3", word));
     story.pass(5min);
-    story.history.tend(story.clocks());
+    story.history.tick(story.clocks());
     story.flap("n3", "lan-a");
     CHECK_FALSE(holds("n3", "partitioned"));
 }
@@ -138,7 +138,7 @@ TEST_CASE("path history: names become paths and peers, and strangers are left ou
     const auto both = [&](const char* to) {
         for (const char* path : {"lan-a", "lan-b"}) story.path("n2", path, to);
         story.pass(1min);
-        story.history.tend(story.clocks());
+        story.history.tick(story.clocks());
     };
     story.path("n2", "lan-c", "fresh");
     story.path("nobody", "lan-a", "silent");

@@ -196,7 +196,7 @@ TEST_SUITE("daemon: recovering") {
             {"a boot has begun", [](auto& c) { c.incarnation = Incarnation(2); }, "booted"},
             {"another machine's boot", [](auto& c) { c.boot_tag = 1; }, "booted"},
             {"a term has begun", [](auto& c) { c.term = ledger::Term(4); }, "has changed"},
-            {"a vote was given", [](auto& c) { c.vote = nobody; }, "has changed"},
+            {"a vote was given", [](auto& c) { c.vote = no_member_id; }, "has changed"},
             {"an entry was followed", [](auto& c) { c.last = ledger::Index(17); }, "has changed"},
             {"another generation", [](auto& c) { c.generation = 3; }, "another generation"},
             {"the one of now", [](auto& c) { c.generation = 1; }, "another generation"},

@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using wire::AgentOutcome;
-using wire::LookFirst;
+using wire::CheckFirst;
 using How = ProcessEnd::How;
 
 ProcessEnd code(int number, std::string output = "") {
@@ -32,7 +32,7 @@ std::string told(const Step& step) {
 std::string why(const Step& step) { return std::get<Conclude>(step).why; }
 
 /// Each end answers the step before; `{}` is the end of a pause. Returns all steps.
-std::string course(LookFirst look, const std::vector<std::optional<ProcessEnd>>& ends) {
+std::string course(CheckFirst look, const std::vector<std::optional<ProcessEnd>>& ends) {
     OffPlan plan(look);
     std::string steps = told(plan.begin(60s));
     for (const auto& end : ends)
@@ -43,12 +43,12 @@ std::string course(LookFirst look, const std::vector<std::optional<ProcessEnd>>&
 TEST_CASE("a power-off, step by step") {
     struct Row {
         const char* why;
-        LookFirst look;
+        CheckFirst look;
         std::vector<std::optional<ProcessEnd>> ends;
         std::string expect;
     };
-    constexpr LookFirst no = LookFirst::no;
-    constexpr LookFirst yes = LookFirst::yes;
+    constexpr CheckFirst no = CheckFirst::no;
+    constexpr CheckFirst yes = CheckFirst::yes;
     const std::optional<ProcessEnd> paused;
     const Row rows[] = {
         {"as it should be", no, {code(0), off()}, "off status off"},
@@ -122,7 +122,7 @@ TEST_CASE("a node is let back to its storage, step by step") {
 }
 
 TEST_CASE("the pauses grow, and a status has a third of what is left") {
-    OffPlan plan(LookFirst::no);
+    OffPlan plan(CheckFirst::no);
     CHECK(std::get<RunAgent>(plan.begin(60s)).limit == 60s);
     CHECK(std::get<RunAgent>(plan.heard(code(0), 30s)).limit == 10s);
     CHECK(std::get<Pause>(plan.heard(on(), 29s)).length == pause_min);
@@ -137,7 +137,7 @@ TEST_CASE("the pauses grow, and a status has a third of what is left") {
 }
 
 TEST_CASE("when the time is up, the reason is what was seen last") {
-    OffPlan plan(LookFirst::no);
+    OffPlan plan(CheckFirst::no);
     plan.begin(10s);
     SUBCASE("before any status") {
         CHECK(why(plan.heard(code(0), 0s)) ==

@@ -1,5 +1,5 @@
 // What an administrator asks for about a guarded VM, as the sentence that comes next.
-#include "heartbeat/guests/asked_vms.hpp"
+#include "heartbeat/guests/vm_requests.hpp"
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
@@ -49,7 +49,7 @@ TEST_CASE("asked guests: a VM is guarded sentence by sentence") {
     CHECK(settings.allowed == std::vector<MemberId>{id(1), id(3)});
     CHECK((settings.priority == 7 && settings.memory_mib == 2048 && settings.vcpus == 2));
     CHECK(settings.probes == change.probes);
-    CHECK(told.vm(1).wanted == Wanted::stopped);
+    CHECK(told.vm(1).target_role == TargetRole::stopped);
     wire::CandidateFound running = domain(2, "/srv/b");
     running.running = true;
     guard_all(told, change_of(2), running);
@@ -77,7 +77,7 @@ TEST_CASE("asked guests: what cannot be guarded is said before anything is asked
         {"it runs on another node, which may know better",
          [](VmsTold& told, auto&, wire::CandidateFound& found) {
              guard_all(told, change_of(1), found);
-             told.accept(VmWanted{uuid(1), Wanted::running});
+             told.accept(VmTargetSet{uuid(1), TargetRole::running});
              told.accept(given(1, 2));
          },
          "belongs to n2"},
@@ -104,7 +104,7 @@ TEST_CASE("asked guests: its owner may let a running VM go, others a stopped one
     const wire::VmUnguardChange change{"vm1"};
     const auto said = [&] { return entry_for(change, told.told.state, n1); };
     REQUIRE(said().has_value());
-    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), nobody});
+    CHECK(std::get<VmUnguarded>(said()->body) == VmUnguarded{uuid(1), no_member_id});
     told.accept(given(1, 2));
     CHECK_FALSE(said().has_value());
     told.accept(released(1, 2));
@@ -131,11 +131,12 @@ TEST_CASE("asked guests: what is wanted, and where") {
     VmsTold told;
     told.accept(guarded(1));
     const auto said = [&](const char* vm, const char* node) {
-        return entry_for(wire::VmWantChange{vm, Wanted::running, node}, told.told.state);
+        return entry_for(wire::VmTargetChange{vm, TargetRole::running, node}, told.told.state);
     };
     REQUIRE(said("vm1", "n2").has_value());
-    CHECK(std::get<VmWanted>(said("vm1", "n2")->body) == VmWanted{uuid(1), Wanted::running, id(2)});
-    CHECK(std::get<VmWanted>(said("vm1", "")->body).at == nobody);
+    CHECK(std::get<VmTargetSet>(said("vm1", "n2")->body) ==
+          VmTargetSet{uuid(1), TargetRole::running, id(2)});
+    CHECK(std::get<VmTargetSet>(said("vm1", "")->body).at == no_member_id);
     CHECK_FALSE(said("vm1", "n9").has_value());
     CHECK_FALSE(said("vm9", "").has_value());
 }
@@ -176,7 +177,7 @@ TEST_CASE("asked guests: a start leaves a move alone, and a cancel ends it") {
     raise_level(told.told);
     told.accept(guarded(1));
     told.accept(given(1, 3));
-    const auto want = [&](const wire::VmWantChange& change) {
+    const auto want = [&](const wire::VmTargetChange& change) {
         return told.tell(entry_for(change, told.told.state).value().body);
     };
     CHECK(want({.vm = "vm1", .node = "n2", .is_live_only = true}) == "accepted");

@@ -45,25 +45,25 @@ TEST_CASE("duties: what a VM is to this boot") {
         {"it shall be stopped",
          [](VmsTold& told) {
              told.accept(given(1, 1));
-             told.accept(VmWanted{uuid(1), Wanted::stopped});
+             told.accept(VmTargetSet{uuid(1), TargetRole::stopped});
          },
          n1, "stop"},
         {"it is wanted elsewhere",
          [](VmsTold& told) {
              told.accept(given(1, 1));
-             told.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+             told.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
          },
          n1, "leave"},
         {"it is wanted here, and not given up yet",
          [](VmsTold& told) {
              told.accept(given(1, 2));
-             told.accept(VmWanted{uuid(1), Wanted::running, id(1)});
+             told.accept(VmTargetSet{uuid(1), TargetRole::running, id(1)});
          },
          n1, "arrive"},
         {"that member has died since: it runs on here",
          [](VmsTold& told) {
              told.accept(given(1, 1));
-             told.accept(VmWanted{uuid(1), Wanted::running, id(3)});
+             told.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
              condemn(told.told);
          },
          n1, "run"},
@@ -213,11 +213,11 @@ TEST_CASE("duties: the daemon ends a cancelled move that a guard of 0.3 cannot e
     VmsTold told = with_one();
     told.told.accept(LevelSet{3, "0.4"});
     told.accept(given(1, 1));
-    told.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    told.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     wire::GuardStatus presence;
     presence.vms = {seen(wire::VmState::running)};
     CHECK(move_ends_of_old_guard(told.vms(), presence).empty());
-    told.accept(VmWanted{uuid(1), Wanted::running});
+    told.accept(VmTargetSet{uuid(1), TargetRole::running});
     const auto ends = move_ends_of_old_guard(told.vms(), presence);
     REQUIRE(ends.size() == 1);
     CHECK(failed_move_of(told.vms(), ends[0], n1).has_value());

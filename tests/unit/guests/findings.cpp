@@ -18,9 +18,9 @@ VmsTold with_vms(int count) {
     return told;
 }
 
-std::string said_of(const wire::Fitness& fitness, const VmsTold& told) {
+std::string said_of(const wire::Preflight& preflight, const VmsTold& told) {
     std::string text;
-    for (const HostFinding& finding : host_findings(fitness, told.told.state, id(1)))
+    for (const HostFinding& finding : host_findings(preflight, told.told.state, id(1)))
         text += finding.what + "\n";
     return text;
 }
@@ -69,10 +69,11 @@ TEST_CASE("every fault has a sentence and a remedy") {
     for (std::size_t i = 0; i < wire::vm_faults; ++i) {
         CAPTURE(i);
         // These two are states of a healthy node, which only placement reads.
-        if (static_cast<What>(i) == What::resting || static_cast<What>(i) == What::needs_restart)
+        if (static_cast<What>(i) == What::backing_off ||
+            static_cast<What>(i) == What::needs_restart)
             continue;
-        const wire::Fitness fitness{{{static_cast<What>(i), "it; mend it", uuid(1)}}};
-        const auto findings = host_findings(fitness, told.told.state, id(1));
+        const wire::Preflight preflight{{{static_cast<What>(i), "it; mend it", uuid(1)}}};
+        const auto findings = host_findings(preflight, told.told.state, id(1));
         REQUIRE(findings.size() == 1);
         CHECK(findings[0].what.starts_with("vm1"));
         CHECK_FALSE(findings[0].remedy.empty());

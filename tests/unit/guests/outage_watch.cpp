@@ -82,7 +82,7 @@ TEST_CASE("outage: reported once beyond the bound, and once at its end") {
         CHECK(scene.pass(1min, State::running) == Texts{"vm1 is running again after 13m19s"});
     }
     SUBCASE("a command stops it") {
-        scene.told.accept(VmWanted{uuid(1), Wanted::stopped});
+        scene.told.accept(VmTargetSet{uuid(1), TargetRole::stopped});
         CHECK(scene.pass(10min, State::absent) ==
               Texts{"vm1 was stopped or unguarded by a command after 12m19s"});
     }
@@ -131,7 +131,7 @@ TEST_CASE("outage: a VM that is given up is reported at once") {
           Texts{"vm1 stays down: it has failed more than 3 times, and waits for `inquest vm start "
                 "vm1`"});
     CHECK(scene.pass(10min, State::gone).empty());
-    scene.told.accept(VmWanted{uuid(1), Wanted::running});
+    scene.told.accept(VmTargetSet{uuid(1), TargetRole::running});
     CHECK(scene.pass(1s, State::running) == Texts{"vm1 is running again after 10m09s"});
 }
 

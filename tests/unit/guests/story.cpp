@@ -66,7 +66,7 @@ TEST_CASE("guest story: one word and one reason") {
     const Row rows[] = {
         {"nobody wants it",
          [](Scene& scene) {
-             scene.told.accept(VmWanted{uuid(1), Wanted::stopped});
+             scene.told.accept(VmTargetSet{uuid(1), TargetRole::stopped});
          },
          "stopped", ""},
         {"it is about to be given", [](Scene&) {}, "starting", "about to start"},

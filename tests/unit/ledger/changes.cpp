@@ -15,15 +15,15 @@ using Kind = Change::Kind;
 /// A cluster with a leader that has committed in its term.
 LedgerWorld led(const LedgerWorld::Options& options) {
     LedgerWorld world(options);
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     world.run(500ms);
     return world;
 }
 
 bool change(LedgerWorld& world, Kind kind, MemberId server) {
     for (int attempt = 0; attempt < 20; ++attempt) {
-        if (world.leader() == nobody) world.run(500ms);
-        if (world.leader() == nobody) continue;
+        if (world.leader() == no_member_id) world.run(500ms);
+        if (world.leader() == no_member_id) continue;
         const std::uint64_t proposal = world.propose(world.leader(), {kind, server});
         world.run(500ms);
         if (world.fate(proposal)->outcome == Proposed::Outcome::accepted) return true;
@@ -211,7 +211,7 @@ TEST_CASE("ledger: a leader that is removed sees it through, then goes") {
     REQUIRE(change(world, Kind::remove, old));
     CHECK(world.ledger(old).role() == Role::follower);
     CHECK(world.ledger(old).next_deadline() == never);
-    REQUIRE(world.run_until(3s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(3s, [&] { return world.leader() != no_member_id; }));
     CHECK(world.leader() != old);
 }
 
@@ -245,7 +245,8 @@ TEST_CASE("ledger: a configuration that is truncated is forgotten, compacted or 
     const std::uint64_t lost = world.propose(old, {Kind::add_learner, member(9)});
     CHECK(world.fate(lost)->outcome == Proposed::Outcome::accepted);
     CHECK(contains(world.ledger(old).membership().now.learners, member(9)));
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody && world.leader() != old; }));
+    REQUIRE(world.run_until(
+        5s, [&] { return world.leader() != no_member_id && world.leader() != old; }));
     world.heal();
     world.run(2s);
     CHECK(world.ledger(old).membership().now.learners.empty());

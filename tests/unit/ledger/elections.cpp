@@ -183,7 +183,7 @@ TEST_CASE("ledger: any event at any time is answered") {
 
 TEST_CASE("ledger: a leader in a minority steps down, and its clients are told what is lost") {
     LedgerWorld world({.seed = 3});
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     const MemberId old = world.leader();
     const Term term = world.ledger(old).term();
     world.isolate(old);
@@ -192,7 +192,7 @@ TEST_CASE("ledger: a leader in a minority steps down, and its clients are told w
     CHECK(world.ledger(old).role() != Role::leader);
     const std::uint64_t refused = world.propose(old);
     CHECK(world.fate(refused)->reason == Refused::not_leader);
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     world.propose(world.leader());
     CHECK(world.fate(lost)->outcome == Proposed::Outcome::accepted);
     world.heal();
@@ -204,7 +204,7 @@ TEST_CASE("ledger: a leader in a minority steps down, and its clients are told w
 
 TEST_CASE("ledger: one who was cut off and comes back deposes nobody") {
     LedgerWorld world({.servers = 5, .first_voters = 5, .seed = 4});
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     world.run(1s);
     const MemberId leader = world.leader();
     const Term term = world.ledger(leader).term();
@@ -221,7 +221,7 @@ TEST_CASE("ledger: one who was cut off and comes back deposes nobody") {
 TEST_CASE(
     "ledger: one that hears the others but is not heard deposes nobody, nor one it cannot hear") {
     LedgerWorld world({.servers = 3, .seed = 5});
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     world.run(1s);
     const MemberId leader = world.leader();
     const Term term = world.ledger(leader).term();
@@ -236,10 +236,10 @@ TEST_CASE("ledger: a leader is replaced within three election timeouts, nearly a
     int late = 0;
     for (std::uint64_t seed = 1; seed <= 40; ++seed) {
         LedgerWorld world({.servers = 3, .seed = seed});
-        REQUIRE(world.run_until(10s, [&] { return world.leader() != nobody; }));
+        REQUIRE(world.run_until(10s, [&] { return world.leader() != no_member_id; }));
         world.run(1s);
         world.crash(world.leader());
-        if (!world.run_until(2400ms, [&] { return world.leader() != nobody; })) ++late;
+        if (!world.run_until(2400ms, [&] { return world.leader() != no_member_id; })) ++late;
     }
     CHECK(late <= 2);
 }

@@ -177,7 +177,7 @@ TEST_CASE("ledger: a proposal is bounded, and so is what is not committed") {
 
 TEST_CASE("ledger: a follower that was gone for long is fed in bounded messages") {
     LedgerWorld world({.servers = 3, .seed = 6});
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     const MemberId leader = world.leader();
     const MemberId other = leader == member(1) ? member(2) : member(1);
     world.crash(other);

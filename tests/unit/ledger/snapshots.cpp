@@ -104,7 +104,7 @@ TEST_CASE("ledger: a snapshot has the members as of its index, not a later chang
 
 TEST_CASE("ledger: a follower catches up by snapshot while the writes go on") {
     LedgerWorld world({.servers = 3, .seed = 11, .settings = LedgerWorld::small_bounds()});
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     const MemberId leader = world.leader();
     const MemberId other = leader == member(1) ? member(2) : member(1);
     const auto write = [&](int moments) {
@@ -151,7 +151,7 @@ TEST_CASE("ledger: a snapshot is not replaced while it is sent to one who answer
 TEST_CASE("ledger: without snapshots the log is bounded by refusing") {
     LedgerWorld world({.servers = 3, .seed = 12, .settings = LedgerWorld::small_bounds()});
     world.answers_snapshots = false;
-    REQUIRE(world.run_until(5s, [&] { return world.leader() != nobody; }));
+    REQUIRE(world.run_until(5s, [&] { return world.leader() != no_member_id; }));
     const MemberId leader = world.leader();
     std::uint64_t last = 0;
     for (int i = 0; i < 300; ++i) {

@@ -33,7 +33,8 @@ class Trouble {
         if (chance(proposals_)) propose();
         if (chance(changes_)) change();
         if (per_mille(crashes_)) world_.crash(any());
-        if (per_mille(leader_crashes_) && world_.leader() != nobody) world_.crash(world_.leader());
+        if (per_mille(leader_crashes_) && world_.leader() != no_member_id)
+            world_.crash(world_.leader());
         if (chance(starts_)) world_.start(any());
         if (per_mille(cuts_)) cut();
         if (chance(1)) world_.heal();
@@ -51,7 +52,7 @@ class Trouble {
     }
     MemberId leader_or_any() {
         const MemberId leader = world_.leader();
-        return leader == nobody || chance(10) ? any() : leader;
+        return leader == no_member_id || chance(10) ? any() : leader;
     }
     void propose() {
         const MemberId server = leader_or_any();
@@ -92,7 +93,7 @@ class Trouble {
 /// Do all who take part hold, and know to be committed, what the leader does?
 bool agree(const LedgerWorld& world) {
     const MemberId leader = world.leader();
-    if (leader == nobody) return false;
+    if (leader == no_member_id) return false;
     const Ledger& ledger = world.ledger(leader);
     if (ledger.committed() != ledger.log().last()) return false;
     const Members& members = ledger.membership().now;

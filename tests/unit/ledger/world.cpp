@@ -282,10 +282,10 @@ void LedgerWorld::carry_out(MemberId, const Proposed& proposed) { fates_[propose
 // ---- What there is -----------------------------------------------------------------------------
 
 MemberId LedgerWorld::leader() const {
-    MemberId found = nobody;
+    MemberId found = no_member_id;
     for (const auto& [id, server] : servers_) {
         if (server.ledger == nullptr || server.ledger->role() != Role::leader) continue;
-        if (found == nobody || server.ledger->term() > ledger(found).term()) found = id;
+        if (found == no_member_id || server.ledger->term() > ledger(found).term()) found = id;
     }
     return found;
 }

@@ -94,18 +94,18 @@ TEST_CASE("placement: where one VM goes") {
          "vm1->n2"},
         {"where a person wants it",
          [](VmsTold& guests, auto&) {
-             guests.accept(VmWanted{uuid(1), Wanted::running, id(3)});
+             guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
          },
          "vm1->n3"},
         {"elsewhere, if that one has no memory",
          [](VmsTold& guests, auto& hosts) {
-             guests.accept(VmWanted{uuid(1), Wanted::running, id(3)});
+             guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
              hosts[2] = host(3, 0);
          },
          "vm1->n1"},
         {"it is to stay stopped",
          [](VmsTold& guests, auto&) {
-             guests.accept(VmWanted{uuid(1), Wanted::stopped});
+             guests.accept(VmTargetSet{uuid(1), TargetRole::stopped});
          },
          ""},
         {"the cluster only observes",
@@ -250,7 +250,7 @@ TEST_CASE("placement: what a member tells of its room") {
     guests.accept(given(1, 1));
     guests.accept(given(2, 1));
     guests.accept(given(3, 2));
-    HypervisorSeen seen{.ready = true, .memory = {8192, 3000}, .vcpus = 4};
+    HypervisorStatus seen{.ready = true, .memory = {8192, 3000}, .vcpus = 4};
     seen.running = {uuid(1), uuid(3), uuid(4)};
     const HostRoom room = room_of(guests.told.state, id(1), seen);
     CHECK(room.as_of == guests.told.state.index);
@@ -298,7 +298,7 @@ TEST_CASE("placement: only a missing thing is overridden, and only where no node
     CHECK(next_of(guests, {finds(1, Kind::missing, 8192), host(2, 1024)}) == "vm1->n2");
     CHECK(next_of(guests, {finds(1, Kind::missing)}) == "vm1->n1");
     CHECK(next_of(guests, {finds(1, Kind::missing, 1023)}) == "vm1 no-memory");
-    for (const Kind kind : {Kind::wrong_disk, Kind::no_answer, Kind::resting})
+    for (const Kind kind : {Kind::wrong_disk, Kind::no_answer, Kind::backing_off})
         CHECK(next_of(guests, {finds(1, kind)}) == "vm1 no-node");
     Host busy = host(2);
     busy.room.starting = starts_at_once_max;
@@ -310,14 +310,14 @@ TEST_CASE("placement: promised memory counts by the cluster's limit, unless a pe
     guests.add(1, 1);
     guests.accept(released(1, 1));
     Host full = host(2);
-    full.room.memory.promised_mib = 3500;
+    full.room.memory.committed_mib = 3500;
     CHECK(next_of(guests, {full}) == "vm1->n2");
     guests.told.accept(OvercommitSet{0});
     CHECK(next_of(guests, {full}) == "vm1 no-memory");
     guests.told.accept(OvercommitSet{10});
     CHECK(next_of(guests, {full}) == "vm1->n2");
     guests.told.accept(OvercommitSet{0});
-    guests.accept(VmWanted{uuid(1), Wanted::running});
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running});
     CHECK(next_of(guests, {full}) == "vm1->n2");
     CHECK(next_of(guests, {full, host(3, 1024)}) == "vm1->n3");
     full.room.memory.available_mib = 1023;
@@ -341,8 +341,8 @@ TEST_CASE("placement: a move reserves its place, and an earlier move keeps it") 
     guests.add(1, 1);
     guests.add(2, 1);
     guests.add(3);
-    guests.accept(VmWanted{uuid(2), Wanted::running, id(2)});
-    guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    guests.accept(VmTargetSet{uuid(2), TargetRole::running, id(2)});
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     const Hosts hosts{host(1, 0), host(2, 1024)};
     const Fit fit(guests.told.state, hosts);
     CHECK(fit.fits(guests.vm(2), id(2), Purpose::requested));
@@ -353,7 +353,7 @@ TEST_CASE("placement: a move reserves its place, and an earlier move keeps it") 
 TEST_CASE("placement: a copy that has arrived is never refused") {
     Level3 guests;
     guests.add(1, 1, "db");
-    guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     guests.add(2, 2, "db");
     guests.told.accept(MaintenanceSet{id(2), Maintenance::on});
     VmReleased release = released(1, 1);
@@ -376,7 +376,7 @@ TEST_CASE("placement: a drain knows groups, findings and restarts") {
     CHECK(plan_drain(guests.told.state, {source, host(2, 8192), host(3)}, id(1)) ==
           std::vector<Move>{{uuid(1), id(1), id(3), "no CA certificate"}});
     CHECK(plan_drain(guests.told.state, {source, host(2), finds(3, Finding::Kind::missing)},
-                     id(1)) == std::vector<Move>{{uuid(1), id(1), nobody, ""}});
+                     id(1)) == std::vector<Move>{{uuid(1), id(1), no_member_id, ""}});
 }
 
 }  // namespace inquest::test::plans_test

@@ -112,7 +112,7 @@ TEST_SUITE("rdma.talk") {
         CHECK_FALSE(decode_whereabouts(said));
         said[0] = std::byte{0};
         CHECK_FALSE(decode_hello(said));
-        CHECK_FALSE(decode_hello(encode(Hello{hello.cluster, nobody, 17})));
+        CHECK_FALSE(decode_hello(encode(Hello{hello.cluster, no_member_id, 17})));
         const Whereabouts there{0x123456789abc, 42, 4096};
         CHECK(decode_whereabouts(encode(there)) == there);
         CHECK_FALSE(decode_whereabouts(encode(hello)));

@@ -96,7 +96,7 @@ TEST_SUITE("store: database") {
                          {.number = 2, .appended = {empty}, .commit = ledger::Index(2)},
                          {.number = 3, .ballot = ballot(4, 0)}});
         CHECK(restored.term == ledger::Term(4));
-        CHECK(restored.vote == nobody);
+        CHECK(restored.vote == no_member_id);
         CHECK(restored.commit == ledger::Index(2));
         CHECK(restored.entries == std::vector{entry(1, 1), change, empty});
     }
@@ -195,7 +195,7 @@ TEST_SUITE("store: database") {
                 persist.appended.push_back(entry(i + j, 1, 200));
             }
             commit(database, persist);
-            REQUIRE(database.tend().has_value());
+            REQUIRE(database.tick().has_value());
             largest = std::max(largest, std::filesystem::file_size(folder.log()));
         }
         // At most 1,100 entries and two snapshots at a time, of 300 and 100,000 bytes.

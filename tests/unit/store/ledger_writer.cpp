@@ -31,7 +31,7 @@ Persist step(std::uint64_t number, std::uint64_t index, std::size_t size = 40) {
 /// Is it what `step` wrote, up to some entry, and nothing else?
 bool is_sound(const ledger::Restored& restored) {
     const std::uint64_t last = last_of(restored).value;
-    if (restored.term.value != last || restored.vote != (last > 0 ? MemberId(1) : nobody)) {
+    if (restored.term.value != last || restored.vote != (last > 0 ? MemberId(1) : no_member_id)) {
         return false;
     }
     for (const ledger::Entry& e : restored.entries) {
@@ -197,7 +197,7 @@ int fill_the_disk(const StoreFolder& folder) {
         ++index;
         if (database.space() == Space::low && low_since == 0) low_since = index;
         if (std::filesystem::file_size(reserve) == 0) ++without_reserve;
-        done = database.tend();
+        done = database.tick();
     }
     // It was low long before it failed, and then it fails for good.
     expect(!done && is_full(done.error()), "it ends because the disk is full");

@@ -66,8 +66,9 @@ struct Host {
         for (const Duration ends = clock + time; clock < ends;) {
             clock += 100ms;
             duty.domain = wire::definition_digest(agreed, {});
-            wire::DesiredState all{
-                .lease = {now().reading(), 5s}, .vms = {duty}, .follows = follows};
+            wire::DesiredState all{.lease = {now().reading(), 5s},
+                                   .vms = {duty},
+                                   .syncs_definitions = syncs_definitions};
             for (const wire::DiskQuestion& question : guard.status(now()).disk_report.questions) {
                 if (question.source.starts_with("file /srv/"))
                     all.peer_report.reached.push_back(question.key());
@@ -123,7 +124,7 @@ struct Host {
     ActionRequest started;
     int marks = 0;
     bool commits = true;
-    bool follows = true;
+    bool syncs_definitions = true;
 };
 
 TEST_CASE("following: a VM that nothing changes keeps its definition, and learns its disks") {
@@ -282,7 +283,7 @@ TEST_CASE("following: an edit of a stopped VM counts unless another node has run
 
 TEST_CASE("following: below level 1 a change is reported, and kept for starts on this node") {
     Host host;
-    host.follows = false;
+    host.syncs_definitions = false;
     host.seen.live = host.seen.defined = overlay;
     host.pass(1s);
     CHECK(host.remarks(Remark::not_agreed));

@@ -13,11 +13,11 @@ TEST_CASE("hook socket: a question carries the migration's epoch and ticket") {
         "</uuid><metadata><inquest:guarded xmlns:inquest=\"urn:inquest:guarded\"/>"
         "<inquest:handover xmlns:inquest=\"urn:inquest:handover\" epoch=\"12\" "
         "complete=\"no\"/></metadata>";
-    constexpr auto prepare = HookQuestion::Operation::prepare;
+    constexpr auto prepare = HookRequest::Operation::prepare;
     CHECK(parse_question(hook_question("prepare", xml, true)) ==
-          HookQuestion{prepare, web, true, false, 12});
+          HookRequest{prepare, web, true, false, 12});
     CHECK(parse_question(hook_question("prepare", with_ticket(xml, UINT64_MAX), true)) ==
-          HookQuestion{prepare, web, true, false, 12, UINT64_MAX});
+          HookRequest{prepare, web, true, false, 12, UINT64_MAX});
 }
 
 }  // namespace inquest::vmguard::hook_socket_test

@@ -49,9 +49,9 @@ TEST_CASE("host memory: a guest may still take what it has not touched") {
     const Tree host;
     const std::string gib = std::to_string((1 << 30) / ::sysconf(_SC_PAGESIZE));
     host.put("proc/71/statm", "2400000 " + gib + " 5000 1500 0 2200000 0");
-    CHECK(host_memory({{71, 8192}}, host.root).promised_mib == 7168);
+    CHECK(host_memory({{71, 8192}}, host.root).committed_mib == 7168);
     // QEMU's own memory in one guest pays for no other.
-    CHECK(host_memory({{71, 512}, {0, 2048}}, host.root).promised_mib == 2048);
+    CHECK(host_memory({{71, 512}, {0, 2048}}, host.root).committed_mib == 2048);
 }
 
 TEST_CASE("host memory: huge pages count by size, without the reserved ones") {

@@ -68,7 +68,7 @@ TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
     node.is = Is::off;
     node.settle(100);
     node.duty.vms.clear();
-    node.duty.hand_backs = {{web, 17, "web", "n2", ""}};
+    node.duty.unguardings = {{web, 17, "web", "n2", ""}};
     node.reconciler.receive(node.duty, node.now());
     node.settle(100);
     CHECK_FALSE(node.was(VmAction::undefine));
@@ -136,7 +136,7 @@ TEST_CASE("last writes: a target admits no migration beside them") {
     node.pending_writes = held;
     node.say(Goal::arrive, 4, 1h);
     node.settle();
-    using Operation = HookQuestion::Operation;
+    using Operation = HookRequest::Operation;
     node.reconciler.answer({Operation::migrate, web, true, false, 4, 7}, node.now());
     CHECK(node.reconciler.answer({Operation::prepare, web, true, false, 4, 7}, node.now())
               .value()

@@ -9,7 +9,7 @@ namespace {
 using End = ListedVm::End;
 using Fault = wire::VmFault::What;
 using Is = ListedVm::Is;
-using Operation = HookQuestion::Operation;
+using Operation = HookRequest::Operation;
 using Goal = wire::VmGoal;
 using What = VmFailure::What;
 
@@ -31,7 +31,7 @@ struct Owner : GuardWorld {
     }
     bool admits(Operation operation) { return !reconciler.answer({operation, web, true}, now()); }
     bool finds(Fault what) const {
-        return std::ranges::count(fitness.faults, what, &wire::VmFault::what) > 0;
+        return std::ranges::count(preflight.faults, what, &wire::VmFault::what) > 0;
     }
 };
 
@@ -133,10 +133,10 @@ TEST_CASE("no crash: a node rests after a start that lacked something, until tha
     CHECK(node.reports().back() == What::lacking);
     node.say(Goal::unowned, 4, 1h);
     node.wait(20s);
-    CHECK(node.finds(Fault::resting));
+    CHECK(node.finds(Fault::backing_off));
     node.faults->clear();
     node.wait(4s);
-    CHECK(node.fitness.faults.empty());
+    CHECK(node.preflight.faults.empty());
 }
 
 TEST_CASE("no crash: an examination that hangs is a finding, until a later one has answered") {
@@ -145,7 +145,7 @@ TEST_CASE("no crash: an examination that hangs is a finding, until a later one h
     node.wait(25s);
     CHECK(node.finds(Fault::no_answer));
     for (std::uint64_t number = 2; number < 5; ++number)
-        node.reconciler.examined(number, wire::Fitness{}, node.now());
+        node.reconciler.examined(number, wire::Preflight{}, node.now());
     node.wait(1s);
     CHECK_FALSE(node.finds(Fault::no_answer));
 }

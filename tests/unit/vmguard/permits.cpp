@@ -6,12 +6,12 @@
 namespace inquest::vmguard::permits_test {
 namespace {
 
-using Operation = HookQuestion::Operation;
+using Operation = HookRequest::Operation;
 using Goal = wire::VmGoal;
 
 bool admits(GuardWorld& node, Operation operation, std::uint64_t migration_epoch = 0,
             std::uint64_t ticket = 817) {
-    const HookQuestion question{operation, web, true, false, migration_epoch, ticket};
+    const HookRequest question{operation, web, true, false, migration_epoch, ticket};
     return !node.reconciler.answer(question, node.now());
 }
 

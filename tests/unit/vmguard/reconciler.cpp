@@ -283,8 +283,7 @@ TEST_CASE("a guest that comes in goes on only as its owner's last copy") {
         CAPTURE(row.why);
         GuardWorld world;
         world.say(Goal::arrive, 4, 1h);
-        for (const auto asked :
-             {HookQuestion::Operation::migrate, HookQuestion::Operation::prepare})
+        for (const auto asked : {HookRequest::Operation::migrate, HookRequest::Operation::prepare})
             CHECK_FALSE(world.reconciler.answer({asked, web, true, false, 4, 7}, world.now()));
         world.is = Is::paused;
         world.handover = row.handover;
@@ -471,7 +470,7 @@ TEST_CASE("a guest whose storage did not answer is told, and tried again") {
 
 TEST_CASE("before inquestd has spoken nobody is told to take a mark away") {
     GuardWorld world;
-    using Operation = HookQuestion::Operation;
+    using Operation = HookRequest::Operation;
     CHECK(world.reconciler.answer({Operation::prepare, mail, true}, world.now()) ==
           "inquestd has not said yet whose it is: try again in a moment");
     CHECK_FALSE(world.reconciler.answer({Operation::prepare, mail, false}, world.now()));
@@ -479,7 +478,7 @@ TEST_CASE("before inquestd has spoken nobody is told to take a mark away") {
 
 TEST_CASE("what was guarded before the boot is refused until inquestd says whose it is") {
     GuardWorld world;
-    using Operation = HookQuestion::Operation;
+    using Operation = HookRequest::Operation;
     for (const Operation operation : {Operation::prepare, Operation::migrate, Operation::restore})
         CHECK(world.reconciler.answer({operation, mail, false, true}, world.now()));
     world.say(Goal::foreign, 4);
@@ -490,10 +489,10 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
     GuardWorld world;
     world.holds = true;
     world.say(Goal::foreign, 4);
-    using Operation = HookQuestion::Operation;
+    using Operation = HookRequest::Operation;
     struct Row {
         const char* why;
-        HookQuestion question;
+        HookRequest question;
         std::optional<std::string> answer;
     };
     const Row rows[] = {

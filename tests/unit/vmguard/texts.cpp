@@ -181,11 +181,11 @@ TEST_CASE("the hook asks only where a second guest could begin") {
 TEST_CASE("the hook's question is understood") {
     const std::string xml = *startable(domain(""), *parse_uuid(web));
     CHECK(parse_question(hook_question("prepare", xml, true)) ==
-          HookQuestion{HookQuestion::Operation::prepare, *parse_uuid(web), true});
+          HookRequest{HookRequest::Operation::prepare, *parse_uuid(web), true});
     CHECK(parse_question(hook_question("migrate", domain(""), false)) ==
-          HookQuestion{HookQuestion::Operation::migrate, *parse_uuid(web), false});
+          HookRequest{HookRequest::Operation::migrate, *parse_uuid(web), false});
     CHECK(parse_question(hook_question("prepare", domain(""), true)) ==
-          HookQuestion{HookQuestion::Operation::prepare, *parse_uuid(web), false, true});
+          HookRequest{HookRequest::Operation::prepare, *parse_uuid(web), false, true});
     CHECK_FALSE(is_listed("<domain/>", web + "\n"));
     for (const std::string& none :
          {hook_question("prepare", "", false), "migrate " + web + " marked 4x",

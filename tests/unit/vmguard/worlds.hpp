@@ -83,8 +83,8 @@ class GuardWorld {
             if (!write_check_hangs) reconciler.checked_writes(check.first, pending_writes, now());
         }
         if (tasks.examination && faults)
-            reconciler.examined(tasks.examination->number, wire::Fitness{*faults}, now());
-        if (tasks.fitness) fitness = *tasks.fitness;
+            reconciler.examined(tasks.examination->number, wire::Preflight{*faults}, now());
+        if (tasks.preflight) preflight = *tasks.preflight;
         for (const ActionRequest& order : tasks.requests) {
             last = order;
             done.push_back(order.action);
@@ -153,7 +153,7 @@ class GuardWorld {
     std::function<void(wire::DesiredVm&)> adjust;
     /// What an examination finds; nothing: it hangs.
     std::optional<std::vector<wire::VmFault>> faults = std::vector<wire::VmFault>();
-    wire::Fitness fitness;
+    wire::Preflight preflight;
     std::optional<std::string> pending_writes;  ///< what a check finds
     bool write_check_hangs = false;
     int write_checks = 0;

@@ -441,7 +441,7 @@ TEST_CASE("a beat is sound only if it has a form") {
     // clang-format off
     const Row rows[] = {
         {"as it is", true, [](Beat&) {}},
-        {"no sender", false, [](Beat& beat) { beat.sender = nobody; }},
+        {"no sender", false, [](Beat& beat) { beat.sender = no_member_id; }},
         {"relayed by itself", false, [](Beat& beat) { beat.via = beat.sender; }},
         {"no path at all", false, [](Beat& beat) { beat.paths = 0; }},
         {"a path behind the last", false, [](Beat& beat) { beat.path = PathId{3}; }},

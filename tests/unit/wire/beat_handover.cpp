@@ -63,7 +63,7 @@ TEST_CASE("a testament of which no beat could be made is refused") {
         std::function<void(BeatHandoverMessage&)> change;
     };
     const Row rows[] = {
-        {"nobody left it", [](BeatHandoverMessage& left) { left.will.self = nobody; }},
+        {"nobody left it", [](BeatHandoverMessage& left) { left.will.self = no_member_id; }},
         {"of no boot", [](BeatHandoverMessage& left) { left.will.incarnation = {}; }},
         {"of no run", [](BeatHandoverMessage& left) { left.will.session = {}; }},
         {"without paths", [](BeatHandoverMessage& left) { left.will.paths = 0; }},
@@ -74,7 +74,8 @@ TEST_CASE("a testament of which no beat could be made is refused") {
         {"it is its own peer",
          [](BeatHandoverMessage& left) { left.will.peers.push_back(MemberId(3)); }},
         {"a peer twice", [](BeatHandoverMessage& left) { left.will.peers.push_back(MemberId(2)); }},
-        {"nobody is a peer", [](BeatHandoverMessage& left) { left.will.peers.push_back(nobody); }},
+        {"nobody is a peer",
+         [](BeatHandoverMessage& left) { left.will.peers.push_back(no_member_id); }},
         {"faster than beats can be",
          [](BeatHandoverMessage& left) { left.will.beat_interval = 1ms; }},
         {"of no length", [](BeatHandoverMessage& left) { left.will.restart_grace = 0ms; }},

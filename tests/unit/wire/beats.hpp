@@ -107,7 +107,7 @@ class BeatMaker {
         beat.paths = static_cast<std::uint8_t>(1 + number(paths_max));
         beat.path = PathId{static_cast<std::uint8_t>(number(beat.paths))};
         beat.sender = any_member();
-        beat.via = number(2) == 0 ? nobody : other_than(beat.sender);
+        beat.via = number(2) == 0 ? no_member_id : other_than(beat.sender);
         beat.incarnation = Incarnation{not_zero()};
         beat.session = Session{not_zero()};
         beat.sequence = Sequence{random_.next()};

@@ -85,10 +85,10 @@ TEST_CASE("a change is the same on both sides") {
          R"({"group":"","kind":"vm-guard","nodes":[],"on_isolation":"auto","priority":0,)"
          R"("probes":[],"restarts":3,"vm":"web","window_ns":3600000000000})"},
         {"a VM less", VmUnguardChange{"web"}, R"({"kind":"vm-unguard","vm":"web"})"},
-        {"a VM that is wanted on a node", VmWantChange{"web", Wanted::running, "n2"},
+        {"a VM that is wanted on a node", VmTargetChange{"web", TargetRole::running, "n2"},
          R"({"kind":"vm-want","node":"n2","running":true,"vm":"web"})"},
         {"a live move of a VM with a space in its name",
-         VmWantChange{.vm = "Windows 10", .node = "n2", .is_live_only = true},
+         VmTargetChange{.vm = "Windows 10", .node = "n2", .is_live_only = true},
          R"({"kind":"vm-want","live_only":true,"node":"n2","running":true,"vm":"Windows 10"})"},
         {"options alone",
          VmGuardChange{.vm = "web", .on_shutdown = OnShutdown::stay_off, .migration_timeout = 0s,
@@ -97,7 +97,7 @@ TEST_CASE("a change is the same on both sides") {
          R"("nodes":[],"on_isolation":"auto","on_shutdown":"stay-off","priority":0,)"
          R"("probes":[],"restarts":3,"vm":"web","window_ns":3600000000000})"},
         {"overcommit", OvercommitChange{50}, R"({"kind":"overcommit","percent":50})"},
-        {"one that is not wanted", VmWantChange{"web", Wanted::stopped, ""},
+        {"one that is not wanted", VmTargetChange{"web", TargetRole::stopped, ""},
          R"({"kind":"vm-want","node":"","running":false,"vm":"web"})"},
     };
     // clang-format on

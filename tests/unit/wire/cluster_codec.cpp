@@ -31,10 +31,10 @@ AgreedMember largest_member(int number) {
     return member;
 }
 
-Electorate all_witnesses() {
-    Electorate witnesses;
-    for (int i = 0; i < static_cast<int>(voters_max); ++i) witnesses.push_back(id(60'000 + i));
-    return witnesses;
+Electorate all_testifiers() {
+    Electorate testifiers;
+    for (int i = 0; i < static_cast<int>(voters_max); ++i) testifiers.push_back(id(60'000 + i));
+    return testifiers;
 }
 
 /// Another kind for each number.
@@ -71,7 +71,7 @@ FencePlan largest_plan() {
 }
 
 FenceAttempt largest_attempt() {
-    FenceAttempt attempt{.index = 99, .level = 3, .tasks = {}, .wall_seconds = -3};
+    FenceAttempt attempt{.index = 99, .fence_level = 3, .tasks = {}, .wall_seconds = -3};
     for (std::size_t i = 0; i < fence_parts_max; ++i)
         attempt.tasks.push_back({.part = {FencePart::Kind::device, "bmc"},
                                  .proves = FenceProof::storage,
@@ -111,7 +111,7 @@ GuardedVms guarded_vms() {
         vm.uuid = {static_cast<std::byte>(i)};
         vm.name = "vm" + std::to_string(i);
         vm.settings = largest_settings();
-        vm.wanted = Wanted::running;
+        vm.target_role = TargetRole::running;
         vm.at = id(i);
         vm.epoch = 7;
         if (i > 1) vm.owner = VmOwner{id(i), Incarnation(4), 5, 6};
@@ -148,9 +148,9 @@ std::vector<ClusterEntry> one_of_each() {
     add(ArmedSet{Armed::yes});
     add(MaintenanceSet{id(5), Maintenance::on});
     add(IncarnationBegun{id(6), Incarnation(7), 8});
-    add(InvitedAnew{id(7), Role::witness, Vote::no, secret_of(8), largest_member(7).addresses});
+    add(Reinvited{id(7), Role::witness, Vote::no, secret_of(8), largest_member(7).addresses});
     add(Recovered{5, id(8), key(4), std::string(name_bytes_max, 'r'), -6});
-    add(Condemned{id(9), Incarnation(10), Hold::too_many, Duration(11), all_witnesses(), -7,
+    add(Condemned{id(9), Incarnation(10), Hold::too_many, Duration(11), all_testifiers(), -7,
                   std::string(name_bytes_max, 'o')});
     add(Acquitted{id(10), std::uint64_t{1} << 40});
     add(ConfirmedOff{id(11), std::uint64_t{1} << 41, std::string(name_bytes_max, 'p')});
@@ -176,8 +176,8 @@ std::vector<ClusterEntry> one_of_each() {
     add(VmGuarded{vm, std::string(name_bytes_max, 'v'), largest_settings(),
                   VmGuarded::Running{id(22), Incarnation(23)}});
     add(VmUnguarded{vm, id(24)});
-    add(VmWanted{vm, Wanted::running, id(25)});
-    add(VmGiven{vm, id(26), Incarnation(27), std::uint64_t{1} << 50});
+    add(VmTargetSet{vm, TargetRole::running, id(25)});
+    add(VmAssigned{vm, id(26), Incarnation(27), std::uint64_t{1} << 50});
     add(VmReleased{vm, id(28), Incarnation(29), std::uint64_t{1} << 51});
     add(VmFailed{vm, id(30), Incarnation(31), std::uint64_t{1} << 52, VmFailure::What::crashed,
                  -10});
@@ -191,14 +191,14 @@ std::vector<ClusterEntry> one_of_each() {
     with_disks.disks = most_disks();
     add(VmGuarded{vm, std::string(name_bytes_max, 'v'), with_disks,
                   VmGuarded::Running{id(22), Incarnation(23)}});
-    add(VmWanted{vm, Wanted::running, id(25), true});
+    add(VmTargetSet{vm, TargetRole::running, id(25), true});
     add(LevelSet{level_read, std::string(release_bytes_max, '1')});
-    add(VmFollowed{vm, id(32), Incarnation(33), std::uint64_t{1} << 53, 2048, 2,
-                   VmDefinition::named(5, 6), most_disks()});
+    add(VmRedefined{vm, id(32), Incarnation(33), std::uint64_t{1} << 53, 2048, 2,
+                    VmDefinition::named(5, 6), most_disks()});
     add(VmDrifted{vm, id(34), Incarnation(35), std::uint64_t{1} << 54, VmDrift::What::unreachable,
                   std::string(drift_bytes_max, 'd')});
     add(AddressSet{id(36), {path_id(15), "2001:db8::36"}});
-    add(Condemned{.member = id(37), .witnesses = all_witnesses(), .cause = Cause::power_off});
+    add(Condemned{.member = id(37), .testifiers = all_testifiers(), .cause = Cause::power_off});
     add(FenceBegun{id(38), 1, 2, 3, {id(39)}, 4, Duration(5)});
     add(VmReleased{vm, id(40), Incarnation(41), 6, std::string(last_stop_bytes_max, 'h')});
     add(VmFailed{vm, id(42), Incarnation(43), 7, VmFailure::What::shut_down, 8});
@@ -216,20 +216,20 @@ std::vector<ClusterEntry> one_of_each() {
     add(OrderEnded{id(46), 10, Duration(11)});
     add(HoldSet{id(52), 14, Hold::storm});
     add(EnforcementSet{id(53), Incarnation(54), 15, Enforcement::off});
-    add(PowerSeen{id(58), Incarnation(59), {.name = "bmc", .agent = "fence_ipmilan"}, true});
+    add(PowerReported{id(58), Incarnation(59), {.name = "bmc", .agent = "fence_ipmilan"}, true});
     add(MaintenanceSet{id(55), Maintenance::on, true});
     add(Condemned{.member = id(56), .person = "p", .is_confirmed_off = true});
-    add(FenceBegun{.member = id(57), .seen_off = true});
+    add(FenceBegun{.member = id(57), .reported_off = true});
     add(Acquitted{id(47), 12, Duration(13)});
     add(FencePlanSet{id(48), {.any_outlet_suffices = true}});
     add(VmGuarded{vm, "v", largest_settings(), std::nullopt, VmDefinition::named(7, 8)});
-    add(VmFollowed{.uuid = vm, .annex = VmDefinition::named(7, 8)});
-    add(VmWanted{.uuid = vm, .from = id(49)});
+    add(VmRedefined{.uuid = vm, .annex = VmDefinition::named(7, 8)});
+    add(VmTargetSet{.uuid = vm, .from = id(49)});
     add(VmUnguarded{vm, id(50), id(51)});
-    add(VmHandedBack{vm, 14, id(52)});
+    add(VmUnguardDone{vm, 14, id(52)});
     add(VmMoveFailed{vm, id(60), Incarnation(61), 16, 17, FailedMove::Cause::needs_restart, "no"});
     add(OvercommitSet{50});
-    add(VmWanted{.uuid = vm, .at = id(62), .is_live_only = true});
+    add(VmTargetSet{.uuid = vm, .at = id(62), .is_live_only = true});
     add(VmReleased{.uuid = vm, .migrated_to = id(63), .is_paused = true});
     return all;
 }
@@ -254,7 +254,7 @@ ClusterState full_state() {
                                              .incarnation = state.members.back().incarnation,
                                              .hold = Hold::too_many,
                                              .silence = Duration(5),
-                                             .witnesses = all_witnesses(),
+                                             .testifiers = all_testifiers(),
                                              .wall_seconds = -9,
                                              .receipt = static_cast<Receipt>(number % receipts),
                                              .person = std::string(name_bytes_max, 'p'),
@@ -305,7 +305,7 @@ ClusterState state_of_level_3() {
     for (AgreedMember& member : state.members) {
         member.unfencings.assign(open_unfencings_max, {"san", {5, fence_timeout_max}});
         member.loss_index = 6;
-        member.said_on = {"bmc", "pdu"};
+        member.reported_on = {"bmc", "pdu"};
         member.fence.any_outlet_suffices = true;
         member.condemnation->abandoned = OpenOrder{7, Duration(8)};
         member.condemnation->attempt->tasks[0].races_unfencing = true;
@@ -364,7 +364,7 @@ TEST_CASE("cluster codec: every sentence there and back") {
         try_truncations(bytes, wire::decode_entry);
         kinds.insert(said.body.index());
     }
-    CHECK(kinds.size() == std::variant_size_v<Sentence>);
+    CHECK(kinds.size() == std::variant_size_v<EntryVariant>);
 }
 
 TEST_CASE("cluster codec: more than 32 members have a form from level 2 on") {
@@ -463,7 +463,7 @@ TEST_CASE("cluster codec: what is longer, or out of its words, has no form") {
     CHECK_FALSE(wire::decode_entry(bytes).has_value());
     CHECK(wire::level_of_entry(bytes) == Level{level_read + 1});
     bytes[0] = std::byte{wire::entry_version};
-    bytes[1] = static_cast<std::byte>(std::variant_size_v<Sentence>);
+    bytes[1] = static_cast<std::byte>(std::variant_size_v<EntryVariant>);
     CHECK_FALSE(wire::decode_entry(bytes).has_value());
 }
 
@@ -481,7 +481,7 @@ TEST_CASE("cluster codec: a state that no rules can have made is refused") {
          false},
         {"two members of one id", [](auto& s) { s.members[1].id = s.members[0].id; }, false},
         {"members in another order", [](auto& s) { std::swap(s.members[0], s.members[1]); }, false},
-        {"nobody as a member", [](auto& s) { s.members[0].id = nobody; }, false},
+        {"nobody as a member", [](auto& s) { s.members[0].id = no_member_id; }, false},
         {"the newest id", [](auto& s) { s.newest_id = id(3); }, true},
         {"an id above the newest", [](auto& s) { s.newest_id = id(2); }, false},
         {"a path that is not there", [](auto& s) { s.paths.pop_back(); }, false},
@@ -517,7 +517,7 @@ TEST_CASE("cluster codec: damaged bytes are refused, or have one form") {
     const std::vector<ClusterEntry> entries = one_of_each();
     ClusterState agreed = cluster_of(4).state;
     agreed.members[2].self_fencing = SelfFencing{watchdog(1), Duration(5)};
-    agreed.members[3].condemnation = {.index = 7, .witnesses = all_witnesses(), .person = "p"};
+    agreed.members[3].condemnation = {.index = 7, .testifiers = all_testifiers(), .person = "p"};
     const Bytes state = wire::encode(agreed);
     Random random(1);
     int taken = 0;

@@ -252,8 +252,8 @@ TEST_SUITE("wire.disk_word") {
     TEST_CASE("what no member can have said is not written") {
         const Keyring keyring = test_keyring();
         Block block;
-        CHECK_FALSE(encode({nobody, MemberId(3), Incarnation(4), 77}, keyring, block));
-        CHECK_FALSE(encode({MemberId(1), nobody, Incarnation(4), 77}, keyring, block));
+        CHECK_FALSE(encode({no_member_id, MemberId(3), Incarnation(4), 77}, keyring, block));
+        CHECK_FALSE(encode({MemberId(1), no_member_id, Incarnation(4), 77}, keyring, block));
         CHECK_FALSE(encode({MemberId(3), MemberId(3), Incarnation(4), 77}, keyring, block));
         CHECK_FALSE(encode({MemberId(1), MemberId(3), Incarnation(0), 77}, keyring, block));
         CHECK_FALSE(encode({MemberId(1), MemberId(3), Incarnation(4), 0}, keyring, block));

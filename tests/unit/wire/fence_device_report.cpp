@@ -51,7 +51,7 @@ TEST_CASE("fence sight: what is cut, longer or absurd is none") {
                   {"of the future", sight()},
                   {"so for less than it is known", sight()}};
     rows[0].sight.device.clear();
-    rows[1].sight.target = nobody;
+    rows[1].sight.target = no_member_id;
     rows[2].sight.age = -1s;
     rows[3].sight.held = 1s;
     for (const Row& row : rows) {

@@ -45,9 +45,9 @@ TEST_CASE("an order to inquest-fenced is the same on both sides") {
         std::string text;
     };
     const Row rows[] = {
-        {"somebody else may have begun", FenceOff{AgentJobId(7), bmc_call(), LookFirst::yes},
+        {"somebody else may have begun", FenceOff{AgentJobId(7), bmc_call(), CheckFirst::yes},
          off_text()},
-        {"nobody has", FenceOff{AgentJobId(7), bmc_call(), LookFirst::no},
+        {"nobody has", FenceOff{AgentJobId(7), bmc_call(), CheckFirst::no},
          with(off_text(), "true", "false")},
         {"let it in", FenceOn{AgentJobId(11), bmc_call()},
          R"({"device":)" + device_text +

@@ -104,9 +104,9 @@ TEST_CASE("what the guard tells inquestd is the same on both sides") {
         {"a VM has changed",
          DefinitionProposal{
              uuid(1), 4, 9, VmDrift::What::changing, "vda", "</>", 16, 1, {{1, 2, true}}}},
-        {"all could run here", Fitness{}},
+        {"all could run here", Preflight{}},
         {"as much as hinders them",
-         Fitness{std::vector<VmFault>(
+         Preflight{std::vector<VmFault>(
              reported_faults_max,
              {VmFault::What::stays_crashed, std::string(vm_fault_bytes_max, 'f'), uuid(3)})}},
         {"there is none", CandidateFound{.name = "web", .problems = {"no domain has that name"}}},
@@ -177,10 +177,10 @@ TEST_CASE("whatever a hypervisor says, inquestd can read it") {
     CHECK(heard.failures.size() == reported_failures_max);
 
     const VmFault endless{VmFault::What::no_machine, std::string(5000, 'x'), uuid(1)};
-    const Fitness many{std::vector<VmFault>(reported_faults_max + 1, endless)};
+    const Preflight many{std::vector<VmFault>(reported_faults_max + 1, endless)};
     const auto unfit = decode_guard_report(encode(GuardReport(many)));
     REQUIRE(unfit.has_value());
-    CHECK(std::get<Fitness>(*unfit).faults.size() == reported_faults_max);
+    CHECK(std::get<Preflight>(*unfit).faults.size() == reported_faults_max);
 }
 
 TEST_CASE("a lease ends by whichever clock says so first") {

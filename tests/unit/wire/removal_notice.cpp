@@ -53,8 +53,8 @@ TEST_CASE("what no member can have said is not written") {
         RemovalNotice dismissal;
     };
     const Row rows[] = {
-        {"nobody says it", {nobody, MemberId(4), 42}},
-        {"nobody was removed", {MemberId(1), nobody, 42}},
+        {"nobody says it", {no_member_id, MemberId(4), 42}},
+        {"nobody was removed", {MemberId(1), no_member_id, 42}},
         {"nobody says it of itself", {MemberId(4), MemberId(4), 42}},
         {"no entry did it", {MemberId(1), MemberId(4), 0}},
     };

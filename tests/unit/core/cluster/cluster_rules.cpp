@@ -207,7 +207,7 @@ TEST_CASE("cluster rules: an invitation that nobody has used is made anew, and t
     const auto again = [](auto change) {
         AgreedMember member = newcomer(4);
         member.invitation = secret_of(9);
-        return anew(changed(member, change));
+        return reinvited(changed(member, change));
     };
     const auto nothing = [](auto&) {};
     check_rows(
@@ -244,7 +244,7 @@ TEST_CASE("cluster rules: so many members and no more, and no id comes back") {
     told.accept(Invited{last});
     told.accept(Removed{last.id, key(203)});
     CHECK(told.tell(Invited{newcomer(101)}) == Refusal::no_room);
-    last.id = nobody;
+    last.id = no_member_id;
     CHECK(told.tell(Invited{last}) == Refusal::no_room);
 }
 
@@ -561,7 +561,7 @@ TEST_CASE("sentences: what an entry says, in the words of before it") {
          "lease 30s, restart_grace 3s, watchdog 10s, margin 500ms, "
          "pulse_limit 1s"},
         {Invited{newcomer(4)}, "invited n4 as member 4"},
-        {anew(newcomer(3)), "invited n3 again"},
+        {reinvited(newcomer(3)), "invited n3 again"},
         {Joined{id(2), {}}, "n2 joined"},
         {VoteSet{id(2), Vote::yes}, "n2 became a voter"},
         {VoteSet{id(2), Vote::no}, "n2 is no longer a voter"},

@@ -42,7 +42,7 @@ inline AgreedMember newcomer(int number) {
 }
 
 /// The same member, invited once more on these settings.
-inline InvitedAnew anew(const AgreedMember& member) {
+inline Reinvited reinvited(const AgreedMember& member) {
     return {.member = member.id,
             .role = member.role,
             .may_vote = member.may_vote,
@@ -80,12 +80,12 @@ inline ClusterEntry asked(ClusterEntry::Body body) {
     if (const auto* heard = std::get_if<FenceResultRecorded>(&said.body)) said.asked_by = heard->by;
     if (const auto* gone = std::get_if<VmReleased>(&said.body)) said.asked_by = gone->member;
     if (const auto* failed = std::get_if<VmFailed>(&said.body)) said.asked_by = failed->member;
-    if (const auto* as_it_is = std::get_if<VmFollowed>(&said.body))
+    if (const auto* as_it_is = std::get_if<VmRedefined>(&said.body))
         said.asked_by = as_it_is->member;
     if (const auto* drifted = std::get_if<VmDrifted>(&said.body)) said.asked_by = drifted->member;
     if (const auto* begun = std::get_if<UnfencingBegun>(&said.body)) said.asked_by = begun->member;
     if (const auto* ended = std::get_if<OrderEnded>(&said.body)) said.asked_by = ended->member;
-    if (const auto* back = std::get_if<VmHandedBack>(&said.body)) said.asked_by = back->member;
+    if (const auto* back = std::get_if<VmUnguardDone>(&said.body)) said.asked_by = back->member;
     if (const auto* set = std::get_if<EnforcementSet>(&said.body)) said.asked_by = set->member;
     return said;
 }

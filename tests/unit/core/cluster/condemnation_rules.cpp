@@ -20,7 +20,7 @@ Told armed_cluster(int count) {
     return told;
 }
 
-Electorate witnesses(std::initializer_list<int> numbers) {
+Electorate testifiers(std::initializer_list<int> numbers) {
     Electorate all;
     for (const int number : numbers) all.push_back(id(number));
     return all;
@@ -30,7 +30,7 @@ Condemned condemned(int member, std::initializer_list<int> by) {
     return {.member = id(member),
             .incarnation = Incarnation(4),
             .silence = 3s,
-            .witnesses = witnesses(by),
+            .testifiers = testifiers(by),
             .wall_seconds = 1000};
 }
 
@@ -102,7 +102,7 @@ TEST_CASE("condemnation rules: everything that follows names the condemnation") 
     const std::uint64_t index = standing(told, 3)->index;
     CHECK(index == told.state.index);
     CHECK(standing(told, 3)->silence == 3s);
-    CHECK(standing(told, 3)->witnesses == witnesses({1, 2}));
+    CHECK(standing(told, 3)->testifiers == testifiers({1, 2}));
     CHECK(standing(told, 3)->wall_seconds == 1000);
     CHECK(word(told.tell(Acquitted{id(3), index - 1})) == "no-condemnation");
     CHECK(word(told.tell(Acquitted{id(2), index})) == "no-condemnation");

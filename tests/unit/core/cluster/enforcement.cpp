@@ -37,15 +37,15 @@ struct Disarmed : VmsTold {
 
 TEST_CASE("enforcement: an entry counts only for the arm or disarm that it names") {
     Disarmed cluster;
-    const EnforcementSet waiver = cluster.report(Enforcement::unsure);
+    const EnforcementSet waiver = cluster.report(Enforcement::unknown);
     CHECK(word(cluster.told.tell(entry(waiver))) == "malformed");
     CHECK(cluster.tell(cluster.report(Enforcement::on)) == "malformed");
-    CHECK(cluster.tell(cluster.report(Enforcement::unsure, 3, 3)) == "old-incarnation");
+    CHECK(cluster.tell(cluster.report(Enforcement::unknown, 3, 3)) == "old-incarnation");
     cluster.accept(waiver);
     cluster.accept(cluster.report(Enforcement::off));
     CHECK(cluster.tell(waiver) == "already");
     cluster.accept(ArmedSet{Armed::yes});
-    CHECK(cluster.enforcement() == Enforcement::unsure);
+    CHECK(cluster.enforcement() == Enforcement::unknown);
     const EnforcementSet late = cluster.report(Enforcement::on);
     cluster.accept(ArmedSet{Armed::no});
     cluster.accept(ArmedSet{Armed::yes});
@@ -64,7 +64,7 @@ TEST_CASE("enforcement: without it neither the watchdog nor a cut frees a VM") {
     hands.push_back(id(1));
     const auto next =
         next_fence(cluster.told.state, *cluster.told.state.member(id(3)), {hands}, {});
-    CHECK((next && next->level == 1));
+    CHECK((next && next->fence_level == 1));
     cluster.accept(begin(cluster.told, 0, {id(1)}));
     cluster.accept(answer(cluster.told, 0, id(1)));
     CHECK(cluster.owned());
@@ -78,7 +78,7 @@ TEST_CASE("enforcement: a disarmed cluster places a released VM, and recovers no
     cluster.accept(released(1, 3));
     cluster.accept(IncarnationBegun{id(2), Incarnation(5), 50U});
     CHECK(cluster.tell(given(1, 2, 2, 5)) == "no-terms");
-    cluster.accept(cluster.report(Enforcement::unsure, 2, 5));
+    cluster.accept(cluster.report(Enforcement::unknown, 2, 5));
     cluster.accept(given(1, 2, 2, 5));
     cluster.accept(IncarnationBegun{id(2), Incarnation(6), 60U});
     CHECK(cluster.told.state.member(id(2))->enforcement == Enforcement::on);

@@ -22,7 +22,7 @@ FenceExecutors hands(std::initializer_list<int> numbers) {
 std::string next(const Told& told, const FenceExecutors& fit, const FenceWaits& waits = {}) {
     const auto begun = next_fence(told.state, *told.state.member(id(3)), {fit}, waits);
     if (!begun) return "nothing";
-    std::string text = "level " + std::to_string(begun->level) + " by";
+    std::string text = "level " + std::to_string(begun->fence_level) + " by";
     for (const MemberId by : begun->by) text += " n" + std::to_string(by.value);
     CHECK(begun->number == condemnation(told).attempts + 1);
     return text;

@@ -47,8 +47,10 @@ TEST_CASE("fence rules: when an attempt is begun") {
              said.by = {id(1), id(2)};
          },
          "not-fit"},
-        {"a level that is not there", [](Told&, FenceBegun& said) { said.level = 2; }, "malformed"},
-        {"a level without a device", [](Told&, FenceBegun& said) { said.level = 1; }, "not-fit"},
+        {"a level that is not there", [](Told&, FenceBegun& said) { said.fence_level = 2; },
+         "malformed"},
+        {"a level without a device", [](Told&, FenceBegun& said) { said.fence_level = 1; },
+         "not-fit"},
         {"not the next attempt", [](Told&, FenceBegun& said) { said.number = 2; }, "no-attempt"},
         {"the cluster observes by now",
          [](Told& told, FenceBegun&) { told.accept(ArmedSet{Armed::no}); }, "not-armed"},

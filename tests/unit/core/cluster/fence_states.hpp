@@ -45,14 +45,14 @@ inline Told fenced_cluster(int count = 3) {
 }
 
 inline void condemn(Told& told, int member = 3, Hold hold = Hold::none) {
-    Electorate witnesses;
+    Electorate testifiers;
     for (int number = 1; number <= 5 && told.state.member(id(number)) != nullptr; ++number)
-        if (number != member) witnesses.push_back(id(number));
+        if (number != member) testifiers.push_back(id(number));
     told.accept(Condemned{.member = id(member),
                           .incarnation = Incarnation(4),
                           .hold = hold,
                           .silence = 3s,
-                          .witnesses = witnesses,
+                          .testifiers = testifiers,
                           .wall_seconds = 1000});
 }
 
@@ -75,7 +75,7 @@ inline FenceBegun begin(const Told& told, int level, std::vector<MemberId> by, i
     return {.member = id(member),
             .condemnation = condemnation(told, member).index,
             .number = static_cast<std::uint16_t>(condemnation(told, member).attempts + 1),
-            .level = static_cast<std::uint8_t>(level),
+            .fence_level = static_cast<std::uint8_t>(level),
             .by = std::move(by),
             .wall_seconds = 1010};
 }

@@ -22,11 +22,13 @@ struct Owner : VmsTold {
         return next_fence(told.state, *told.state.member(id(3)), means, {.ended = 1h});
     }
     std::string_view tell_silence() {
-        Electorate witnesses;
-        witnesses.push_back(id(1));
-        witnesses.push_back(id(2));
-        return tell(Condemned{
-            .member = id(3), .incarnation = Incarnation(4), .silence = 3s, .witnesses = witnesses});
+        Electorate testifiers;
+        testifiers.push_back(id(1));
+        testifiers.push_back(id(2));
+        return tell(Condemned{.member = id(3),
+                              .incarnation = Incarnation(4),
+                              .silence = 3s,
+                              .testifiers = testifiers});
     }
     FenceExecutors hands;
 };
@@ -36,14 +38,14 @@ struct Owner : VmsTold {
 TEST_CASE("holds: only the level that reports the node off passes, and it is not counted") {
     Owner cluster;
     condemn(cluster.told, 3, Hold::too_many);
-    CHECK(placement::describe(cluster.told.state, {uuid(1), placement::VmBlocker::not_proven})
+    CHECK(placement::describe(cluster.told.state, {uuid(1), placement::VmBlocker::owner_not_fenced})
               .ends_with("`inquest release n3` ends the hold"));
     CHECK_FALSE(cluster.next({cluster.hands}));
     FenceBegun cut = begin(cluster.told, 0, {id(1)});
-    cut.seen_off = true;
+    cut.reported_off = true;
     CHECK(cluster.tell(cut) == "malformed");
-    const auto off = cluster.next({.executors = cluster.hands, .level_off = 1});
-    REQUIRE((off && off->level == 1 && off->seen_off));
+    const auto off = cluster.next({.executors = cluster.hands, .fence_level_off = 1});
+    REQUIRE((off && off->fence_level == 1 && off->reported_off));
     cluster.accept(*off);
     CHECK(cluster.told.state.fences.empty());
     cluster.accept(answer(cluster.told, 0, id(1), FenceStatus::failed));
@@ -100,7 +102,7 @@ TEST_CASE("holds: each member gets its turn at each level, a good probe first") 
     std::string turns;
     for (int attempt = 0; attempt < 4; ++attempt) {
         const FenceBegun begun = cluster.next({cluster.hands, probes}).value();
-        turns += std::to_string(begun.level) + ":" + std::to_string(begun.by[0].value) + " ";
+        turns += std::to_string(begun.fence_level) + ":" + std::to_string(begun.by[0].value) + " ";
         cluster.accept(begun);
         cluster.accept(answer(cluster.told, 0, begun.by[0], FenceStatus::failed));
     }

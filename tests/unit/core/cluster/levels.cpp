@@ -95,7 +95,7 @@ TEST_CASE("levels: only an owner is condemned for its lease, from level 1 on") {
     VmsTold guests;
     Condemned deaf{.member = id(3), .incarnation = Incarnation(4), .silence = 40s};
     deaf.cause = Cause::no_lease;
-    for (const int witness : {1, 2}) deaf.witnesses.push_back(id(witness));
+    for (const int witness : {1, 2}) deaf.testifiers.push_back(id(witness));
     CHECK(guests.tell(deaf) == "old-level");
     raise_level(guests.told);
     CHECK(guests.tell(deaf) == "not-owner");
@@ -192,7 +192,7 @@ TEST_CASE("storage cuts: free no VM that has gone on to other disks, also not on
     guests.accept(VmDrifted{uuid(1), id(3), Incarnation(4), 1, VmDrift::What::unreachable, "vda"});
     cut_off(guests);
     CHECK(guests.owned(1));
-    CHECK(guests.tell(VmWanted{uuid(1), Wanted::running, nobody, true}) == "owned");
+    CHECK(guests.tell(VmTargetSet{uuid(1), TargetRole::running, no_member_id, true}) == "owned");
 }
 
 TEST_CASE("storage cuts: the next level follows while the node owns VMs that are not covered") {
@@ -292,7 +292,7 @@ TEST_CASE("guarded VMs: one written disk belongs to one of them") {
 
 namespace {
 
-VmFollowed as_it_runs(const VmsTold& guests, const std::string& xml, std::uint64_t disk = 5) {
+VmRedefined as_it_runs(const VmsTold& guests, const std::string& xml, std::uint64_t disk = 5) {
     const VmOwner owner = *guests.vm(1).owner;
     return {.uuid = uuid(1),
             .member = owner.member,
@@ -304,11 +304,11 @@ VmFollowed as_it_runs(const VmsTold& guests, const std::string& xml, std::uint64
             .disks = {{disk, 1, false}}};
 }
 
-std::string_view follow(VmsTold& guests, const VmFollowed& said) {
-    auto next = next_to_follow(guests.vms(), said);
+std::string_view follow(VmsTold& guests, const VmRedefined& said) {
+    auto next = next_to_redefine(guests.vms(), said);
     while (const auto* part = std::get_if<DefinitionPart>(&next)) {
         guests.told.accept(*part);
-        next = next_to_follow(guests.vms(), said);
+        next = next_to_redefine(guests.vms(), said);
     }
     return guests.tell(ClusterEntry::Body(said));
 }
@@ -320,7 +320,7 @@ TEST_CASE("guarded VMs: the definition follows the owner of this very epoch") {
     raise_level(guests.told);
     run_on(guests, 1, {"rbd:vms"});
     run_on(guests, 2, {"rbd:vms"});
-    VmFollowed said = as_it_runs(guests, "<domain>overlay</domain>");
+    VmRedefined said = as_it_runs(guests, "<domain>overlay</domain>");
     SUBCASE("taken over") {
         CHECK(follow(guests, said) == "accepted");
         CHECK(guests.vm(1).settings.definition.text() == "<domain>overlay</domain>");
@@ -352,7 +352,7 @@ TEST_CASE("guarded VMs: one that others cannot follow starts there alone, or on 
     CHECK(guests.tell(given(1, 1, 2)) == "drifted");
     SUBCASE("where its disks are") { CHECK(guests.tell(given(1, 3, 2)) == "accepted"); }
     SUBCASE("a person wants it from what was agreed") {
-        guests.accept(VmWanted{uuid(1), Wanted::running, nobody, true});
+        guests.accept(VmTargetSet{uuid(1), TargetRole::running, no_member_id, true});
         CHECK(guests.tell(given(1, 1, 2)) == "accepted");
     }
     SUBCASE("a new priority is no such word") {

@@ -28,16 +28,16 @@ struct Owned : VmsTold {
 
 TEST_CASE("moves: only the owner ends a move, since the target may hold the only copy") {
     Owned cluster;
-    cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     const VmMoveFailed first = cluster.move_failed();
-    CHECK(cluster.tell(VmWanted{uuid(1), Wanted::running, id(3)}) == "moving");
-    cluster.accept(VmWanted{uuid(1), Wanted::running});
+    CHECK(cluster.tell(VmTargetSet{uuid(1), TargetRole::running, id(3)}) == "moving");
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running});
     CHECK(cluster.vm(1).move.is_cancelled);
     CHECK(cluster.vm(1).at == id(2));
     CHECK(cluster.tell_as_owner(first) == "accepted");
-    CHECK(cluster.vm(1).at == nobody);
+    CHECK(cluster.vm(1).at == no_member_id);
     CHECK(cluster.vm(1).failed_move == FailedMove{id(2), FailedMove::Cause::error, "no"});
-    cluster.accept(VmWanted{uuid(1), Wanted::running, id(3)});
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
     CHECK_FALSE(cluster.vm(1).failed_move);
     CHECK_MESSAGE(cluster.tell_as_owner(first) == "already", "a late report ends no later move");
     condemn(cluster.told);
@@ -47,17 +47,17 @@ TEST_CASE("moves: only the owner ends a move, since the target may hold the only
 TEST_CASE("moves: from level 3 on the target of a move is not removed") {
     for (const Level level : {Level{2}, Level{3}}) {
         Owned cluster(level);
-        cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+        cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
         CHECK(cluster.tell(Removed{id(2), key(9)}) == (level == 3 ? "moving" : "accepted"));
     }
 }
 
 TEST_CASE("moves: below level 3 a wish replaces a move at once") {
     Owned cluster(2);
-    cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
-    cluster.accept(VmWanted{uuid(1), Wanted::running, id(3)});
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(3)});
     CHECK(cluster.vm(1).move == VmMove{});
-    CHECK(cluster.tell(VmWanted{.uuid = uuid(1), .at = id(2), .is_live_only = true}) ==
+    CHECK(cluster.tell(VmTargetSet{.uuid = uuid(1), .at = id(2), .is_live_only = true}) ==
           "old-level");
 }
 
@@ -71,7 +71,7 @@ TEST_CASE("restarts: a missing thing and a person's action use none, and push no
             cluster.accept(failed(1, 1, second, what));
     }
     CHECK(failures_lately(cluster.vm(1)) == 3);
-    CHECK(cluster.vm(1).wanted == Wanted::running);
+    CHECK(cluster.vm(1).target_role == TargetRole::running);
     cluster.accept(failed(1, 1, 20, What::crashed));
     CHECK(has_given_up(cluster.vm(1)));
 
@@ -92,9 +92,9 @@ TEST_CASE(
     CHECK(migration_timeout(cluster.vm(1).settings) == 90s);
     CHECK(migration_timeout(vm_settings()) == 330s);
     cluster.accept(failed(1, 1, 1, What::crashed));
-    CHECK(cluster.vm(1).wanted == Wanted::running);
+    CHECK(cluster.vm(1).target_role == TargetRole::running);
     cluster.accept(failed(1, 1, 2, What::shut_down));
-    CHECK(cluster.vm(1).wanted == Wanted::stopped);
+    CHECK(cluster.vm(1).target_role == TargetRole::stopped);
 }
 
 TEST_CASE("names: from level 3 on a VM can be renamed, and have 255 bytes") {

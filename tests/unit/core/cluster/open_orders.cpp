@@ -112,7 +112,7 @@ TEST_CASE("open orders: a new boot gets no VM while an earlier \"off\" may land"
     cluster.accept(IncarnationBegun{id(3), Incarnation(5), 0xb007});
     const std::uint64_t boot = cluster.told.state.index;
     const UnfencingBegun unfencing{id(3), Incarnation(5), "san", boot};
-    CHECK(cluster.tell(VmWanted{uuid(2), Wanted::running, id(3)}) == "being-fenced");
+    CHECK(cluster.tell(VmTargetSet{uuid(2), TargetRole::running, id(3)}) == "being-fenced");
     CHECK(cluster.tell(unfencing) == "being-fenced");
     CHECK(cluster.tell(OrderEnded{id(3), boot, 67s}) == "too-soon");
     cluster.accept(OrderEnded{id(3), boot, 68s});

@@ -11,7 +11,7 @@ namespace {
 
 using Refusal = EntryRefusal;
 
-InvitedAnew anew(int number) {
+Reinvited reinvited(int number) {
     return {.member = id(number),
             .role = Role::witness,
             .may_vote = Vote::yes,
@@ -40,7 +40,7 @@ TEST_CASE("cluster rules: whoever has not joined is invited anew, under its old 
     struct Row {
         const char* why;
         int member;
-        std::function<void(InvitedAnew&)> change;
+        std::function<void(Reinvited&)> change;
         Refusal expect;
     };
     const Row rows[] = {
@@ -67,7 +67,7 @@ TEST_CASE("cluster rules: whoever has not joined is invited anew, under its old 
     for (const Row& row : rows) {
         CAPTURE(row.why);
         Told told = with_one_invited();
-        InvitedAnew said = anew(row.member);
+        Reinvited said = reinvited(row.member);
         row.change(said);
         const ClusterState before = told.state;
         CHECK(word(told.tell(said)) == word(row.expect));
@@ -86,10 +86,10 @@ TEST_CASE("cluster rules: whoever has not joined is invited anew, under its old 
 
 TEST_CASE("cluster rules: an older secret opens nothing once a newer one was given out") {
     Told told = with_one_invited();
-    told.accept(anew(4));
+    told.accept(reinvited(4));
     CHECK(told.tell(Joined{id(4), secret_of(4)}) == Refusal::wrong_invitation);
     told.accept(Joined{id(4), secret_of(104)});
-    CHECK(told.tell(anew(4)) == Refusal::joined_already);
+    CHECK(told.tell(reinvited(4)) == Refusal::joined_already);
 }
 
 TEST_CASE("cluster rules: a recovery leaves one member, a key that nobody else has, and a record") {
@@ -197,7 +197,7 @@ TEST_CASE("cluster rules: so many recoveries are remembered, the newest of them"
 
 TEST_CASE("cluster rules: what they say to people") {
     const ClusterState state = with_one_invited().state;
-    CHECK(sentence(entry(anew(4)), state) == "invited n4 again");
+    CHECK(sentence(entry(reinvited(4)), state) == "invited n4 again");
     CHECK(sentence(entry(recovered(2)), state) ==
           "began generation 2 with n2 alone, confirmed by root");
 }

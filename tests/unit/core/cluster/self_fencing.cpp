@@ -36,7 +36,7 @@ SelfFencingSet said_of(const Told& told, const Watchdog& watchdog = card) {
 
 void condemn_third(Told& told, Hold hold = Hold::none) {
     Condemned said{.member = id(3), .incarnation = boot, .hold = hold, .silence = 3s};
-    for (const int witness : {1, 2}) said.witnesses.push_back(id(witness));
+    for (const int witness : {1, 2}) said.testifiers.push_back(id(witness));
     told.accept(said);
 }
 

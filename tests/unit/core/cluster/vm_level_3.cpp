@@ -44,11 +44,11 @@ TEST_CASE("vm settings: options of any name are kept, also when the disks change
     settings.options = {{"a.later_option", "x = 1"}, {"empty", ""}};
     cluster.accept(guarded(1, settings));
     cluster.accept(given(1, 3));
-    const VmFollowed grown{uuid(1), id(3), Incarnation(4),      1,
-                           1024,    1,     settings.definition, with_disks(40).disks};
+    const VmRedefined grown{uuid(1), id(3), Incarnation(4),      1,
+                            1024,    1,     settings.definition, with_disks(40).disks};
     for (int step = 0; step < 5 && cluster.vm(1).settings.disks.empty(); ++step)
         std::visit([&](const auto& said) { cluster.accept(said); },
-                   next_to_follow(cluster.vms(), grown));
+                   next_to_redefine(cluster.vms(), grown));
     CHECK(cluster.vm(1).settings.disks == grown.disks);
     CHECK(cluster.vm(1).settings.options == settings.options);
 
@@ -68,10 +68,10 @@ TEST_CASE("vm moves: a hand-over undoes neither a stop nor a move") {
     VmsTold cluster = newest();
     cluster.accept(guarded(1));
     cluster.accept(given(1, 3));
-    const VmWanted hand_over{.uuid = uuid(1), .at = id(2), .from = id(3)};
+    const VmTargetSet hand_over{.uuid = uuid(1), .at = id(2), .from = id(3)};
     SUBCASE("nothing came between") { CHECK(cluster.tell(hand_over) == "accepted"); }
     SUBCASE("a stop") {
-        cluster.accept(VmWanted{uuid(1), Wanted::stopped});
+        cluster.accept(VmTargetSet{uuid(1), TargetRole::stopped});
         CHECK(cluster.tell(hand_over) == "not-wanted");
     }
     SUBCASE("a move") {
@@ -91,11 +91,11 @@ TEST_CASE("vm unguard: the state remembers the nodes until each has done its par
     const auto& unguarded = cluster.vms().unguarded;
     REQUIRE(unguarded.size() == 1);
     CHECK(unguarded[0].definition.text() == "<domain/>");
-    CHECK(cluster.tell(VmHandedBack{uuid(1), index - 1, id(2)}) == "already");
-    cluster.accept(VmHandedBack{uuid(1), index, id(1)});
-    cluster.accept(VmHandedBack{uuid(1), index, id(2)});
+    CHECK(cluster.tell(VmUnguardDone{uuid(1), index - 1, id(2)}) == "already");
+    cluster.accept(VmUnguardDone{uuid(1), index, id(1)});
+    cluster.accept(VmUnguardDone{uuid(1), index, id(2)});
     CHECK(cluster.vms().unguarded.at(0).pending == std::vector{id(3)});
-    SUBCASE("the last one reports") { cluster.accept(VmHandedBack{uuid(1), index, id(3)}); }
+    SUBCASE("the last one reports") { cluster.accept(VmUnguardDone{uuid(1), index, id(3)}); }
     SUBCASE("it is removed") { cluster.accept(Removed{id(3), key(2)}); }
     SUBCASE("the VM is guarded again") { cluster.accept(guarded(1)); }
     CHECK(cluster.vms().unguarded.empty());
@@ -105,9 +105,9 @@ TEST_CASE("vm unguard: no node keeps a VM that is moving") {
     VmsTold cluster = newest();
     cluster.accept(guarded(1));
     cluster.accept(given(1, 1));
-    cluster.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     CHECK(cluster.tell(VmUnguarded{uuid(1), id(1), id(1)}) == "owned");
-    cluster.accept(VmWanted{uuid(1), Wanted::running, id(1)});
+    cluster.accept(VmTargetSet{uuid(1), TargetRole::running, id(1)});
     CHECK_MESSAGE(cluster.tell(VmUnguarded{uuid(1), id(1), id(1)}) == "owned",
                   "a cancelled move lasts until its owner has ended it");
 }

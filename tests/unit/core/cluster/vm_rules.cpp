@@ -114,7 +114,7 @@ TEST_CASE("guest rules: so many are guarded and no more, in the order of their u
 TEST_CASE("guest rules: to whom a VM is given") {
     struct Row {
         const char* why;
-        std::function<void(VmsTold&, VmGiven&)> change;
+        std::function<void(VmsTold&, VmAssigned&)> change;
         std::string_view outcome;
     };
     const auto keep_running = [](VmsTold& guests) {
@@ -123,64 +123,68 @@ TEST_CASE("guest rules: to whom a VM is given") {
         guests.accept(said);
     };
     const Row rows[] = {
-        {"a member that enforces", [](VmsTold&, VmGiven&) {}, "accepted"},
-        {"a VM that nobody guards", [](VmsTold&, VmGiven& said) { said.uuid = uuid(9); }, "no-vm"},
-        {"under an epoch that was", [](VmsTold&, VmGiven& said) { said.epoch = 0; }, "old-epoch"},
-        {"under one that leaves a gap", [](VmsTold&, VmGiven& said) { said.epoch = 2; },
+        {"a member that enforces", [](VmsTold&, VmAssigned&) {}, "accepted"},
+        {"a VM that nobody guards", [](VmsTold&, VmAssigned& said) { said.uuid = uuid(9); },
+         "no-vm"},
+        {"under an epoch that was", [](VmsTold&, VmAssigned& said) { said.epoch = 0; },
          "old-epoch"},
-        {"who is no member", [](VmsTold&, VmGiven& said) { said.member = id(9); }, "no-member"},
+        {"under one that leaves a gap", [](VmsTold&, VmAssigned& said) { said.epoch = 2; },
+         "old-epoch"},
+        {"who is no member", [](VmsTold&, VmAssigned& said) { said.member = id(9); }, "no-member"},
         {"who has not joined",
-         [](VmsTold& guests, VmGiven& said) {
+         [](VmsTold& guests, VmAssigned& said) {
              guests.told.accept(Invited{newcomer(4)});
              said.member = id(4);
          },
          "no-member"},
-        {"an older boot", [](VmsTold&, VmGiven& said) { said.incarnation = Incarnation(3); },
+        {"an older boot", [](VmsTold&, VmAssigned& said) { said.incarnation = Incarnation(3); },
          "old-incarnation"},
         {"one that has not begun",
-         [](VmsTold&, VmGiven& said) { said.incarnation = Incarnation(5); }, "old-incarnation"},
-        {"a condemned boot", [](VmsTold& guests, VmGiven&) { condemn(guests.told); }, "condemned"},
+         [](VmsTold&, VmAssigned& said) { said.incarnation = Incarnation(5); }, "old-incarnation"},
+        {"a condemned boot", [](VmsTold& guests, VmAssigned&) { condemn(guests.told); },
+         "condemned"},
         {"whom somebody works on",
-         [](VmsTold& guests, VmGiven&) {
+         [](VmsTold& guests, VmAssigned&) {
              guests.told.accept(MaintenanceSet{id(3), Maintenance::on});
          },
          "in-maintenance"},
         {"a node that it may not run on",
-         [](VmsTold& guests, VmGiven&) {
+         [](VmsTold& guests, VmAssigned&) {
              VmGuarded said = guarded(1);
              said.settings.allowed = {id(1), id(2)};
              guests.accept(said);
          },
          "not-allowed"},
         {"a boot that has not said that it enforces",
-         [](VmsTold& guests, VmGiven& said) {
+         [](VmsTold& guests, VmAssigned& said) {
              guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 41U});
              said.incarnation = Incarnation(5);
          },
          "no-terms"},
         {"a VM that is to stay stopped",
-         [](VmsTold& guests, VmGiven&) {
-             guests.accept(VmWanted{uuid(1), Wanted::stopped});
+         [](VmsTold& guests, VmAssigned&) {
+             guests.accept(VmTargetSet{uuid(1), TargetRole::stopped});
          },
          "not-wanted"},
         {"the cluster only observes",
-         [](VmsTold& guests, VmGiven&) { guests.told.accept(ArmedSet{Armed::no}); }, "not-armed"},
+         [](VmsTold& guests, VmAssigned&) { guests.told.accept(ArmedSet{Armed::no}); },
+         "not-armed"},
         {"keep-running, and nothing switches the node off",
-         [&](VmsTold& guests, VmGiven&) { keep_running(guests); }, "unconfirmed"},
+         [&](VmsTold& guests, VmAssigned&) { keep_running(guests); }, "unconfirmed"},
         {"keep-running, and a device confirms it",
-         [&](VmsTold& guests, VmGiven&) {
+         [&](VmsTold& guests, VmAssigned&) {
              keep_running(guests);
              guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3"})});
          },
          "accepted"},
         {"keep-running, and its own reset is a proof too",
-         [&](VmsTold& guests, VmGiven&) {
+         [&](VmsTold& guests, VmAssigned&) {
              keep_running(guests);
              guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3", "self"})});
          },
          "unconfirmed"},
         {"keep-running, and a person's word is a proof too",
-         [&](VmsTold& guests, VmGiven&) {
+         [&](VmsTold& guests, VmAssigned&) {
              keep_running(guests);
              guests.told.accept(FencePlanSet{id(3), plan({"bmc-n3", "operator"})});
          },
@@ -190,7 +194,7 @@ TEST_CASE("guest rules: to whom a VM is given") {
         CAPTURE(row.why);
         VmsTold guests;
         guests.accept(guarded(1));
-        VmGiven said = given(1, 3);
+        VmAssigned said = given(1, 3);
         row.change(guests, said);
         CHECK(guests.tell(said) == row.outcome);
         CHECK(guests.vm(1).owner.has_value() == (row.outcome == "accepted"));
@@ -266,12 +270,12 @@ TEST_CASE("guest rules: what ends an ownership, and what does not") {
         {"and a receipt for the new number is none for the old one",
          [](VmsTold& guests) {
              guests.told.accept(IncarnationBegun{id(3), Incarnation(5), 40U});
-             Electorate witnesses;
-             for (const int number : {1, 2}) witnesses.push_back(id(number));
+             Electorate testifiers;
+             for (const int number : {1, 2}) testifiers.push_back(id(number));
              guests.told.accept(Condemned{.member = id(3),
                                           .incarnation = Incarnation(5),
                                           .silence = 3s,
-                                          .witnesses = witnesses});
+                                          .testifiers = testifiers});
              guests.told.accept(ConfirmedOff{id(3), condemnation(guests.told).index, "alice"});
          },
          true},
@@ -304,7 +308,7 @@ TEST_CASE("guest rules: what ends an ownership, and what does not") {
          true},
         {"nobody wants it any more",
          [](VmsTold& guests) {
-             guests.accept(VmWanted{uuid(1), Wanted::stopped});
+             guests.accept(VmTargetSet{uuid(1), TargetRole::stopped});
          },
          true},
         {"its start has failed", [](VmsTold& guests) { guests.accept(failed(1, 3, 1000)); }, true},
@@ -397,10 +401,10 @@ TEST_CASE("guest rules: failures are remembered, the newest, until a person want
     CHECK(guests.vm(1).failures.size() == vm_failures_max);
     CHECK(guests.vm(1).failures.front().wall_seconds == 2);
     CHECK(guests.tell(VmFailed{uuid(1), id(3), Incarnation(4), 1, {}, -1}) == "malformed");
-    CHECK(guests.tell(VmWanted{uuid(9), Wanted::running}) == "no-vm");
-    guests.accept(VmWanted{uuid(1), Wanted::stopped});
+    CHECK(guests.tell(VmTargetSet{uuid(9), TargetRole::running}) == "no-vm");
+    guests.accept(VmTargetSet{uuid(1), TargetRole::stopped});
     CHECK(guests.vm(1).failures.size() == vm_failures_max);
-    guests.accept(VmWanted{uuid(1), Wanted::running});
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running});
     CHECK(guests.vm(1).failures.empty());
 }
 
@@ -490,7 +494,7 @@ TEST_CASE("guest rules: whose guest runs already owns it") {
         CHECK(guests.vm(1).owner->member == id(3));
         CHECK(guests.vm(1).owner->index == guests.told.state.index);
         CHECK(guests.vm(1).epoch == 1);
-        CHECK(guests.vm(1).wanted == Wanted::running);
+        CHECK(guests.vm(1).target_role == TargetRole::running);
     }
 }
 
@@ -517,12 +521,12 @@ TEST_CASE("guest rules: where its owner lets a guest run") {
         {"it shall run", [](VmsTold&) {}, true},
         {"it shall be stopped",
          [](VmsTold& guests) {
-             guests.accept(VmWanted{uuid(1), Wanted::stopped});
+             guests.accept(VmTargetSet{uuid(1), TargetRole::stopped});
          },
          false},
         {"it shall run elsewhere",
          [](VmsTold& guests) {
-             guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+             guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
          },
          false},
         {"it has crashed as often as it may",
@@ -535,7 +539,7 @@ TEST_CASE("guest rules: where its owner lets a guest run") {
         {"a person wants it all the same",
          [&](VmsTold& guests) {
              fail(guests, 4, What::crashed);
-             guests.accept(VmWanted{uuid(1), Wanted::running});
+             guests.accept(VmTargetSet{uuid(1), TargetRole::running});
          },
          true},
     };
@@ -549,15 +553,15 @@ TEST_CASE("guest rules: where its owner lets a guest run") {
 
 TEST_CASE("guest rules: to where a person moves a VM") {
     VmsTold guests = owned_by_n3();
-    CHECK(guests.tell(VmWanted{uuid(1), Wanted::running, id(9)}) == "no-member");
-    CHECK(guests.tell(VmWanted{uuid(1), Wanted::stopped, id(2)}) == "malformed");
-    CHECK(guests.tell(VmWanted{uuid(1), Wanted::running, id(3)}) == "already");
+    CHECK(guests.tell(VmTargetSet{uuid(1), TargetRole::running, id(9)}) == "no-member");
+    CHECK(guests.tell(VmTargetSet{uuid(1), TargetRole::stopped, id(2)}) == "malformed");
+    CHECK(guests.tell(VmTargetSet{uuid(1), TargetRole::running, id(3)}) == "already");
     guests.told.accept(MaintenanceSet{id(1), Maintenance::on});
-    CHECK(guests.tell(VmWanted{uuid(1), Wanted::running, id(1)}) == "in-maintenance");
-    guests.accept(VmWanted{uuid(1), Wanted::running, id(2)});
+    CHECK(guests.tell(VmTargetSet{uuid(1), TargetRole::running, id(1)}) == "in-maintenance");
+    guests.accept(VmTargetSet{uuid(1), TargetRole::running, id(2)});
     guests.accept(released(1, 3));
     guests.accept(given(1, 2, 2));
-    CHECK(guests.vm(1).at == nobody);
+    CHECK(guests.vm(1).at == no_member_id);
     CHECK(shall_run_at(guests.vm(1), id(2)));
 }
 
@@ -568,9 +572,9 @@ TEST_CASE("guest rules: which node a VM goes back to") {
         MemberId home;
     };
     const auto work = [](unsigned on) { return MaintenanceSet{id(on), Maintenance::on}; };
-    const auto move = [](unsigned to) { return VmWanted{uuid(1), Wanted::running, id(to)}; };
+    const auto move = [](unsigned to) { return VmTargetSet{uuid(1), TargetRole::running, id(to)}; };
     const Row rows[] = {
-        {"it has moved for good", {move(2), released(1, 3), given(1, 2, 2)}, nobody},
+        {"it has moved for good", {move(2), released(1, 3), given(1, 2, 2)}, no_member_id},
         {"it makes room", {work(3), move(2)}, id(3)},
         {"it has made room", {work(3), move(2), released(1, 3), given(1, 2, 2)}, id(3)},
         {"a second time: to the first node",
@@ -578,11 +582,11 @@ TEST_CASE("guest rules: which node a VM goes back to") {
          id(3)},
         {"a person has placed it since",
          {work(3), move(2), released(1, 3), given(1, 2, 2), move(1)},
-         nobody},
+         no_member_id},
         {"it is back",
          {work(3), move(2), released(1, 3), given(1, 2, 2), MaintenanceSet{id(3), Maintenance::off},
           move(3), released(1, 2, 2), given(1, 3, 3)},
-         nobody},
+         no_member_id},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);

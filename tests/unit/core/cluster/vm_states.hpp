@@ -24,7 +24,7 @@ inline VmGuarded guarded(int number, VmSettings settings = vm_settings()) {
     return {uuid(number), "vm" + std::to_string(number), std::move(settings)};
 }
 
-inline VmGiven given(int vm, int member, std::uint64_t epoch = 1, std::uint32_t boot = 4) {
+inline VmAssigned given(int vm, int member, std::uint64_t epoch = 1, std::uint32_t boot = 4) {
     return {uuid(vm), id(member), Incarnation(boot), epoch};
 }
 
@@ -62,7 +62,7 @@ struct VmsTold {
         const std::string_view outcome = tell(ClusterEntry::Body(
             std::holds_alternative<VmGuarded>(next) ? std::get<VmGuarded>(next) : said));
         if (is_new && outcome == "accepted" && !said.running)
-            told.accept(VmWanted{said.uuid, Wanted::running});
+            told.accept(VmTargetSet{said.uuid, TargetRole::running});
         return outcome;
     }
     template <typename Said>

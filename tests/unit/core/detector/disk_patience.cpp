@@ -49,7 +49,7 @@ class Ears {
 
  private:
     PeerEvidence evidence_;
-    std::vector<LocalHalf> halves_;
+    std::vector<LocalSide> halves_;
     BeatRefusal refusal_ = BeatRefusal::none;
 };
 

@@ -74,18 +74,18 @@ TEST_SUITE("core.matrix") {
         for (const Row& row : rows) {
             INFO(std::string(row.why));
             const PeerRow said{.peer = MemberId(2), .cells = cells(row.paths)};
-            CHECK(claim(said, 2, Views::now, Unheard::excused).all_fresh == row.others);
-            CHECK(claim(said, 2, Views::now, Unheard::counted).all_fresh == row.own);
+            CHECK(observation_of(said, 2, Views::now, Unheard::excused).all_fresh == row.others);
+            CHECK(observation_of(said, 2, Views::now, Unheard::counted).all_fresh == row.own);
         }
     }
 
     TEST_CASE("a claim takes its instant from the age that it carries") {
         PeerRow said{.peer = MemberId(2), .age_ms = 250, .cells = cells("f")};
-        CHECK(claim(said, 1, at(10s), Unheard::excused).heard_at == at(9750ms));
+        CHECK(observation_of(said, 1, at(10s), Unheard::excused).heard_at == at(9750ms));
         said.age_ms = age_unknown_ms;
-        CHECK_FALSE(claim(said, 1, at(10s), Unheard::excused).heard_at.has_value());
+        CHECK_FALSE(observation_of(said, 1, at(10s), Unheard::excused).heard_at.has_value());
         said.cells = cells("fffff");
-        CHECK(claim(said, 3, at(10s), Unheard::excused).cells.size() == 3);
+        CHECK(observation_of(said, 3, at(10s), Unheard::excused).cells.size() == 3);
     }
 
     TEST_CASE("a view counts until the limit, and not when its owner has left") {

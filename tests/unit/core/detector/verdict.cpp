@@ -14,9 +14,9 @@ namespace {
 
 /// What n1.. say of the last node, one word each: its paths' letters, `-` for no view; before them
 /// `!`: it woke late; after them `<`: it was just told goodbye, `<<`: some time ago.
-Finding find(int nodes, const char* witnesses, VerdictInput question) {
+PeerAssessment find(int nodes, const char* testifiers, VerdictInput question) {
     Views views(nodes, 2);
-    std::istringstream words(witnesses);
+    std::istringstream words(testifiers);
     std::string word;
     for (int observer = 1; words >> word; ++observer) {
         if (word == "-") {
@@ -77,7 +77,7 @@ TEST_SUITE("core.verdict") {
         struct Row {
             const char* why;
             int nodes;
-            const char* witnesses;
+            const char* testifiers;
             Verdict expect;
             VerdictInput question = known;
         };
@@ -177,29 +177,29 @@ TEST_SUITE("core.verdict") {
         };
         for (const Row& row : rows) {
             CAPTURE(row.nodes);
-            INFO(std::string(row.witnesses));
+            INFO(std::string(row.testifiers));
             INFO(std::string(row.why));
-            const Finding finding = find(row.nodes, row.witnesses, row.question);
-            CHECK(word(finding.verdict) == word(row.expect));
+            const PeerAssessment assessment = find(row.nodes, row.testifiers, row.question);
+            CHECK(word(assessment.verdict) == word(row.expect));
         }
     }
 
     TEST_CASE("a finding names its witnesses and counts their votes") {
-        const Finding finding = find(7, "ss ff ll bb !ss ss", known);
-        CHECK(finding.verdict == Verdict::partitioned);
-        CHECK(finding.not_hearing.size() == 2);
-        CHECK(finding.not_hearing[0] == 0);
-        CHECK(finding.not_hearing[1] == 5);
-        CHECK(finding.hearing.size() == 1);
-        CHECK(finding.hearing[0] == 1);
-        CHECK(finding.doubting.size() == 1);
-        CHECK(finding.abstaining.size() == 2);
-        CHECK(finding.not_hearing_votes == 1);
-        CHECK(finding.voters == 5);
-        CHECK(finding.votes_together == 5);
-        CHECK(finding.quorate);
-        REQUIRE(finding.last_heard.has_value());
-        CHECK(*finding.last_heard == Views::now - 10ms);
+        const PeerAssessment assessment = find(7, "ss ff ll bb !ss ss", known);
+        CHECK(assessment.verdict == Verdict::partitioned);
+        CHECK(assessment.not_hearing.size() == 2);
+        CHECK(assessment.not_hearing[0] == 0);
+        CHECK(assessment.not_hearing[1] == 5);
+        CHECK(assessment.hearing.size() == 1);
+        CHECK(assessment.hearing[0] == 1);
+        CHECK(assessment.doubting.size() == 1);
+        CHECK(assessment.abstaining.size() == 2);
+        CHECK(assessment.not_hearing_votes == 1);
+        CHECK(assessment.voters == 5);
+        CHECK(assessment.votes_together == 5);
+        CHECK(assessment.quorate);
+        REQUIRE(assessment.last_heard.has_value());
+        CHECK(*assessment.last_heard == Views::now - 10ms);
     }
 
     TEST_CASE("who is only invited proves life, and its silence nothing") {
@@ -223,8 +223,9 @@ TEST_SUITE("core.verdict") {
             views.says(1, 3, row.here).says(2, 3, row.invited).absent(3);
             VerdictInput question = known;
             question.peer = 2;
-            const Finding finding = judge(views.matrix(), views.roster(), question, Views::now);
-            CHECK(word(finding.verdict) == word(row.expect));
+            const PeerAssessment assessment =
+                judge(views.matrix(), views.roster(), question, Views::now);
+            CHECK(word(assessment.verdict) == word(row.expect));
         }
     }
 

@@ -71,21 +71,22 @@ class Views {
     Beat& beat(int observer) { return beats_[static_cast<std::size_t>(observer - 1)]; }
     /// Nothing has ever been heard of this one's view.
     Views& absent(int observer) {
-        beat(observer).sender = nobody;
+        beat(observer).sender = no_member_id;
         return *this;
     }
 
     Matrix matrix(Instant received = now) const {
         Matrix matrix(roster_, Timing{}.path_limit);
         for (std::size_t i = 1; i < beats_.size(); ++i) {
-            if (beats_[i].sender != nobody) matrix.heard(i, beats_[i], received);
+            if (beats_[i].sender != no_member_id) matrix.heard(i, beats_[i], received);
         }
         View& own = matrix.own();
         own.incarnation = Incarnation(1);
         own.received = now;
         own.counted_from = now;
         for (std::size_t peer = 1; peer < beats_.size(); ++peer) {
-            own.of[peer] = claim(beats_[0].row[peer], roster_.path_count(), now, Unheard::counted);
+            own.of[peer] =
+                observation_of(beats_[0].row[peer], roster_.path_count(), now, Unheard::counted);
         }
         return matrix;
     }

@@ -84,18 +84,18 @@ TEST_SUITE("core.attacks") {
         for (const int peer : {1, 3, 4, 5}) views.says(2, peer, "s");
         views.says(1, 3, "s").says(4, 3, "s").says(5, 3, "b").absent(3);
         views.row(1, 3).age_ms = views.row(4, 3).age_ms = views.row(5, 3).age_ms = 5000;
-        const Finding finding = judge(views.matrix(), views.roster(),
-                                      {.peer = 2,
-                                       .newest = Incarnation(1),
-                                       .own = Incarnation(1),
-                                       .relayed = false,
-                                       .left = false,
-                                       .ever_heard = true,
-                                       .boot_grace_over = true},
-                                      Views::now);
-        CHECK(finding.votes_together == 3);
-        CHECK(finding.not_hearing_votes == 2);
-        CHECK(finding.verdict == Verdict::suspect);
+        const PeerAssessment assessment = judge(views.matrix(), views.roster(),
+                                                {.peer = 2,
+                                                 .newest = Incarnation(1),
+                                                 .own = Incarnation(1),
+                                                 .relayed = false,
+                                                 .left = false,
+                                                 .ever_heard = true,
+                                                 .boot_grace_over = true},
+                                                Views::now);
+        CHECK(assessment.votes_together == 3);
+        CHECK(assessment.not_hearing_votes == 2);
+        CHECK(assessment.verdict == Verdict::suspect);
     }
 
     TEST_CASE("a member that is deaf to everybody partitions no third") {

@@ -51,7 +51,7 @@ TEST_SUITE("core: condemnations") {
             CHECK(moved.condemn[0].member == MemberId(3));
             CHECK(moved.condemn[0].silence >= 3s);
             CHECK(moved.condemn[0].silence < 3300ms);
-            CHECK(moved.condemn[0].witnesses == among({1, 2}));
+            CHECK(moved.condemn[0].testifiers == among({1, 2}));
             CHECK(moved.acquit.empty());
             CHECK(moved.lost.size() == 1);
         }
@@ -78,7 +78,7 @@ TEST_SUITE("core: condemnations") {
     }
 
     TEST_CASE("what is decided, or about to be, is called for no more") {
-        for (const Stage stage : {Stage::appended, Stage::committed, Stage::held, Stage::proven}) {
+        for (const Stage stage : {Stage::appended, Stage::committed, Stage::held, Stage::fenced}) {
             Cluster cluster = without_third();
             cluster.run(4s);
             cluster.tell_all(condemned(stage));
@@ -205,7 +205,7 @@ TEST_SUITE("core: condemnations") {
         const Row rows[] = {{"not decided yet", Stage::appended, false},
                             {"decided", Stage::committed, true},
                             {"held: that may end", Stage::held, true},
-                            {"proven", Stage::proven, false}};
+                            {"proven", Stage::fenced, false}};
         for (const Row& row : rows) {
             CAPTURE(row.why);
             Cluster cluster = without_third();
@@ -225,7 +225,7 @@ TEST_SUITE("core: condemnations") {
     TEST_CASE("who is heard although a device has switched it off is not called alive") {
         Cluster cluster({});
         cluster.run(2s);
-        LedgerView told = condemned(Stage::proven);
+        LedgerView told = condemned(Stage::fenced);
         told.condemned[0].receipt = Receipt::power_off;
         cluster.tell_all(told);
         cluster.run(1s);
@@ -254,7 +254,7 @@ TEST_SUITE("core: condemnations") {
         cluster.run(100ms);
         CHECK(said() == Verdict::held);
         CHECK(cluster.explain("n1", "n3").find("its fencing is on hold.") != std::string::npos);
-        cluster.tell_all(condemned(Stage::proven));
+        cluster.tell_all(condemned(Stage::fenced));
         cluster.run(100ms);
         CHECK(said() == Verdict::fenced);
         CHECK(cluster.verdict("n1", "n3") == Verdict::fenced);

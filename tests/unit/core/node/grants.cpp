@@ -135,7 +135,7 @@ TEST_SUITE("core: grants") {
             {"that boot, not committed yet", 2, Stage::appended, false},
             {"that boot", 2, Stage::committed, false},
             {"that boot, held", 2, Stage::held, false},
-            {"that boot, off by a person's word", 2, Stage::proven, false},
+            {"that boot, off by a person's word", 2, Stage::fenced, false},
             {"one that this node has not heard of", 3, Stage::committed, false},
             {"the boot before", 1, Stage::committed, true},
         };

@@ -25,7 +25,7 @@ TEST_SUITE("core: self-fence") {
             {"a hold stops no clock", third(Stage::held, 5s), true},
             {"it has not said that it does", third(Stage::committed, std::nullopt), false},
             {"it may be truncated again", third(Stage::appended, 5s), false},
-            {"it is proven", third(Stage::proven, 5s), false},
+            {"it is proven", third(Stage::fenced, 5s), false},
             {"who is no member here", stranger, false},
             {"nobody says it of itself", itself, false},
         };
@@ -131,7 +131,7 @@ TEST_SUITE("core: self-fence") {
         CHECK(machine.explain("n3").find("left on this node's clock") != std::string::npos);
         machine.run(5s);
         CHECK(left() == Duration::zero());
-        KnownCondemnation proven = third(Stage::proven, 5s);
+        KnownCondemnation proven = third(Stage::fenced, 5s);
         proven.receipt = Receipt::self_fence_elapsed;
         machine.tell(condemned(proven));
         machine.run(1s);

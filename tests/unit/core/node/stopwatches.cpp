@@ -106,7 +106,7 @@ TEST_SUITE("core: stopwatches") {
             {"it may be truncated again", Stage::appended, false},
             {"decided", Stage::committed, true},
             {"decided, and waited for", Stage::held, true},
-            {"there is nothing to wait for", Stage::proven, false},
+            {"there is nothing to wait for", Stage::fenced, false},
         };
         for (const Row& row : rows) {
             CAPTURE(row.why);
@@ -128,7 +128,7 @@ TEST_SUITE("core: stopwatches") {
             {"held", told({known(Stage::held)}), 15s},
             {"another one beside it", told({known(Stage::committed, 20, 1), known(Stage::held)}),
              15s},
-            {"proven", told({known(Stage::proven)}), std::nullopt},
+            {"proven", told({known(Stage::fenced)}), std::nullopt},
             {"acquitted", told({}), std::nullopt},
             {"condemned by another entry", told({known(Stage::committed, entry + 1)}),
              std::nullopt},

@@ -59,13 +59,13 @@ class Keeping {
     Keeping(Cluster& cluster, std::string node) : cluster_(cluster), node_(std::move(node)) {}
 
     void die() {
-        supervisor_.daemon_speaks(cluster_.node(node_).will());
+        supervisor_.daemon_speaks(cluster_.node(node_).beat_handover());
         cluster_.power_off(node_);
         supervisor_.daemon_died(cluster_.now());
     }
     void come_back() {
         cluster_.restart_daemon(node_);
-        supervisor_.daemon_speaks(cluster_.node(node_).will());
+        supervisor_.daemon_speaks(cluster_.node(node_).beat_handover());
     }
     /// Time passes, and the supervisor's beats reach everybody else.
     void run(Duration length) {
@@ -267,13 +267,13 @@ TEST_SUITE("core.keeper") {
         const Identity identity{
             .self = MemberId(1), .incarnation = Incarnation(1), .session = Session(1)};
         Node node(config, identity, at(1s));
-        const auto before = node.will();
+        const auto before = node.beat_handover();
         REQUIRE(before.has_value());
         CHECK(before->peers.size() == 2);
         CHECK(before->speaks_on.size() == 2);
         Actions actions;
         node.step(at(2s), Leave{}, actions);
-        CHECK_FALSE(node.will().has_value());
+        CHECK_FALSE(node.beat_handover().has_value());
     }
 }
 

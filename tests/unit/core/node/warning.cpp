@@ -44,7 +44,7 @@ TEST_CASE("warning: a word is believed once it has stood for long enough, and on
         Warning warning;
         std::vector<Duration> believed;
         for (const Read& read : row.reads) {
-            if (warning.told(read.condemnation, at(1000s + read.when), patience))
+            if (warning.on_seen(read.condemnation, at(1000s + read.when), patience))
                 believed.push_back(read.when);
         }
         CHECK(believed == row.believed);

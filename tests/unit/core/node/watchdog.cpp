@@ -271,7 +271,7 @@ TEST_SUITE("core: length of the lease") {
             {"this boot", boot, n1, Stage::committed, false},
             {"this boot, as far as it knows", boot, n1, Stage::appended, false},
             {"this boot, held", boot, n1, Stage::held, false},
-            {"this boot, and proven", boot, n1, Stage::proven, false},
+            {"this boot, and proven", boot, n1, Stage::fenced, false},
             {"the boot before", Incarnation(4), n1, Stage::committed, true},
             {"another member", boot, n3, Stage::committed, true},
         };

@@ -106,11 +106,11 @@ TEST_SUITE("core.words") {
         CHECK(roster.self() == 1);
         CHECK(roster.path_count() == 3);
         CHECK(roster.voters() == 3);
-        CHECK(roster.place(MemberId(4)) == 3);
-        CHECK(roster.place("n3") == 2);
-        CHECK_FALSE(roster.place(MemberId(9)).has_value());
-        CHECK_FALSE(roster.place(nobody).has_value());
-        CHECK_FALSE(roster.place("n9").has_value());
+        CHECK(roster.index_of(MemberId(4)) == 3);
+        CHECK(roster.index_of("n3") == 2);
+        CHECK_FALSE(roster.index_of(MemberId(9)).has_value());
+        CHECK_FALSE(roster.index_of(no_member_id).has_value());
+        CHECK_FALSE(roster.index_of("n9").has_value());
         CHECK(roster.votes(2));
         CHECK_FALSE(roster.votes(3));
         CHECK(roster.connects(1, 0, 2));

@@ -41,7 +41,7 @@ struct VmFault {
         // From line level 2 on. Unless noted, `about` is as for `unfit`.
         unusable,       ///< like `unfit`, and a start here would fail
         no_answer,      ///< a disk or the hypervisor hangs or fails when it is examined
-        resting,        ///< a start has just failed here for a missing thing
+        backing_off,    ///< a start has just failed here for a missing thing
         needs_restart,  ///< it runs here and cannot migrate live; `about` is the reason alone
     };
     What what = What::no_network;
@@ -76,7 +76,7 @@ struct PeerConnection {
 };
 
 /// What the guard has found by examining its node for every guarded VM.
-struct Fitness {
+struct Preflight {
     std::vector<VmFault> faults;
     std::vector<std::string> storages{};  ///< the names of those that the VMs' disks lie on
     std::vector<HugePageUse> huge_pages{};
@@ -84,7 +84,7 @@ struct Fitness {
     std::vector<VmUuid> arrivals{};
     std::vector<PeerConnection> connections{};
 
-    friend bool operator==(const Fitness&, const Fitness&) = default;
+    friend bool operator==(const Preflight&, const Preflight&) = default;
 };
 
 }  // namespace inquest::wire

@@ -1,10 +1,10 @@
-#include "netmon/local_half.hpp"
+#include "netmon/local_side.hpp"
 
 #include "netmon/changes.hpp"
 
 #include <doctest/doctest.h>
 
-namespace inquest::netmon::local_half_test {
+namespace inquest::netmon::local_side_test {
 namespace {
 
 constexpr LinkIndex eth0{2};
@@ -214,11 +214,11 @@ TEST_SUITE("netmon.changes") {
     }
 
     TEST_CASE("an interface that was made anew needs a new socket") {
-        constexpr LinkIndex anew{9};
+        constexpr LinkIndex renewed{9};
         Table again;
-        again.put(Link{anew, "eth1", Admin::up, Carrier::good});
-        again.put(Address{.link = anew, .text = "192.0.2.1", .prefix_bits = 24});
-        again.put(Address{.link = anew, .text = "2001:db8::1", .prefix_bits = 64});
+        again.put(Link{renewed, "eth1", Admin::up, Carrier::good});
+        again.put(Address{.link = renewed, .text = "192.0.2.1", .prefix_bits = 24});
+        again.put(Address{.link = renewed, .text = "2001:db8::1", .prefix_bits = 64});
 
         SUBCASE("even if nobody looked while it was gone") {
             Changes changes = watched();
@@ -231,11 +231,11 @@ TEST_SUITE("netmon.changes") {
         SUBCASE("and only when it can be used") {
             Changes changes = watched();
             judged(changes, healthy());
-            again.put(Link{anew, "eth1", Admin::up, Carrier::lost});
+            again.put(Link{renewed, "eth1", Admin::up, Carrier::lost});
             const std::vector<Change> without = judged(changes, again);
             REQUIRE(without.size() == 2);
             CHECK_FALSE(without[0].reopen);
-            again.put(Link{anew, "eth1", Admin::up, Carrier::good});
+            again.put(Link{renewed, "eth1", Admin::up, Carrier::good});
             const std::vector<Change> with = judged(changes, again);
             REQUIRE(with.size() == 2);
             CHECK(with[0].good);
@@ -272,4 +272,4 @@ TEST_SUITE("netmon.changes") {
 }
 
 }  // namespace
-}  // namespace inquest::netmon::local_half_test
+}  // namespace inquest::netmon::local_side_test

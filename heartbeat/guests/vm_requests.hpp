@@ -29,6 +29,6 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
                    const ThisBoot& here, const wire::CandidateFound* found);
 VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& state,
                    const ThisBoot& here);
-VmAnswer entry_for(const wire::VmWantChange& change, const ClusterState& state);
+VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state);
 
 }  // namespace inquest::guests

@@ -1,4 +1,4 @@
-#include "vmguard/rules/follower.hpp"
+#include "vmguard/rules/definition_tracker.hpp"
 
 #include "vmguard/rules/format.hpp"
 
@@ -36,16 +36,16 @@ std::set<domain::Source> sources_of(const std::vector<domain::Disk>& disks) {
 
 }  // namespace
 
-void Follower::step(LocalVm& vm, const Step& step) {
+void DefinitionTracker::step(LocalVm& vm, const Step& step) {
     vm.holds = {};
-    if (!step.desired.follows) changed_ = step.now;
+    if (!step.desired.syncs_definitions) changed_ = step.now;
     if (!can_be_tracked(vm)) {
-        if (step.desired.follows && !vm.has_text()) vm.holds.release = being_agreed;
+        if (step.desired.syncs_definitions && !vm.has_text()) vm.holds.release = being_agreed;
     } else {
         look_at(vm, step);
         if (is_ours(*vm.desired)) {
             save_firmware(vm, step);
-            if (step.desired.follows) propose(vm, step);
+            if (step.desired.syncs_definitions) propose(vm, step);
         }
         const bool is_patient =
             step.now < after(ran_, agreement_patience) && !step.desired.condemned;
@@ -56,27 +56,27 @@ void Follower::step(LocalVm& vm, const Step& step) {
     if (stored_ != definition_) step.tasks.definitions[vm.uuid] = stored_ = definition_;
 }
 
-void Follower::forget(const VmUuid& uuid, Tasks& tasks) {
+void DefinitionTracker::forget(const VmUuid& uuid, Tasks& tasks) {
     if (!stored_.seen) return;
     tasks.definitions[uuid] = std::nullopt;
     *this = {};
 }
 
-void Follower::written(const LocalVm& vm, const std::string& defined) {
+void DefinitionTracker::written(const LocalVm& vm, const std::string& defined) {
     track_start(definition_, *vm.desired, defined);
     look_.desired.reset();
 }
 
-void Follower::saved(const std::optional<std::string>& error) {
+void DefinitionTracker::saved(const std::optional<std::string>& error) {
     is_saving_ = false;
     save_error_ = error;
 }
 
-const std::string& Follower::current(const LocalVm& vm) const {
+const std::string& DefinitionTracker::current(const LocalVm& vm) const {
     return definition_.unagreed ? definition_.current : vm.text.definition;
 }
 
-ActionRequest Follower::start(const Format& format, const LocalVm& vm) const {
+ActionRequest DefinitionTracker::start(const Format& format, const LocalVm& vm) const {
     // An edit of a disk that was made before a migration is no longer known as one.
     const bool names_other_disks =
         definition_.rests_on == vm.desired->domain &&
@@ -89,7 +89,7 @@ ActionRequest Follower::start(const Format& format, const LocalVm& vm) const {
             .disks = look_.moved.empty() ? vm.desired->disks : std::vector<AgreedDisk>()};
 }
 
-void Follower::look_at(const LocalVm& vm, const Step& step) {
+void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
     const ListedVm none;
     const ListedVm& actual = vm.actual ? *vm.actual : none;
     if (look_.desired == vm.desired && look_.actual == actual) return;
@@ -112,7 +112,7 @@ void Follower::look_at(const LocalVm& vm, const Step& step) {
 
 /// Asks the other nodes about each disk that is not agreed yet. An image of a storage service has
 /// the same name everywhere.
-bool Follower::is_reached(const Step& step) const {
+bool DefinitionTracker::is_reached(const Step& step) const {
     const std::set<domain::Source> agreed = sources_of(look_.agreed_disks);
     const std::vector<std::uint64_t>& reached = step.desired.peer_report.reached;
     bool all = true;
@@ -133,18 +133,19 @@ bool Follower::is_reached(const Step& step) const {
 }
 
 /// A node that has not started the VM yet may find other disks under the agreed names.
-std::vector<AgreedDisk> Follower::disks_to_agree(const LocalVm& vm, const Step& step) const {
+std::vector<AgreedDisk> DefinitionTracker::disks_to_agree(const LocalVm& vm,
+                                                          const Step& step) const {
     auto found = domain::agreed_disks(look_.disks, step.identities.at(step.now));
     if (!look_.moved.empty() || (vm.is_active() && !found.empty())) return found;
     return vm.desired->disks;
 }
 
-wire::DefinitionProposal Follower::proposal(const LocalVm& vm, const Step& step) const {
+wire::DefinitionProposal DefinitionTracker::proposal(const LocalVm& vm, const Step& step) const {
     const wire::DesiredVm& desired = *vm.desired;
     wire::DefinitionProposal next{
         .uuid = vm.uuid, .epoch = desired.epoch, .domain = desired.domain};
     // An agreed definition ends the mark, so none is proposed while a block job may pivot.
-    if (!look_.jobs.empty() || definition_.unsure) {
+    if (!look_.jobs.empty() || definition_.disks_unknown) {
         next.drift = Drift::changing;
         next.about = look_.jobs.empty() ? "it ended while its disks were changing" : look_.jobs;
         return next;
@@ -175,7 +176,7 @@ wire::DefinitionProposal Follower::proposal(const LocalVm& vm, const Step& step)
     return next;
 }
 
-void Follower::propose(LocalVm& vm, const Step& step) {
+void DefinitionTracker::propose(LocalVm& vm, const Step& step) {
     const wire::DefinitionProposal next = proposal(vm, step);
     const Drift agreed = vm.desired->drift;
     const bool is_pending = next.drift != agreed || !next.definition.empty();
@@ -192,12 +193,12 @@ void Follower::propose(LocalVm& vm, const Step& step) {
     if (lacks_mark || (is_patient && (is_pending || next.drift == Drift::changing)))
         vm.holds.release = being_agreed;
     if (lacks_mark) vm.holds.start = being_agreed;
-    vm.holds.unsure = definition_.unsure;
+    vm.holds.disks_unknown = definition_.disks_unknown;
 }
 
 /// Saves each second while the VM runs, and once more after its end. A live migration carries the
 /// state itself.
-void Follower::save_firmware(const LocalVm& vm, const Step& step) {
+void DefinitionTracker::save_firmware(const LocalVm& vm, const Step& step) {
     const bool runs = look_.actual.is == ListedVm::Is::running;
     if (runs) ran_ = step.now;
     const bool has_ended = look_.actual.is == ListedVm::Is::off && ran_ >= save_begun_ &&
@@ -209,7 +210,7 @@ void Follower::save_firmware(const LocalVm& vm, const Step& step) {
     is_saving_ = true;
 }
 
-void Follower::remark(const LocalVm& vm, const Step& step) const {
+void DefinitionTracker::remark(const LocalVm& vm, const Step& step) const {
     const auto add = [&](Remark what, std::string about) {
         step.disk_report.remarks.push_back({vm.uuid, what, std::move(about)});
     };
@@ -222,7 +223,7 @@ void Follower::remark(const LocalVm& vm, const Step& step) const {
     if (look_.actual.snapshots > 0) add(Remark::snapshots, std::to_string(look_.actual.snapshots));
     if (!is_ours(desired)) return;
     const bool is_overdue =
-        !step.desired.follows || step.now >= after(changed_, agreement_patience);
+        !step.desired.syncs_definitions || step.now >= after(changed_, agreement_patience);
     if (definition_.unagreed && is_overdue && look_.jobs.empty() &&
         desired.drift != Drift::unreachable)
         add(Remark::not_agreed, look_.moved);

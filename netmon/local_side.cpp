@@ -1,4 +1,4 @@
-#include "netmon/local_half.hpp"
+#include "netmon/local_side.hpp"
 
 #include "netmon/bonds.hpp"
 

@@ -3,22 +3,23 @@
 
 #include <doctest/doctest.h>
 
-namespace inquest::vmguard::hand_back_test {
+namespace inquest::vmguard::unguard_test {
 namespace {
 
-void unguard(GuardWorld& node, const std::string& keeper) {
+void unguard(GuardWorld& node, const std::string& keep_node) {
     node.duty.vms.clear();
     node.duty.lease = {node.now().reading(), 1h};
-    node.duty.hand_backs = {{web, 17, "web", keeper, keeper == node.duty.node ? node.xml : ""}};
+    node.duty.unguardings = {
+        {web, 17, "web", keep_node, keep_node == node.duty.node ? node.xml : ""}};
     node.reconciler.receive(node.duty, node.now());
 }
 
 std::optional<std::string> hook(GuardWorld& node) {
-    return node.reconciler.answer({HookQuestion::Operation::prepare, web, node.marked}, node.now());
+    return node.reconciler.answer({HookRequest::Operation::prepare, web, node.marked}, node.now());
 }
 
 bool is_reported(const GuardWorld& node) {
-    return node.reconciler.status(node.now()).handed_back == std::vector<std::uint64_t>{17};
+    return node.reconciler.status(node.now()).unguards_done == std::vector<std::uint64_t>{17};
 }
 
 }  // namespace
@@ -60,7 +61,7 @@ TEST_CASE("hand back: the keeper defines a stopped VM, and only unmarks a runnin
         unguard(node, "n1");
         CHECK(hook(node) == "it is being handed back: try again in a moment");
         node.settle();
-        CHECK(node.done == std::vector{VmAction::hand_back});
+        CHECK(node.done == std::vector{VmAction::finish_unguard});
         CHECK(node.last.definition == (runs ? "" : node.xml));
         CHECK(is_reported(node));
         node.marked = false;
@@ -68,4 +69,4 @@ TEST_CASE("hand back: the keeper defines a stopped VM, and only unmarks a runnin
     }
 }
 
-}  // namespace inquest::vmguard::hand_back_test
+}  // namespace inquest::vmguard::unguard_test

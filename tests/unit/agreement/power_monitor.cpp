@@ -1,18 +1,18 @@
 // A fence device as a witness: when it is asked, and when its "off" counts.
-#include "heartbeat/agreement/power_witness.hpp"
+#include "heartbeat/agreement/power_monitor.hpp"
 
 #include "tests/unit/core/cluster/vm_states.hpp"
 
 #include <doctest/doctest.h>
 
-namespace inquest::test::power_witness_test {
+namespace inquest::test::power_monitor_test {
 namespace {
 
 using agreement::Power;
 
 /// One member watches n3, which owns a VM.
 struct Watching {
-    explicit Watching(const char* level = "bmc-n3", int self = 1) : witness(id(self)) {
+    explicit Watching(const char* level = "bmc-n3", int self = 1) : monitor(id(self)) {
         raise_level(cluster.told);
         cluster.accept(FencePlanSet{id(3), plan({level})});
         cluster.accept(guarded(1));
@@ -26,28 +26,30 @@ struct Watching {
     }
     std::size_t questions(Duration later = 0s) {
         clock += later;
-        return witness.due(state(), contacts, at(clock)).size();
+        return monitor.due(state(), contacts, at(clock)).size();
     }
     void answer(Power power, const char* device = "bmc-n3") {
-        if (const auto seen = witness.take({device, id(3), power}, state(), contacts))
-            witness.take(*seen, state(), at(clock));
+        if (const auto seen = monitor.take({device, id(3), power}, state(), contacts))
+            monitor.take(*seen, state(), at(clock));
     }
     bool is_off(Duration since = 0s) const {
-        return witness.level_off(state(), *state().member(id(3)), at(since)).has_value();
+        return monitor.fence_level_off(state(), *state().member(id(3)), at(since)).has_value();
     }
     /// Commits what the witness reports, and returns how many entries that took.
     std::size_t record(Duration later = 0s) {
         clock += later;
-        const auto reports = witness.unrecorded(state(), contacts, at(clock));
-        for (const PowerSeen& seen : reports) cluster.accept(seen);
+        const auto reports = monitor.unrecorded(state(), contacts, at(clock));
+        for (const PowerReported& seen : reports) cluster.accept(seen);
         return reports.size();
     }
-    const std::vector<std::string>& said_on() const { return state().member(id(3))->said_on; }
+    const std::vector<std::string>& reported_on() const {
+        return state().member(id(3))->reported_on;
+    }
     const ClusterState& state() const { return cluster.told.state; }
 
     VmsTold cluster;
     Contacts contacts;
-    agreement::PowerWitness witness;
+    agreement::PowerMonitor monitor;
     Duration clock = 100s;
 };
 
@@ -103,14 +105,14 @@ struct Recorded : Watching {
         answer(Power::on);
         REQUIRE(record() == 1);
         REQUIRE(record(1h) == 0);
-        witness = agreement::PowerWitness(id(1));
+        monitor = agreement::PowerMonitor(id(1));
     }
 };
 
 TEST_CASE("power witness: the ledger keeps an on through a restart") {
     Recorded n1;
     CHECK(n1.questions() == 0);
-    CHECK(n1.cluster.tell(PowerSeen{id(3), Incarnation(4), bmc(3), true}) == "already");
+    CHECK(n1.cluster.tell(PowerReported{id(3), Incarnation(4), bmc(3), true}) == "already");
     n1.miss();
     CHECK(n1.questions() == 1);
     n1.answer(Power::off);
@@ -119,7 +121,7 @@ TEST_CASE("power witness: the ledger keeps an on through a restart") {
 
 TEST_CASE("power witness: what voids the ledger's on") {
     Recorded n1;
-    const PowerSeen late{id(3), Incarnation(4), bmc(3), true};
+    const PowerReported late{id(3), Incarnation(4), bmc(3), true};
     SUBCASE("a new boot") {
         n1.cluster.accept(IncarnationBegun{id(3), Incarnation(5), 0xb007});
         CHECK(n1.cluster.tell(late) == "old-incarnation");
@@ -137,7 +139,7 @@ TEST_CASE("power witness: what voids the ledger's on") {
         CHECK(n1.record() == 0);
         CHECK(n1.record(5s) == 1);
     }
-    CHECK(n1.said_on().empty());
+    CHECK(n1.reported_on().empty());
 }
 
 TEST_CASE("power witness: an off just before the node is missed voids nothing") {
@@ -171,4 +173,4 @@ TEST_CASE(
 }
 
 }  // namespace
-}  // namespace inquest::test::power_witness_test
+}  // namespace inquest::test::power_monitor_test

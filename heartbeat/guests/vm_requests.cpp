@@ -1,4 +1,4 @@
-#include "heartbeat/guests/asked_vms.hpp"
+#include "heartbeat/guests/vm_requests.hpp"
 
 #include "heartbeat/base/shell_word.hpp"
 #include "heartbeat/config/address.hpp"
@@ -108,7 +108,7 @@ VmAnswer change_options(const wire::VmGuardChange& change, const ClusterState& s
 }
 
 /// The node where the VM runs or has its newest disks; else this one, unless it is a witness.
-MemberId default_keeper(const ClusterState& state, const GuardedVm& vm, MemberId self) {
+MemberId default_keep_node(const ClusterState& state, const GuardedVm& vm, MemberId self) {
     if (is_owned(state, vm)) return vm.owner->member;
     if (vm.drift.what != VmDrift::What::none && state.member(vm.drift.member) != nullptr)
         return vm.drift.member;
@@ -122,33 +122,33 @@ MemberId default_keeper(const ClusterState& state, const GuardedVm& vm, MemberId
         return allowed.empty() || std::binary_search(allowed.begin(), allowed.end(), id);
     };
     if (is_host(self) && is_allowed(self)) return self;
-    MemberId any = nobody;
+    MemberId any = no_member_id;
     for (const AgreedMember& member : state.members) {
         if (is_host(member.id) && is_allowed(member.id)) return member.id;
-        if (is_host(member.id) && any == nobody) any = member.id;
+        if (is_host(member.id) && any == no_member_id) any = member.id;
     }
     return any;
 }
 
-/// Returns `nobody` below level 3, and on Proxmox VE, whose nodes share one definition.
-tl::expected<MemberId, wire::Complaint> keeper_of(const wire::VmUnguardChange& change,
-                                                  const ClusterState& state, const GuardedVm& vm,
-                                                  MemberId self) {
+/// Returns `no_member_id` below level 3, and on Proxmox VE, whose nodes share one definition.
+tl::expected<MemberId, wire::Complaint> keep_node_of(const wire::VmUnguardChange& change,
+                                                     const ClusterState& state, const GuardedVm& vm,
+                                                     MemberId self) {
     const bool has_copies = domain::back_end_of(vm.settings.definition.text()).defines_on_each_node;
-    if (change.keeper.empty())
-        return has_copies && state.level >= 3 ? default_keeper(state, vm, self) : nobody;
+    if (change.keep_node.empty())
+        return has_copies && state.level >= 3 ? default_keep_node(state, vm, self) : no_member_id;
     if (!has_copies)
         return refused("--keep-on applies only to libvirt, where each node has its own definition",
                        "leave the option out");
-    const auto named = member_of(state, change.keeper);
+    const auto named = member_of(state, change.keep_node);
     const bool is_lost = named && state.member(*named)->condemnation && vm.drift.member != *named;
     if (is_lost)
-        return refused(change.keeper + " is condemned, and cannot define the VM",
+        return refused(change.keep_node + " is condemned, and cannot define the VM",
                        "name another node, or wait until that one is back");
     if (named && is_owned(state, vm) && vm.owner->member != *named)
         return refused(fmt::format("{} runs on {}", vm.name, other_node(state, vm.owner->member)),
                        fmt::format("move it first: `inquest vm move {} {}`", shell_word(vm.name),
-                                   change.keeper));
+                                   change.keep_node));
     return named;
 }
 
@@ -191,9 +191,9 @@ VmAnswer entry_for(const wire::VmGuardChange& change, const ClusterState& state,
     // Until level 3 a VM with more disks is guarded without them, and has a finding.
     if (state.level >= 1 && found->disks.size() <= limits.disks_of_vm)
         settings->disks = found->disks;
-    VmGuarded wanted{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
-    if (found->running) wanted.running = VmGuarded::Running{here.self, here.incarnation};
-    auto next = next_to_guard(state.vms, wanted);
+    VmGuarded request{.uuid = found->uuid, .name = change.vm, .settings = std::move(*settings)};
+    if (found->running) request.running = VmGuarded::Running{here.self, here.incarnation};
+    auto next = next_to_guard(state.vms, request);
     const auto* part = std::get_if<DefinitionPart>(&next);
     // The comparison parses every definition: it comes before the first part, and after the last.
     const bool compares = part == nullptr || part->offset == 0;
@@ -207,15 +207,16 @@ VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& stat
                    const ThisBoot& here) {
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
-    const auto keeper = keeper_of(change, state, *vm, here.self);
-    if (!keeper) return tl::unexpected(keeper.error());
+    const auto keep_node = keep_node_of(change, state, *vm, here.self);
+    if (!keep_node) return tl::unexpected(keep_node.error());
     if (may_be_migrating(state, *vm))
         return refused(fmt::format("{} is moving to {}", change.vm, other_node(state, vm->at)),
                        "wait until `inquest vm list` shows it there, and give the command on that "
                        "node");
-    if (!is_owned(state, *vm)) return ProposedEntry{VmUnguarded{vm->uuid, nobody, *keeper}, false};
+    if (!is_owned(state, *vm))
+        return ProposedEntry{VmUnguarded{vm->uuid, no_member_id, *keep_node}, false};
     if (vm->owner->member == here.self)
-        return ProposedEntry{VmUnguarded{vm->uuid, here.self, *keeper}, false};
+        return ProposedEntry{VmUnguarded{vm->uuid, here.self, *keep_node}, false};
     const std::string owner = other_node(state, vm->owner->member);
     return refused(fmt::format("{} belongs to {} now", change.vm, owner),
                    fmt::format("give the command on {0}, where it then runs on; or stop it first: "
@@ -223,25 +224,26 @@ VmAnswer entry_for(const wire::VmUnguardChange& change, const ClusterState& stat
                                owner, change.vm));
 }
 
-VmAnswer entry_for(const wire::VmWantChange& change, const ClusterState& state) {
+VmAnswer entry_for(const wire::VmTargetChange& change, const ClusterState& state) {
     const GuardedVm* vm = state.vms.vm(std::string_view(change.vm));
     if (vm == nullptr) return no_vm(change.vm);
-    VmWanted wanted{.uuid = vm->uuid, .wanted = change.wanted};
-    wanted.from_agreed = change.from_agreed && vm->drift.what != VmDrift::What::none;
+    VmTargetSet request{.uuid = vm->uuid, .target_role = change.target_role};
+    request.from_agreed = change.from_agreed && vm->drift.what != VmDrift::What::none;
     if (change.is_live_only && state.level < 3) return needs_upgrade("--live");
-    const auto at = change.node.empty() ? nobody : member_of(state, change.node);
-    const auto from = change.from.empty() ? nobody : member_of(state, change.from);
+    const auto at = change.node.empty() ? no_member_id : member_of(state, change.node);
+    const auto from = change.from.empty() ? no_member_id : member_of(state, change.from);
     if (!at || !from) return tl::unexpected(at ? from.error() : at.error());
-    wanted.at = *at;
-    wanted.from = *from;
-    wanted.is_live_only = change.is_live_only;
+    request.at = *at;
+    request.from = *from;
+    request.is_live_only = change.is_live_only;
     // Without a node the entry would cancel the move, which a plain start does not mean.
-    const bool is_start = change.wanted == Wanted::running && *at == nobody && *from == nobody;
+    const bool is_start =
+        change.target_role == TargetRole::running && *at == no_member_id && *from == no_member_id;
     if (is_start && is_move_under_way(state, *vm) && !vm->move.is_cancelled) {
-        wanted.at = vm->at;
-        wanted.is_live_only = vm->move.is_live_only;
+        request.at = vm->at;
+        request.is_live_only = vm->move.is_live_only;
     }
-    return ProposedEntry{wanted, false};
+    return ProposedEntry{request, false};
 }
 
 }  // namespace inquest::guests

@@ -24,7 +24,7 @@ inline constexpr Duration reach_patience = std::chrono::seconds(5);
 /// A release or a move waits this long for the new definition, and without limit for the mark.
 inline constexpr Duration agreement_patience = std::chrono::seconds(15);
 
-class Follower {
+class DefinitionTracker {
  public:
     struct Step {
         const Format& format;
@@ -35,8 +35,9 @@ class Follower {
         wire::DiskReport& disk_report;
     };
 
-    Follower() = default;
-    explicit Follower(Definition before) : definition_(before), stored_(std::move(before)) {}
+    DefinitionTracker() = default;
+    explicit DefinitionTracker(Definition before)
+        : definition_(before), stored_(std::move(before)) {}
 
     /// Also sets the VM's `holds`. Pre: it has a desired state.
     void step(LocalVm& vm, const Step& step);

@@ -1,4 +1,4 @@
-#include "heartbeat/agreement/power_witness.hpp"
+#include "heartbeat/agreement/power_monitor.hpp"
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
@@ -35,12 +35,12 @@ bool is_awaited(const ClusterState& state, const AgreedMember& member, const Con
 
 }  // namespace
 
-bool PowerWitness::said_on(const Notes& notes, const AgreedMember& member) {
+bool PowerMonitor::reported_on(const Notes& notes, const AgreedMember& member) {
     return notes.answered_on.value_or(has_reported_on(member, notes.device.name));
 }
 
 /// Another boot, or another definition of the device, voids its earlier answers.
-PowerWitness::Notes& PowerWitness::notes_of(const AgreedMember& member, const FenceDevice& device) {
+PowerMonitor::Notes& PowerMonitor::notes_of(const AgreedMember& member, const FenceDevice& device) {
     Notes& notes = notes_[{member.id, device.name}];
     if (notes.incarnation != member.incarnation || notes.device != device)
         notes = {.device = device, .incarnation = member.incarnation};
@@ -51,25 +51,26 @@ PowerWitness::Notes& PowerWitness::notes_of(const AgreedMember& member, const Fe
 
 /// Every member asks until the device has said "on". About a missed node the first member asks at
 /// once. Each further one stands in a second later, unless it has a report by then.
-Instant PowerWitness::next_question(const Notes& notes, const AgreedMember& target,
+Instant PowerMonitor::next_question(const Notes& notes, const AgreedMember& target,
                                     const Contacts& contacts) const {
     if (notes.awaited || !may_ask(notes.device, self_)) return never;
     const auto paced = [&](Duration pause) {
         return notes.asked ? after(*notes.asked, pause) : Instant{};
     };
-    if (!said_on(notes, target))
+    if (!reported_on(notes, target))
         return ledger::contains(contacts.heard, target.id) ? paced(notes.retry_pause) : never;
     if (!notes.missed_since) return never;
     const auto rank = std::count_if(
         contacts.heard.begin(), contacts.heard.end(),
         [&](MemberId other) { return other < self_ && may_ask(notes.device, other); });
     if (rank == 0) return paced(target.condemnation ? asked_seldom : asked_every);
-    const Instant reported = notes.seen_off ? after(*notes.seen_off, 2 * asked_seldom) : Instant{};
+    const Instant reported =
+        notes.reported_off ? after(*notes.reported_off, 2 * asked_seldom) : Instant{};
     return std::max(
         {after(*notes.missed_since, rank * asked_every), paced(rank * asked_seldom), reported});
 }
 
-std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Contacts& contacts,
+std::vector<PowerQuery> PowerMonitor::due(const ClusterState& state, const Contacts& contacts,
                                           Instant now) {
     std::erase_if(notes_, [&](const auto& noted) {
         return state.member(noted.first.first) == nullptr ||
@@ -85,7 +86,7 @@ std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Conta
     const auto consider = [&](const AgreedMember& member, const FenceDevice& device) {
         Notes& notes = notes_of(member, device);
         const bool is_proven = member.condemnation && member.condemnation->receipt != Receipt::none;
-        if (ledger::contains(contacts.heard, member.id)) notes.seen_off.reset();
+        if (ledger::contains(contacts.heard, member.id)) notes.reported_off.reset();
         if (is_any_awaited && !is_proven && !is_exempt_from_fencing(state, member) &&
             ledger::contains(contacts.missed, member.id))
             notes.missed_since = notes.missed_since.value_or(now);
@@ -95,7 +96,7 @@ std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Conta
             next_ = std::min(next_, at);
             return;
         }
-        if (!said_on(notes, member) && notes.asked)
+        if (!reported_on(notes, member) && notes.asked)
             notes.retry_pause = std::min(2 * notes.retry_pause, retried_every);
         notes.asked = now;
         notes.awaited = true;
@@ -112,9 +113,9 @@ std::vector<PowerQuery> PowerWitness::due(const ClusterState& state, const Conta
 
 /// A node that has just lost its power is heard for a moment longer. So an "off" voids the ledger's
 /// "on" only if the node is still heard when that moment is over.
-std::vector<PowerSeen> PowerWitness::unrecorded(const ClusterState& state, const Contacts& contacts,
-                                                Instant now) {
-    std::vector<PowerSeen> reports;
+std::vector<PowerReported> PowerMonitor::unrecorded(const ClusterState& state,
+                                                    const Contacts& contacts, Instant now) {
+    std::vector<PowerReported> reports;
     if (state.level < 3) return reports;
     const auto consider = [&](const AgreedMember& member, const FenceDevice& device) {
         Notes& notes = notes_of(member, device);
@@ -135,8 +136,9 @@ std::vector<PowerSeen> PowerWitness::unrecorded(const ClusterState& state, const
     return reports;
 }
 
-std::optional<SeenOff> PowerWitness::take(const PowerResult& result, const ClusterState& state,
-                                          const Contacts& contacts) {
+std::optional<PowerOffReport> PowerMonitor::take(const PowerResult& result,
+                                                 const ClusterState& state,
+                                                 const Contacts& contacts) {
     const AgreedMember* member = state.member(result.target);
     const FenceDevice* device = state.device(result.device);
     if (member == nullptr || device == nullptr) return std::nullopt;
@@ -144,26 +146,26 @@ std::optional<SeenOff> PowerWitness::take(const PowerResult& result, const Clust
     notes.awaited = false;
     if (result.power == Power::unknown) return std::nullopt;
     if (ledger::contains(contacts.heard, member->id)) notes.answered_on = result.power == Power::on;
-    if (result.power == Power::on) notes.seen_off.reset();
-    if (result.power == Power::on || !said_on(notes, *member) || !is_in_use(state))
+    if (result.power == Power::on) notes.reported_off.reset();
+    if (result.power == Power::on || !reported_on(notes, *member) || !is_in_use(state))
         return std::nullopt;
-    return SeenOff{member->id, member->incarnation, device->name};
+    return PowerOffReport{member->id, member->incarnation, device->name};
 }
 
-void PowerWitness::take(const SeenOff& seen, const ClusterState& state, Instant now) {
+void PowerMonitor::take(const PowerOffReport& seen, const ClusterState& state, Instant now) {
     const AgreedMember* member = state.member(seen.member);
     const FenceDevice* device = state.device(seen.device);
     if (member != nullptr && device != nullptr && member->incarnation == seen.incarnation)
-        notes_of(*member, *device).seen_off = now;
+        notes_of(*member, *device).reported_off = now;
 }
 
-std::optional<std::size_t> PowerWitness::level_off(const ClusterState& state,
-                                                   const AgreedMember& member,
-                                                   Instant since) const {
+std::optional<std::size_t> PowerMonitor::fence_level_off(const ClusterState& state,
+                                                         const AgreedMember& member,
+                                                         Instant since) const {
     const auto says_off = [&](const FenceDevice* device) {
         const auto found = notes_.find({member.id, device->name});
         return found != notes_.end() && found->second.incarnation == member.incarnation &&
-               found->second.seen_off >= since;
+               found->second.reported_off >= since;
     };
     for (std::size_t level = 0; level < member.fence.levels.size(); ++level) {
         const PowerDevices devices = power_devices(state, member.fence.levels[level]);

@@ -16,7 +16,7 @@
 
 namespace inquest::agreement {
 
-class PowerWitness {
+class PowerMonitor {
  public:
     /// Between two questions about a missed node.
     static constexpr Duration asked_every = std::chrono::seconds(1);
@@ -31,24 +31,24 @@ class PowerWitness {
     /// Limits the burst when many nodes boot at once.
     static constexpr std::size_t reports_max = 8;
 
-    explicit PowerWitness(MemberId self) : self_(self) {}
+    explicit PowerMonitor(MemberId self) : self_(self) {}
 
     /// The questions that this node has to ask now.
     std::vector<PowerQuery> due(const ClusterState& state, const Contacts& contacts, Instant now);
     Instant next_deadline() const { return next_; }
 
     /// The answers that the ledger lacks, each once in asked_every: for the coordinator.
-    std::vector<PowerSeen> unrecorded(const ClusterState& state, const Contacts& contacts,
-                                      Instant now);
+    std::vector<PowerReported> unrecorded(const ClusterState& state, const Contacts& contacts,
+                                          Instant now);
 
     /// Returns the report for all members, if the answer is evidence.
-    std::optional<SeenOff> take(const PowerResult& result, const ClusterState& state,
-                                const Contacts& contacts);
-    void take(const SeenOff& seen, const ClusterState& state, Instant now);
+    std::optional<PowerOffReport> take(const PowerResult& result, const ClusterState& state,
+                                       const Contacts& contacts);
+    void take(const PowerOffReport& seen, const ClusterState& state, Instant now);
 
     /// The first level whose power devices have all reported "off" since that instant.
-    std::optional<std::size_t> level_off(const ClusterState& state, const AgreedMember& member,
-                                         Instant since) const;
+    std::optional<std::size_t> fence_level_off(const ClusterState& state,
+                                               const AgreedMember& member, Instant since) const;
 
  private:
     struct Notes {
@@ -59,12 +59,12 @@ class PowerWitness {
         std::optional<Instant> report_due{};  ///< of answered_on
         bool awaited = false;
         std::optional<Instant> asked{};
-        std::optional<Instant> seen_off{};
+        std::optional<Instant> reported_off{};
         std::optional<Instant> missed_since{};
         Duration retry_pause = asked_every;
     };
 
-    static bool said_on(const Notes& notes, const AgreedMember& member);
+    static bool reported_on(const Notes& notes, const AgreedMember& member);
     Notes& notes_of(const AgreedMember& member, const FenceDevice& device);
     Instant next_question(const Notes& notes, const AgreedMember& target,
                           const Contacts& contacts) const;
