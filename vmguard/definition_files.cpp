@@ -26,8 +26,8 @@ Definitions read_definitions(const std::filesystem::path& state,
     return all;
 }
 
-std::optional<std::string> write_definition(const std::filesystem::path& state, const VmUuid& uuid,
-                                            const std::optional<Definition>& definition) {
+std::optional<Error> write_definition(const std::filesystem::path& state, const VmUuid& uuid,
+                                      const std::optional<Definition>& definition) {
     const std::filesystem::path file = state / "definitions" / uuid_text(uuid);
     auto error = definition ? files::write_private(file, to_text(*definition)) : std::nullopt;
     // An outdated record would name outdated disks.

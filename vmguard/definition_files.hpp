@@ -1,6 +1,7 @@
 // The guard's record of each VM's definition (rules/definition.hpp), one file a VM.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/rules/definition.hpp"
 
 #include <filesystem>
@@ -16,7 +17,7 @@ Definitions read_definitions(const std::filesystem::path& state,
                              const std::function<void(const std::string&)>& log);
 
 /// Without a `definition` it removes the record. Returns the error, if any.
-std::optional<std::string> write_definition(const std::filesystem::path& state, const VmUuid& uuid,
-                                            const std::optional<Definition>& definition);
+std::optional<Error> write_definition(const std::filesystem::path& state, const VmUuid& uuid,
+                                      const std::optional<Definition>& definition);
 
 }  // namespace inquest::vmguard

@@ -67,7 +67,7 @@ Guard::Guard(boost::asio::io_context& io, const Settings& settings, const Format
                 });
                 if (refusal)
                     log_(fmt::format("vm={} hook=refused why=\"{}\"", uuid_text(question.uuid),
-                                     *refusal));
+                                     refusal->message));
                 return refusal;
             }),
       timer_(io) {
@@ -114,7 +114,7 @@ void Guard::receive(const wire::GuardOrder& message) {
 void Guard::receive_listing(const Listing& listing) {
     if (listing.error != silence_)
         log_(!listing.error ? "hypervisor=answers"
-                            : fmt::format("hypervisor=silent why=\"{}\"", *listing.error));
+                            : fmt::format("hypervisor=silent why=\"{}\"", listing.error->message));
     if (std::exchange(silence_, listing.error) != listing.error) reconciler_.repeat_preflight();
     reconciler_.receive_listing(listing, read_clocks());
     for (const ListedVm& vm : listing.vms) {
@@ -152,7 +152,7 @@ void Guard::act() {
 void Guard::carry_out(const Tasks& tasks) {
     for (const std::string& line : tasks.lines) log_(line);
     if (const auto error = tasks.claims ? store_.write(*tasks.claims) : std::nullopt)
-        log_(fmt::format("claims=unwritten why=\"{}\"", *error));
+        log_(fmt::format("claims=unwritten why=\"{}\"", error->message));
     for (const ActionRequest& request : tasks.requests) {
         log_(fmt::format("vm={} action={}", uuid_text(request.uuid), word(request.action)));
         hypervisor_->carry_out(request);
@@ -166,7 +166,7 @@ void Guard::carry_out(const Tasks& tasks) {
     ask_storage(tasks);
     if (!tasks.records) return;
     const auto error = store_.write(*tasks.records);
-    if (error) log_(fmt::format("notes=unwritten why=\"{}\"", *error));
+    if (error) log_(fmt::format("notes=unwritten why=\"{}\"", error->message));
     reconciler_.records_written(error, read_clocks());
     act_soon();
 }

@@ -3,6 +3,7 @@
 // thread, which never waits for the hypervisor or for shared storage.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/daemon_connection.hpp"
 #include "vmguard/hook_socket.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
@@ -79,7 +80,7 @@ class Guard {
     DaemonConnection daemon_;
     HookSocket hook_;
     boost::asio::steady_timer timer_;
-    std::optional<std::string> silence_;  ///< why the hypervisor does not answer, as logged last
+    std::optional<Error> silence_;  ///< why the hypervisor does not answer, as logged last
     std::map<std::string, Inquiry> inquiries_;  ///< by the VM's name
     std::optional<wire::GuardStatus> reported_;
     Instant reported_at_;

@@ -41,7 +41,7 @@ void Guard::ask_storage(const Tasks& tasks) {
         std::vector<domain::Disk> disks = hypervisor_->host_disks(check.first);
         disks.insert(disks.end(), check.second.begin(), check.second.end());
         writes_.check(check.first, disks,
-                      [this, uuid = check.first](const std::optional<std::string>& pending) {
+                      [this, uuid = check.first](const std::optional<Error>& pending) {
                           reconciler_.checked_writes(uuid, pending, read_clocks());
                           act_soon();
                       });
@@ -59,7 +59,7 @@ void Guard::ask_storage(const Tasks& tasks) {
     for (const auto& record : tasks.definitions) {
         lanes_.take("definitions", [this, record, state = state_] {
             return [this, error = write_definition(state, record.first, record.second)] {
-                if (error) log_(fmt::format("definition=unwritten why=\"{}\"", *error));
+                if (error) log_(fmt::format("definition=unwritten why=\"{}\"", error->message));
             };
         });
     }

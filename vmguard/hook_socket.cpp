@@ -59,7 +59,7 @@ void HookSocket::receive(const Asker& asker) {
                           const auto question = parse_question(text);
                           if (!question) return;
                           const auto refusal = answer_(*question);
-                          const std::string answer = refusal ? "no " + *refusal : "yes";
+                          const std::string answer = refusal ? "no " + refusal->message : "yes";
                           service::send(fd, answer);
                       });
 }

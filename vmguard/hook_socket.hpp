@@ -2,6 +2,7 @@
 // which never calls libvirt: libvirt waits for the hook, and the guard's starts wait for libvirt.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/service/acceptor.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
@@ -23,7 +24,7 @@ std::optional<HookRequest> parse_question(std::string_view text);
 class HookSocket {
  public:
     /// Returns the reason for a refusal, or nothing to admit the operation.
-    using Answer = std::function<std::optional<std::string>(const HookRequest&)>;
+    using Answer = std::function<std::optional<Error>(const HookRequest&)>;
 
     /// Throws Failure where the socket cannot be made.
     HookSocket(boost::asio::io_context& io, std::filesystem::path path, Answer answer);

@@ -33,7 +33,7 @@ std::vector<wire::MigrationPeer> PeerTests::begin_due(Instant now) {
     return due;
 }
 
-void PeerTests::finish(const wire::MigrationPeer& peer, const std::optional<std::string>& error,
+void PeerTests::finish(const wire::MigrationPeer& peer, const std::optional<Error>& error,
                        Instant now) {
     const auto found = tests_.find(peer);
     if (found == tests_.end()) return;
@@ -49,7 +49,7 @@ void PeerTests::repeat() {
 std::vector<wire::PeerConnection> PeerTests::results() const {
     std::vector<wire::PeerConnection> all;
     for (const auto& [peer, test] : tests_) {
-        if (test.has_result) all.push_back({peer.node, test.error.value_or("")});
+        if (test.has_result) all.push_back({peer.node, message_or_empty(test.error)});
     }
     return all;
 }

@@ -2,6 +2,7 @@
 // So `inquest vm move` knows beforehand that a move needs a restart. Pure.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 
@@ -19,8 +20,7 @@ class PeerTests {
     /// The peers to test now; `finish` is to follow for each.
     std::vector<wire::MigrationPeer> begin_due(Instant now);
     /// `error`: nothing if the hypervisors have connected.
-    void finish(const wire::MigrationPeer& peer, const std::optional<std::string>& error,
-                Instant now);
+    void finish(const wire::MigrationPeer& peer, const std::optional<Error>& error, Instant now);
     /// A move has failed, so the results may be outdated.
     void repeat();
     std::vector<wire::PeerConnection> results() const;
@@ -30,7 +30,7 @@ class PeerTests {
         Instant due;
         bool is_running = false;
         bool has_result = false;
-        std::optional<std::string> error;
+        std::optional<Error> error;
     };
     std::map<wire::MigrationPeer, Test> tests_;
 };

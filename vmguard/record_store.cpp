@@ -25,11 +25,11 @@ RecordStore::RecordStore(const std::filesystem::path& folder)
     found_ = *records;
 }
 
-std::optional<std::string> RecordStore::write(const VmRecords& records) const {
+std::optional<Error> RecordStore::write(const VmRecords& records) const {
     return files::write_private(folder_ / "guard.notes", to_text(records));
 }
 
-std::optional<std::string> RecordStore::write(const domain::Claims& claims) const {
+std::optional<Error> RecordStore::write(const domain::Claims& claims) const {
     return files::write_private(folder_ / "guard.disks", to_text(claims));
 }
 

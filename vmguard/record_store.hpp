@@ -4,6 +4,7 @@
 // Also holds the lock that lets only one guard act on this node.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/service/instance_lock.hpp"
 #include "vmguard/domain/claims.hpp"
 #include "vmguard/rules/vm_record.hpp"
@@ -21,9 +22,9 @@ class RecordStore {
 
     const VmRecords& found() const { return found_; }
     /// Atomic. Returns the error, if any.
-    std::optional<std::string> write(const VmRecords& records) const;
+    std::optional<Error> write(const VmRecords& records) const;
     /// The same for the claims that libvirt's hook reads.
-    std::optional<std::string> write(const domain::Claims& claims) const;
+    std::optional<Error> write(const domain::Claims& claims) const;
     /// Makes or removes wire::guard_idle_file. False: the file is not as it should be.
     bool mark_idle(bool is_idle) const;
 

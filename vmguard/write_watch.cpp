@@ -47,7 +47,8 @@ void WriteWatch::record(const ListedVm& vm) {
             Recording& last = recordings_[uuid];
             last.is_running = false;
             if (std::exchange(last.error, error) != error && error)
-                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", uuid_text(uuid), *error));
+                log_(fmt::format("vm={} disks=unrecorded why=\"{}\"", uuid_text(uuid),
+                                 error->message));
         };
     });
 }
@@ -63,9 +64,9 @@ void WriteWatch::check(const VmUuid& uuid, const std::vector<domain::Disk>& disk
                        const Checked& done) {
     lanes_.take(write_lane(uuid), [records = records_, vm = uuid_text(uuid), disks, done] {
         const auto recorded = records.read(vm);
-        const std::optional<std::string> pending =
+        const std::optional<Error> pending =
             recorded ? writes::pending_writes(*recorded, disks)
-                     : "the record of its open disks cannot be read";
+                     : Error{"the record of its open disks cannot be read"};
         if (!pending) records.remove(vm);
         return [done, pending] { done(pending); };
     });

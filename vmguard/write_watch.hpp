@@ -2,6 +2,7 @@
 // Each VM has a lane of its own, so a check that hangs holds up nothing else.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
 #include "vmguard/rules/hypervisor.hpp"
 #include "vmguard/writes/open_disks.hpp"
@@ -19,7 +20,7 @@ class WriteWatch {
  public:
     using Log = std::function<void(const std::string&)>;
     /// Receives the reason why a write may still land, or nothing if none can.
-    using Checked = std::function<void(const std::optional<std::string>&)>;
+    using Checked = std::function<void(const std::optional<Error>&)>;
 
     /// `run`: the guard's folder below /run.
     WriteWatch(const std::filesystem::path& run, StorageLanes& lanes, Log log);
@@ -37,7 +38,7 @@ class WriteWatch {
         ListedVm vm;  ///< as listed then
         Instant due;
         bool is_running = false;
-        std::optional<std::string> error;  ///< as logged last
+        std::optional<Error> error;  ///< as logged last
     };
 
     void record(const ListedVm& vm);

@@ -18,12 +18,12 @@ std::string trouble(const std::filesystem::path& file, const std::error_code& er
 
 }  // namespace
 
-std::optional<std::string> write_own_file(const std::filesystem::path& file, std::string_view text,
-                                          Readers readers) {
+std::optional<Error> write_own_file(const std::filesystem::path& file, std::string_view text,
+                                    Readers readers) {
     const Result<void> written = write_whole(file, text, readers);
     if (written) return std::nullopt;
-    return trouble(file, written.error()) +
-           ": free space, or make the directory writable for inquestd";
+    return Error{trouble(file, written.error()) +
+                 ": free space, or make the directory writable for inquestd"};
 }
 
 tl::expected<std::optional<std::string>, std::string> read_own_file(
@@ -54,13 +54,13 @@ FileText read_private(const std::filesystem::path& file) {
     return std::move(*text).value_or("");
 }
 
-std::optional<std::string> write_private(const std::filesystem::path& file, std::string_view text) {
+std::optional<Error> write_private(const std::filesystem::path& file, std::string_view text) {
     std::error_code error;
     std::filesystem::create_directories(file.parent_path(), error);
-    if (error) return trouble(file.parent_path(), error);
+    if (error) return Error{trouble(file.parent_path(), error)};
     const Result<void> written = write_whole(file, text, Readers::owner);
     if (written) return std::nullopt;
-    return trouble(file, written.error());
+    return Error{trouble(file, written.error())};
 }
 
 }  // namespace inquest::files

@@ -1,6 +1,7 @@
 // Reads and writes the files that the daemons own. Errors are one line for a person.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/files/whole_file.hpp"
 
 #include <tl/expected.hpp>
@@ -14,8 +15,8 @@
 namespace inquest::files {
 
 /// Durable on return. Error: one line for a person.
-[[nodiscard]] std::optional<std::string> write_own_file(const std::filesystem::path& file,
-                                                        std::string_view text, Readers readers);
+[[nodiscard]] std::optional<Error> write_own_file(const std::filesystem::path& file,
+                                                  std::string_view text, Readers readers);
 
 /// The text, nothing where there is no such file; or why it cannot be read, or is longer than
 /// `most`.
@@ -31,6 +32,6 @@ using FileText = tl::expected<std::string, std::string>;
 FileText read_private(const std::filesystem::path& file);
 
 /// Makes the folders too; only the owner may read the file. Returns the error, if any.
-std::optional<std::string> write_private(const std::filesystem::path& file, std::string_view text);
+std::optional<Error> write_private(const std::filesystem::path& file, std::string_view text);
 
 }  // namespace inquest::files

@@ -34,15 +34,15 @@ ConsoleStore::ConsoleStore(const std::filesystem::path& state, std::string_view 
     synced_ = state / "synced" / name;
 }
 
-std::optional<std::string> ConsoleStore::save(const std::string& own) const {
+std::optional<Error> ConsoleStore::save(const std::string& own) const {
     if (copy_.empty() && has_console_password(xml_))
-        return fmt::format(
+        return Error{fmt::format(
             "its console would stay shut, as it has no disk on a shared file system: mount one at "
             "{} on each node",
-            shared_.string());
+            shared_.string())};
     if (copy_.empty() || own.empty()) return std::nullopt;
     const files::FileText copy = files::read_private(copy_);
-    if (!copy) return copy.error();
+    if (!copy) return Error{copy.error()};
     // A console that was started locked here keeps its password in the copy.
     const std::string passwords = console_passwords(own, *copy);
     auto error = passwords == *copy ? std::nullopt : files::write_private(copy_, passwords);

@@ -2,6 +2,8 @@
 // firmware state (firmware_state.hpp). Only root reads it. Every call may wait for the storage.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
+
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -16,7 +18,7 @@ class ConsoleStore {
 
     /// `own` are the passwords that libvirt has on this node, as console_passwords() returns them.
     /// Returns the error, if any. A password without shared storage is one.
-    std::optional<std::string> save(const std::string& own) const;
+    std::optional<Error> save(const std::string& own) const;
     bool has_copy() const;
     bool has_place() const { return !copy_.empty(); }
 

@@ -112,7 +112,7 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
             faults.push_back({What::no_answer,
                               fmt::format("this node cannot read its disk {}: {}; check the "
                                           "node's connection to the storage",
-                                          disk.target, *error),
+                                          disk.target, error->message),
                               vm.uuid});
         if (domain::is_agreed(identity, vm.disks))
             storages.insert(identity.storage);

@@ -50,19 +50,19 @@ FirmwareState::FirmwareState(const fs::path& state, std::string_view xml)
     }
 }
 
-std::optional<std::string> FirmwareState::save() const {
+std::optional<Error> FirmwareState::save() const {
     for (const Part& part : parts_) {
         if (folder_.empty())
-            return fmt::format(
-                "it has no disk on a shared file system: mount one at {} on each node",
-                shared_.string());
+            return Error{
+                fmt::format("it has no disk on a shared file system: mount one at {} on each node",
+                            shared_.string())};
         const files::FileText copy = files::read_private(part.copy),
                               own = files::read_private(part.own);
-        if (!copy || !own) return (copy ? own : copy).error();
+        if (!copy || !own) return Error{(copy ? own : copy).error()};
         if (own->empty() || own == copy) continue;
         // QEMU writes the NVRAM in place: the next second saves what is being written now.
         if (own != files::read_private(part.own)) continue;
-        std::optional<std::string> error;
+        std::optional<Error> error;
         // This node has not started from that copy, which may have the only keys of the guest.
         if (!copy->empty() && files::read_private(part.synced) != digest_text(*copy))
             error = files::write_private(part.copy.string() + ".replaced", *copy);
@@ -73,19 +73,20 @@ std::optional<std::string> FirmwareState::save() const {
     return std::nullopt;
 }
 
-std::optional<std::string> FirmwareState::restore() const {
+std::optional<Error> FirmwareState::restore() const {
     std::error_code ignored;
     if (!parts_.empty() && folder_ != shared_ && fs::exists(fs::symlink_status(shared_, ignored)))
-        return shared_.string() + " has its NVRAM and TPM state, and is not mounted: mount it";
+        return Error{shared_.string() +
+                     " has its NVRAM and TPM state, and is not mounted: mount it"};
     if (folder_.empty()) return std::nullopt;
     for (const Part& part : parts_) {
         const files::FileText copy = files::read_private(part.copy),
                               own = files::read_private(part.own);
-        if (!copy || !own) return (copy ? own : copy).error();
+        if (!copy || !own) return Error{(copy ? own : copy).error()};
         const std::string synced = files::read_private(part.synced).value_or("");
         // No other node has saved since this one did, so its own file is at least as new.
         if (copy->empty() || (!own->empty() && synced == digest_text(*copy))) continue;
-        std::optional<std::string> error;
+        std::optional<Error> error;
         if (!own->empty() && own != copy && synced != digest_text(*own))
             error = files::write_private(part.synced.string() + ".replaced", *own);
         if (!error) error = files::write_private(part.own, *copy);

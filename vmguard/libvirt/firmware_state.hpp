@@ -5,6 +5,8 @@
 // are in no ledger, backup or report. Every call may wait for the storage.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
+
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -25,8 +27,8 @@ class FirmwareState {
     bool has_place() const { return !folder_.empty(); }
 
     /// Both return the error, if any.
-    std::optional<std::string> save() const;
-    std::optional<std::string> restore() const;
+    std::optional<Error> save() const;
+    std::optional<Error> restore() const;
 
     /// "NVRAM and TPM", as far as this node finds no copy of them; empty: nothing is missing.
     std::string missing() const;

@@ -29,23 +29,23 @@ constexpr unsigned started_at_once = 4;
 /// A start that has been queued for longer is dropped: its preconditions may have changed.
 constexpr Duration start_worth = std::chrono::seconds(30);
 
-std::optional<std::string> error_unless(bool done) {
+std::optional<Error> error_unless(bool done) {
     if (done) return std::nullopt;
-    return libvirt_error();
+    return Error{libvirt_error()};
 }
 
 // ---- Actions ------------------------------------------------------------------------------------
 
 /// Succeeds if the domain is off or does not exist.
-std::optional<std::string> destroy(const Domain& domain) {
+std::optional<Error> destroy(const Domain& domain) {
     if (!domain) return error_unless(is_no_such_domain());
     if (virDomainDestroy(domain.get()) == 0) return std::nullopt;
     std::string error = libvirt_error();
     if (virDomainIsActive(domain.get()) == 0) return std::nullopt;
-    return error;
+    return Error{std::move(error)};
 }
 
-std::optional<std::string> set_mark(const Domain& domain, const char* element) {
+std::optional<Error> set_mark(const Domain& domain, const char* element) {
     const bool active = virDomainIsActive(domain.get()) == 1;
     const bool persistent = virDomainIsPersistent(domain.get()) == 1;
     const unsigned where = (active ? VIR_DOMAIN_AFFECT_LIVE : VIR_DOMAIN_AFFECT_CURRENT) |
@@ -57,7 +57,7 @@ std::optional<std::string> set_mark(const Domain& domain, const char* element) {
 
 /// A managed save image of an active domain is older than its disks, unless libvirt is just
 /// restoring it. The state is read last, so that a save that has just ended keeps its image.
-std::optional<std::string> discard_stale_memory(const Domain& domain) {
+std::optional<Error> discard_stale_memory(const Domain& domain) {
     int state = 0, reason = 0;
     if (virDomainHasManagedSaveImage(domain.get(), 0) != 1 ||
         virDomainGetState(domain.get(), &state, &reason, 0) != 0)
@@ -69,26 +69,26 @@ std::optional<std::string> discard_stale_memory(const Domain& domain) {
 }
 
 /// An image that cannot be removed must not keep the guest paused.
-std::optional<std::string> resume(const Domain& domain) {
+std::optional<Error> resume(const Domain& domain) {
     discard_stale_memory(domain);
     int state = 0;
-    if (virDomainGetState(domain.get(), &state, nullptr, 0) != 0) return libvirt_error();
+    if (virDomainGetState(domain.get(), &state, nullptr, 0) != 0) return Error{libvirt_error()};
     if (state == VIR_DOMAIN_PMSUSPENDED)
         return error_unless(virDomainPMWakeup(domain.get(), 0) == 0);
     return error_unless(virDomainResume(domain.get()) == 0);
 }
 
-std::optional<std::string> secure(const Domain& domain) {
+std::optional<Error> secure(const Domain& domain) {
     auto error = set_mark(domain, mark_element);
     const bool is_transient = virDomainIsPersistent(domain.get()) == 0;
     if (error || is_transient) return error;
     constexpr int no = 0;
-    if (virDomainSetAutostart(domain.get(), no) != 0) return libvirt_error();
+    if (virDomainSetAutostart(domain.get(), no) != 0) return Error{libvirt_error()};
     return discard_stale_memory(domain);
 }
 
-std::optional<std::string> carried_out(const Connection& connection, const ActionRequest& request,
-                                       const std::filesystem::path& state) {
+std::optional<Error> carried_out(const Connection& connection, const ActionRequest& request,
+                                 const std::filesystem::path& state) {
     if (request.action == VmAction::finish_unguard && !request.definition.empty()) {
         if (auto error = libvirt_define(connection, request, state)) return error;
     }
@@ -97,7 +97,7 @@ std::optional<std::string> carried_out(const Connection& connection, const Actio
     const bool is_unguarded =
         request.action == VmAction::finish_unguard || request.action == VmAction::undefine;
     if (!domain && is_unguarded && is_no_such_domain()) return std::nullopt;
-    if (!domain) return libvirt_error();
+    if (!domain) return Error{libvirt_error()};
     switch (request.action) {
         case VmAction::shut_down: return error_unless(virDomainShutdown(domain.get()) == 0);
         case VmAction::pause: return error_unless(virDomainSuspend(domain.get()) == 0);
@@ -122,20 +122,20 @@ Candidate candidate(const Connection& connection, const std::string& name) {
     const Domain domain(virDomainLookupByName(connection.get(), name.c_str()), virDomainFree);
     virDomainInfo info{};
     if (!domain || virDomainGetInfo(domain.get(), &info) != 0) {
-        candidate.error = libvirt_error();
+        candidate.error = Error{libvirt_error()};
         return candidate;
     }
     const int runs = virDomainIsActive(domain.get());
-    if (runs < 0) return {.name = name, .error = libvirt_error()};
+    if (runs < 0) return {.name = name, .error = Error{libvirt_error()}};
     candidate.running = runs == 1;
     constexpr unsigned long kib_per_mib = 1024;
     candidate.memory_mib = static_cast<std::uint32_t>(info.maxMem / kib_per_mib);
     candidate.vcpus = info.nrVirtCpu;
     candidate.definition = xml_of(domain.get(), VIR_DOMAIN_XML_INACTIVE);
-    if (candidate.definition.empty()) return {.name = name, .error = libvirt_error()};
+    if (candidate.definition.empty()) return {.name = name, .error = Error{libvirt_error()}};
     if (candidate.running) candidate.live = xml_of(domain.get(), 0);
     if (candidate.running && candidate.live.empty())
-        return {.name = name, .error = libvirt_error()};
+        return {.name = name, .error = Error{libvirt_error()}};
     return candidate;
 }
 
@@ -145,14 +145,15 @@ std::string adopt_firmware(const FirmwareState& firmware, Guarded guarded) {
     const bool has_no_copy = guarded == Guarded::not_yet || !firmware.missing().empty();
     const auto error = has_no_copy ? firmware.save() : std::nullopt;
     if (!error) return note;
-    return "Its firmware state (NVRAM, TPM) cannot be saved: " + *error;
+    return "Its firmware state (NVRAM, TPM) cannot be saved: " + error->message;
 }
 
 std::string adopt_passwords(const ConsoleStore& store, const std::string& own, Guarded guarded) {
     const bool has_no_copy = guarded == Guarded::not_yet || !store.has_copy();
     const auto error = has_no_copy && store.has_place() ? store.save(own) : std::nullopt;
     if (!error) return store.note();
-    return "Its console stays shut after a failover, as its password cannot be saved: " + *error;
+    return "Its console stays shut after a failover, as its password cannot be saved: " +
+           error->message;
 }
 
 VmUuid uuid_defined_in(const std::string& definition) {
@@ -241,8 +242,7 @@ void LibvirtHypervisor::follow_events(const Connection& connection,
     follow(VIR_DOMAIN_EVENT_ID_REBOOT, +rebooted);
 }
 
-std::optional<std::string> LibvirtHypervisor::answer(const HookRequest& question,
-                                                     const Rules& rules) {
+std::optional<Error> LibvirtHypervisor::answer(const HookRequest& question, const Rules& rules) {
     HookRequest asked = question;
     asked.precedes_own_start = !launches_->has(question.uuid);
     return rules(asked);
@@ -254,7 +254,7 @@ void LibvirtHypervisor::look() {
                      const Connection& connection, const std::string& error) {
         dispatcher->will_look = false;
         Listing listing =
-            connection ? lister->take(connection) : Listing{read_clocks().now, error, {}};
+            connection ? lister->take(connection) : Listing{read_clocks().now, Error{error}, {}};
         if (!listing.error)
             listing.hook = proof->follow(connection, [dispatcher] { dispatcher->look_soon(); });
         dispatcher->dispatch(&Callbacks::listed, listing);
@@ -270,9 +270,9 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
         const bool is_late =
             request.action == VmAction::start && read_clocks().now >= after(requested, start_worth);
         if (is_late)
-            result = result_of(request, "libvirt timed out");
+            result = result_of(request, Error{"libvirt timed out"});
         else if (!connection)
-            result = result_of(request, error);
+            result = result_of(request, Error{error});
         else if (request.action == VmAction::start)
             result = libvirt_start(connection, request, settings.state, *launches);
         else if (request.action == VmAction::move)
@@ -308,9 +308,9 @@ void LibvirtHypervisor::carry_out(const ActionRequest& request) {
 void LibvirtHypervisor::find(const std::string& name) {
     ending_.take(
         [dispatcher = dispatcher_, name](const Connection& connection, const std::string& error) {
-            dispatcher->dispatch(&Callbacks::found, connection
-                                                        ? candidate(connection, name)
-                                                        : Candidate{.name = name, .error = error});
+            dispatcher->dispatch(&Callbacks::found,
+                                 connection ? candidate(connection, name)
+                                            : Candidate{.name = name, .error = Error{error}});
         });
 }
 
@@ -327,7 +327,7 @@ void LibvirtHypervisor::examine(const std::vector<Examined>& vms,
 Hypervisor::StorageJob LibvirtHypervisor::connection_test(const std::string& address) const {
     return [uri = peer_uri(settings_.move, address)] {
         const auto connection = connect_to_peer(uri);
-        return connection ? std::nullopt : std::optional(connection.error());
+        return connection ? std::nullopt : std::optional(Error{connection.error()});
     };
 }
 

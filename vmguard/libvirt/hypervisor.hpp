@@ -6,6 +6,7 @@
 // never calls libvirt.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/hook_proof.hpp"
 #include "vmguard/libvirt/launches.hpp"
@@ -34,7 +35,7 @@ class LibvirtHypervisor : public Hypervisor {
     LibvirtHypervisor(boost::asio::io_context& io, const Settings& settings, Callbacks callbacks);
     ~LibvirtHypervisor() override;
 
-    std::optional<std::string> answer(const HookRequest& question, const Rules& rules) override;
+    std::optional<Error> answer(const HookRequest& question, const Rules& rules) override;
     void look() override;
     void carry_out(const ActionRequest& request) override;
     void find(const std::string& name) override;

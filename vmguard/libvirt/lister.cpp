@@ -138,7 +138,7 @@ Listing DomainLister::take(const Connection& connection) {
     const int count =
         virConnectGetAllDomainStats(connection.get(), VIR_DOMAIN_STATS_STATE, &records, 0);
     if (count < 0) {
-        listing.error = libvirt_error();
+        listing.error = Error{libvirt_error()};
         return listing;
     }
     for (int i = 0; i < count; ++i) {
@@ -156,7 +156,7 @@ Listing DomainLister::take(const Connection& connection) {
                                reason == VIR_DOMAIN_PAUSED_STARTING_UP;
         if (seen.is == Is::paused || starts_up) look_again_at(seen.uuid);
         if (!describe(record.dom, seen, listing.asked))
-            listing.error = "libvirt cannot describe " + seen.name + ": " + libvirt_error();
+            listing.error = Error{"libvirt cannot describe " + seen.name + ": " + libvirt_error()};
         // A copy that migrates in keeps that reason until all memory is here, which may be never.
         if (starts_up && seen.handover) seen.is = Is::paused;
         follow_migration(seen, launched.contains(seen.uuid), listing.asked);
@@ -170,10 +170,10 @@ Listing DomainLister::take(const Connection& connection) {
     virDomainStatsRecordListFree(records);
     std::sort(listing.vms.begin(), listing.vms.end(),
               [](const ListedVm& a, const ListedVm& b) { return a.uuid < b.uuid; });
-    if (!add_images(connection, listing.vms)) listing.error = libvirt_error();
+    if (!add_images(connection, listing.vms)) listing.error = Error{libvirt_error()};
     weigh(connection, listing);
     if (virConnectIsAlive(connection.get()) != 1)
-        listing.error = "libvirt disconnected during the query";
+        listing.error = Error{"libvirt disconnected during the query"};
     if (!listing.error) lifecycles_.complete(listing);
     return listing;
 }

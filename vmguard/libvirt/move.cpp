@@ -45,7 +45,7 @@ ActionResult aborted_move(const ActionRequest& request) {
 }
 
 ActionResult unanswered_move(const ActionRequest& request, std::string why) {
-    return result_of(request, std::move(why), ActionError::Kind::unanswered);
+    return result_of(request, Error{std::move(why)}, ActionError::Kind::unanswered);
 }
 
 /// Classifies the error of this thread's last libvirt call.
@@ -147,7 +147,7 @@ ActionResult libvirt_move(const Connection& connection, const ActionRequest& req
     // libvirt refuses a VM that the target still has under an earlier name.
     if (const Domain old = domain_of(*there, request.uuid)) {
         if (auto error = rename_inactive(old.get(), virDomainGetName(domain.get())))
-            return failed_move(request, std::move(*error));
+            return failed_move(request, std::move(error->message));
     }
     if (!migrations.launch(request.uuid)) return aborted_move(request);
     if (!set_handover(domain.get(), Handover{request.epoch, false}))

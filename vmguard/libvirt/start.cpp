@@ -22,8 +22,8 @@ bool is_lock_error() {
     return virGetLastErrorCode() == VIR_ERR_RESOURCE_BUSY || says_locked(virGetLastErrorMessage());
 }
 
-std::optional<std::string> back_up_definition(virDomainPtr domain, const ActionRequest& request,
-                                              const std::filesystem::path& state) {
+std::optional<Error> back_up_definition(virDomainPtr domain, const ActionRequest& request,
+                                        const std::filesystem::path& state) {
     if (!request.keeps_replaced || is_same_definition(request.replaces, request.definition))
         return std::nullopt;
     const std::string name = fmt::format("{}.{}.xml", file_stem_of(domain), std::time(nullptr));
@@ -32,17 +32,18 @@ std::optional<std::string> back_up_definition(virDomainPtr domain, const ActionR
 
 }  // namespace
 
-std::optional<std::string> discard_saved_memory(virDomainPtr domain) {
+std::optional<Error> discard_saved_memory(virDomainPtr domain) {
     const bool has_saved_memory = virDomainHasManagedSaveImage(domain, 0) == 1;
-    if (has_saved_memory && virDomainManagedSaveRemove(domain, 0) != 0) return libvirt_error();
+    if (has_saved_memory && virDomainManagedSaveRemove(domain, 0) != 0)
+        return Error{libvirt_error()};
     return std::nullopt;
 }
 
-std::optional<std::string> rename_inactive(virDomainPtr domain, const std::string& name) {
+std::optional<Error> rename_inactive(virDomainPtr domain, const std::string& name) {
     if (name == virDomainGetName(domain) || virDomainIsActive(domain) != 0) return std::nullopt;
     if (auto error = discard_saved_memory(domain)) return error;
     if (virDomainRename(domain, name.c_str(), 0) == 0) return std::nullopt;
-    return libvirt_error();
+    return Error{libvirt_error()};
 }
 
 ActionResult libvirt_start(const Connection& connection, const ActionRequest& request,
@@ -50,7 +51,7 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     using Kind = ActionError::Kind;
     const Domain before = domain_of(connection, request.uuid);
     if (!before && !is_no_such_domain())
-        return result_of(request, libvirt_error(), Kind::unanswered);
+        return result_of(request, Error{libvirt_error()}, Kind::unanswered);
     if (before && virDomainIsActive(before.get()) == 1) return {request.action, request.uuid};
     if (auto checked = result_of(request, wrong_disk(request, storage::identify)); checked.error)
         return checked;
@@ -59,9 +60,10 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
         return restored;
     if (before) {
         const auto defined = definition_of(before.get());
-        if (!defined) return result_of(request, libvirt_error(), Kind::unanswered);
+        if (!defined) return result_of(request, Error{libvirt_error()}, Kind::unanswered);
         if (!is_same_definition(*defined, request.replaces))
-            return result_of(request, "its definition has just been edited", Kind::unanswered);
+            return result_of(request, Error{"its definition has just been edited"},
+                             Kind::unanswered);
         if (auto kept = result_of(request, back_up_definition(before.get(), request, state));
             kept.error)
             return kept;
@@ -85,13 +87,12 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
     return result;
 }
 
-std::optional<std::string> libvirt_define(const Connection& connection,
-                                          const ActionRequest& request,
-                                          const std::filesystem::path& state) {
+std::optional<Error> libvirt_define(const Connection& connection, const ActionRequest& request,
+                                    const std::filesystem::path& state) {
     const Domain before = domain_of(connection, request.uuid);
-    if (!before && !is_no_such_domain()) return libvirt_error();
-    if (before && virDomainIsActive(before.get()) != 0) return "it has just been started";
-    std::optional<std::string> error = FirmwareState(state, request.definition).restore();
+    if (!before && !is_no_such_domain()) return Error{libvirt_error()};
+    if (before && virDomainIsActive(before.get()) != 0) return Error{"it has just been started"};
+    std::optional<Error> error = FirmwareState(state, request.definition).restore();
     ActionRequest replacing = request;
     replacing.keeps_replaced = true;
     if (!error && before) error = back_up_definition(before.get(), replacing, state);
@@ -102,7 +103,7 @@ std::optional<std::string> libvirt_define(const Connection& connection,
     if (error) return error;
     const Domain domain(virDomainDefineXML(connection.get(), xml.c_str()), virDomainFree);
     // A managed save image on this node is older than the disks.
-    return domain ? discard_saved_memory(domain.get()) : libvirt_error();
+    return domain ? discard_saved_memory(domain.get()) : Error{libvirt_error()};
 }
 
 }  // namespace inquest::vmguard

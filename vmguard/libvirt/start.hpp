@@ -1,6 +1,7 @@
 // Defines and starts a guarded VM in libvirt.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/connection.hpp"
 #include "vmguard/libvirt/launches.hpp"
 #include "vmguard/rules/hypervisor.hpp"
@@ -16,15 +17,14 @@ ActionResult libvirt_start(const Connection& connection, const ActionRequest& re
 
 /// Defines an unguarded VM as a start would, with its firmware state and console passwords, and
 /// keeps a copy of a definition that differs. Returns the error, if any.
-std::optional<std::string> libvirt_define(const Connection& connection,
-                                          const ActionRequest& request,
-                                          const std::filesystem::path& state);
+std::optional<Error> libvirt_define(const Connection& connection, const ActionRequest& request,
+                                    const std::filesystem::path& state);
 
 /// Gives an inactive domain the name that its VM has by now. NVRAM, TPM state and snapshots stay;
 /// saved memory is outdated, and is removed. Returns the error, if any.
-std::optional<std::string> rename_inactive(virDomainPtr domain, const std::string& name);
+std::optional<Error> rename_inactive(virDomainPtr domain, const std::string& name);
 
 /// Returns the error, if any.
-std::optional<std::string> discard_saved_memory(virDomainPtr domain);
+std::optional<Error> discard_saved_memory(virDomainPtr domain);
 
 }  // namespace inquest::vmguard

@@ -22,7 +22,7 @@ void must_succeed(bool done, const std::string& what) {
 
 void save_xml(const std::filesystem::path& file, const std::string& xml) {
     must_succeed(!xml.empty(), "cannot read the XML for " + file.string());
-    if (const auto error = files::write_private(file, xml)) throw service::Failure(*error);
+    if (const auto error = files::write_private(file, xml)) throw service::Failure(error->message);
 }
 
 std::vector<Domain> guarded_domains(const Connection& connection, const std::string& list) {
@@ -93,14 +93,14 @@ void undefine_guarded(const std::string& uri, const std::filesystem::path& folde
     }
 }
 
-std::optional<std::string> undefine(const Domain& domain, const std::filesystem::path& folder,
-                                    const std::string& suffix) {
+std::optional<Error> undefine(const Domain& domain, const std::filesystem::path& folder,
+                              const std::string& suffix) {
     // To undefine a running domain would make it transient, and lose it at its end.
-    if (virDomainIsActive(domain.get()) != 0) return "it runs here";
+    if (virDomainIsActive(domain.get()) != 0) return Error{"it runs here"};
     try {
         save_and_undefine(domain, folder, suffix);
     } catch (const service::Failure& failure) {
-        return failure.what();
+        return Error{failure.what()};
     }
     return std::nullopt;
 }

@@ -2,6 +2,7 @@
 // when the hook is removed. `virsh start` would run a second copy of each.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/connection.hpp"
 
 #include <filesystem>
@@ -15,7 +16,7 @@ namespace inquest::vmguard {
 void undefine_guarded(const std::string& uri, const std::filesystem::path& folder);
 
 /// The same for one domain, whose XML goes to `folder`/NAME.`suffix`. Returns the error, if any.
-std::optional<std::string> undefine(const Domain& domain, const std::filesystem::path& folder,
-                                    const std::string& suffix);
+std::optional<Error> undefine(const Domain& domain, const std::filesystem::path& folder,
+                              const std::string& suffix);
 
 }  // namespace inquest::vmguard

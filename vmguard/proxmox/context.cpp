@@ -52,7 +52,7 @@ Surveyed Context::read() {
     if (cluster)
         view_ = {*cluster, marks, began, std::nullopt};
     else
-        view_.error = cluster.error();
+        view_.error = Error{cluster.error()};
     was_read_.notify_all();
     return cluster;
 }
@@ -67,7 +67,7 @@ Surveyed Context::fresh() const {
     const Instant since = boot_now() - std::chrono::milliseconds(50);
     View seen = view(since, std::chrono::seconds(5));
     if (seen.read >= since) return std::move(seen.cluster);
-    return tl::unexpected(seen.error.value_or("/etc/pve does not answer"));
+    return tl::unexpected(seen.error.value_or(Error{"/etc/pve does not answer"}).message);
 }
 
 }  // namespace inquest::proxmox

@@ -1,6 +1,7 @@
 // The state that the threads of this back end share: the newest DesiredState and the newest survey.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/proxmox/config/survey.hpp"
 #include "vmguard/proxmox/refusals.hpp"
 #include "vmguard/rules/hypervisor.hpp"
@@ -43,7 +44,7 @@ class Context {
         Survey cluster;  ///< the last one that could be read
         Keys marks;      ///< of the arrivals
         Instant read;    ///< when that reading began
-        std::optional<std::string> error = "/etc/pve has not answered yet";
+        std::optional<Error> error = Error{"/etc/pve has not answered yet"};
     };
 
     void follow(const wire::DesiredState& desired);

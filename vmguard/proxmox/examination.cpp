@@ -62,8 +62,8 @@ void examine_storage(const Survey& cluster, const Assessment& vm, const VmUuid& 
     const auto read = [&](const domain::Source& source) {
         if (is_absent(source.path)) return add(What::no_file, source.path);
         if (const auto error = storage::read_error(source))
-            add(What::no_answer,
-                source.path + " cannot be read (" + *error + "); check its storage on this node");
+            add(What::no_answer, source.path + " cannot be read (" + error->message +
+                                     "); check its storage on this node");
     };
     for (const std::string& name : vm.storages) {
         if (const auto fault = storage_fault(cluster, name)) {
@@ -119,11 +119,11 @@ void examine_one(const Survey& cluster, const vmguard::Examined& examined,
 
 vmguard::Candidate candidate(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
-    if (!cluster) return {id, cluster.error()};
+    if (!cluster) return {id, Error{cluster.error()}};
     const Guest& guest = cluster->guest(id);
     if (guest.node.empty())
-        return {id, "Proxmox VE has no VM with this ID, or not exactly one with this name"};
-    if (guest.node != cluster->self) return {id, "it is on " + guest.node};
+        return {id, Error{"Proxmox VE has no VM with this ID, or not exactly one with this name"}};
+    if (guest.node != cluster->self) return {id, Error{"it is on " + guest.node}};
     Assessment vm = assess(*cluster, id);
     if (guest.is_container)
         vm.problems = {"it is a container, and Inquest does not guard containers yet"};

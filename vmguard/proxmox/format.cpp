@@ -72,7 +72,7 @@ class SummaryFormat final : public vmguard::Format {
     }
 
     wire::CandidateFound found(const vmguard::Candidate& vm, std::uint32_t offset) const override {
-        if (vm.error) return {.name = vm.name, .problems = {*vm.error}};
+        if (vm.error) return {.name = vm.name, .problems = {vm.error->message}};
         const auto bytes = static_cast<std::uint32_t>(vm.definition.size());
         offset = std::min(offset, bytes);
         return {.name = vm.name,

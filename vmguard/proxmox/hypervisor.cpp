@@ -27,29 +27,28 @@ constexpr const char* backup_start = "backup";
 /// Between the hook and the scope qm activates the VM's volumes.
 constexpr Duration permit_lasts = 2min;
 
-std::optional<std::string> run_qmp(const std::string& id, const char* command) {
+std::optional<Error> run_qmp(const std::string& id, const char* command) {
     const auto done = qmp(id, command);
     if (done) return std::nullopt;
-    return done.error();
+    return Error{done.error()};
 }
 
-std::optional<std::string> destroy(const std::string& id) {
+std::optional<Error> destroy(const std::string& id) {
     permits.clear(id);
     if (const auto qemu = Qemu::of(id)) {
         if (qemu->end()) return std::nullopt;
-        return "its QEMU does not end";
+        return Error{"its QEMU does not end"};
     }
     // The rules repeat this request while a start is under way, or a process exits.
     std::this_thread::sleep_for(100ms);
     return std::nullopt;
 }
 
-std::optional<std::string> resume(const std::string& id) {
+std::optional<Error> resume(const std::string& id) {
     const std::string status = qmp(id, "query-status").value_or("");
     // The source has finished when its kernel has the last bytes. `cont` would succeed too early.
-    if (status == "inmigrate") return "the last of its memory has not arrived yet";
-    std::optional<std::string> error =
-        run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
+    if (status == "inmigrate") return Error{"the last of its memory has not arrived yet"};
+    std::optional<Error> error = run_qmp(id, status == "suspended" ? "system_wakeup" : "cont");
     if (error) return error;
     arrivals.clear(id);
     interruptions.clear(id);
@@ -57,7 +56,7 @@ std::optional<std::string> resume(const std::string& id) {
 }
 
 /// The rules repeat a failed request after a second, and each qm takes as long.
-std::optional<std::string> slowly(std::optional<std::string> error) {
+std::optional<Error> slowly(std::optional<Error> error) {
     std::this_thread::sleep_for(error ? 10s : 500ms);
     return error;
 }
@@ -66,7 +65,7 @@ std::optional<std::string> slowly(std::optional<std::string> error) {
 vmguard::ActionResult perform(Context& context, const vmguard::ActionRequest& request,
                               MoveControl* move) {
     const std::string id = id_of(request.uuid);
-    const auto done = [&](const std::optional<std::string>& error) {
+    const auto done = [&](const std::optional<Error>& error) {
         return vmguard::result_of(request, error);
     };
     switch (request.action) {
@@ -112,8 +111,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         once("arrivals", [](Context& context) { watch_arrivals(context); });
     }
 
-    std::optional<std::string> answer(const vmguard::HookRequest& question,
-                                      const Rules& rules) override {
+    std::optional<Error> answer(const vmguard::HookRequest& question, const Rules& rules) override {
         using Operation = vmguard::HookRequest::Operation;
         const std::string id = id_of(question.uuid);
         vmguard::HookRequest asked = question;
@@ -124,7 +122,7 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
         }
         asked.precedes_own_start = true;
         if (question.operation == Operation::migrate) return admit_migration(asked, rules);
-        std::optional<std::string> why = rules(asked);
+        std::optional<Error> why = rules(asked);
         if (!why && question.operation == Operation::backup && permits.set(id, backup_start))
             revoke_after_start(id, backup_start);
         return why;
@@ -230,17 +228,17 @@ class ProxmoxHypervisor final : public vmguard::Hypervisor {
     }
 
     /// The hook has seen that this very start waits for the VM's memory, and is asked only once.
-    std::optional<std::string> admit_migration(vmguard::HookRequest question, const Rules& rules) {
+    std::optional<Error> admit_migration(vmguard::HookRequest question, const Rules& rules) {
         const std::string id = id_of(question.uuid);
         const auto desired = context_->desired_of(id);
         question.migration_epoch = desired ? desired->epoch : 0;
         question.ticket = 1;
-        std::optional<std::string> why = rules(question);
+        std::optional<Error> why = rules(question);
         question.operation = vmguard::HookRequest::Operation::prepare;
         if (!why) why = rules(question);
         if (why || !desired) return why;
         if (!permit_arrival(id, desired->epoch))
-            return "a QEMU of it is here, or /run is not writable";
+            return Error{"a QEMU of it is here, or /run is not writable"};
         revoke_after_start(id, incoming_start);
         return std::nullopt;
     }

@@ -51,7 +51,7 @@ HostMemory memory_of(const Survey& cluster, const std::vector<vmguard::ListedVm>
 
 std::string hold_of(const Context::View& view, const wire::DesiredState& desired, Instant now) {
     const Survey& cluster = view.cluster;
-    if (view.error) return *view.error;
+    if (view.error) return view.error->message;
     if (now - view.read > survey_lasts)
         return "/etc/pve does not answer: see `systemctl status pve-cluster`";
     if (!desired.node.empty() && cluster.node_named(desired.node) != cluster.self)
@@ -65,7 +65,7 @@ std::string hold_of(const Context::View& view, const wire::DesiredState& desired
 
 }  // namespace
 
-std::optional<std::string> VmLister::find_processes(const std::set<std::string>& guarded) {
+std::optional<Error> VmLister::find_processes(const std::set<std::string>& guarded) {
     for (auto& [id, known] : known_) {
         if (!known.qemu || !known.qemu->ends_within({})) continue;
         known.qemu.reset();
@@ -73,7 +73,7 @@ std::optional<std::string> VmLister::find_processes(const std::set<std::string>&
             known.end = ends_.end_of(id, known.found);
     }
     const auto ids = Qemu::ids();
-    if (!ids) return ids.error();
+    if (!ids) return Error{ids.error()};
     for (const std::string& id : *ids) {
         Known& known = known_[id];
         if (known.qemu) continue;

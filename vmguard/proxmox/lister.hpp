@@ -1,6 +1,7 @@
 // Lists this node's VMs. The processes say what runs, so a pmxcfs that hangs hides no guest.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/proxmox/context.hpp"
 #include "vmguard/proxmox/end_watch.hpp"
 #include "vmguard/proxmox/qemu.hpp"
@@ -29,7 +30,7 @@ class VmLister {
     };
 
     /// Returns the error, if any.
-    std::optional<std::string> find_processes(const std::set<std::string>& guarded);
+    std::optional<Error> find_processes(const std::set<std::string>& guarded);
     vmguard::ListedVm listed(const Context& context, const Context::View& view,
                              const std::string& id);
 

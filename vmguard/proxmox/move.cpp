@@ -99,21 +99,21 @@ void clear_departure(const std::string& id) {
 }
 
 /// What keeps Proxmox VE from migrating the VM now, if anything does.
-std::optional<std::string> hindrance(const Surveyed& cluster, const std::string& id,
-                                     const std::string& node) {
-    if (!cluster) return cluster.error();
+std::optional<Error> hindrance(const Surveyed& cluster, const std::string& id,
+                               const std::string& node) {
+    if (!cluster) return Error{cluster.error()};
     const Guest& guest = cluster->guest(id);
-    if (!cluster->is_quorate) return "corosync has no quorum; see `pvecm status`";
+    if (!cluster->is_quorate) return Error{"corosync has no quorum; see `pvecm status`"};
     if (!cluster->online.contains(cluster->node_named(node)))
-        return "corosync does not reach " + node + "; see `pvecm status`";
-    if (guest.node != cluster->self) return "its file is not on this node";
-    if (cluster->in_ha.contains(id)) return ha_conflict(id);
+        return Error{"corosync does not reach " + node + "; see `pvecm status`"};
+    if (guest.node != cluster->self) return Error{"its file is not on this node"};
+    if (cluster->in_ha.contains(id)) return Error{ha_conflict(id)};
     if (guest.settings.contains("lock"))
-        return "it is locked (" + guest.settings.at("lock") + "); wait for that task";
+        return Error{"it is locked (" + guest.settings.at("lock") + "); wait for that task"};
     std::error_code error;
     std::filesystem::create_directory(std::filesystem::path(mark_file(id)).parent_path(), error);
     std::filesystem::remove(mark_file(id), error);
-    if (error) return mark_file(id) + ": " + error.message();
+    if (error) return Error{mark_file(id) + ": " + error.message()};
     return std::nullopt;
 }
 
@@ -164,17 +164,17 @@ class Move {
     Failure take_lock() {
         for (const Instant began = boot_now(); is_wanted(); std::this_thread::sleep_for(200ms)) {
             const Surveyed cluster = context_.fresh();
-            std::optional<std::string> why = hindrance(cluster, id_, desired_.to_node);
+            std::optional<Error> why = hindrance(cluster, id_, desired_.to_node);
             if (!why) {
                 target_ = cluster->node_named(desired_.to_node);
                 lock_ = lock_vm(id_, 1s);
                 if (lock_.is_open()) return std::nullopt;
-                why = "another task of Proxmox VE works on it";
+                why = Error{"another task of Proxmox VE works on it"};
             }
             const bool is_own =
                 cluster && value_of(cluster->guest(id_).settings, "lock") == "migrate";
             if (boot_now() - began >= (is_own ? own_lock_passes : hindrance_passes))
-                return MoveFailure{Cause::cancelled, *why};
+                return MoveFailure{Cause::cancelled, why->message};
         }
         return aborted();
     }
@@ -271,7 +271,7 @@ vmguard::ActionResult abort_move(const vmguard::ActionRequest& request,
         const auto migration = migration_of(id);
         if (migration ? !migration->runs : !Qemu::of(id)) return {request.action, request.uuid};
     }
-    return vmguard::result_of(request, "its migration has not ended yet",
+    return vmguard::result_of(request, Error{"its migration has not ended yet"},
                               vmguard::ActionError::Kind::unanswered);
 }
 

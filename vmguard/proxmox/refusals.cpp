@@ -16,7 +16,7 @@ fs::path assertion_file(const std::string& id) {
     return "/etc/systemd/system/" + id + ".scope.d/inquest.conf";
 }
 
-std::optional<std::string> keep_file(const fs::path& file, const std::string& text) {
+std::optional<Error> keep_file(const fs::path& file, const std::string& text) {
     if (files::read_private(file) == text) return std::nullopt;
     std::error_code ignored;
     fs::create_directories(file.parent_path(), ignored);
@@ -25,17 +25,18 @@ std::optional<std::string> keep_file(const fs::path& file, const std::string& te
 
 }  // namespace
 
-std::optional<std::string> install_hook_script() {
+std::optional<Error> install_hook_script() {
     constexpr const char* script = "/var/lib/vz/snippets/inquest";
     static const std::string hook =
         fs::read_symlink("/proc/self/exe").replace_filename("inquest-hook");
-    if (::access(hook.c_str(), X_OK) != 0) return hook + " is missing: reinstall inquest-guardd";
+    if (::access(hook.c_str(), X_OK) != 0)
+        return Error{hook + " is missing: reinstall inquest-guardd"};
     auto error = keep_file(script, "#!/bin/sh\nexec '" + hook + "' \"$@\"\n");
     if (::access(script, X_OK) != 0) ::chmod(script, 0755);
     return error;
 }
 
-std::optional<std::string> add_assertion(const std::string& id) {
+std::optional<Error> add_assertion(const std::string& id) {
     return keep_file(assertion_file(id), "[Unit]\nAssertPathExists=/run/inquest/starts/%N\n");
 }
 

@@ -4,6 +4,8 @@
 //   the assertion     systemd creates the VM's scope only while a permit exists
 #pragma once
 
+#include "heartbeat/base/error.hpp"
+
 #include <optional>
 #include <set>
 #include <string>
@@ -12,8 +14,8 @@
 namespace inquest::proxmox {
 
 /// Both return the error, if any.
-std::optional<std::string> install_hook_script();
-std::optional<std::string> add_assertion(const std::string& id);
+std::optional<Error> install_hook_script();
+std::optional<Error> add_assertion(const std::string& id);
 
 void remove_assertion(const std::string& id);
 /// The IDs that have one.

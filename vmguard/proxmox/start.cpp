@@ -23,19 +23,20 @@ constexpr const char* start_in_perl =
     "shift});";
 
 /// Why the VM cannot start here at all.
-std::optional<std::string> obstacle(const Survey& cluster, const vmguard::ActionRequest& request,
-                                    const std::string& id) {
-    if (cluster.guest(id).settings.empty()) return "Proxmox VE has no VM " + id + " any more";
+std::optional<Error> obstacle(const Survey& cluster, const vmguard::ActionRequest& request,
+                              const std::string& id) {
+    if (cluster.guest(id).settings.empty())
+        return Error{"Proxmox VE has no VM " + id + " any more"};
     // `qm start` would only ask the HA, and report success.
-    if (cluster.in_ha.contains(id)) return ha_conflict(id);
+    if (cluster.in_ha.contains(id)) return Error{ha_conflict(id)};
     if (cluster.guest(id).node == cluster.self) return std::nullopt;
     const Assessment vm = assess(cluster, id);
     for (const domain::Disk& disk : vm.summary.disks) {
         if (domain::is_another_disk(storage::identify(disk.source), request.disks))
-            return disk.source.path + " is another disk on this node";
+            return Error{disk.source.path + " is another disk on this node"};
     }
     if (vm.ties.empty()) return std::nullopt;
-    return vm.ties.front();
+    return Error{vm.ties.front()};
 }
 
 /// A task that holds a lock word may live as long as its node does. A migration has ended with its
@@ -69,22 +70,22 @@ class Start {
             case StartWay::in_place: return start_unfiled(*cluster);
             case StartWay::ordinary: break;
         }
-        if (const auto why = fetch_file(context_, *cluster, id_)) return later(*why);
+        if (const auto why = fetch_file(context_, *cluster, id_)) return later(why->message);
         return permitted({"qm", "start", id_});
     }
 
  private:
     using Kind = vmguard::ActionError::Kind;
 
-    vmguard::ActionResult finished(const std::optional<std::string>& error) const {
+    vmguard::ActionResult finished(const std::optional<Error>& error) const {
         return vmguard::result_of(request_, error);
     }
     /// No fault of the VM: the guard tries again.
     vmguard::ActionResult later(const std::string& why) const {
-        return vmguard::result_of(request_, why, Kind::unanswered);
+        return vmguard::result_of(request_, Error{why}, Kind::unanswered);
     }
     vmguard::ActionResult in_use(const std::string& why) const {
-        return vmguard::result_of(request_, why, Kind::locked);
+        return vmguard::result_of(request_, Error{why}, Kind::locked);
     }
 
     bool is_wanted() const {
@@ -106,8 +107,9 @@ class Start {
         context_.log("corosync=expected votes=" + votes + " why=\"every missing node is fenced\"");
         const auto why = Task({"pvecm", "expected", votes}).finish();
         if (!why) return later("waiting for corosync's quorum");
-        return allowed_here(cluster).start_without_quorum ? start_unfiled(cluster)
-                                                          : finished("pvecm expected: " + *why);
+        return allowed_here(cluster).start_without_quorum
+                   ? start_unfiled(cluster)
+                   : finished(Error{"pvecm expected: " + why->message});
     }
 
     /// Without a quorum this node's copy of /etc/pve may be outdated. The ledger is not.
@@ -115,7 +117,8 @@ class Start {
         if (!summary_format()
                  .differing_disks(to_text(assess(cluster, id_).summary), request_.definition)
                  .empty())
-            return finished("this node's copy of its file names other disks than the ledger");
+            return finished(
+                Error{"this node's copy of its file names other disks than the ledger"});
         context_.log("vm=" + id_ + " start=without-quorum");
         unfiled.set(id_);
         return permitted({"perl", "-e", start_in_perl, id_, cluster.guest(id_).node});
@@ -152,13 +155,13 @@ vmguard::ActionResult start(Context& context, const vmguard::ActionRequest& requ
     return Start(context, request).run();
 }
 
-std::optional<std::string> fetch_file(const Context& context, const Survey& cluster,
-                                      const std::string& id) {
+std::optional<Error> fetch_file(const Context& context, const Survey& cluster,
+                                const std::string& id) {
     const Guest& guest = cluster.guest(id);
     if (guest.node != cluster.self) {
         std::error_code error;
         std::filesystem::rename(vm_file(guest.node, id), vm_file(cluster.self, id), error);
-        if (error) return "cannot move its file from " + guest.node + ": " + error.message();
+        if (error) return Error{"cannot move its file from " + guest.node + ": " + error.message()};
         context.log("vm=" + id + " file=moved from=" + guest.node);
     }
     if (guest.settings.contains("lock")) return Task({"qm", "unlock", id}).finish();

@@ -46,7 +46,7 @@ bool Task::goes_on(Duration time) {
     return child_ != 0;
 }
 
-std::optional<std::string> Task::finish() {
+std::optional<Error> Task::finish() {
     while (goes_on(std::chrono::milliseconds(200))) continue;
     if (status_ == 0) return std::nullopt;
     std::string last = "systemd-run has failed";
@@ -55,11 +55,11 @@ std::optional<std::string> Task::finish() {
         for (const char* lead : {"inquest: ", "kvm: ", "ERROR: "}) {
             if (const auto at = line.find(lead);
                 at != std::string::npos && line.find("warning") == std::string::npos)
-                return line.substr(at);
+                return Error{line.substr(at)};
         }
         if (!line.empty()) last = line;
     }
-    return last;
+    return Error{last};
 }
 
 std::string lock_file(const std::string& id) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "heartbeat/base/descriptor.hpp"
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time.hpp"
 
 #include <optional>
@@ -28,7 +29,7 @@ class Task {
     }
     const std::string& output() const { return output_; }
     /// Waits for its end. Returns the error, if any. qm's exit codes mean nothing.
-    std::optional<std::string> finish();
+    std::optional<Error> finish();
 
  private:
     pid_t child_ = 0;

@@ -13,19 +13,19 @@
 namespace inquest::proxmox {
 
 vmguard::HookState keep_refusals(const Context& context) {
-    std::optional<std::string> error = install_hook_script();
+    std::optional<Error> error = install_hook_script();
     if (const auto desired = context.desired()) {
         for (const wire::DesiredVm& vm : desired->vms) {
             if (!error && !id_of(vm.uuid).empty()) error = add_assertion(id_of(vm.uuid));
         }
     }
     if (!error) return {};
-    return {vmguard::HookState::Is::failed, *error};
+    return {vmguard::HookState::Is::failed, error->message};
 }
 
-std::optional<std::string> secure(Context& context, const std::string& id) {
+std::optional<Error> secure(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
-    if (!cluster) return cluster.error();
+    if (!cluster) return Error{cluster.error()};
     if (auto error = add_assertion(id)) return error;
     const Guest& guest = cluster->guest(id);
     std::vector<std::string> words{"qm", "set", id, "--onboot", "0"};
@@ -35,14 +35,14 @@ std::optional<std::string> secure(Context& context, const std::string& id) {
     else if (!is_on(guest.settings, "onboot"))
         return std::nullopt;
     if (!cluster->is_quorate || guest.settings.contains("lock"))
-        return "its file cannot be changed now";
+        return Error{"its file cannot be changed now"};
     return Task(words).finish();
 }
 
-std::optional<std::string> unmark(Context& context, const std::string& id) {
+std::optional<Error> unmark(Context& context, const std::string& id) {
     const Surveyed cluster = context.read();
-    if (!cluster) return cluster.error();
-    if (context.desired_of(id)) return "it is guarded again";
+    if (!cluster) return Error{cluster.error()};
+    if (context.desired_of(id)) return Error{"it is guarded again"};
     const Guest& guest = cluster->guest(id);
     if (guest.node == cluster->self && value_of(guest.settings, "hookscript") == our_hook_script) {
         if (auto why = Task({"qm", "set", id, "--delete", "hookscript"}).finish()) return why;

@@ -1,6 +1,7 @@
 // Keeps the refusals and /etc/pve in line with the ledger.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/proxmox/context.hpp"
 
 #include <map>
@@ -13,8 +14,8 @@ namespace inquest::proxmox {
 vmguard::HookState keep_refusals(const Context& context);
 
 /// Both return the error, if any.
-std::optional<std::string> secure(Context& context, const std::string& id);
-std::optional<std::string> unmark(Context& context, const std::string& id);
+std::optional<Error> secure(Context& context, const std::string& id);
+std::optional<Error> unmark(Context& context, const std::string& id);
 
 /// Cleans up leftovers that last longer than any ordinary step. One thread at a time.
 class Sweeper {

@@ -172,7 +172,7 @@ Decision decide(const LocalVm& vm, const HostContext& host, const VmContext& con
         return rule::no_action(vm,
                                "it is marked as guarded, but this node's ledger does not list it");
     Decision decision = rule::by_goal(vm, host, context);
-    if (decision.record && host.write_error) decision.why = *host.write_error;
+    if (decision.record && host.write_error) decision.why = host.write_error->message;
     // Memory that was saved before this run must never be restored.
     const bool has_old_memory =
         vm.is_active() && vm.actual->has_saved_memory && vm.in<phase::Running>();

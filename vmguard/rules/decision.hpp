@@ -5,6 +5,7 @@
 // The caller must write `record` before it acts on a later decision that depends on it.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/rules/format.hpp"
 #include "vmguard/rules/local_vm.hpp"
 
@@ -34,7 +35,7 @@ struct HostContext {
     bool condemned = false;
     bool is_responsive = false;  ///< the hypervisor answers
     bool is_silent = false;      ///< it has been silent so long that its last listing is stale
-    std::optional<std::string> write_error;  ///< why records cannot be written
+    std::optional<Error> write_error;  ///< why records cannot be written
     Duration shutdown_grace = shutdown_grace_default;
     bool has_daemon =
         true;  ///< false: inquestd has gone since its last DesiredState, so nothing starts

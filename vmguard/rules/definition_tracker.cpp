@@ -67,7 +67,7 @@ void DefinitionTracker::written(const LocalVm& vm, const std::string& defined) {
     look_.desired.reset();
 }
 
-void DefinitionTracker::saved(const std::optional<std::string>& error) {
+void DefinitionTracker::saved(const std::optional<Error>& error) {
     is_saving_ = false;
     save_error_ = error;
 }
@@ -228,7 +228,7 @@ void DefinitionTracker::remark(const LocalVm& vm, const Step& step) const {
         desired.drift != Drift::unreachable)
         add(Remark::not_agreed, look_.moved);
     if (!look_.only_live.empty()) add(Remark::live_only, look_.only_live);
-    if (save_error_) add(Remark::firmware, *save_error_);
+    if (save_error_) add(Remark::firmware, save_error_->message);
     const std::vector<std::string> cached = step.format.cached_disks(look_.disks);
     if (!cached.empty()) add(Remark::cached, fmt::format("{}", fmt::join(cached, ", ")));
 }

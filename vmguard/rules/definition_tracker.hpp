@@ -7,6 +7,7 @@
 // The mark comes first because it is one short entry, and a definition is many.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/rules/definition.hpp"
 #include "vmguard/rules/identities.hpp"
 #include "vmguard/rules/local_vm.hpp"
@@ -45,7 +46,7 @@ class DefinitionTracker {
     void forget(const VmUuid& uuid, Tasks& tasks);
     void written(const LocalVm& vm, const std::string& defined);
     /// `error`: why the firmware state is not saved; nothing if it is.
-    void saved(const std::optional<std::string>& error);
+    void saved(const std::optional<Error>& error);
 
     /// A start of the VM as it is; its definition is not checked yet.
     ActionRequest start(const Format& format, const LocalVm& vm) const;
@@ -85,7 +86,7 @@ class DefinitionTracker {
     Instant proposed_at_;
     Instant save_begun_;
     bool is_saving_ = false;
-    std::optional<std::string> save_error_;
+    std::optional<Error> save_error_;
 };
 
 }  // namespace inquest::vmguard

@@ -6,6 +6,7 @@
 // VM has ended.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
@@ -99,8 +100,8 @@ struct HookState {
 /// All VMs of the hypervisor, at an instant after `asked`.
 struct Listing {
     Instant asked;
-    std::optional<std::string> error;  ///< why there is no answer
-    std::vector<ListedVm> vms;         ///< ascending by uuid
+    std::optional<Error> error;  ///< why there is no answer
+    std::vector<ListedVm> vms;   ///< ascending by uuid
     HostMemory memory{};
     std::uint16_t vcpus = 0;
     HookState hook{};
@@ -168,17 +169,17 @@ struct ActionResult {
 };
 
 /// A success if there is no `error`.
-inline ActionResult result_of(const ActionRequest& request, std::optional<std::string> error,
+inline ActionResult result_of(const ActionRequest& request, std::optional<Error> error,
                               ActionError::Kind kind = ActionError::Kind::failed) {
     if (!error) return {request.action, request.uuid};
-    return {request.action, request.uuid, ActionError{kind, std::move(*error)}};
+    return {request.action, request.uuid, ActionError{kind, std::move(error->message)}};
 }
 
 /// A VM that `inquest vm guard` asks about.
 struct Candidate {
     std::string name;
-    std::optional<std::string> error;  ///< why the VM is not found
-    std::string definition;            ///< inactive, without secrets
+    std::optional<Error> error;  ///< why the VM is not found
+    std::string definition;      ///< inactive, without secrets
     bool running = false;
     std::uint32_t memory_mib = 0;
     std::uint16_t vcpus = 0;
@@ -248,8 +249,8 @@ class Hypervisor {
     virtual void follow(const wire::DesiredState& /*desired*/) {}
 
     /// Returns the reason for a refusal, or nothing to admit the operation. `rules` decide.
-    using Rules = std::function<std::optional<std::string>(const HookRequest&)>;
-    virtual std::optional<std::string> answer(const HookRequest& question, const Rules& rules) {
+    using Rules = std::function<std::optional<Error>(const HookRequest&)>;
+    virtual std::optional<Error> answer(const HookRequest& question, const Rules& rules) {
         return rules(question);
     }
 
@@ -270,7 +271,7 @@ class Hypervisor {
 
     /// A job that may wait for storage. The guard runs it on another thread, where it may outlive
     /// the hypervisor.
-    using StorageJob = std::function<std::optional<std::string>()>;
+    using StorageJob = std::function<std::optional<Error>()>;
     /// Saves the VM's NVRAM, TPM state and console passwords where other nodes find them. Returns
     /// the error, if any.
     virtual StorageJob firmware_saver(const std::string& definition) const = 0;

@@ -11,7 +11,7 @@ constexpr Duration write_check_pause = std::chrono::milliseconds(500);
 
 std::string LastWrites::reason() const {
     return "its process is gone, but " +
-           pending_.value_or("its storage has not confirmed the last writes yet");
+           (pending_ ? pending_->message : "its storage has not confirmed the last writes yet");
 }
 
 void LastWrites::expect() {
@@ -27,7 +27,7 @@ bool LastWrites::begin_check(Instant now) {
     return true;
 }
 
-void LastWrites::checked(const std::optional<std::string>& pending, Instant now) {
+void LastWrites::checked(const std::optional<Error>& pending, Instant now) {
     const bool counts = check_ == Check::running;
     check_ = Check::none;
     if (!counts) return;

@@ -2,6 +2,7 @@
 // starts a check (vmguard/writes), and the VM counts as running until a check has passed.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time.hpp"
 
 #include <optional>
@@ -20,7 +21,7 @@ class LastWrites {
     /// True if a check is to start now; `checked` ends it. Pre: the VM has no process.
     bool begin_check(Instant now);
     /// `pending`: why a write may still land; nothing if none can.
-    void checked(const std::optional<std::string>& pending, Instant now);
+    void checked(const std::optional<Error>& pending, Instant now);
     Instant next_check() const { return next_check_; }
 
  private:
@@ -29,7 +30,7 @@ class LastWrites {
     bool may_land_ = false;
     Check check_ = Check::none;
     Instant next_check_;
-    std::optional<std::string> pending_;
+    std::optional<Error> pending_;
 };
 
 }  // namespace inquest::vmguard

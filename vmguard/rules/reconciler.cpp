@@ -175,7 +175,7 @@ void Reconciler::examined(std::uint64_t number, const ExaminedFaults& found, con
     next_ = now.now;
 }
 
-void Reconciler::records_written(const std::optional<std::string>& error, const Clocks& now) {
+void Reconciler::records_written(const std::optional<Error>& error, const Clocks& now) {
     next_ = now.now;
     write_error_ = error;
     if (!error && writing_) {

@@ -10,6 +10,7 @@
 // after its last write has ended.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/words.hpp"
 #include "heartbeat/core/detector/arrival.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
@@ -46,17 +47,16 @@ class Reconciler {
     void receive_listing(const Listing& listing, const Clocks& now);
     void done(const ActionResult& result, const Clocks& now);
     /// Tasks::records is on disk, unless `error` says why not.
-    void records_written(const std::optional<std::string>& error, const Clocks& now);
+    void records_written(const std::optional<Error>& error, const Clocks& now);
     /// `life`: what answered at the guest's addresses, or Ceph's veto, if any.
     void probed(const VmUuid& uuid, const std::optional<std::string>& life, const Clocks& now);
     void checked_images(const VmUuid& uuid, Blocklisted found, const Clocks& now);
     void identified(const domain::Source& source, const domain::Identity& identity,
                     const Clocks& now);
     /// `pending`: why a write of its ended process may still land; nothing if none can.
-    void checked_writes(const VmUuid& uuid, const std::optional<std::string>& pending,
-                        const Clocks& now);
+    void checked_writes(const VmUuid& uuid, const std::optional<Error>& pending, const Clocks& now);
     /// `error`: why its firmware state is not saved; nothing if it is.
-    void saved(const VmUuid& uuid, const std::optional<std::string>& error, const Clocks& now);
+    void saved(const VmUuid& uuid, const std::optional<Error>& error, const Clocks& now);
 
     /// The result of the Tasks::examination of that number.
     void examined(std::uint64_t number, const ExaminedFaults& found, const Clocks& now);
@@ -90,7 +90,7 @@ class Reconciler {
 
     wire::GuardStatus status(const Clocks& now) const;
     /// The reason for a refusal, if any. An admitted VM counts as running from now on.
-    std::optional<std::string> answer(const HookRequest& question, const Clocks& now);
+    std::optional<Error> answer(const HookRequest& question, const Clocks& now);
 
  private:
     struct Entry {
@@ -133,9 +133,9 @@ class Reconciler {
     void finish_unguard(const Clocks& now, Tasks& tasks);
     std::vector<std::uint64_t> unguards_done() const;
     /// Why a VM that was unguarded may not start here yet, if that is so.
-    std::optional<std::string> unguard_refusal(const VmUuid& uuid) const;
+    std::optional<Error> unguard_refusal(const VmUuid& uuid) const;
     // reconciler_hook.cpp
-    std::optional<std::string> admit(Entry& entry, const HookRequest& question, const Clocks& now);
+    std::optional<Error> admit(Entry& entry, const HookRequest& question, const Clocks& now);
     // reconciler_shutdown.cpp
     bool is_handing_over(const HostContext& host) const;
     void expire_enrollments(Instant now);
@@ -163,7 +163,7 @@ class Reconciler {
     VmRecords wanted_;                     ///< to be there
     std::optional<VmRecords> writing_;
     Instant write_at_;  ///< not before
-    std::optional<std::string> write_error_;
+    std::optional<Error> write_error_;
     std::vector<wire::VmFailureReport> failures_;  ///< not acknowledged yet
     std::uint32_t last_failure_ = 0;
     Instant next_;

@@ -28,13 +28,12 @@ void Reconciler::identified(const domain::Source& source, const domain::Identity
     next_ = now.now;
 }
 
-void Reconciler::saved(const VmUuid& uuid, const std::optional<std::string>& error,
-                       const Clocks& now) {
+void Reconciler::saved(const VmUuid& uuid, const std::optional<Error>& error, const Clocks& now) {
     entry(uuid).tracker.saved(error);
     next_ = now.now;
 }
 
-void Reconciler::checked_writes(const VmUuid& uuid, const std::optional<std::string>& pending,
+void Reconciler::checked_writes(const VmUuid& uuid, const std::optional<Error>& pending,
                                 const Clocks& now) {
     entry(uuid).vm.writes.checked(pending, now.now);
     next_ = now.now;

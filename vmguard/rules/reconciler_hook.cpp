@@ -15,27 +15,28 @@ bool is_awaited_migration(const HookRequest& question, const wire::DesiredVm& de
 }
 
 /// Why every start of the VM is refused here; nothing if this node may run it.
-std::optional<std::string> refusal_to_start(const LocalVm& vm, const HostContext& host) {
-    if (!vm.desired) return "this node's ledger does not know it";
+std::optional<Error> refusal_to_start(const LocalVm& vm, const HostContext& host) {
+    if (!vm.desired) return Error{"this node's ledger does not know it"};
     const wire::DesiredVm& desired = *vm.desired;
-    if (vm.is_desired_stale()) return "this node's ledger lags: try again in a moment";
-    if (vm.is_draining() && desired.goal == wire::VmGoal::arrive) return vm.writes.reason();
+    if (vm.is_desired_stale()) return Error{"this node's ledger lags: try again in a moment"};
+    if (vm.is_draining() && desired.goal == wire::VmGoal::arrive) return Error{vm.writes.reason()};
     switch (desired.goal) {
         case wire::VmGoal::foreign:
-            return desired.owner.empty() ? "this node has lost it" : desired.owner + " owns it";
-        case wire::VmGoal::unowned: return "no node owns it: see inquest vm start";
-        case wire::VmGoal::stop: return "it is to stay stopped: see inquest vm start";
-        case wire::VmGoal::leave: return "it moves to another node";
+            return Error{desired.owner.empty() ? "this node has lost it"
+                                               : desired.owner + " owns it"};
+        case wire::VmGoal::unowned: return Error{"no node owns it: see inquest vm start"};
+        case wire::VmGoal::stop: return Error{"it is to stay stopped: see inquest vm start"};
+        case wire::VmGoal::leave: return Error{"it moves to another node"};
         case wire::VmGoal::arrive:
             if (host.leased) return std::nullopt;
-            return "this node has no lease";
+            return Error{"this node has no lease"};
         case wire::VmGoal::run: break;
     }
-    if (vm.is_ending(desired.since)) return "this node has given it back";
-    if (host.condemned) return "this node is condemned";
-    if (!host.leased) return "this node has no lease";
+    if (vm.is_ending(desired.since)) return Error{"this node has given it back"};
+    if (host.condemned) return Error{"this node is condemned"};
+    if (!host.leased) return Error{"this node has no lease"};
     if (host.shutdown_began && !vm.pending.has(VmAction::start))
-        return "this node is shutting down";
+        return Error{"this node is shutting down"};
     return std::nullopt;
 }
 
@@ -61,7 +62,7 @@ bool may_restore(const LocalVm& vm, const HostContext& host, bool has_permit) {
 
 }  // namespace
 
-std::optional<std::string> Reconciler::answer(const HookRequest& question, const Clocks& now) {
+std::optional<Error> Reconciler::answer(const HookRequest& question, const Clocks& now) {
     const auto found = entries_.find(question.uuid);
     if (auto refusal = unguard_refusal(question.uuid)) return refusal;
     const bool is_named = found != entries_.end() && found->second.vm.desired;
@@ -70,10 +71,10 @@ std::optional<std::string> Reconciler::answer(const HookRequest& question, const
     if (!is_guarded) return std::nullopt;
     switch (question.operation) {
         case HookRequest::Operation::migrate:
-            if (handing_over_) return "this node is shutting down";
-            if (!has_daemon_) return "inquestd does not run here";
+            if (handing_over_) return Error{"this node is shutting down"};
+            if (!has_daemon_) return Error{"inquestd does not run here"};
             if (!is_named || !is_awaited_migration(question, *found->second.vm.desired))
-                return "only inquest vm move migrates it";
+                return Error{"only inquest vm move migrates it"};
             found->second.permit =
                 Permit(Permit::Operation::incoming_migration, found->second.vm.desired->since,
                        now.now, question.ticket);
@@ -83,24 +84,25 @@ std::optional<std::string> Reconciler::answer(const HookRequest& question, const
                 may_restore(found->second.vm, host_context(now),
                             found->second.permit.is_unused() && !question.precedes_own_start))
                 return std::nullopt;
-            return "its disks have gone on since its memory was saved";
+            return Error{"its disks have gone on since its memory was saved"};
         case HookRequest::Operation::backup:
             if (has_daemon_ && is_named && found->second.vm.desired->goal == wire::VmGoal::unowned)
                 return std::nullopt;
-            return "it is not stopped: back it up in snapshot mode, or after inquest vm stop";
+            return Error{
+                "it is not stopped: back it up in snapshot mode, or after inquest vm stop"};
         case HookRequest::Operation::prepare: break;
     }
-    if (!desired_) return "inquestd has not said yet whose it is: try again in a moment";
+    if (!desired_) return Error{"inquestd has not said yet whose it is: try again in a moment"};
     if (found == entries_.end())
-        return "this node's ledger does not know it; if it is no longer guarded: " +
-               format_->unmark_command();
+        return Error{"this node's ledger does not know it; if it is no longer guarded: " +
+                     format_->unmark_command()};
     return admit(found->second, question, now);
 }
 
 /// libvirt asks twice for a VM that migrates in: `migrate`, then `prepare`. A start asks only the
 /// second. A start that is refused leaves the permit to the operation that it was given for.
-std::optional<std::string> Reconciler::admit(Entry& entry, const HookRequest& question,
-                                             const Clocks& now) {
+std::optional<Error> Reconciler::admit(Entry& entry, const HookRequest& question,
+                                       const Clocks& now) {
     const HostContext host = host_context(now);
     if (auto refusal = refusal_to_start(entry.vm, host)) return refusal;
     const wire::DesiredVm& desired = *entry.vm.desired;
@@ -109,7 +111,7 @@ std::optional<std::string> Reconciler::admit(Entry& entry, const HookRequest& qu
                                  entry.permit.use(Permit::Operation::incoming_migration,
                                                   desired.since, now.now, question.ticket);
         if (is_admitted) return std::nullopt;
-        return desired.owner + " owns it";
+        return Error{desired.owner + " owns it"};
     }
     if (continues_own_vm(entry.vm, host)) {
         entry.vm.apply(event::Started{});
@@ -119,13 +121,13 @@ std::optional<std::string> Reconciler::admit(Entry& entry, const HookRequest& qu
     }
     if (!entry.vm.pending.has(VmAction::start)) {
         const std::string why = decide_on(entry, host).why;
-        return "inquest starts it by itself" + (why.empty() ? "" : ": " + why);
+        return Error{"inquest starts it by itself" + (why.empty() ? "" : ": " + why)};
     }
     const bool is_own_start =
         !question.precedes_own_start &&
         entry.permit.use(Permit::Operation::own_start, desired.since, now.now);
     if (is_own_start) return std::nullopt;
-    return "inquest is starting it already";
+    return Error{"inquest is starting it already"};
 }
 
 }  // namespace inquest::vmguard

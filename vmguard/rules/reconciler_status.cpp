@@ -53,7 +53,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     const HostContext host = host_context(now);
     wire::GuardStatus status{
         .guests = RunningVms::none,
-        .error = host.is_responsive ? listing_.hold : listing_.error.value_or(""),
+        .error = host.is_responsive ? listing_.hold : message_or_empty(listing_.error),
         .memory = listing_.memory,
         .vcpus = listing_.vcpus};
     for (const auto& [uuid, entry] : entries_) {

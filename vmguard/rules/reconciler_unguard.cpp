@@ -50,7 +50,7 @@ std::vector<std::uint64_t> Reconciler::unguards_done() const {
     return done;
 }
 
-std::optional<std::string> Reconciler::unguard_refusal(const VmUuid& uuid) const {
+std::optional<Error> Reconciler::unguard_refusal(const VmUuid& uuid) const {
     if (!desired_) return std::nullopt;
     const auto found = entries_.find(uuid);
     for (const wire::Unguarding& unguarded : desired_->unguardings) {
@@ -58,10 +58,10 @@ std::optional<std::string> Reconciler::unguard_refusal(const VmUuid& uuid) const
             (found != entries_.end() && found->second.unguards_done == unguarded.index))
             continue;
         if (unguarded.keep_node == desired_->node)
-            return "it is being handed back: try again in a moment";
-        return fmt::format("it was unguarded, and {} keeps it", unguarded.keep_node.empty()
-                                                                    ? "a node that has left"
-                                                                    : unguarded.keep_node);
+            return Error{"it is being handed back: try again in a moment"};
+        return Error{fmt::format("it was unguarded, and {} keeps it", unguarded.keep_node.empty()
+                                                                          ? "a node that has left"
+                                                                          : unguarded.keep_node)};
     }
     return std::nullopt;
 }

@@ -47,12 +47,12 @@ bool is_storage_failure(int error) {
     }
 }
 
-std::optional<std::string> read_error(const domain::Source& source) {
+std::optional<Error> read_error(const domain::Source& source) {
     using Named = domain::Source::Kind;
     if (source.kind == Named::volume) return read_error(behind_volume("/", source));
     if (source.kind != Named::file && source.kind != Named::block) return std::nullopt;
     const int error = read_first_block(source);
-    if (is_storage_failure(error)) return std::generic_category().message(error);
+    if (is_storage_failure(error)) return Error{std::generic_category().message(error)};
     return std::nullopt;
 }
 

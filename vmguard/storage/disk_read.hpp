@@ -1,6 +1,7 @@
 // Tests whether the storage of a disk answers on this node.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/domain/disks.hpp"
 
 #include <optional>
@@ -11,7 +12,7 @@ namespace inquest::storage {
 /// Reads one block past the cache from a shared file or a device with a WWN, and waits for it.
 /// It opens no other source: to open a DRBD device, say, can change its role.
 /// Returns the error message for a failure of the storage, and nothing for any other result.
-std::optional<std::string> read_error(const domain::Source& source);
+std::optional<Error> read_error(const domain::Source& source);
 
 /// False for an errno that a healthy storage gives too: a missing file, a reservation, a lock.
 bool is_storage_failure(int error);

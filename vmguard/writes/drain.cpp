@@ -36,11 +36,11 @@ std::string still_writing(const std::string& path) {
 
 /// A storage that no longer has the disk, or refuses it to this node, refuses the writes too. After
 /// a timeout or an I/O error nothing is known.
-std::optional<std::string> after_error(const std::string& path, int error) {
+std::optional<Error> after_error(const std::string& path, int error) {
     constexpr std::array refusals{ENOENT, ENOTDIR,  ESTALE, EACCES,    EPERM,
                                   ENXIO,  ENOTCONN, ENODEV, ENOMEDIUM, ECONNABORTED};
     if (std::count(refusals.begin(), refusals.end(), error) > 0) return std::nullopt;
-    return path + " cannot be checked (" + std::generic_category().message(error) + ")";
+    return Error{path + " cannot be checked (" + std::generic_category().message(error) + ")"};
 }
 
 /// An NFS export with root_squash admits only the owner. The change of IDs holds for this thread.
@@ -61,11 +61,11 @@ class AsOwnerOf {
     AsOwnerOf& operator=(const AsOwnerOf&) = delete;
 };
 
-std::optional<std::string> check_lock(const std::string& path, LockState state) {
+std::optional<Error> check_lock(const std::string& path, LockState state) {
     switch (state) {
         case LockState::released: break;
-        case LockState::orphaned: return still_writing(path);
-        case LockState::unreadable: return "/proc/locks cannot be read";
+        case LockState::orphaned: return Error{still_writing(path)};
+        case LockState::unreadable: return Error{"/proc/locks cannot be read"};
     }
     return std::nullopt;
 }
@@ -79,7 +79,7 @@ std::string inode_name(const struct stat& file) {
 
 /// The counter leaves out requests that wait in the queue, so a read has to pass the queue first.
 /// A read that fails has passed it too.
-std::optional<std::string> check_device_queue(const std::string& path, dev_t device) {
+std::optional<Error> check_device_queue(const std::string& path, dev_t device) {
     const Descriptor disk(::open(path.c_str(), O_RDONLY | O_DIRECT | O_CLOEXEC));
     if (!disk.is_open()) return after_error(path, errno);
     constexpr std::size_t block_bytes = 4096;
@@ -88,15 +88,15 @@ std::optional<std::string> check_device_queue(const std::string& path, dev_t dev
     std::ifstream counters("/sys/dev/block/" + std::to_string(major(device)) + ":" +
                            std::to_string(minor(device)) + "/inflight");
     unsigned long reads = 0, writes = 0;
-    if (!(counters >> reads >> writes)) return "sysfs has no request count for " + path;
+    if (!(counters >> reads >> writes)) return Error{"sysfs has no request count for " + path};
     if (writes == 0) return std::nullopt;
-    return still_writing(path);
+    return Error{still_writing(path)};
 }
 
 /// A FUSE file system such as GlusterFS keeps QEMU's lock itself, until the kernel releases the
 /// file. If the lock is held, perhaps by another node, an idle connection is evidence as well.
-std::optional<std::string> check_fuse_lock(const std::string& path, const Descriptor& file,
-                                           dev_t device) {
+std::optional<Error> check_fuse_lock(const std::string& path, const Descriptor& file,
+                                     dev_t device) {
     struct flock lock {};
     lock.l_type = F_WRLCK;
     lock.l_start = write_lock_byte;
@@ -105,12 +105,12 @@ std::optional<std::string> check_fuse_lock(const std::string& path, const Descri
     std::ifstream counter("/sys/fs/fuse/connections/" + std::to_string(minor(device)) + "/waiting");
     unsigned long waiting = 0;
     if (counter >> waiting && waiting == 0) return std::nullopt;
-    return still_writing(path);
+    return Error{still_writing(path)};
 }
 
 /// On network file systems SIGKILL also ends the wait for a synchronous direct write, and the lock
 /// with it. A buffered read there first waits for all direct I/O on the inode.
-std::optional<std::string> check_shared_file(const OpenDisk& disk, dev_t device) {
+std::optional<Error> check_shared_file(const OpenDisk& disk, dev_t device) {
     const Descriptor file(::open(disk.path.c_str(), O_RDONLY | O_CLOEXEC));
     if (!file.is_open()) return after_error(disk.path, errno);
     ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_RANDOM);
@@ -124,7 +124,7 @@ std::optional<std::string> check_shared_file(const OpenDisk& disk, dev_t device)
     return hides_lock ? check_fuse_lock(disk.path, file, device) : std::nullopt;
 }
 
-std::optional<std::string> check_disk(const OpenDisk& disk) {
+std::optional<Error> check_disk(const OpenDisk& disk) {
     const bool has_lock = !disk.locked_inode.empty();
     auto why = has_lock ? check_lock(disk.path, lock_state(disk.locked_inode)) : std::nullopt;
     if (!why) why = unfinished_smb_writes(disk.path);
@@ -141,7 +141,7 @@ std::optional<std::string> check_disk(const OpenDisk& disk) {
     return !why && S_ISBLK(found.st_mode) ? check_device_queue(disk.path, found.st_rdev) : why;
 }
 
-std::optional<std::string> check_source(const domain::Source& named, const OpenDisks& recorded) {
+std::optional<Error> check_source(const domain::Source& named, const OpenDisks& recorded) {
     using Kind = domain::Source::Kind;
     const domain::Source source =
         named.kind == Kind::volume ? storage::behind_volume("/", named) : named;
@@ -159,8 +159,8 @@ std::optional<std::string> check_source(const domain::Source& named, const OpenD
 
 /// A device without a name is covered if the record has a device for each one of the definition.
 /// Otherwise the writes of every dead QEMU count as this VM's.
-std::optional<std::string> check_unnamed_devices(const OpenDisks& recorded,
-                                                 const std::vector<domain::Disk>& defined) {
+std::optional<Error> check_unnamed_devices(const OpenDisks& recorded,
+                                           const std::vector<domain::Disk>& defined) {
     std::ptrdiff_t devices = 0, unnamed = 0;
     for (const domain::Disk& disk : defined) {
         if (!disk.is_written() || disk.source.kind != domain::Source::Kind::block) continue;
@@ -173,8 +173,8 @@ std::optional<std::string> check_unnamed_devices(const OpenDisks& recorded,
     return check_lock("a disk of an ended QEMU, which may be this VM's", state_of_all_locks());
 }
 
-std::optional<std::string> check_once(const OpenDisks& recorded,
-                                      const std::vector<domain::Disk>& defined) {
+std::optional<Error> check_once(const OpenDisks& recorded,
+                                const std::vector<domain::Disk>& defined) {
     for (const OpenDisk& disk : recorded) {
         if (auto why = check_disk(disk)) return why;
     }
@@ -189,10 +189,10 @@ std::optional<std::string> check_once(const OpenDisks& recorded,
 
 }  // namespace
 
-std::optional<std::string> pending_writes(const OpenDisks& recorded,
-                                          const std::vector<domain::Disk>& defined) {
+std::optional<Error> pending_writes(const OpenDisks& recorded,
+                                    const std::vector<domain::Disk>& defined) {
     const auto end = std::chrono::steady_clock::now() + check_limit;
-    std::optional<std::string> why = check_once(recorded, defined);
+    std::optional<Error> why = check_once(recorded, defined);
     while (why && std::chrono::steady_clock::now() < end) {
         std::this_thread::sleep_for(check_interval);
         why = check_once(recorded, defined);

@@ -59,7 +59,7 @@ std::vector<std::string> OpenDiskRecords::vms() const {
     return names;
 }
 
-std::optional<std::string> OpenDiskRecords::update(const std::string& vm, int pid) const {
+std::optional<Error> OpenDiskRecords::update(const std::string& vm, int pid) const {
     const std::optional<OpenDisks> disks = open_disks_of(pid);
     if (!disks) {
         std::error_code error;
@@ -67,7 +67,7 @@ std::optional<std::string> OpenDiskRecords::update(const std::string& vm, int pi
         const bool is_gone = program.empty() && (error == std::errc::no_such_file_or_directory ||
                                                  error == std::errc::no_such_process);
         if (is_gone) return std::nullopt;
-        return "cannot list the open files of process " + std::to_string(pid);
+        return Error{"cannot list the open files of process " + std::to_string(pid)};
     }
     std::string text;
     for (const OpenDisk& disk : *disks)

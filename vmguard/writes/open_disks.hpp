@@ -4,6 +4,8 @@
 // names volumes, not paths. So the guard records them while the VM runs.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
+
 #include <filesystem>
 #include <optional>
 #include <set>
@@ -35,7 +37,7 @@ class OpenDiskRecords {
     /// Throws std::filesystem::filesystem_error if the folder exists and cannot be read.
     std::vector<std::string> vms() const;
     /// Returns the error, if any. The last record stands if the process is exiting.
-    std::optional<std::string> update(const std::string& vm, int pid) const;
+    std::optional<Error> update(const std::string& vm, int pid) const;
     /// Empty if there is no record; nothing if it cannot be read.
     std::optional<OpenDisks> read(const std::string& vm) const;
     void remove(const std::string& vm) const;

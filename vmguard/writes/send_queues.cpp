@@ -92,13 +92,14 @@ std::optional<SendQueues> send_queues(Ports ports) {
 
 }  // namespace
 
-std::optional<std::string> await_acknowledgements(Ports ports, std::chrono::milliseconds patience) {
+std::optional<Error> await_acknowledgements(Ports ports, std::chrono::milliseconds patience) {
     const auto end = std::chrono::steady_clock::now() + patience;
     std::optional<SendQueues> awaited = send_queues(ports);
     while (awaited && !awaited->empty()) {
         if (std::chrono::steady_clock::now() >= end)
-            return "the storage server at port " + std::to_string(awaited->begin()->second.port) +
-                   " has not acknowledged all data";
+            return Error{"the storage server at port " +
+                         std::to_string(awaited->begin()->second.port) +
+                         " has not acknowledged all data"};
         std::this_thread::sleep_for(acknowledgement_poll);
         const std::optional<SendQueues> now = send_queues(ports);
         if (!now) break;
@@ -110,7 +111,7 @@ std::optional<std::string> await_acknowledgements(Ports ports, std::chrono::mill
         });
     }
     if (awaited && awaited->empty()) return std::nullopt;
-    return "the kernel lists no TCP connections (tcp_diag)";
+    return Error{"the kernel lists no TCP connections (tcp_diag)"};
 }
 
 }  // namespace inquest::writes

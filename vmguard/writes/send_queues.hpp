@@ -3,6 +3,8 @@
 // That has ended when the peer has acknowledged all bytes that were queued when the process ended.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -22,6 +24,6 @@ inline constexpr Ports osd_ports{6800, 7568};
 
 /// Waits until the peers at those ports have acknowledged all that this node has queued for them by
 /// now. Returns an error if they have not done so within `patience`.
-std::optional<std::string> await_acknowledgements(Ports ports, std::chrono::milliseconds patience);
+std::optional<Error> await_acknowledgements(Ports ports, std::chrono::milliseconds patience);
 
 }  // namespace inquest::writes

@@ -26,15 +26,15 @@ bool has_orphaned_handle(std::istream& table, const std::string& file_name) {
     return false;
 }
 
-std::optional<std::string> unfinished_smb_writes(const std::string& path) {
+std::optional<Error> unfinished_smb_writes(const std::string& path) {
     const std::string file = "/proc/fs/cifs/open_files";
     std::ifstream table(file);
     // Without the module no share is mounted.
     if (!table && errno == ENOENT) return std::nullopt;
-    if (!table) return file + " cannot be read";
+    if (!table) return Error{file + " cannot be read"};
     if (has_orphaned_handle(table, std::filesystem::path(path).filename()))
-        return "the SMB server has not answered all writes to " + path;
-    if (table.bad()) return file + " cannot be read";
+        return Error{"the SMB server has not answered all writes to " + path};
+    if (table.bad()) return Error{file + " cannot be read"};
     return std::nullopt;
 }
 

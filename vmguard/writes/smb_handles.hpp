@@ -3,6 +3,8 @@
 // reference is gone. Reading that list does not wait for the server.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
+
 #include <istream>
 #include <optional>
 #include <string>
@@ -14,6 +16,6 @@ namespace inquest::writes {
 bool has_orphaned_handle(std::istream& table, const std::string& file_name);
 
 /// Why the SMB client may still write to that file; nothing if it cannot.
-std::optional<std::string> unfinished_smb_writes(const std::string& path);
+std::optional<Error> unfinished_smb_writes(const std::string& path);
 
 }  // namespace inquest::writes

@@ -52,13 +52,13 @@ bool has_unsent_data(std::istream& table, const domain::Source& source) {
     return false;
 }
 
-std::optional<std::string> unsent_data(const domain::Source& source) {
+std::optional<Error> unsent_data(const domain::Source& source) {
     for (const std::string file : {"/proc/net/tcp", "/proc/net/tcp6"}) {
         std::ifstream table(file);
         // A kernel without IPv6 lacks the second.
-        if (!table && errno != ENOENT) return file + " cannot be read";
+        if (!table && errno != ENOENT) return Error{file + " cannot be read"};
         if (has_unsent_data(table, source))
-            return "the kernel still sends its writes to " + domain::text_of(source);
+            return Error{"the kernel still sends its writes to " + domain::text_of(source)};
     }
     return std::nullopt;
 }

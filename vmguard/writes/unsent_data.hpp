@@ -2,6 +2,7 @@
 // what they have written to their sockets, and retransmits it for about 100 s.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/domain/disks.hpp"
 
 #include <istream>
@@ -15,6 +16,6 @@ namespace inquest::writes {
 bool has_unsent_data(std::istream& table, const domain::Source& source);
 
 /// Why this node may still send data to that source; nothing if it cannot.
-std::optional<std::string> unsent_data(const domain::Source& source);
+std::optional<Error> unsent_data(const domain::Source& source);
 
 }  // namespace inquest::writes

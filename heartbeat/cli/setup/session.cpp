@@ -45,7 +45,7 @@ config::HostConfig Session::host() const {
 }
 
 void write(const std::filesystem::path& file, const std::string& text, files::Readers readers) {
-    if (const auto problem = files::write_own_file(file, text, readers)) stop(*problem, "");
+    if (const auto problem = files::write_own_file(file, text, readers)) stop(problem->message, "");
     tell("Wrote " + file.string() + ".");
 }
 

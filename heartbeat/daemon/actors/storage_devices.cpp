@@ -89,7 +89,7 @@ void StorageDevices::save() {
     if (text == saved_) return;
     saved_ = std::move(text);
     if (const auto problem = files::write_own_file(parts_.file, saved_, files::Readers::owner))
-        journal_.log(Level::warning, *problem);
+        journal_.log(Level::warning, problem->message);
 }
 
 }  // namespace inquest::daemon

@@ -146,7 +146,7 @@ void Control::page(Reader reader, Page page) {
     for (std::string& event : page.events) client->outbox.push_back(std::move(event));
     if (page.error) {
         client->outbox.push_back(wire::to_text(wire::ErrorReply{
-            {"not all events can be read", *page.error, "ask again"}, wire::Exit::failed}));
+            {"not all events can be read", page.error->message, "ask again"}, wire::Exit::failed}));
     }
     if (!page.rest) return end_reading(client);
     if (!client->writing) flush(client);

@@ -255,7 +255,7 @@ ordered_json check_events(const EventLog::Health& event_log) {
                      "written to events.db" + lost,
                      event_log.lost == 0 ? "" : "check whether the disk is full or slow");
     }
-    return check("events", "warning", *event_log.error,
+    return check("events", "warning", event_log.error->message,
                  fmt::format("{} are kept in memory meanwhile{}", event_log.unsaved, lost));
 }
 

@@ -45,7 +45,7 @@ bool EventLog::open() {
     if (store_) return true;
     auto opened = store::EventsDatabase::open(options_.file, options_.store);
     if (!opened) {
-        error_ = opened.error().line;
+        error_ = Error{opened.error().line};
         return false;
     }
     if (opened->set_aside) set_aside_ = *opened->set_aside;
@@ -55,8 +55,8 @@ bool EventLog::open() {
 }
 
 void EventLog::failed(const std::error_code& error) {
-    error_ = options_.file.string() + ": cannot be written (" + error.message() +
-             "): free space or fix the disk";
+    error_ = Error{options_.file.string() + ": cannot be written (" + error.message() +
+                   "): free space or fix the disk"};
     // The next open() moves the damaged file aside.
     if (store::is_damage(error)) store_.reset();
 }
@@ -95,7 +95,7 @@ Bookmark EventLog::begin(std::optional<reboot_reason::Wall> since) {
 Page EventLog::read(Bookmark bookmark) {
     Page page;
     if (bookmark.opening != opening_) {
-        page.error = "the event store was reopened: try again";
+        page.error = Error{"the event store was reopened: try again"};
         return page;
     }
     catch_up(bookmark);
@@ -139,7 +139,8 @@ void EventLog::stored(Bookmark& bookmark, Page& page) {
     });
     bookmark.next = last;
     if (!done) {
-        page.error = options_.file.string() + ": cannot be read (" + done.error().message() + ")";
+        page.error =
+            Error{options_.file.string() + ": cannot be read (" + done.error().message() + ")"};
     }
 }
 

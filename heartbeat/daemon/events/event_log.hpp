@@ -5,6 +5,7 @@
 // all but the dropped.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/reboot_reason/wall.hpp"
 #include "heartbeat/store/events_database.hpp"
 
@@ -31,7 +32,7 @@ struct Bookmark {
 struct Page {
     std::vector<std::string> events;
     std::optional<Bookmark> rest;
-    std::optional<std::string> error{};  ///< why reading ends here
+    std::optional<Error> error{};  ///< why reading ends here
 };
 
 class EventLog {
@@ -43,7 +44,7 @@ class EventLog {
         std::size_t page_max = 256;      ///< events of one page that come from the file, > 0
     };
     struct Health {
-        std::optional<std::string> error{};  ///< why events cannot be written
+        std::optional<Error> error{};  ///< why events cannot be written
         std::uint64_t unsaved = 0;
         std::uint64_t lost = 0;
 
@@ -77,7 +78,7 @@ class EventLog {
     Options options_;
     std::optional<store::EventsDatabase> store_;
     std::deque<store::StoredEvent> unsaved_;
-    std::optional<std::string> error_;
+    std::optional<Error> error_;
     std::optional<std::string> set_aside_;
     std::uint64_t lost_ = 0;
     std::uint64_t opening_ = 0;

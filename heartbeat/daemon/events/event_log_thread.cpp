@@ -75,11 +75,11 @@ bool EventLogThread::ask(const Question& question) {
 
 void EventLogThread::leave(int signal) { put({.kind = Note::Kind::leaving, .signal = signal}); }
 
-std::optional<std::string> EventLogThread::record_error() const {
+std::optional<Error> EventLogThread::record_error() const {
     const int error = record_errno_;
     if (error == 0) return std::nullopt;
-    return fmt::format("{}: cannot be written ({})", (state_ / "run").string(),
-                       std::strerror(error));
+    return Error{
+        fmt::format("{}: cannot be written ({})", (state_ / "run").string(), std::strerror(error))};
 }
 
 void EventLogThread::put(Note note) {
@@ -175,8 +175,8 @@ void EventLogThread::report_health() {
     health.lost += overflow_.load(std::memory_order_relaxed);
     if (health == reported_health_) return;
     if (health.error && !reported_health_.error) {
-        sink_(Remark{Level::warning,
-                     fmt::format("{}; events are kept in memory meanwhile", *health.error)});
+        sink_(Remark{Level::warning, fmt::format("{}; events are kept in memory meanwhile",
+                                                 health.error->message)});
     }
     if (!health.error && reported_health_.error) {
         sink_(Remark{Level::notice, "writing events to disk again"});

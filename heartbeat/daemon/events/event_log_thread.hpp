@@ -5,6 +5,7 @@
 // Events are written in batches. A hanging disk blocks only this thread and the process's exit.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/daemon/events/event_log.hpp"
 #include "heartbeat/daemon/events/logged_event.hpp"
 #include "heartbeat/daemon/events/run_file.hpp"
@@ -69,7 +70,7 @@ class EventLogThread {
     void leave(int signal);
     /// The run record is written every alive_interval, which tests the disk on a quiet day too.
     /// Returns why its last write failed.
-    std::optional<std::string> record_error() const;
+    std::optional<Error> record_error() const;
     /// True while that write is due and has not returned.
     bool is_record_overdue() const { return std::chrono::steady_clock::now() > alive_at_.load(); }
 

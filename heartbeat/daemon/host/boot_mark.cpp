@@ -40,7 +40,7 @@ bool BootMark::repair() const {
     return true;
 }
 
-std::optional<std::string> BootMark::set() const {
+std::optional<Error> BootMark::set() const {
     const std::string line = boot_id_ + "\n";
     return files::write_own_file(file_, line + line, files::Readers::owner);
 }

@@ -3,6 +3,8 @@
 // starts services may empty at any time.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
+
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -20,7 +22,7 @@ class BootMark {
     /// Returns whether the file was in that state.
     bool repair() const;
     /// Error: one line for a person; then it may be set or not.
-    std::optional<std::string> set() const;
+    std::optional<Error> set() const;
     void clear() const;
 
     const std::filesystem::path& file() const { return file_; }

@@ -11,6 +11,7 @@
 
 #include "heartbeat/agreement/agreement.hpp"
 #include "heartbeat/agreement/self_reports.hpp"
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time_histogram.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/core/node/node.hpp"
@@ -63,7 +64,7 @@ class AgreementRunner final : private LedgerPort {
         const wire::Keyring& keyring;
         agreement::Agreement agreement;
         store::Database database;
-        std::optional<std::string> write_error;  ///< `database` is a copy; this node never votes
+        std::optional<Error> write_error;  ///< `database` is a copy; this node never votes
         std::optional<wire::Secret> secret;
         std::filesystem::path fenced;  ///< the socket of inquest-fenced
         Journal& journal;

@@ -93,14 +93,13 @@ tl::expected<ledger::Restored, std::string> beginning_of(const fs::path& state,
 }
 
 /// Creates the ledger atomically: the file is either complete or absent.
-std::optional<std::string> create(const fs::path& state, const config::HostConfig& here,
-                                  const Begin& begin, std::string_view keys,
-                                  std::int64_t wall_seconds) {
+std::optional<Error> create(const fs::path& state, const config::HostConfig& here,
+                            const Begin& begin, std::string_view keys, std::int64_t wall_seconds) {
     const auto restored = beginning_of(state, here, begin, keys, wall_seconds);
-    if (!restored) return restored.error();
+    if (!restored) return Error{restored.error()};
     const store::Identity identity{here.cluster.name, here.self};
     const auto created = store::Database::create(ledger_file(state), identity, *restored);
-    if (!created) return created.error().line;
+    if (!created) return Error{created.error().line};
     return std::nullopt;
 }
 
@@ -190,13 +189,13 @@ tl::expected<LedgerStart, std::string> begin_membership(const fs::path& state,
                     ledger_file(state).string())};
         }
         if (const auto problem = create(state, here, **begin, keys, wall_seconds))
-            return tl::unexpected(*problem);
+            return tl::unexpected(problem->message);
     }
     if (!is_member) {
         const std::string text = fmt::format("member {}\n", here.self.value);
         if (const auto problem =
                 files::write_own_file(member_file(state), text, files::Readers::everybody))
-            return tl::unexpected(*problem);
+            return tl::unexpected(problem->message);
     }
     auto start = open(state, here);
     if (start && is_restoring(*begin)) {
@@ -237,9 +236,9 @@ tl::expected<LedgerStart, std::string> begin_from_copy(const fs::path& state,
             state.string(), error ? error.message() : opened.error().line));
     LedgerStart start{.mode = LedgerStart::Mode::ledger};
     start.opened.emplace(std::move(*opened));
-    start.write_error = fmt::format(
+    start.write_error = Error{fmt::format(
         "{} could not be written when inquestd started, so it needs a restart afterwards",
-        state.string());
+        state.string())};
     return start;
 }
 

@@ -8,6 +8,7 @@
 //   STATE/removed    the cluster has removed this node; it stays out until it is reset
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/config/host_config.hpp"
 #include "heartbeat/ledger/snapshot.hpp"
 #include "heartbeat/store/database.hpp"
@@ -58,8 +59,8 @@ struct LedgerStart {
     /// For the administrator: why the ledger is lost, or why the node was removed. In mode
     /// `ledger`, the outcome of a recovery.
     std::string word;
-    bool generation_began = false;             ///< at this start: a recovery, or a restored backup
-    std::optional<std::string> write_error{};  ///< why `opened` is only a copy of the ledger
+    bool generation_began = false;       ///< at this start: a recovery, or a restored backup
+    std::optional<Error> write_error{};  ///< why `opened` is only a copy of the ledger
 };
 
 /// Opens the ledger, or creates it if STATE/begin asks for that. After an error the daemon must not

@@ -20,11 +20,11 @@ namespace inquest::daemon {
 namespace {
 
 /// In this order the hook finds intact lists after a crash at any step.
-std::optional<std::string> write_lists(const std::filesystem::path& state, const std::string& vms,
-                                       const std::string& disks) {
+std::optional<Error> write_lists(const std::filesystem::path& state, const std::string& vms,
+                                 const std::string& disks) {
     const std::string before = files::read_private(state / "guarded.sums").value_or("");
     const std::string sums = domain::checksums_of(vms, disks);
-    std::optional<std::string> problem;
+    std::optional<Error> problem;
     const auto write = [&](const char* name, const std::string& text) {
         if (!problem) problem = files::write_own_file(state / name, text, files::Readers::owner);
     };
@@ -71,7 +71,7 @@ void FollowedFiles::list_guarded(const ClusterState& state, MemberId self) {
         for (const GuardedVm& vm : vms.list) list += wire::uuid_text(vm.uuid) + "\n";
         for (const VmUuid& uuid : pending) list += wire::uuid_text(uuid) + "\n";
         if (const auto problem = write_lists(state_, list, to_text(guests::agreed_claims(vms))))
-            complain_(*problem);
+            complain_(problem->message);
     });
 }
 
@@ -80,7 +80,7 @@ void FollowedFiles::note_level(const ClusterState& state) {
     boost::asio::post(thread_, [this, text = std::string(release_of(state.level)) + "\n"] {
         if (const auto problem =
                 files::write_own_file(state_ / "oldest-release", text, files::Readers::owner))
-            complain_(*problem);
+            complain_(problem->message);
     });
 }
 
@@ -100,7 +100,7 @@ void FollowedFiles::put(const std::string& cluster_toml, std::string keys) {
         problem =
             files::write_own_file(etc_ / "cluster.toml", cluster_toml, files::Readers::everybody);
     behind_ = problem.has_value();
-    if (problem) complain_(*problem);
+    if (problem) complain_(problem->message);
 }
 
 }  // namespace inquest::daemon

@@ -28,7 +28,7 @@ std::string_view event_word(wire::StateDisk state) {
 }  // namespace
 
 LedgerDisk::LedgerDisk(boost::asio::io_context& io, LedgerPort& port, store::Database database,
-                       std::optional<std::string> write_error, std::function<void()> on_recovered)
+                       std::optional<Error> write_error, std::function<void()> on_recovered)
     : port_(port),
       on_recovered_(std::move(on_recovered)),
       ledger_error_(std::move(write_error)),
@@ -55,7 +55,7 @@ void LedgerDisk::take_answer(const store::Answer& answer) {
     if (const auto* update = std::get_if<store::SpaceChanged>(&answer))
         space_ = update->space;
     else if (const auto* failed = std::get_if<store::Failed>(&answer))
-        ledger_error_ = failed->line;
+        ledger_error_ = Error{failed->line};
     else
         ledger_error_.reset();
     update_own_state();

@@ -5,6 +5,7 @@
 // status message from a peer.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/time_histogram.hpp"
 #include "heartbeat/bus/carrier.hpp"
 #include "heartbeat/daemon/membership/ledger_port.hpp"
@@ -25,7 +26,7 @@ class LedgerDisk {
     /// With a `write_error`, `database` is only a copy, and this node never votes.
     /// `on_recovered` is called when this node's disk takes writes again.
     LedgerDisk(boost::asio::io_context& io, LedgerPort& port, store::Database database,
-               std::optional<std::string> write_error, std::function<void()> on_recovered);
+               std::optional<Error> write_error, std::function<void()> on_recovered);
 
     /// Queues a write. The ledger is stepped when it is durable. False: the queue is full.
     [[nodiscard]] bool write(ledger::Persist persist);
@@ -51,7 +52,7 @@ class LedgerDisk {
     LedgerPort& port_;
     std::function<void()> on_recovered_;
     store::Space space_ = store::Space::enough;
-    std::optional<std::string> ledger_error_;  ///< of a write that has not succeeded since
+    std::optional<Error> ledger_error_;  ///< of a write that has not succeeded since
     DiskEvidence run_record_;
     OwnDisk own_disk_;
     PeerDisks peer_disks_;

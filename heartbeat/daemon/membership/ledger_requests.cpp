@@ -72,7 +72,7 @@ std::string LedgerRequests::recover(const wire::RecoveryOrder& order, const Ledg
                                       .person = order.person};
     if (const auto problem = files::write_own_file(recover_file(state_), recovery_text(confirmed),
                                                    files::Readers::owner))
-        return refused(*problem, "wait, then run the command again");
+        return refused(problem->message, "wait, then run the command again");
     journal_.log(
         Level::error,
         fmt::format(

@@ -30,7 +30,7 @@ void OwnDisk::follow(const DiskEvidence& evidence, Instant now) {
     if (report_.state == StateDisk::full && fails && now < full_until_) return;
     if (evidence.is_full) full_until_ = now + 2 * disk_trusted_after;
     if (fails)
-        report_ = {StateDisk::failing, *evidence.error};
+        report_ = {StateDisk::failing, evidence.error->message};
     else if (hangs)
         report_ = {StateDisk::hanging};
     else

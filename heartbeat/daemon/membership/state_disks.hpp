@@ -2,6 +2,7 @@
 // members as they report them. Pure: time is an argument.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/base/time.hpp"
 #include "heartbeat/core/cluster/cluster_state.hpp"
@@ -21,8 +22,8 @@ inline constexpr Duration disk_trusted_after{std::chrono::seconds(10)};
 
 struct DiskEvidence {
     bool is_full = false;
-    std::optional<std::string> error{};  ///< of the last write
-    bool is_pending = false;             ///< a write has not returned in time
+    std::optional<Error> error{};  ///< of the last write
+    bool is_pending = false;       ///< a write has not returned in time
 };
 
 class OwnDisk {

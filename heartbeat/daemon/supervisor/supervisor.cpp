@@ -217,7 +217,7 @@ wire::WatchdogReply Supervisor::open_watchdog(const wire::OpenWatchdog& order) {
     if (mark.is_set())
         return wire::WatchdogRefused{
             "it was opened before in this boot, and its holder has died: reboot"};
-    if (const auto problem = mark.set()) return wire::WatchdogRefused{*problem};
+    if (const auto problem = mark.set()) return wire::WatchdogRefused{problem->message};
     auto opened = watchdog::open_watchdog(order);
     Descriptor no_daemon;
     const auto started =

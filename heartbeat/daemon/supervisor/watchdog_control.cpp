@@ -209,13 +209,14 @@ tl::expected<void, std::string> WatchdogControl::take_guard_report(RunningVms gu
     if (guests == RunningVms::some && guests_ != guests)
         files::remove_own_file(run_ / wire::guard_idle_file);
     if (!guard_was_here_) {
-        if (auto problem = disk_hangs_ ? "the state disk does not answer" : guard_mark_.set()) {
+        if (auto problem =
+                disk_hangs_ ? Error{"the state disk does not answer"} : guard_mark_.set()) {
             // Without the mark the guard gets no DesiredState and starts no VM: an idle host stays
             // idle.
             const bool is_idle = guests == RunningVms::none ||
                                  (guests == RunningVms::unknown && is_marked_idle(run_));
             guests_ = is_idle ? RunningVms::none : RunningVms::unknown;
-            return tl::unexpected(*problem);
+            return tl::unexpected(problem->message);
         }
         // A guard of release 0.1 does not know the file.
         files::remove_own_file(run_ / wire::guard_idle_file);

@@ -21,12 +21,11 @@ constexpr Duration turn_time = 100us;
 }  // namespace
 
 Guard::Guard()
-    : hypervisor_(
-          [this](const vmguard::HookRequest& question, Moment now) -> std::optional<std::string> {
-              if (reconciler_) return reconciler_->answer(question, clocks(now));
-              if (question.marked) return "inquest-guardd does not run";
-              return std::nullopt;
-          }) {}
+    : hypervisor_([this](const vmguard::HookRequest& question, Moment now) -> std::optional<Error> {
+          if (reconciler_) return reconciler_->answer(question, clocks(now));
+          if (question.marked) return Error{"inquest-guardd does not run"};
+          return std::nullopt;
+      }) {}
 
 Clocks Guard::clocks(Moment now) const {
     return {clock_.since_boot(now), clock_.realtime(now), clock_.raw(now)};
@@ -150,8 +149,7 @@ void Guard::check_writes(const vmguard::Tasks& tasks, const Clocks& here) {
         const bool is_pending = hypervisor_.has_late_writes(uuid);
         if (!is_pending) writers_.erase(uuid);
         reconciler_->checked_writes(
-            uuid,
-            is_pending ? std::optional<std::string>("its storage holds writes") : std::nullopt,
+            uuid, is_pending ? std::optional(Error{"its storage holds writes"}) : std::nullopt,
             here);
     }
 }

@@ -109,8 +109,9 @@ std::vector<vmguard::ActionResult> Hypervisor::work(Moment now, const Peers& pee
     for (auto job = jobs_.begin(); job != jobs_.end();) {
         const auto error = now < job->due ? std::nullopt : advance(*job, now, peers);
         if (error && job->has_client) {
-            outcomes.push_back(vmguard::result_of(job->order, error->empty() ? std::nullopt : error,
-                                                  job->error_kind));
+            outcomes.push_back(vmguard::result_of(
+                job->order, error->empty() ? std::nullopt : std::optional(Error{*error}),
+                job->error_kind));
             outcomes.back().defined = job->defined;
             if (outcomes.back().error) outcomes.back().error->cause = job->cause;
         }
@@ -192,7 +193,7 @@ std::string Hypervisor::start(Job& job, Moment now) {
         }
     }
     const auto find = [this](const domain::Source& source) { return identify(source.path); };
-    if (const auto error = wrong_disk(request, find)) return *error;
+    if (const auto error = wrong_disk(request, find)) return error->message;
     job.defined = request.definition;
     return start(request.uuid, request.definition, now);
 }
@@ -202,17 +203,17 @@ std::string Hypervisor::start(const VmUuid& uuid, const std::string& xml, Moment
     if (is_active(domain.seen.is)) return "";
     domain = {.seen = {.uuid = uuid, .name = vm_name(uuid), .marked = true, .defined = xml},
               .images = images_of(xml)};
-    if (const auto refusal = admit(Operation::prepare, domain, now)) return *refusal;
+    if (const auto refusal = admit(Operation::prepare, domain, now)) return refusal->message;
     if (std::string error = lack(uuid); !error.empty()) return error;
     domain.seen.live = xml;
     run(domain);
     return "";
 }
 
-std::optional<std::string> Hypervisor::admit(Operation operation, const Domain& domain, Moment now,
-                                             std::uint64_t migration_epoch) {
+std::optional<Error> Hypervisor::admit(Operation operation, const Domain& domain, Moment now,
+                                       std::uint64_t migration_epoch) {
     for (const std::string& path : domain.images) {
-        if (!reaches(path)) return "cannot access " + path;
+        if (!reaches(path)) return Error{"cannot access " + path};
     }
     return hook_({.operation = operation,
                   .uuid = domain.seen.uuid,
@@ -284,7 +285,7 @@ std::string Hypervisor::receive(const Domain& source, std::uint64_t epoch, Momen
     if (known != domains_.end() && is_active(known->second.seen.is))
         return "domain is already active";
     for (const Operation operation : {Operation::migrate, Operation::prepare}) {
-        if (const auto refusal = admit(operation, source, now, epoch)) return *refusal;
+        if (const auto refusal = admit(operation, source, now, epoch)) return refusal->message;
     }
     if (std::string error = lack(source.seen.uuid); !error.empty()) return error;
     Domain& copy = domains_[source.seen.uuid] = source;

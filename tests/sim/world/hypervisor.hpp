@@ -39,7 +39,7 @@ class Hypervisor {
         std::optional<Moment> button_pressed{};  ///< first, while its storage stalled
     };
     /// Returns why the operation is refused; empty: it may go on.
-    using Hook = std::function<std::optional<std::string>(const vmguard::HookRequest&, Moment)>;
+    using Hook = std::function<std::optional<Error>(const vmguard::HookRequest&, Moment)>;
     /// Returns the hypervisor at an address; nullptr: the network does not reach it now.
     using Peers = std::function<Hypervisor*(const std::string&)>;
 
@@ -121,9 +121,8 @@ class Hypervisor {
     std::optional<std::string> abort_move(Job& job, Moment now);
     wire::Preflight faults_of(const vmguard::Tasks::Examination& examination) const;
     std::string receive(const Domain& source, std::uint64_t epoch, Moment now);
-    std::optional<std::string> admit(vmguard::HookRequest::Operation operation,
-                                     const Domain& domain, Moment now,
-                                     std::uint64_t migration_epoch = 0);
+    std::optional<Error> admit(vmguard::HookRequest::Operation operation, const Domain& domain,
+                               Moment now, std::uint64_t migration_epoch = 0);
     std::string why_busy(const VmUuid& uuid) const;
     std::uint32_t memory_free_mib() const;
     void note_harm(const Job& job, const Domain& domain);

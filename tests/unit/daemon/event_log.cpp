@@ -116,7 +116,7 @@ TEST_SUITE("diary") {
         EventLog event_log = event_log_in(folder, 10);
         add(event_log, 1, 14);
         event_log.save();
-        CHECK(event_log.health().error.value_or("").find("not an ordinary file") !=
+        CHECK(message_or_empty(event_log.health().error).find("not an ordinary file") !=
               std::string::npos);
         CHECK(event_log.health().unsaved == 10);
         CHECK(event_log.health().lost == 4);

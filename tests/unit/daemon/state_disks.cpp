@@ -6,7 +6,7 @@ namespace inquest::daemon::state_disks_test {
 namespace {
 
 const DiskEvidence works{};
-const DiskEvidence fails{.error = "Input/output error"};
+const DiskEvidence fails{.error = Error{"Input/output error"}};
 const DiskEvidence pending{.is_pending = true};
 
 struct Scene {
@@ -25,7 +25,7 @@ struct Scene {
 TEST_CASE("state disk: one that fails now and then has one lasting state") {
     Scene scene;
     CHECK(scene.after(1, fails) == "failing");
-    CHECK(disk_error(scene.disk.report()).value_or("").find(fails.error.value_or("?")) !=
+    CHECK(disk_error(scene.disk.report()).value_or("").find(fails.error.value().message) !=
           std::string::npos);
     CHECK(scene.after(9, works) == "failing");
     CHECK(scene.after(1, fails) == "failing");
@@ -48,8 +48,8 @@ TEST_CASE("state disk: it hangs after ten seconds in which the process itself ra
 
 TEST_CASE("state disk: the errors of a full one are no failure") {
     Scene scene;
-    CHECK(scene.after(60, {.is_full = true, .error = "No space left on device"}) == "full");
-    CHECK(scene.after(10, {.error = "No space left on device"}) == "full");
+    CHECK(scene.after(60, {.is_full = true, .error = Error{"No space left on device"}}) == "full");
+    CHECK(scene.after(10, {.error = Error{"No space left on device"}}) == "full");
     SUBCASE("the next write succeeds") { CHECK(scene.after(1, works) == "ok"); }
     SUBCASE("the errors go on") { CHECK(scene.after(10, fails) == "failing"); }
 }

@@ -17,7 +17,7 @@ TEST_CASE("console store: a password that cannot reach other nodes is an error, 
     const std::string locked = with_console("passwd='secret'");
     const std::filesystem::path state = "/nonexistent/inquest";
     const std::string error =
-        ConsoleStore(state, as_guarded(locked)).save(console_passwords(locked)).value();
+        ConsoleStore(state, as_guarded(locked)).save(console_passwords(locked)).value().message;
     CHECK(error.find("mount one at /nonexistent/inquest/shared") != std::string::npos);
     CHECK_FALSE(ConsoleStore(state, as_guarded(with_console(""))).save(""));
 }

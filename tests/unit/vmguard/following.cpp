@@ -324,8 +324,9 @@ TEST_CASE("following: a start refuses a local file in the place of the agreed di
     host.pass(1s);
     CHECK_FALSE(wrong_disk(host.started, identity_of));
     const auto unmounted = [](const domain::Source&) { return identity_of({.path = "/local"}); };
-    CHECK(
-        wrong_disk(host.started, unmounted).value().starts_with("file /srv/base is another disk"));
+    CHECK(wrong_disk(host.started, unmounted)
+              .value()
+              .message.starts_with("file /srv/base is another disk"));
 }
 
 TEST_CASE("offer: names what hinders a domain, and what other nodes would lack") {

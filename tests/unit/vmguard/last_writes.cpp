@@ -38,7 +38,7 @@ void let_writes_end(GuardWorld& node) {
 
 TEST_CASE("last writes: a VM that was killed is not released before they have ended") {
     GuardWorld node = running();
-    node.pending_writes = held;
+    node.pending_writes = Error{held};
     node.say(Goal::stop, 4, 0s);
     node.settle(100);
     REQUIRE(node.done == std::vector{VmAction::destroy});
@@ -54,7 +54,7 @@ TEST_CASE("last writes: a VM that was killed is not released before they have en
 
 TEST_CASE("last writes: a VM that has crashed is not started again before") {
     GuardWorld node = running();
-    node.pending_writes = held;
+    node.pending_writes = Error{held};
     node.is = Is::off;
     node.settle(100);
     check_that_it_counts(node);
@@ -64,7 +64,7 @@ TEST_CASE("last writes: a VM that has crashed is not started again before") {
 
 TEST_CASE("last writes: a VM that another node keeps is not undefined before") {
     GuardWorld node = running();
-    node.pending_writes = held;
+    node.pending_writes = Error{held};
     node.is = Is::off;
     node.settle(100);
     node.duty.vms.clear();
@@ -109,7 +109,7 @@ TEST_CASE("last writes: a VM that has vanished while no guard ran is checked") {
         node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
         node.say(Goal::foreign, 4, 1h);
     }
-    node.pending_writes = held;
+    node.pending_writes = Error{held};
     node.settle();
     check_that_it_counts(node);
     let_writes_end(node);
@@ -125,7 +125,7 @@ TEST_CASE("last writes: a VM that begins and ends between two listings is checke
     node.finish(VmAction::start);
     node.done.clear();
     node.is = Is::off;
-    node.pending_writes = held;
+    node.pending_writes = Error{held};
     node.settle();
     check_that_it_counts(node);
 }
@@ -133,14 +133,14 @@ TEST_CASE("last writes: a VM that begins and ends between two listings is checke
 TEST_CASE("last writes: a target admits no migration beside them") {
     GuardWorld node;
     node.reconciler = Reconciler(libvirt_xml(), {}, 1s, {}, {web});
-    node.pending_writes = held;
+    node.pending_writes = Error{held};
     node.say(Goal::arrive, 4, 1h);
     node.settle();
     using Operation = HookRequest::Operation;
     node.reconciler.answer({Operation::migrate, web, true, false, 4, 7}, node.now());
     CHECK(node.reconciler.answer({Operation::prepare, web, true, false, 4, 7}, node.now())
               .value()
-              .ends_with(held));
+              .message.ends_with(held));
 }
 
 TEST_CASE("last writes: a live migration has flushed them, and waits for no check") {

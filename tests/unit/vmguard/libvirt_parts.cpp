@@ -144,7 +144,7 @@ TEST_CASE("peer tests: an owner tests each peer, a bad one more often") {
     CHECK(tests.begin_due(noon) == Peers{n2, n3});
     CHECK(tests.begin_due(noon).empty());
     tests.finish(n2, std::nullopt, noon);
-    tests.finish(n3, "refused", noon);
+    tests.finish(n3, Error{"refused"}, noon);
     tests.follow(duty);
     CHECK(tests.results() == std::vector<wire::PeerConnection>{{"n2", ""}, {"n3", "refused"}});
     CHECK(tests.begin_due(noon + 1min) == Peers{n3});

@@ -129,7 +129,7 @@ TEST_CASE("no crash: a node rests after a start that lacked something, until tha
     node.faults = {{Fault::no_link, "br0", web}};
     node.wait(11s);
     node.ends(End::destroyed);
-    node.finish(VmAction::start, "an error of unknown words");
+    node.finish(VmAction::start, Error{"an error of unknown words"});
     CHECK(node.reports().back() == What::lacking);
     node.say(Goal::unowned, 4, 1h);
     node.wait(20s);

@@ -72,7 +72,7 @@ TEST_CASE("permit: a migration that the owner's guard has not marked is refused"
 TEST_CASE("permit: the guard's own start passes once") {
     GuardWorld node = starting();
     CHECK(node.reconciler.answer({.uuid = web, .precedes_own_start = true}, node.now()) ==
-          "inquest is starting it already");
+          Error{"inquest is starting it already"});
     CHECK(admits(node, Operation::prepare));
     CHECK_FALSE(admits(node, Operation::prepare));
 }

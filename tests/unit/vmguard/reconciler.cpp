@@ -1,4 +1,5 @@
 // The guard of one node: what it starts, ends and says, and above all what it does not start.
+#include "heartbeat/base/error.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 
 #include <doctest/doctest.h>
@@ -168,7 +169,7 @@ TEST_CASE("a guest that was just being started is ended with the lease") {
     world.clock += 5s;
     world.step();
     CHECK(world.done == std::vector{VmAction::start, VmAction::destroy});
-    CHECK(world.reconciler.answer({.uuid = web}, world.now()) == "this node has no lease");
+    CHECK(world.reconciler.answer({.uuid = web}, world.now()) == Error{"this node has no lease"});
 }
 
 TEST_CASE("what is to stop is asked, then made to, then given back for good") {
@@ -256,7 +257,7 @@ TEST_CASE("a guest moves as it runs, and is given back when it is gone here") {
     }
     SUBCASE("it is moved, and the answer was lost") {
         world.is = Is::migrated;
-        world.finish(VmAction::move, "the connection was closed");
+        world.finish(VmAction::move, Error{"the connection was closed"});
     }
     world.settle();
     CHECK(world.seen().state == State::gone);
@@ -390,7 +391,7 @@ TEST_CASE("a start that fails is told with its reason") {
     world.holds = true;
     world.say(Goal::run, 4, 1h);
     world.settle();
-    world.finish(VmAction::start, "unsupported configuration");
+    world.finish(VmAction::start, Error{"unsupported configuration"});
     const auto presence = world.reconciler.status(world.now());
     REQUIRE(presence.failures.size() == 1);
     CHECK(presence.failures[0].what == VmFailure::What::start_failed);
@@ -437,8 +438,8 @@ TEST_CASE("a hypervisor that is silent is no lost guest") {
     world.settle();
     world.done.clear();
     world.clock += 10s;
-    world.reconciler.receive_listing({.asked = world.now().now, .error = "connection refused"},
-                                     world.now());
+    world.reconciler.receive_listing(
+        {.asked = world.now().now, .error = Error{"connection refused"}}, world.now());
     world.step();
     const auto presence = world.reconciler.status(world.now());
     CHECK(presence.guests == RunningVms::unknown);
@@ -472,7 +473,7 @@ TEST_CASE("before inquestd has spoken nobody is told to take a mark away") {
     GuardWorld world;
     using Operation = HookRequest::Operation;
     CHECK(world.reconciler.answer({Operation::prepare, mail, true}, world.now()) ==
-          "inquestd has not said yet whose it is: try again in a moment");
+          Error{"inquestd has not said yet whose it is: try again in a moment"});
     CHECK_FALSE(world.reconciler.answer({Operation::prepare, mail, false}, world.now()));
 }
 
@@ -493,20 +494,22 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
     struct Row {
         const char* why;
         HookRequest question;
-        std::optional<std::string> answer;
+        std::optional<Error> answer;
     };
     const Row rows[] = {
         {"somebody's own VM", {Operation::prepare, mail, false}, std::nullopt},
         {"one that only its mark tells",
          {Operation::prepare, mail, true},
-         "this node's ledger does not know it; if it is no longer guarded: virsh metadata DOMAIN "
-         "urn:inquest:guarded --config --remove"},
-        {"the wrong node", {Operation::prepare, web, true}, "n2 owns it"},
-        {"defined anew without its mark", {Operation::prepare, web, false}, "n2 owns it"},
+         Error{"this node's ledger does not know it; if it is no longer guarded: virsh metadata "
+               "DOMAIN urn:inquest:guarded --config --remove"}},
+        {"the wrong node", {Operation::prepare, web, true}, Error{"n2 owns it"}},
+        {"defined anew without its mark", {Operation::prepare, web, false}, Error{"n2 owns it"}},
         {"an old memory with new disks",
          {Operation::restore, web, true},
-         "its disks have gone on since its memory was saved"},
-        {"past the guard", {Operation::migrate, web, true}, "only inquest vm move migrates it"},
+         Error{"its disks have gone on since its memory was saved"}},
+        {"past the guard",
+         {Operation::migrate, web, true},
+         Error{"only inquest vm move migrates it"}},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);

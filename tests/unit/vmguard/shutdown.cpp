@@ -82,7 +82,7 @@ TEST_CASE("a guard stays idle while libvirt is stopped, but not while a domain i
     node.say(Goal::foreign, 4);
     node.settle();
     node.clock += 1h;
-    node.reconciler.receive_listing({.error = "libvirt is not reached"}, node.now());
+    node.reconciler.receive_listing({.error = Error{"libvirt is not reached"}}, node.now());
     node.reconciler.lose_daemon();
     CHECK(node.reconciler.is_idle());
     node.reconciler.begin_enrollment({.name = "mail", .running = true}, node.now());

@@ -160,7 +160,7 @@ TEST_CASE("whoever would guard a domain is told all that hinders it") {
     CHECK(rest.digest == whole.digest);
     CHECK(found(candidate, 1'000'000).definition.empty());
 
-    candidate.error = "Domain not found";
+    candidate.error = Error{"Domain not found"};
     CHECK(found(candidate, 0).problems == std::vector<std::string>{"Domain not found"});
 }
 

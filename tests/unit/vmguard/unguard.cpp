@@ -1,4 +1,5 @@
 // A VM that is no longer guarded: one node keeps it, and the others remove their definitions.
+#include "heartbeat/base/error.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 
 #include <doctest/doctest.h>
@@ -14,7 +15,7 @@ void unguard(GuardWorld& node, const std::string& keep_node) {
     node.reconciler.receive(node.duty, node.now());
 }
 
-std::optional<std::string> hook(GuardWorld& node) {
+std::optional<Error> hook(GuardWorld& node) {
     return node.reconciler.answer({HookRequest::Operation::prepare, web, node.marked}, node.now());
 }
 
@@ -34,11 +35,11 @@ TEST_CASE("hand back: another node undefines its copy, and refuses it until then
     unguard(node, "n2");
     node.settle();
     REQUIRE(node.done == std::vector{VmAction::undefine});
-    node.finish(VmAction::undefine, "cannot save its XML");
+    node.finish(VmAction::undefine, Error{"cannot save its XML"});
     node.clock += 10s;
     node.settle();
     CHECK(node.done == std::vector{VmAction::undefine, VmAction::undefine});
-    CHECK(hook(node) == "it was unguarded, and n2 keeps it");
+    CHECK(hook(node) == Error{"it was unguarded, and n2 keeps it"});
     CHECK_FALSE(is_reported(node));
     node.is.reset();
     node.finish(VmAction::undefine);
@@ -59,7 +60,7 @@ TEST_CASE("hand back: the keeper defines a stopped VM, and only unmarks a runnin
         GuardWorld node;
         if (runs) node.is = ListedVm::Is::running;
         unguard(node, "n1");
-        CHECK(hook(node) == "it is being handed back: try again in a moment");
+        CHECK(hook(node) == Error{"it is being handed back: try again in a moment"});
         node.settle();
         CHECK(node.done == std::vector{VmAction::finish_unguard});
         CHECK(node.last.definition == (runs ? "" : node.xml));

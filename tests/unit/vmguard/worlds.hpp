@@ -2,6 +2,7 @@
 // shows, and what came of each task.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
 #include "vmguard/rules/hook_question.hpp"
 #include "vmguard/rules/reconciler.hpp"
@@ -68,7 +69,7 @@ class GuardWorld {
         Tasks tasks = reconciler.step(now());
         if (tasks.records)
             reconciler.records_written(
-                records_fail ? std::optional<std::string>("no space left") : std::nullopt, now());
+                records_fail ? std::optional(Error{"no space left"}) : std::nullopt, now());
         for (const wire::PieceRequest& wanted : tasks.wants) {
             reconciler.receive(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
                                                      static_cast<std::uint32_t>(xml.size()),
@@ -94,7 +95,7 @@ class GuardWorld {
     }
 
     /// The hypervisor has done it, or `error` says why not.
-    void finish(VmAction action, const std::optional<std::string>& error = std::nullopt) {
+    void finish(VmAction action, const std::optional<Error>& error = std::nullopt) {
         clock += 1ms;
         if (!error) {
             if (action == VmAction::start || action == VmAction::resume) is = ListedVm::Is::running;
@@ -154,7 +155,7 @@ class GuardWorld {
     /// What an examination finds; nothing: it hangs.
     std::optional<std::vector<wire::VmFault>> faults = std::vector<wire::VmFault>();
     wire::Preflight preflight;
-    std::optional<std::string> pending_writes;  ///< what a check finds
+    std::optional<Error> pending_writes;  ///< what a check finds
     bool write_check_hangs = false;
     int write_checks = 0;
     bool records_fail = false;

@@ -52,10 +52,10 @@ TEST_CASE("writes: a file that the kernel keeps open without a descriptor is fou
     void* const mapping = ::mmap(nullptr, 1, PROT_READ, MAP_SHARED, image.get(), 0);
     REQUIRE(mapping != MAP_FAILED);
     image.close();
-    CHECK(pending_writes(recorded, {}) == "the kernel still has writes for " + path);
+    CHECK(pending_writes(recorded, {}) == Error{"the kernel still has writes for " + path});
     // The guard has never seen that QEMU, and the definition does not name the device.
     const domain::Disk unnamed{.source = {.kind = domain::Source::Kind::block}};
-    CHECK(pending_writes({}, {unnamed}).value().ends_with("which may be this VM's"));
+    CHECK(pending_writes({}, {unnamed}).value().message.ends_with("which may be this VM's"));
     CHECK_FALSE(pending_writes({{"/dev/null", "00:00:0"}}, {unnamed}));
     ::munmap(mapping, 1);
     CHECK_FALSE(pending_writes(recorded, {}));
@@ -122,7 +122,9 @@ TEST_CASE("writes: an open connection counts until the bytes queued before are a
         while (::send(client.get(), block.data(), block.size(), MSG_DONTWAIT) > 0) continue;
     };
     fill();
-    CHECK(await_acknowledgements(port, 20ms).value().ends_with("has not acknowledged all data"));
+    CHECK(await_acknowledgements(port, 20ms)
+              .value()
+              .message.ends_with("has not acknowledged all data"));
     // Other VMs keep the connection busy, so its queue is never empty.
     const std::jthread traffic([&](const std::stop_token& stop) {
         while (!stop.stop_requested()) {

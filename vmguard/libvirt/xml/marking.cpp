@@ -149,14 +149,13 @@ std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks) {
     return targets;
 }
 
-std::optional<std::string> wrong_disk(const ActionRequest& start,
-                                      const domain::Identify& identify) {
+std::optional<Error> wrong_disk(const ActionRequest& start, const domain::Identify& identify) {
     for (const domain::Disk& disk : domain::disks_of(start.definition)) {
         if (disk.is_written() && domain::is_another_disk(identify(disk.source), start.disks))
-            return fmt::format(
+            return Error{fmt::format(
                 "{} is another disk on this node than the agreed one: fix the mount or the name; "
                 "if the disk was replaced, run `inquest vm guard` again",
-                domain::text_of(disk.source));
+                domain::text_of(disk.source))};
     }
     return std::nullopt;
 }
@@ -167,7 +166,7 @@ wire::CandidateFound found(const Candidate& candidate, std::uint32_t offset) {
                                .memory_mib = candidate.memory_mib,
                                .vcpus = candidate.vcpus};
     if (candidate.error) {
-        found.problems.push_back(*candidate.error);
+        found.problems.push_back(candidate.error->message);
         return found;
     }
     const XmlDocument read(candidate.definition);

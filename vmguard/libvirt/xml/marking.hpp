@@ -5,6 +5,7 @@
 // and the cache mode of a disk that has none.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/wire/local/guard_line.hpp"
 #include "vmguard/rules/hook_question.hpp"
@@ -39,7 +40,7 @@ std::string as_guarded(std::string_view xml);
 std::vector<std::string> cached_disks(const std::vector<domain::Disk>& disks);
 
 /// An error if the start is known to use a disk other than the agreed one.
-std::optional<std::string> wrong_disk(const ActionRequest& start, const domain::Identify& identify);
+std::optional<Error> wrong_disk(const ActionRequest& start, const domain::Identify& identify);
 
 /// The answer to `inquest vm guard`: all problems of the VM, and the piece from `offset` on of the
 /// XML that the ledger will store.
