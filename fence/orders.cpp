@@ -320,7 +320,8 @@ void Orders::log(const Order& order, const wire::AgentReport& said) const {
         whom = fmt::format("program={}", std::get<wire::FenceNotify>(order.order).program);
     }
     // Probes come every minute, and inquestd logs when their result changes.
-    if (std::holds_alternative<wire::FenceProbe>(order.order) && said.why == wire::status_on)
+    if (std::holds_alternative<wire::FenceProbe>(order.order) &&
+        wire::power_reply_of(said.why) == wire::PowerReply::on)
         return;
     std::string why = wire::presentable(said.why, wire::agent_why_bytes_max);
     std::replace(why.begin(), why.end(), '"', '\'');

@@ -88,8 +88,9 @@ std::optional<Fenceability> Probes::take(const std::string& device, MemberId tar
 }
 
 agreement::Power power_of(bool answers, const std::string& reply) {
-    if (answers && reply == wire::status_on) return agreement::Power::on;
-    return answers && reply == wire::status_off ? agreement::Power::off : agreement::Power::unknown;
+    const wire::PowerReply power = answers ? wire::power_reply_of(reply) : wire::PowerReply::none;
+    if (power == wire::PowerReply::on) return agreement::Power::on;
+    return power == wire::PowerReply::off ? agreement::Power::off : agreement::Power::unknown;
 }
 
 }  // namespace inquest::fencing

@@ -2,7 +2,7 @@
 
 #include "heartbeat/core/cluster/unguard_rules.hpp"
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/guests/vm_summary.hpp"
+#include "heartbeat/wire/bus/host_error.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
@@ -143,7 +143,7 @@ void VmReports::submit_failure(const ClusterState& state) {
 wire::HypervisorReport VmReports::status(Level level) const {
     wire::HypervisorReport status{.incarnation = here_.incarnation};
     if (!guard_status_) {
-        status.error = guard_absent;
+        status.error = wire::guard_absent;
         return status;
     }
     status.error = guard_status_->shuts_down ? wire::shutting_down : guard_status_->error;

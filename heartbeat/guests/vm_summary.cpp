@@ -65,7 +65,8 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
                 ""};
     if (room == nullptr) return {"unknown", owner + " owns it, and does not report its VMs", ""};
     // The owner has its lease, so only its own release or a receipt frees the VM.
-    if (room->error == guard_absent || room->error == guard_silent)
+    const wire::HostError error = wire::host_error_of(room->error);
+    if (error == wire::HostError::no_guard || error == wire::HostError::silent_guard)
         return {"unknown",
                 fmt::format("{0} owns it, and {1}; run `systemctl restart inquest-guardd` there, "
                             "or `inquest fence off {0}` to start it elsewhere",
@@ -75,14 +76,6 @@ VmSummary owned_standing(const VmOverview& overview, const GuardedVm& vm) {
     if (room->incarnation != vm.owner->incarnation)
         return {"unknown", owner + " owns it under an earlier boot, which may still run it", ""};
     return {"starting", owner + " is about to start it", ""};
-}
-
-/// The reason in "web waits: no node has 4096 MiB free", without the parts that the reader knows.
-std::string reason_of(const VmOverview& overview, const GuardedVm& vm,
-                      const placement::WaitingVm& waiting) {
-    const std::string text = describe(overview.state, waiting).substr(vm.name.size() + 1);
-    constexpr std::string_view known = "waits: ";
-    return text.starts_with(known) ? text.substr(known.size()) : text;
 }
 
 std::string last_reason(const ClusterState& state, const GuardedVm& vm) {
@@ -118,7 +111,7 @@ VmSummary waiting_standing(const VmOverview& overview, const GuardedVm& vm) {
         std::find_if(overview.waiting.begin(), overview.waiting.end(),
                      [&](const placement::WaitingVm& one) { return one.vm == vm.uuid; });
     if (found == overview.waiting.end()) return {"waiting", "", ""};
-    const std::string why = reason_of(overview, vm, *found);
+    const std::string why = placement::why_waiting(overview.state, *found);
     switch (found->blocker) {
         case placement::VmBlocker::given_up:
         case placement::VmBlocker::pausing:

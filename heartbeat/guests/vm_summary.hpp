@@ -15,10 +15,6 @@
 
 namespace inquest::guests {
 
-/// The `trouble` of a node without a working guard.
-inline constexpr const char* guard_absent = "inquest-guardd does not run";
-inline constexpr const char* guard_silent = "inquest-guardd does not answer";
-
 /// All that is known of the VMs at one instant.
 struct VmOverview {
     const ClusterState& state;

@@ -124,7 +124,8 @@ MemberId VmView::unowned_runner(const VmUuid& uuid, Instant now) const {
 
 bool VmView::is_another_stopping(MemberId self, Instant now) const {
     for (const auto& [member, report] : reports_) {
-        if (member == self || report.room.error != wire::shutting_down) continue;
+        if (member == self || wire::host_error_of(report.room.error) != wire::HostError::shutdown)
+            continue;
         for (const auto& [uuid, timed] : report.vms) {
             if (vm(member, uuid, now) != nullptr && wire::may_run(timed.seen.state)) return true;
         }

@@ -67,6 +67,8 @@ VmPlan plan_vms(const ClusterState& state, const Hosts& hosts, std::int64_t wall
 
 /// "web waits: no node that may run it has 4096 MiB free". Pre: it is guarded.
 std::string describe(const ClusterState& state, const WaitingVm& waiting);
+/// The same without "web" and "waits:".
+std::string why_waiting(const ClusterState& state, const WaitingVm& waiting);
 
 /// The back-off before a VM with that many failures is assigned again.
 Duration restart_pause(std::size_t failures);

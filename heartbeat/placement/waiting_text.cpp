@@ -18,9 +18,9 @@ std::string why_not_fenced(const ClusterState& state, const GuardedVm& vm) {
     const AgreedMember* owner = vm.owner ? state.member(vm.owner->member) : nullptr;
     if (owner != nullptr && owner->condemnation && owner->condemnation->hold != Hold::none)
         return fmt::format(
-            "waits: the fencing of {0} is held, as {1}; `inquest release {0}` ends the hold",
-            owner->name, reason_for(owner->condemnation->hold));
-    return fmt::format("waits: {} is not fenced yet, and may still run it",
+            "the fencing of {0} is held, as {1}; `inquest release {0}` ends the hold", owner->name,
+            reason_for(owner->condemnation->hold));
+    return fmt::format("{} is not fenced yet, and may still run it",
                        owner == nullptr ? "its owner" : owner->name);
 }
 
@@ -31,40 +31,49 @@ std::string why_drifted(const ClusterState& state, const GuardedVm& vm) {
         "; `inquest vm start {} --from-agreed` starts it from the disks that were agreed on last",
         shell_word(vm.name));
     if (vm.drift.what == VmDrift::What::changing)
-        return fmt::format("waits: {} was moving its disks ({}): see which ones are whole{}", node,
+        return fmt::format("{} was moving its disks ({}): see which ones are whole{}", node,
                            vm.drift.about, remedy);
     return fmt::format("waits for {}: only that node reaches its disks ({}){}", node,
                        vm.drift.about, remedy);
 }
 
+/// True if the reason has a subject of its own. Otherwise the VM is its subject.
+bool has_own_subject(const GuardedVm& vm, VmBlocker blocker) {
+    if (blocker == VmBlocker::drifted) return vm.drift.what == VmDrift::What::changing;
+    return blocker == VmBlocker::observing || blocker == VmBlocker::owner_not_fenced ||
+           blocker == VmBlocker::no_node || blocker == VmBlocker::group ||
+           blocker == VmBlocker::no_memory;
+}
+
 }  // namespace
+
+std::string why_waiting(const ClusterState& state, const WaitingVm& waiting) {
+    const GuardedVm& vm = *state.vms.vm(waiting.vm);
+    switch (waiting.blocker) {
+        case VmBlocker::observing: return "the cluster only observes (`inquest arm`)";
+        case VmBlocker::owner_not_fenced: return why_not_fenced(state, vm);
+        case VmBlocker::given_up:
+            return fmt::format("has failed more than {} times, and waits for `inquest vm start {}`",
+                               vm.settings.restarts.most, shell_word(vm.name));
+        case VmBlocker::pausing: return "has failed, and is restarted after a delay";
+        case VmBlocker::drifted: return why_drifted(state, vm);
+        case VmBlocker::no_node: return "no node can run it";
+        case VmBlocker::awaits_target: return "waits for the node that it has migrated to";
+        case VmBlocker::group:
+            return fmt::format("each node that may run it runs another VM of group {}",
+                               vm.settings.group);
+        case VmBlocker::no_memory:
+            return fmt::format("no node that may run it has {} MiB free", vm.settings.memory_mib);
+        case VmBlocker::starts_first: return "waits until others have started";
+        case VmBlocker::next: return "is about to start";
+    }
+    return "waits";
+}
 
 std::string describe(const ClusterState& state, const WaitingVm& waiting) {
     const GuardedVm& vm = *state.vms.vm(waiting.vm);
-    const auto why = [&]() -> std::string {
-        switch (waiting.blocker) {
-            case VmBlocker::observing: return "waits: the cluster only observes (`inquest arm`)";
-            case VmBlocker::owner_not_fenced: return why_not_fenced(state, vm);
-            case VmBlocker::given_up:
-                return fmt::format(
-                    "has failed more than {} times, and waits for `inquest vm start {}`",
-                    vm.settings.restarts.most, shell_word(vm.name));
-            case VmBlocker::pausing: return "has failed, and is restarted after a delay";
-            case VmBlocker::drifted: return why_drifted(state, vm);
-            case VmBlocker::no_node: return "waits: no node can run it";
-            case VmBlocker::awaits_target: return "waits for the node that it has migrated to";
-            case VmBlocker::group:
-                return fmt::format("waits: each node that may run it runs another VM of group {}",
-                                   vm.settings.group);
-            case VmBlocker::no_memory:
-                return fmt::format("waits: no node that may run it has {} MiB free",
-                                   vm.settings.memory_mib);
-            case VmBlocker::starts_first: return "waits until others have started";
-            case VmBlocker::next: return "is about to start";
-        }
-        return "waits";
-    };
-    return fmt::format("{} {}", vm.name, why());
+    return fmt::format("{} {}{}", vm.name, has_own_subject(vm, waiting.blocker) ? "waits: " : "",
+                       why_waiting(state, waiting));
 }
 
 }  // namespace inquest::placement

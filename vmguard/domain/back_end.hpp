@@ -10,9 +10,6 @@
 
 namespace inquest::domain {
 
-/// The `trouble` of a GuardStatus while the hypervisor is slow, and has reported no error.
-inline constexpr const char* not_answered_yet = "the hypervisor has not answered yet";
-
 /// Each completes the sentence of one finding in heartbeat/guests. {0} is the thing or VM
 /// concerned.
 struct Remedies {

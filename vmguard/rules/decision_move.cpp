@@ -63,8 +63,8 @@ void show_switchover(Decision& decision, const LocalVm& vm, const phase::Migrati
     if (!vm.is_active() || (vm.actual->is != Is::paused && !vm.actual->is_halted)) return;
     if (vm.listed >= after(std::max(vm.seen_running, migrating.began), switchover_time_max)) {
         decision.state = State::paused;
-        decision.progress =
-            decision.why + ": paused for the hand-over; if that lasts, check both hypervisors";
+        decision.progress = decision.why + ": " + wire::paused_for_handover +
+                            "; if that lasts, check both hypervisors";
     } else if (!decision.progress.empty()) {
         decision.progress += "; the guest is paused for the last pages";
     }
@@ -133,7 +133,7 @@ std::optional<Decision> await_target(const LocalVm& vm, const HostContext& host,
 Decision migrate(const LocalVm& vm, const HostContext& host) {
     if (host.migrations >= migrations_max)
         return no_action(vm, "its move waits for other migrations");
-    Decision decision = no_action(vm, "migrating to " + vm.desired->to_node);
+    Decision decision = no_action(vm, wire::migrating_to + vm.desired->to_node);
     // Below cluster level 3 the node may be downgraded to release 0.3, whose guard cannot read a
     // target in the record.
     const std::string target = vm.desired->move.can_end ? vm.desired->to_node : "";
@@ -222,7 +222,7 @@ Decision watch_migration(const LocalVm& vm, const HostContext& host) {
     const phase::Migrating& migrating = *vm.in<phase::Migrating>();
     if (!vm.was_listed()) return not_listed_yet(vm, host);
     const std::string& target = vm.desired->to_node;
-    const std::string lead = "migrating to " + (target.empty() ? "another node" : target);
+    const std::string lead = wire::migrating_to + (target.empty() ? "another node" : target);
     Decision decision = no_action(vm, lead);
     if (vm.actual && vm.actual->migration)
         decision.progress = progress_text(lead, *vm.actual->migration);

@@ -1,5 +1,4 @@
 // The guard's status report to inquestd.
-#include "vmguard/domain/back_end.hpp"
 #include "vmguard/rules/reconciler.hpp"
 
 #include <algorithm>
@@ -67,7 +66,7 @@ wire::GuardStatus Reconciler::status(const Clocks& now) const {
     // Before the first DesiredState the guard does not know which VMs are guarded.
     if (!host.is_responsive || !desired_) status.guests = RunningVms::unknown;
     status.has_offer = !enrolling_.empty();
-    if (!host.is_responsive && status.error.empty()) status.error = domain::not_answered_yet;
+    if (!host.is_responsive && status.error.empty()) status.error = wire::not_answered_yet;
     if (host.is_responsive && host.hook != HookState::Is::proven)
         status.error =
             wire::hook_unproven + (listing_.hook.why.empty() ? "" : ": " + listing_.hook.why);

@@ -13,10 +13,6 @@ std::optional<wire::ErrorReply> no_node_here(const Command& command) {
     return wire::ErrorReply{*why, wire::Exit::failed};
 }
 
-bool is_unknown_request(const wire::ErrorReply& refusal) {
-    return refusal.error.why.starts_with("unknown verb");
-}
-
 Or<Json> ask(const Command& command, const wire::Request& request) {
     Or<Json> reply = ask(command.run, request);
     if (reply || reply.error().exit != wire::Exit::failed) return reply;

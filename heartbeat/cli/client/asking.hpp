@@ -14,9 +14,6 @@ namespace inquest::cli {
 /// the error says so, and not that it is to be started.
 Or<Json> ask(const Command& command, const wire::Request& request);
 
-/// Is this the answer of an older inquestd to a request that only later ones know?
-bool is_unknown_request(const wire::ErrorReply& refusal);
-
 /// What this host is, where it is no node or half of one and no inquestd runs; else nothing.
 std::optional<wire::ErrorReply> no_node_here(const Command& command);
 

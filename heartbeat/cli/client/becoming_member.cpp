@@ -80,7 +80,7 @@ wire::Exit verdict(const Checks& checks) {
 
 Folders folders(const Command& command) { return {command.etc, command.state, command.run}; }
 
-std::string complaints_of(const NodeFiles& files) {
+std::optional<Error> complaints_of(const NodeFiles& files) {
     const auto read = config::read({files.node, files.cluster});
     config::Complaints complaints = read ? config::Complaints{} : read.error();
     if (read) {
@@ -95,7 +95,8 @@ std::string complaints_of(const NodeFiles& files) {
         text += (text.empty() ? "" : "; ") + complaint.what +
                 (is_of_name ? " (" + complaint.remedy + ")" : "");
     }
-    return text;
+    if (text.empty()) return std::nullopt;
+    return Error{text};
 }
 
 /// As dotted keys in front of the first table, so that lines appended later stay top-level keys.
@@ -129,7 +130,9 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
     // The paths are shown when the node is a member; those that need longer get a moment more.
     Checks checks;
     std::string blocked;
+    bool lacks_coordinator = false;
     do {
+        lacks_coordinator = false;
         const Or<Json> ledger = ask(command.run, {.verb = wire::Verb::ledger});
         const Or<Json> status = ask(command.run, {.verb = wire::Verb::status});
         if (!ledger || !status) {
@@ -142,17 +145,18 @@ wire::Exit become_member(const Command& command, const std::string& uuid) {
         if (const auto outdated = outdated_keys(command, *ledger, *status))
             return refused({*outdated, wire::Exit::failed});
         checks = member_checks(*ledger, *status, INQUEST_VERSION);
-        blocked = blocker(checks);
-        if (blocked.empty() && verdict(checks) == wire::Exit::healthy) break;
-        if (blocked.empty()) blocked = "the paths that do not work yet" + shortcomings(checks);
+        const MemberCheck* missing = first_missing(checks);
+        if (missing == nullptr && verdict(checks) == wire::Exit::healthy) break;
+        blocked = (missing == nullptr ? "the paths that do not work yet" : missing->what) +
+                  shortcomings(checks);
+        lacks_coordinator = missing != nullptr && missing->lacks_coordinator;
     } while (waiting.goes_on(blocked));
     show(command, checks);
     if (const Or<Json> status = ask(command.run, {.verb = wire::Verb::status}))
         say(warnings_text(screen_here(), *status));
     if (is_settled(checks)) return verdict(checks);
-    const bool leaderless = blocked.starts_with("a coordinator");
     return refused(waiting.ended("this node is not a full member yet", next,
-                                 leaderless ? wire::Exit::no_quorum : wire::Exit::failed));
+                                 lacks_coordinator ? wire::Exit::no_quorum : wire::Exit::failed));
 }
 
 }  // namespace inquest::cli

@@ -54,7 +54,7 @@ std::vector<Json> agreed_since(const std::filesystem::path& run, Duration back) 
 LastEvents last_events(const std::filesystem::path& run, Wall until, Wall now) {
     Client::Or<Client> client = Client::connect(run);
     if (!client) return {};
-    LastEvents result{.daemon = reboot_reason::Daemon::runs, .lines = {}, .trouble = ""};
+    LastEvents result{.daemon = reboot_reason::Daemon::runs, .lines = {}, .error = {}};
     const Duration back = std::clamp<Duration>(now - until + before, Duration(0), wire::since_max);
     std::deque<std::string> lines;
     const auto done = each_event_since(*client, back, [&](const Json& event) {
@@ -64,7 +64,7 @@ LastEvents last_events(const std::filesystem::path& run, Wall until, Wall now) {
         lines.push_back(told(event));
     });
     result.lines.assign(lines.begin(), lines.end());
-    if (!done) result.trouble = done.error().error.what + ": " + done.error().error.why;
+    if (!done) result.error = Error{done.error().error.what + ": " + done.error().error.why};
     return result;
 }
 

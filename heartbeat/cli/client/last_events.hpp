@@ -1,6 +1,7 @@
 // The last events of this node before an instant, from a running inquestd.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/cli/text/moment.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 #include "heartbeat/reboot_reason/facts.hpp"
@@ -14,7 +15,7 @@ namespace inquest::cli {
 struct LastEvents {
     reboot_reason::Daemon daemon = reboot_reason::Daemon::silent;  ///< does anybody listen there?
     std::vector<std::string> lines;  ///< at most five, oldest first, of the minute before `until`
-    std::string trouble;             ///< why there are not all of them; empty: there are
+    std::optional<Error> error;      ///< why some of them are missing
 };
 
 /// What the members have agreed on in the last `back`, oldest first, as events of this node;

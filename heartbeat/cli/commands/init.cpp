@@ -101,8 +101,8 @@ wire::Exit run_init(const Command& command) {
                     .keys = keys_of(command, found),
                     .cluster = config::render(founded(command, *addresses, uuid)),
                     .node = node_toml(command.life.name, *devices)};
-    if (const std::string why = complaints_of(files); !why.empty())
-        return refused("setup has not started", why, "correct the arguments");
+    if (const auto error = complaints_of(files))
+        return refused("setup has not started", error->message, "correct the arguments");
     name_interfaces(files);
     const auto written = write_node_files(folders(command), files);
     wire::wipe(files.keys);

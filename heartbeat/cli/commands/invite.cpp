@@ -3,6 +3,7 @@
 // Steps: 1. the invitation is agreed on; 2. the token is made and printed. A command that is killed
 // between the two has lost the secret; given again it invites the same member anew, with another
 // secret, as it does for whoever lost a token, or has one from before a change of keys.
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/cli/arguments/placed_address.hpp"
 #include "heartbeat/cli/client/agreeing.hpp"
 #include "heartbeat/cli/client/asking.hpp"
@@ -137,19 +138,20 @@ wire::Exit run_invite(const Command& command) {
         return refused("no node is invited", "\"" + clean(typed.name) + "\" is not a name",
                        name_rule);
     const auto addresses = parse_addresses(typed.addresses);
-    std::string wrong = addresses ? "" : addresses.error();
+    std::optional<Error> wrong;
+    if (!addresses) wrong = Error{addresses.error()};
     wire::InviteChange change{.name = typed.name,
                               .role = from_word<Role>(typed.role).value(),
                               .vote = typed.no_vote ? Vote::no : Vote::yes,
                               .addresses = {}};
     for (const PlacedAddress& placed : addresses.value_or(std::vector<PlacedAddress>{})) {
         if (!placed.fate.empty())
-            wrong = "the path " + placed.path + " already has a failure domain";
+            wrong = Error{"the path " + placed.path + " already has a failure domain"};
         change.addresses[placed.path] = placed.address;
     }
-    if (!wrong.empty())
-        return refused("no node is invited", "--address: " + wrong, "see `inquest invite --help`",
-                       wire::Exit::usage);
+    if (wrong)
+        return refused("no node is invited", "--address: " + wrong->message,
+                       "see `inquest invite --help`", wire::Exit::usage);
     if (const auto why = output_trouble(typed))
         return refused("no node is invited", *why, "give another FILE", wire::Exit::usage);
     const std::string what = typed.name + " is not invited";

@@ -155,8 +155,8 @@ wire::Exit join_with(const Command& command, const wire::JoinToken& token) {
         return refused(not_joined, "--device: " + devices.error(), "see `inquest join --help`",
                        wire::Exit::usage);
     NodeFiles files = files_of(token, *devices);
-    if (const std::string why = complaints_of(files); !why.empty())
-        return refused(not_joined, why,
+    if (const auto error = complaints_of(files))
+        return refused(not_joined, error->message,
                        "give this node the addresses that it was invited with, or invite it again "
                        "with those that it has");
     if (begins_again) {

@@ -181,8 +181,9 @@ OrWhy write_all(const Folders& where, const wire::LedgerBackup& backup, NodeFile
 wire::Exit restore(const Command& command, const wire::LedgerBackup& backup, const Traces& found,
                    const ClusterState& after, const std::string& survivor) {
     const NodeFiles files = files_of(command, found, after, survivor);
-    if (const std::string why = complaints_of(files); !why.empty())
-        return refused(not_restored, why, "give this host the addresses that " + survivor + " had");
+    if (const auto error = complaints_of(files))
+        return refused(not_restored, error->message,
+                       "give this host the addresses that " + survivor + " had");
     Waiting waiting(command.life.timeout);
     if (const auto stopped = stop_daemon(folders(command), waiting); !stopped)
         return refused(stopped.error());

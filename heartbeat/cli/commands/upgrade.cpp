@@ -72,11 +72,11 @@ class Upgrade {
         return refused(node_ + " is not upgraded", why, remedy);
     }
 
-    /// `lacking` returns an empty text when the wait is over.
-    wire::Exit await(const std::function<std::string()>& lacking) const {
+    /// `lacking` returns nothing when the wait is over.
+    wire::Exit await(const std::function<std::optional<std::string>()>& lacking) const {
         Waiting waiting(command_.life.timeout);
-        for (std::string blocker = lacking(); !blocker.empty(); blocker = lacking()) {
-            if (!waiting.goes_on(blocker))
+        while (const auto blocker = lacking()) {
+            if (!waiting.goes_on(*blocker))
                 return refused(waiting.ended("the upgrade of " + node_ + " is not finished",
                                              "see `inquest doctor`, then run the command again",
                                              wire::Exit::failed));
@@ -97,9 +97,10 @@ class Upgrade {
         if (command_.life.keep_vms && text_of(before_, "version").starts_with("0.1."))
             return stopped("a restart of 0.1 resets a node that runs guarded VMs",
                            "leave out --keep-vms");
-        const std::string why =
-            command_.life.anyway ? "" : upgrade_obstacle(now(wire::Verb::status));
-        return why.empty() ? wire::Exit::healthy : stopped(why, "fix that first, or add --force");
+        const auto obstacle =
+            command_.life.anyway ? std::nullopt : upgrade_obstacle(now(wire::Verb::status));
+        if (!obstacle) return wire::Exit::healthy;
+        return stopped(obstacle->message, "fix that first, or add --force");
     }
 
     wire::Exit empty() {
@@ -163,11 +164,12 @@ class Upgrade {
 
     /// inquestd stops first: it disarms the watchdog only while the guard reports no guests.
     wire::Exit restart() {
-        const wire::Exit idle = await([&] {
+        const wire::Exit idle = await([&]() -> std::optional<std::string> {
             const bool may_stop = command_.life.keep_vms ||
                                   !flag_of(object_of(before_, "watchdog"), "open") ||
                                   text_of(now(wire::Verb::status), "guests") == "none";
-            return may_stop ? "" : "inquest-guardd to report that no guarded VM runs here";
+            if (may_stop) return std::nullopt;
+            return "inquest-guardd to report that no guarded VM runs here";
         });
         if (idle != wire::Exit::healthy || check() != wire::Exit::healthy)
             return wire::Exit::failed;
@@ -180,7 +182,7 @@ class Upgrade {
     }
 
     wire::Exit await_health() {
-        return await([&]() -> std::string {
+        return await([&]() -> std::optional<std::string> {
             after_ = now(wire::Verb::status);
             if (after_.is_null()) return "inquestd to answer";
             return lacking_after_restart(before_, after_, now(wire::Verb::vms));

@@ -25,7 +25,7 @@ Drain::Drain(const Command& command, std::string node)
 /// `inquest upgrade --no-install` empties a node whose inquestd is still of an older release.
 Or<Json> Drain::plan() const {
     Or<Json> reply = ask(command_, {.verb = wire::Verb::drain, .node = node_});
-    if (reply || !is_unknown_request(reply.error())) return reply;
+    if (reply || !wire::is_unknown_verb(reply.error().error)) return reply;
     return ask(command_, {.verb = wire::Verb::vms}).map([&](const Json& vms) {
         return drain_by_fits(vms, node_);
     });

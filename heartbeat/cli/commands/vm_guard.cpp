@@ -11,6 +11,7 @@
 #include "heartbeat/cli/commands/life.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
 #include "heartbeat/config/duration.hpp"
+#include "heartbeat/wire/local/vm_definitions.hpp"
 
 #include <algorithm>
 #include <array>
@@ -101,7 +102,7 @@ std::optional<wire::ErrorReply> objection(const std::string& name, const std::st
     const std::vector<std::string> problems = texts_of(domain, "problems");
     std::string why;
     for (const std::string& problem : problems) why += (why.empty() ? "" : "; ") + problem;
-    if (why.starts_with("its XML has more than"))
+    if (wire::says_too_long(why))
         return wire::ErrorReply{
             {what, why, "remove devices or metadata from it: docs/guides/vms.md has the limits"},
             wire::Exit::failed};

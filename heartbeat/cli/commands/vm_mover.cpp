@@ -6,6 +6,7 @@
 #include "heartbeat/cli/client/catching_up.hpp"
 #include "heartbeat/cli/client/confirming.hpp"
 #include "heartbeat/cli/text/vm_text.hpp"
+#include "heartbeat/wire/bus/vm_status.hpp"
 
 #include <fmt/format.h>
 
@@ -22,8 +23,7 @@ constexpr std::chrono::seconds progress_interval{5};
 constexpr std::chrono::seconds resume_time{10};
 
 bool is_paused_by_hand(const Json& vm) {
-    return text_of(vm, "state") == "paused" &&
-           text_of(vm, "why").find("paused for the hand-over") == std::string::npos;
+    return text_of(vm, "state") == "paused" && !wire::says_handing_over(text_of(vm, "why"));
 }
 
 }  // namespace

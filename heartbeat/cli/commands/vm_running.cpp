@@ -83,7 +83,7 @@ Or<Json> fit_of(const Command& command, const Json& vm, const std::string& node)
     wire::Request request{.verb = wire::Verb::fit, .node = node};
     request.vm = command.vm.name;
     Or<Json> reply = ask(command, request);
-    if (reply || !is_unknown_request(reply.error())) return reply;
+    if (reply || !wire::is_unknown_verb(reply.error().error)) return reply;
     const Json& fits = list_of(vm, "fits");
     const bool can = std::find(fits.begin(), fits.end(), node) != fits.end();
     return Json{{"obstacle", can ? "" : "it does not fit there"}};

@@ -36,9 +36,9 @@ Json why_rebooted(const reboot_reason::Places& places, const std::filesystem::pa
     LastEvents events = last_events(run, end_at_most(facts).value_or(now), now);
     facts.daemon = events.daemon;
     facts.last_events = std::move(events.lines);
-    if (!events.trouble.empty()) {
-        facts.unreadable.push_back("the last events could not all be read (" + events.trouble +
-                                   ")");
+    if (events.error) {
+        facts.unreadable.push_back("the last events could not all be read (" +
+                                   events.error->message + ")");
     }
     return why_rebooted_json(reboot_reason::why_boot_ended(facts),
                              reboot_reason::why_run_ended(facts));

@@ -55,7 +55,8 @@ Gaps health_gaps(const Session& session) {
                            " on every path: see `inquest paths`");
     }
     for (const Json& probe : list_of(status, "fence")) {
-        if (!flag_of(probe, "ready") || text_of(probe, "why") == wire::status_off)
+        if (!flag_of(probe, "ready") ||
+            wire::power_reply_of(text_of(probe, "why")) == wire::PowerReply::off)
             gaps.push_back("the answer \"on\" of " + text_of(probe, "device") + " about " +
                            text_of(probe, "node") + " to " + text_of(probe, "from") +
                            ": see `inquest fence status`");

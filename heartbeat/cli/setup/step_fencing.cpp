@@ -60,8 +60,9 @@ Reported power_state(const Session& session, const FenceDevice& device, const Ag
     const wire::AgentReport answer = must(must(FenceLine::connect(session.command.run))
                                               .rehearse(wire::call_of(device, node.id, node.name)));
     const bool is_off =
-        std::any_of(answer.steps.begin(), answer.steps.end(),
-                    [](const wire::FenceStep& step) { return step.why == wire::status_off; });
+        std::any_of(answer.steps.begin(), answer.steps.end(), [](const wire::FenceStep& step) {
+            return wire::power_reply_of(step.why) == wire::PowerReply::off;
+        });
     if (answer.answer != wire::AgentOutcome::ready)
         tell("FAILED: " + answer.why);
     else

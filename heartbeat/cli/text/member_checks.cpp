@@ -146,16 +146,22 @@ const Json* own_entry(const Json& ledger) {
     return nullptr;
 }
 
-std::string why_not_member(const Json& ledger) {
+MemberCheck no_coordinator(const char* name, const Json& ledger) {
+    return {.name = name,
+            .what = "a coordinator: " + text_of(ledger, "voters_reached") + " of " +
+                    text_of(ledger, "voters") + " voters are reached",
+            .lacks_coordinator = true};
+}
+
+MemberCheck not_a_member(const Json& ledger) {
     const std::string trouble = text_of(ledger, "trouble");
-    if (!trouble.empty()) return trouble;
-    if (text_of(ledger, "standing") == "invited")
-        return text_of(ledger, "coordinator").empty()
-                   ? "a coordinator: " + text_of(ledger, "voters_reached") + " of " +
-                         text_of(ledger, "voters") + " voters are reached"
-                   : "the cluster to accept the invitation";
-    return "the cluster's ledger (after a reset of this node, `inquest remove` it on a member and "
-           "invite it again)";
+    if (!trouble.empty()) return {"member", State::missing, trouble};
+    if (text_of(ledger, "standing") != "invited")
+        return {"member", State::missing,
+                "the cluster's ledger (after a reset of this node, `inquest remove` it on a member "
+                "and invite it again)"};
+    if (text_of(ledger, "coordinator").empty()) return no_coordinator("member", ledger);
+    return {"member", State::missing, "the cluster to accept the invitation"};
 }
 
 void add_standing(const Json& ledger, Checks& checks) {
@@ -164,7 +170,7 @@ void add_standing(const Json& ledger, Checks& checks) {
             {"member", State::ok,
              "member " + text_of(ledger, "member") + " of " + text_of(ledger, "cluster")});
     } else {
-        checks.push_back({"member", State::missing, why_not_member(ledger)});
+        checks.push_back(not_a_member(ledger));
     }
 }
 
@@ -188,9 +194,7 @@ void add_vote(const Json& ledger, Checks& checks) {
 void add_quorum(const Json& ledger, Checks& checks) {
     const std::string coordinator = text_of(ledger, "coordinator");
     if (coordinator.empty())
-        checks.push_back({"coordinator", State::missing,
-                          "a coordinator: " + text_of(ledger, "voters_reached") + " of " +
-                              text_of(ledger, "voters") + " voters are reached"});
+        checks.push_back(no_coordinator("coordinator", ledger));
     else
         checks.push_back({"coordinator", State::ok, coordinator});
 }
@@ -221,13 +225,15 @@ std::vector<MemberCheck> member_checks(const Json& ledger, const Json& status,
     return checks;
 }
 
-bool is_settled(const Checks& checks) { return !checks.empty() && blocker(checks).empty(); }
+bool is_settled(const Checks& checks) {
+    return !checks.empty() && first_missing(checks) == nullptr;
+}
 
-std::string blocker(const Checks& checks) {
+const MemberCheck* first_missing(const Checks& checks) {
     const auto missing = std::find_if(checks.begin(), checks.end(), [](const MemberCheck& check) {
         return check.state == State::missing;
     });
-    return missing == checks.end() ? "" : missing->what + shortcomings(checks);
+    return missing == checks.end() ? nullptr : &*missing;
 }
 
 std::string shortcomings(const Checks& checks) {

@@ -20,6 +20,7 @@ struct MemberCheck {
     std::string name;
     State state = State::missing;
     std::string what;  ///< what was found, or what it waits for
+    bool lacks_coordinator = false;
 };
 
 /// From inquestd's answers to `ledger` and `status`; `version` is this program's.
@@ -29,8 +30,8 @@ std::vector<MemberCheck> member_checks(const Json& ledger, const Json& status,
 /// Is it a member, with a vote where it should have one?
 bool is_settled(const std::vector<MemberCheck>& checks);
 
-/// The first that is missing, in words; empty where none is.
-std::string blocker(const std::vector<MemberCheck>& checks);
+/// The first that is missing; null if none is.
+const MemberCheck* first_missing(const std::vector<MemberCheck>& checks);
 /// "; path lan-a: no beats from n3" for each check that is worse than it should be.
 std::string shortcomings(const std::vector<MemberCheck>& checks);
 

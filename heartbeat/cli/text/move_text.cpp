@@ -4,6 +4,7 @@
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
+#include "heartbeat/wire/bus/vm_status.hpp"
 
 #include <fmt/format.h>
 
@@ -79,7 +80,7 @@ MoveState move_state(const Json& vm, const Move& move) {
         return of_failure(failure);
     if (owner == move.to && state == "running") return {Stage::arrived};
     if (owner == move.to && state == "paused") return {Stage::paused};
-    if (target == move.to && why.starts_with("migrating to")) return {Stage::migrating, why};
+    if (target == move.to && wire::says_migrating(why)) return {Stage::migrating, why};
     // An inquestd before 0.4 does not say whether a move is under way.
     const bool has_ended = vm.contains("moving_to") && target != move.to;
     if (!owner.empty() && owner != move.to && (state == "running" || state == "paused")) {

@@ -37,25 +37,27 @@ std::vector<std::string> other_versions(const Json& status) {
     return names;
 }
 
-std::string upgrade_obstacle(const Json& status) {
+std::optional<Error> upgrade_obstacle(const Json& status) {
     if (!flag_of(status, "quorate") || text_of(status, "coordinator").empty())
-        return "the cluster has no quorum";
+        return Error{"the cluster has no quorum"};
     std::int64_t other_votes = 0;
     for (const Json& peer : list_of(status, "peers")) {
         const std::string name = text_of(peer, "name");
         const std::string verdict = text_of(peer, "verdict");
         if (text_of(peer, "standing") == "invited") continue;
-        if (flag_of(peer, "maintenance")) return name + " is in maintenance mode";
+        if (flag_of(peer, "maintenance")) return Error{name + " is in maintenance mode"};
         if (verdict != "alive" && verdict != "degraded")
-            return name + " has the verdict " + verdict;
+            return Error{name + " has the verdict " + verdict};
         other_votes += flag_of(peer, "votes") ? 1 : 0;
     }
     const bool is_needed =
         other_votes > 0 && other_votes < number_of(status, "votes_needed").value_or(0);
-    return is_needed ? "the other nodes have no quorum without this one" : "";
+    if (!is_needed) return std::nullopt;
+    return Error{"the other nodes have no quorum without this one"};
 }
 
-std::string lacking_after_restart(const Json& before, const Json& status, const Json& vms) {
+std::optional<std::string> lacking_after_restart(const Json& before, const Json& status,
+                                                 const Json& vms) {
     if (text_of(status, "coordinator").empty()) return "a coordinator";
     if (number_of(status, "lease_remaining_ms").value_or(0) <= 0) return "a lease";
     for (const Json& peer : list_of(status, "peers")) {
@@ -68,7 +70,7 @@ std::string lacking_after_restart(const Json& before, const Json& status, const 
             if (text_of(peer, "version").empty()) return "the version of " + text_of(peer, "name");
         }
     }
-    if (!flag_of(object_of(before, "watchdog"), "open")) return "";
+    if (!flag_of(object_of(before, "watchdog"), "open")) return std::nullopt;
     if (!flag_of(object_of(status, "watchdog"), "fed")) return "the watchdog";
     for (const Json& room : list_of(vms, "rooms")) {
         if (text_of(room, "node") != text_of(status, "node") ||
@@ -77,7 +79,7 @@ std::string lacking_after_restart(const Json& before, const Json& status, const 
         if (!flag_of(room, "ready")) return "inquest-guardd: " + text_of(room, "trouble");
         if (!flag_of(room, "enforces")) return "the cluster to accept the watchdog";
     }
-    return "";
+    return std::nullopt;
 }
 
 }  // namespace inquest::cli

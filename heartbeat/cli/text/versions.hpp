@@ -1,8 +1,10 @@
 // The versions in a reply to `status`, and whether a node may go down for an upgrade. Pure.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/cli/text/reply.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,10 +16,11 @@ std::string versions_sentence(const Json& status, const std::string& installed);
 /// The members that are known to run another version than this node.
 std::vector<std::string> other_versions(const Json& status);
 
-/// Why this node should not go down now; empty: the cluster can spare it.
-std::string upgrade_obstacle(const Json& status);
+/// Why this node should not go down now; nothing if the cluster can spare it.
+std::optional<Error> upgrade_obstacle(const Json& status);
 
-/// The first thing that a restarted node still lacks, compared with `before`; empty: nothing.
-std::string lacking_after_restart(const Json& before, const Json& status, const Json& vms);
+/// The first thing that a restarted node still lacks, compared with `before`.
+std::optional<std::string> lacking_after_restart(const Json& before, const Json& status,
+                                                 const Json& vms);
 
 }  // namespace inquest::cli

@@ -244,7 +244,7 @@ void Fencing::settle(std::uint64_t number, bool good, const std::string& why) {
                  fmt::format("fence: {} {} {}: {}", settled.device,
                              good ? "has fenced" : "has not fenced", settled.node, shown));
     answered_({settled.id, good ? FenceStatus::done : FenceStatus::failed, good ? "" : shown,
-               good && why == wire::was_off_before});
+               good && wire::power_reply_of(why) == wire::PowerReply::already_off});
 }
 
 /// inquest-fenced enforces its own time limits; this covers one that hangs or was suspended. It

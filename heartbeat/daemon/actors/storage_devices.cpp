@@ -25,10 +25,11 @@ fencing::CommandResult::Outcome outcome_of(fencing::DeviceCommand::Action action
                                            const std::string& why) {
     using Outcome = fencing::CommandResult::Outcome;
     if (!is_good) return Outcome::failed;
+    const wire::PowerReply power = wire::power_reply_of(why);
     if (action != fencing::DeviceCommand::Action::status)
-        return why == wire::was_off_before ? Outcome::is_off : Outcome::switched;
-    if (why == wire::status_on) return Outcome::is_on;
-    return why == wire::status_off ? Outcome::is_off : Outcome::failed;
+        return power == wire::PowerReply::already_off ? Outcome::is_off : Outcome::switched;
+    if (power == wire::PowerReply::on) return Outcome::is_on;
+    return power == wire::PowerReply::off ? Outcome::is_off : Outcome::failed;
 }
 
 }  // namespace

@@ -10,7 +10,6 @@
 #include "heartbeat/daemon/control/status_reply.hpp"
 #include "heartbeat/daemon/control/vm_replies.hpp"
 #include "heartbeat/guests/vm_requests.hpp"
-#include "vmguard/domain/back_end.hpp"
 
 #include <fmt/format.h>
 
@@ -52,9 +51,10 @@ std::string ControlRequests::find_domain(const std::string& name) {
     if (!guard_.has_guard())
         return refused("inquest-guardd does not run", "systemctl start inquest-guardd");
     const std::string error = guard_.status() ? guard_.status()->error : "";
-    if (error == wire::hook_unproven || error == domain::not_answered_yet)
+    const wire::HostError kind = wire::host_error_of(error);
+    if (kind == wire::HostError::untested_hook || kind == wire::HostError::slow_hypervisor)
         return domain_reply(nullptr);
-    if (!error.empty()) return refused(error, "see `journalctl -u inquest-guardd`");
+    if (kind != wire::HostError::none) return refused(error, "see `journalctl -u inquest-guardd`");
     // A guard of release 0.3 drops the connection when it is asked for a longer name.
     if (auto refusal = guests::name_refusal(name, guard_.guard_level() < 2 ? 2 : level_read))
         return wire::to_text(wire::ErrorReply{std::move(*refusal), wire::Exit::failed});

@@ -90,12 +90,13 @@ void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agr
         const char* reason;
         const char* what;
         const char* remedy;
+        bool is_in_files = false;  ///< the remedy is to copy a file
     };
     constexpr Cure cures[] = {
         {"mac", "heartbeats signed with another key",
-         "make keys/cluster.keys the same on all nodes"},
+         "make keys/cluster.keys the same on all nodes", true},
         {"key", "heartbeats signed with an unknown key",
-         "make keys/cluster.keys the same on all nodes"},
+         "make keys/cluster.keys the same on all nodes", true},
         {"version", "heartbeats from another version of Inquest",
          "install one version on all nodes"},
         {"ancient", "heartbeats from a node whose boot counter went backwards",
@@ -103,17 +104,15 @@ void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agr
         {"other-boot", "heartbeats from a new boot that reuses a boot number",
          "see `inquest explain` of the node that is missing: its boot file was lost or restored"},
         {"unknown-member", "heartbeats from a node that is not in this node's cluster.toml",
-         "make cluster.toml the same on all nodes"},
+         "make cluster.toml the same on all nodes", true},
     };
     for (const Cure& cure : cures) {
         const auto found = refused.find(cure.reason);
         if (found == refused.end()) continue;
-        const std::string_view remedy = cure.remedy;
-        const bool of_files = remedy.starts_with("make ");
         checks.push_back(check(std::string("refused: ") + cure.reason, "warning",
                                fmt::format("{} since the start: {}", found->second, cure.what),
                                // Where members agree nobody keeps files alike by hand.
-                               agrees && of_files
+                               agrees && cure.is_in_files
                                    ? "a node was removed or has not joined: check `inquest status` "
                                      "there, and stop it with `inquest reset-node`"
                                    : cure.remedy));

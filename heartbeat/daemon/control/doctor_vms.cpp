@@ -50,14 +50,15 @@ void check_preflight(const ReplyContext& k, const ClusterState& state, MemberId 
 
 void check_hook(const ReplyContext& k, ordered_json& checks) {
     if (k.guard == nullptr) return;
-    const std::string& trouble = k.guard->error;
-    if (trouble.empty())
+    const wire::HostError error = wire::host_error_of(k.guard->error);
+    if (error == wire::HostError::none)
         checks.push_back(
             check("hook", "ok", "the hypervisor asks it before a guarded VM starts", ""));
-    else if (trouble == wire::hook_unproven)
+    else if (error == wire::HostError::untested_hook)
         checks.push_back(check("hook", "warning", "its test is running", "try again in a moment"));
-    else if (trouble.starts_with(wire::hook_unproven))
-        checks.push_back(check("hook", "failed", trouble, "no guarded VM starts here until then"));
+    else if (error == wire::HostError::failed_hook)
+        checks.push_back(
+            check("hook", "failed", k.guard->error, "no guarded VM starts here until then"));
 }
 
 void check_unguarded(const ClusterState& state, ordered_json& checks) {
@@ -149,10 +150,12 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     if (k.preflight != nullptr) check_migration(*k.preflight, checks);
     if (state.vms.list.empty() || member == nullptr || member->role == Role::witness) return;
     const guests::VmView::Room* room = runner->vm_view().room(self, k.clocks.now);
-    if (room != nullptr && room->error.starts_with(wire::hook_unproven)) return;
+    const wire::HostError error =
+        room == nullptr ? wire::HostError::no_guard : wire::host_error_of(room->error);
+    if (error == wire::HostError::untested_hook || error == wire::HostError::failed_hook) return;
     if (room == nullptr || !room->ready) {
         checks.push_back(check("guard", "warning",
-                               room == nullptr ? "inquest-guardd does not run" : room->error,
+                               room == nullptr ? wire::guard_absent : room->error,
                                "no guarded VM starts here: see `systemctl status inquest-guardd "
                                "libvirtd`"));
         return;

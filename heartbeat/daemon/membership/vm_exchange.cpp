@@ -1,8 +1,8 @@
 #include "heartbeat/daemon/membership/vm_exchange.hpp"
 
 #include "heartbeat/core/cluster/vm_rules.hpp"
-#include "heartbeat/guests/vm_summary.hpp"
 #include "heartbeat/service/clocks.hpp"
+#include "heartbeat/wire/bus/host_error.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -64,10 +64,11 @@ void VmExchange::report_missing_guard() {
     const Instant now = read_clocks().now;
     if (now - guard_heard_at_ < std::chrono::seconds(3)) return;
     if (!owns_any(port_.state(), port_.identity().self)) return;
-    const bool is_absent = reports_.status(port_.state().level).error == guests::guard_absent;
+    const bool is_absent = wire::host_error_of(reports_.status(port_.state().level).error) ==
+                           wire::HostError::no_guard;
     const wire::HypervisorReport report{
         .incarnation = port_.identity().incarnation,
-        .error = is_absent ? guests::guard_absent : guests::guard_silent};
+        .error = is_absent ? wire::guard_absent : wire::guard_silent};
     vm_view_.take(port_.identity().self, report, now);
     const wire::Bytes body = wire::encode(report).front();
     port_.broadcast(bus::Kind::guests, body);

@@ -10,6 +10,7 @@
 
 #include "heartbeat/base/ids.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
+#include "heartbeat/wire/bus/host_error.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
 #include "heartbeat/wire/bytes/packing.hpp"
 
@@ -47,8 +48,5 @@ std::optional<HypervisorReport> decode_hypervisor_report(std::span<const std::by
 /// One body for each question and remark, and one for all answers.
 std::vector<Bytes> encode(const DiskReport& all);
 std::optional<DiskReport> decode_disk_report(std::span<const std::byte> bytes);
-
-/// HypervisorReport::error of a node that is shutting down.
-inline constexpr const char* shutting_down = "its machine is shutting down";
 
 }  // namespace inquest::wire

@@ -15,6 +15,9 @@
 namespace inquest::wire {
 namespace {
 
+/// A reply carries no kind, so clients of every release know this refusal by its first words.
+constexpr const char* unknown_verb = "unknown verb";
+
 constexpr const char* versions_remedy = "use an `inquest` of the same version as inquestd";
 constexpr form::Token request_name_form{request_name_bytes_max};
 
@@ -166,7 +169,7 @@ Checked read_verb(const Json& value, Request& request) {
     if (!value.is_string()) return refused("`verb` is not a string", verbs_remedy());
     const auto& text = value.get_ref<const std::string&>();
     const std::optional<Verb> verb = from_word<Verb>(text);
-    if (!verb) return refused("unknown verb " + in_quotes(text), verbs_remedy());
+    if (!verb) return refused(unknown_verb + (" " + in_quotes(text)), verbs_remedy());
     request.verb = *verb;
     return {};
 }
@@ -274,5 +277,7 @@ std::optional<ErrorReply> parse_error_reply(std::string_view text) {
     }
     return reply;
 }
+
+bool is_unknown_verb(const Complaint& complaint) { return complaint.why.starts_with(unknown_verb); }
 
 }  // namespace inquest::wire

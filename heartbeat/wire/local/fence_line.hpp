@@ -169,6 +169,16 @@ inline constexpr std::string_view was_off_before = "status said off before anyth
 inline constexpr const char* status_on = "status says on";
 inline constexpr const char* status_off = "status says off";
 
+/// What a `why` says of the target's power. The line carries only the text, so the three above
+/// never change.
+enum class PowerReply : std::uint8_t { none, on, off, already_off };
+
+constexpr PowerReply power_reply_of(std::string_view why) {
+    if (why == status_on) return PowerReply::on;
+    if (why == status_off) return PowerReply::off;
+    return why == was_off_before ? PowerReply::already_off : PowerReply::none;
+}
+
 struct AgentReport {
     AgentJobId id;
     AgentOutcome answer = AgentOutcome::failed;

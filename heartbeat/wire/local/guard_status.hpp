@@ -8,6 +8,7 @@
 #include "heartbeat/core/cluster/vm_state.hpp"
 #include "heartbeat/core/node/running_vms.hpp"
 #include "heartbeat/wire/bus/disk_report.hpp"
+#include "heartbeat/wire/bus/host_error.hpp"
 #include "heartbeat/wire/bus/vm_status.hpp"
 
 #include <cstddef>
@@ -18,10 +19,6 @@
 namespace inquest::wire {
 
 inline constexpr std::size_t reported_failures_max = 32;
-
-/// GuardStatus::error while the guard tests the hook. After a failed test the reason follows. In
-/// both cases the guard knows the state of its VMs.
-inline constexpr const char* hook_unproven = "the hook is not proven";
 
 /// inquestd commits it once as VmFailed. Repeated until DesiredState::failures_acked covers it.
 struct VmFailureReport {
@@ -54,7 +51,7 @@ struct MoveEnd {
 struct GuardStatus {
     RunningVms guests =
         RunningVms::unknown;  ///< for the watchdog; unknown while the hypervisor is silent
-    std::string error;        ///< why the hypervisor cannot be reached; empty: it can
+    std::string error;        ///< why it starts no VM; see host_error_of()
     HostMemory memory{};
     std::uint16_t vcpus = 0;    ///< processors of this machine
     std::vector<VmStatus> vms;  ///< ascending by uuid; those that a DesiredState named or that run

@@ -44,6 +44,13 @@ struct CandidateRequest {
     friend bool operator==(const CandidateRequest&, const CandidateRequest&) = default;
 };
 
+/// The first words of the problem of a definition that is too long. Problems travel as texts.
+inline constexpr std::string_view definition_too_long = "its XML has more than";
+
+constexpr bool says_too_long(std::string_view problem) {
+    return problem.starts_with(definition_too_long);
+}
+
 /// A VM of this node's hypervisor, with its inactive definition as the ledger would keep it:
 /// without secrets, and marked as guarded.
 struct CandidateFound {

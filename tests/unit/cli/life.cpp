@@ -370,7 +370,8 @@ TEST_SUITE("cli life") {
                   .find("inquest is 2 and inquestd 1") != std::string::npos);
         const auto checks = member_checks(Json::object(), Json::object(), "1");
         CHECK_FALSE(is_settled(checks));
-        CHECK(blocker(checks).find("the cluster's ledger") != std::string::npos);
+        REQUIRE(first_missing(checks) != nullptr);
+        CHECK(first_missing(checks)->what.find("the cluster's ledger") != std::string::npos);
     }
 
     // ---- Files ----------------------------------------------------------------------------------

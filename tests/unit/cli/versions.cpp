@@ -12,11 +12,11 @@ TEST_CASE("upgrade: the versions, and what the cluster cannot spare") {
     CHECK(versions_sentence(status, "0.1.1") ==
           "Versions: n1 and n2 run 0.1.0; n3 runs 0.1.1. Here 0.1.0 runs, 0.1.1 is installed: run "
           "`inquest upgrade --no-install`.");
-    CHECK(upgrade_obstacle(status) == "");
+    CHECK_FALSE(upgrade_obstacle(status));
     status["peers"][1]["verdict"] = "left";
-    CHECK(upgrade_obstacle(status) == "n3 has the verdict left");
+    CHECK(upgrade_obstacle(status) == Error{"n3 has the verdict left"});
     status["peers"][1]["standing"] = "invited";
-    CHECK(upgrade_obstacle(status) == "the other nodes have no quorum without this one");
+    CHECK(upgrade_obstacle(status) == Error{"the other nodes have no quorum without this one"});
 }
 
 }  // namespace inquest::cli::versions_test

@@ -113,7 +113,8 @@ TEST_CASE("outage: a shutdown counts only after its timeout") {
 
 TEST_CASE("outage: the report on an owner without a guard says what a person can do") {
     Scene scene;
-    const Texts texts = scene.pass(10min, {.incarnation = Incarnation(4), .error = guard_absent});
+    const Texts texts =
+        scene.pass(10min, {.incarnation = Incarnation(4), .error = wire::guard_absent});
     CHECK(texts == Texts{"no node has reported vm1 as running for 2m19s: n3 owns it, and "
                          "inquest-guardd does not run; run `systemctl restart inquest-guardd` "
                          "there, or `inquest fence off n3` to start it elsewhere"});

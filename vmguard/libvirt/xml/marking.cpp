@@ -85,8 +85,8 @@ void mark(pugi::xml_node domain) {
 }
 
 std::string too_long(std::size_t bytes) {
-    return fmt::format("its XML has more than the {} bytes that the ledger takes (it has {})",
-                       definition_bytes_max, bytes);
+    return fmt::format("{} the {} bytes that the ledger takes (it has {})",
+                       wire::definition_too_long, definition_bytes_max, bytes);
 }
 
 /// Why the text is no domain; nothing if it is one.
