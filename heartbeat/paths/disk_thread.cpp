@@ -75,7 +75,7 @@ class DiskThread {
     void round() {
         begun_ = boot_now();
         if (!device_.is_open() && !open()) return;
-        if (is_ours_ && !(write() && tell_another())) return;
+        if (is_ours_ && !(reread_own_slot() && write() && tell_another())) return;
         if (!read() || !hear_own()) return;
         if (!is_ours_) return;
         const bool taken = taken_until_ && begun_ < *taken_until_;
@@ -184,6 +184,7 @@ class DiskThread {
             watch_.forget();
             next_write_ = 0;
             standing_ = {};
+            taken_until_.reset();
         }
         if (!is_ours_) written_.reset();
         is_ours_ = true;
@@ -208,8 +209,33 @@ class DiskThread {
             const auto slot = wire::decode_disk_slot(own);
             next_write_ = slot ? after(slot->number()) : 1;
         }
+        compare_with_written(own);
+    }
+
+    /// A round reads right after its write, so on a fast disk it always finds its own block. A
+    /// second writer shows only in a read before the next write.
+    bool reread_own_slot() {
+        if (!written_ || begun_ - reread_ < 4 * Duration(line_->interval.load())) return true;
+        reread_ = begun_;
+        if (!read_block(line_->options.slot)) return false;
+        compare_with_written(wire::DiskBlock(word_.get(), wire::disk_block_bytes));
+        return true;
+    }
+
+    /// Each foreign write counts once, so this node writes again after the other writer has gone.
+    void compare_with_written(wire::DiskBlock own) {
         if (!written_ || wire::mark_of(own) == *written_) return;
+        written_ = wire::mark_of(own);
         taken_until_ = begun_ + slot_taken_for;
+    }
+
+    /// Reads one block into `word_`.
+    bool read_block(std::size_t index) {
+        const Doing doing(*line_, DiskTask::reading);
+        const ssize_t got = ::pread(device_.get(), word_.get(), wire::disk_block_bytes,
+                                    static_cast<off_t>(index * wire::disk_block_bytes));
+        if (got == static_cast<ssize_t>(wire::disk_block_bytes)) return true;
+        return give_up(DiskTrouble::cannot_read, got < 0 ? errno : EIO);
     }
 
     void hand_on(std::uint16_t place, const SlotWatch::Look& look) {
@@ -235,12 +261,7 @@ class DiskThread {
     bool hear_own() {
         if (!is_ours_ || begun_ - heard_ < 4 * Duration(line_->interval.load())) return true;
         heard_ = begun_;
-        const Doing doing(*line_, DiskTask::reading);
-        const auto place = wire::poison_pill_block(line_->options.slot) * wire::disk_block_bytes;
-        const ssize_t got =
-            ::pread(device_.get(), word_.get(), wire::disk_block_bytes, static_cast<off_t>(place));
-        if (got != static_cast<ssize_t>(wire::disk_block_bytes))
-            return give_up(DiskTrouble::cannot_read, got < 0 ? errno : EIO);
+        if (!read_block(wire::poison_pill_block(line_->options.slot))) return false;
         DiskDatagram* const to = line_->was_read.place();
         if (*word_ == std::byte{0} || to == nullptr) return true;
         to->arrived = begun_;
@@ -307,7 +328,7 @@ class DiskThread {
     Descriptor device_;
     Buffer area_;
     Buffer own_;
-    Buffer word_;  ///< what is said to one member
+    Buffer word_;  ///< a poison pill, or the own slot as read
     SlotWatch watch_;
     wire::DiskNumber number_of_disk_{};
     bool is_ours_ = false;          ///< the header was read, and is this cluster's
@@ -316,7 +337,8 @@ class DiskThread {
     std::optional<Instant> taken_until_;
     DiskSayings wanted_;
     std::array<std::optional<DiskSaying>, wire::disk_slots + 1> standing_{};  ///< [slot], by us
-    Instant heard_{};  ///< when it was last looked what is said to this node
+    Instant heard_{};   ///< when it was last looked what is said to this node
+    Instant reread_{};  ///< of the last reread_own_slot() that read
     bool is_rung_ = false;
     Instant begun_{};
     Instant not_before_{};

@@ -262,6 +262,27 @@ TEST_SUITE("paths.disk") {
         }));
     }
 
+    TEST_CASE("a write to the own slot between two rounds is noticed, and then forgotten") {
+        const File file;
+        file.set_up("lab");
+        DiskPath one = open_path(file.name(), 3);
+        REQUIRE(becomes_good(one));
+        wire::DiskSlotWriter writer;
+        Block block;
+        writer.finish(MemberId(3), 1'000'000, block);
+        // The stranger writes only after a round has read, and the next round has a heartbeat.
+        std::uint64_t reads = one.counters().reads;
+        CHECK(eventually([&] {
+            say(one, "one");
+            if (const std::uint64_t now = one.counters().reads; now != reads) {
+                reads = now;
+                file.write(3, block);
+            }
+            return one.state(boot_now()).trouble == DiskTrouble::slot_taken;
+        }));
+        CHECK(becomes_good(one));
+    }
+
     TEST_CASE("a slot with numbers at their end, or rubbish in it, stops nobody") {
         const File file;
         file.set_up("lab");
