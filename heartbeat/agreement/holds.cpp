@@ -14,6 +14,8 @@ namespace {
 constexpr Duration review_lasts = std::chrono::seconds(3);
 /// Longer than any fence.window.
 constexpr std::int64_t head_start_seconds_max = std::int64_t{366} * 24 * 3600;
+/// Spans several comparisons with the coordinator's clock.
+constexpr Duration dating_takes = std::chrono::seconds(3);
 
 /// A node without VMs that went missing alone stays condemned without a receipt, perhaps for weeks,
 /// and must not hold every later failover. In a cluster without fence devices a hold only informs.
@@ -67,16 +69,19 @@ void Holds::follow(const ClusterState& state, Instant now) {
     fences_ = std::move(timed);
 }
 
-/// The time of day is read once for each fence, so a later step of the clock changes no age.
+/// The time of day is read only in a fence's first seconds, so a later step of the clock changes no
+/// age. The youngest reading counts, because a clock may have stepped since its last comparison.
 void Holds::date_fences(const ClusterState& state, Instant now, std::int64_t wall_seconds) {
     for (const RecentFence& recent : state.fences) {
         Stopwatch& watch = fences_.at(recent.condemnation);
-        if (watch.head_start) continue;
+        if (!watch.dated) watch.dated = now;
+        if (now - *watch.dated > dating_takes) continue;
         // Both times are whole seconds, so the difference may be one too long.
         const std::int64_t begun =
             std::clamp(recent.wall_seconds, wall_seconds - head_start_seconds_max, wall_seconds);
         const Duration age = std::chrono::seconds(wall_seconds - begun - 1);
-        watch.head_start = std::max(age - (now - watch.started), Duration::zero());
+        const Duration read = std::max(age - (now - watch.started), Duration::zero());
+        watch.head_start = std::min(watch.head_start.value_or(read), read);
     }
 }
 

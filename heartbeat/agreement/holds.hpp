@@ -45,6 +45,7 @@ class Holds {
     struct Stopwatch {
         Instant started{};
         std::optional<Duration> head_start{};
+        std::optional<Instant> dated{};  ///< of the first reading of the time of day
     };
     struct Review {
         Instant at{};
