@@ -256,11 +256,19 @@ bool Circumstances::reports_to(const World& world, std::size_t from, std::size_t
 
 // ---- Leases -------------------------------------------------------------------------------------
 
+/// Running members relay heartbeats, and the grants in them.
 bool Circumstances::reaches_grantors(const World& world, std::size_t host) const {
-    const auto reached = std::ranges::count_if(voters_, [&](std::size_t voter) {
-        return voter == host || (world.host(voter).runs() && may_hear(world, host, voter) &&
-                                 may_hear(world, voter, host));
-    });
+    Nodes connected{host};
+    for (std::size_t next = 0; next < connected.size(); ++next) {
+        const std::size_t near = connected[next];
+        for (std::size_t far = 0; far < hosts_.size(); ++far) {
+            if (std::ranges::count(connected, far) == 0 && world.host(far).runs() &&
+                may_hear(world, near, far) && may_hear(world, far, near))
+                connected.push_back(far);
+        }
+    }
+    const auto reached = std::ranges::count_if(
+        voters_, [&](std::size_t voter) { return std::ranges::count(connected, voter) > 0; });
     return 2 * static_cast<std::size_t>(reached) >= state_.votes();
 }
 

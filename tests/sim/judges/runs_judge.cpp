@@ -10,6 +10,9 @@
 namespace inquest::sim {
 namespace {
 
+/// Each member asks a power device at most once a second, and the next stands in a second later.
+constexpr Duration power_query_takes = std::chrono::seconds(2);
+
 /// Does a person's command give the cluster new work for that VM?
 bool concerns(const ClusterEntry& entry, const VmUuid& vm) {
     if (Clients::made(entry.request)) return false;
@@ -46,7 +49,10 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     }
     const auto* begun = std::get_if<FenceBegun>(&applied->entry.body);
     const AgreedMember* target = begun == nullptr ? nullptr : truth_.state().member(begun->member);
-    if (target == nullptr || truth_.is_reported_off(world, *target)) return;
+    if (target == nullptr) return;
+    // A condemn_after of under a few seconds can end before a device has been asked.
+    const bool is_early = truth_.state().timing.condemn_after < power_query_takes;
+    if (truth_.is_reported_off(world, *target) && (begun->reported_off || !is_early)) return;
     if (target->condemnation && target->condemnation->requested_by.empty())
         fences_.emplace(begun->condemnation, world.now());
 }
