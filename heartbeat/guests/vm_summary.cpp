@@ -163,7 +163,8 @@ VmSummary checked_standing(const VmOverview& overview, const GuardedVm& vm) {
     VmSummary summary = standing_by_ledger(overview, vm);
     constexpr std::string_view holds_anyway[] = {"running", "paused", "stopping", "unknown"};
     if (std::ranges::count(holds_anyway, summary.state) > 0) return summary;
-    if (overview.is_in_quorum && !has_later_owner(overview, vm)) return summary;
+    const bool lags = overview.is_behind || has_later_owner(overview, vm);
+    if (overview.is_in_quorum && !lags) return summary;
     summary.why = fmt::format("{}; its last known state is {}{}",
                               overview.is_in_quorum ? "this node's ledger lags"
                                                     : "this node has no coordinator or no lease",

@@ -25,6 +25,7 @@ struct VmOverview {
     Instant now{};
     /// This node has a coordinator, and its lease shows that it is heard. Else `state` may be old.
     bool is_in_quorum = true;
+    bool is_behind = false;  ///< the coordinator has committed entries that `state` lacks
 };
 VmOverview overview_of(const ClusterState& state, const VmView& view, placement::Hosts hosts,
                        Instant now, std::int64_t wall_seconds);

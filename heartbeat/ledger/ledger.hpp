@@ -62,6 +62,8 @@ class Ledger {
     MemberId vote() const { return vote_; }
     MemberId leader() const { return leader_; }
     Index committed() const { return commit_; }
+    /// True if a leader has announced a commit that has not reached this log.
+    bool is_behind() const { return commit_ < announced_commit_; }
     /// The newest answer of that follower to this leader; the beginning of time where there is
     /// none.
     Instant heard(MemberId follower) const;
@@ -189,6 +191,7 @@ class Ledger {
     Snapshot snapshot_;
 
     Index commit_;
+    Index announced_commit_;          ///< the highest that a leader has named
     Index applied_;                   ///< told so far
     std::optional<Index> asked_for_;  ///< TakeSnapshot without an answer
     std::optional<Incoming> incoming_;

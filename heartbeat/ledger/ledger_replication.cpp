@@ -180,6 +180,7 @@ void Ledger::on(const Message& message, const AppendRefused& reply) {
 
 void Ledger::on(const Message& message, const Append& append) {
     if (!follow(message)) return;
+    announced_commit_ = std::max(announced_commit_, append.commit);
     if (!log_.matches(append.previous, append.previous_term)) {
         if (append.previous <= commit_) return drop(Dropped::contradiction);
         // Not one entry back, but to before the whole term that differs (3.5).

@@ -234,8 +234,8 @@ VmSnapshot vm_snapshot(const ReplyContext& k) {
     const AgreementRunner& runner = *k.membership.runner();
     const bool is_in_quorum = runner.agreement().coordinator() != no_member_id &&
                               k.node.lease().remaining(k.node.latest_reading()) > Duration::zero();
-    return {*state,   runner.vm_view(), runner.agreement().vm_hosts(),
-            k.clocks, is_in_quorum,     k.outages};
+    return {*state,       runner.vm_view(), runner.agreement().vm_hosts(),          k.clocks,
+            is_in_quorum, k.outages,        runner.agreement().ledger().is_behind()};
 }
 
 guests::VmOverview vm_picture(const VmSnapshot& known) {
@@ -243,6 +243,7 @@ guests::VmOverview vm_picture(const VmSnapshot& known) {
         guests::overview_of(known.state, known.view, known.hosts, known.clocks.now,
                             known.clocks.realtime / std::chrono::seconds(1));
     seen.is_in_quorum = known.is_in_quorum;
+    seen.is_behind = known.is_behind;
     return seen;
 }
 

@@ -20,6 +20,7 @@ struct VmSnapshot {
     Clocks clocks;
     bool is_in_quorum = true;
     guests::OutageWatch outages{};
+    bool is_behind = false;
 };
 /// Without a ledger its state is empty.
 VmSnapshot vm_snapshot(const ReplyContext& context);

@@ -88,6 +88,7 @@ void TruthJudge::judge_list(const World& world, std::size_t host) {
         machine.clock().since_boot(world.now()), machine.clock().realtime(world.now()) / 1s);
     picture.is_in_quorum = agreement.coordinator() != no_member_id &&
                            machine.lease_remaining(world.now()) > Duration::zero();
+    picture.is_behind = agreement.ledger().is_behind();
     for (const GuardedVm& vm : picture.state.vms.list) {
         const guests::VmSummary shown = guests::summary_of(picture, vm);
         // A guest that is stopping may or may not execute.
