@@ -10,13 +10,21 @@ namespace inquest::netmon {
 
 namespace {
 
+/// The kernel judges churn once, 60 s after LACP begins, and keeps the result until LACP restarts
+/// (ad_churn_machine). A port that collects and distributes has recovered since.
+bool has_churn(const LacpPort& port) {
+    constexpr unsigned carrying = LACP_STATE_COLLECTING | LACP_STATE_DISTRIBUTING;
+    if ((port.own & carrying) == carrying) return false;
+    return port.own_churn == Churn::churning || port.partner_churn == Churn::churning;
+}
+
 std::string lacp_trouble(const Bond& bond, const LacpPort& port) {
     if ((port.own & LACP_STATE_DEFAULTED) != 0) return "its switch sends no LACP packets";
     if ((port.own & LACP_STATE_EXPIRED) != 0) return "its switch has stopped sending LACP packets";
-    if (port.own_churn == Churn::churning || port.partner_churn == Churn::churning)
-        return "its switch and this node do not agree on the bundle (LACP churn)";
+    // Before churn, which the kernel reports for every leg of a standby aggregator.
     if (bond.bundle && bond.bundle->id != port.bundle)
         return "LACP keeps it out of the bundle: it leads to another switch, or has another speed";
+    if (has_churn(port)) return "its switch and this node do not agree on the bundle (LACP churn)";
     return {};
 }
 
@@ -36,6 +44,8 @@ std::string_view word(BondMode mode) {
 }
 
 bool leads_to_guests(const Link& port) { return port.kind == "tun" || port.kind == "veth"; }
+
+bool is_open_vswitch(const Link& link) { return link.kind == "openvswitch"; }
 
 std::vector<const Link*> below(const Table& table, const Link& link) {
     std::vector<const Link*> found;

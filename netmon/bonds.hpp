@@ -16,6 +16,10 @@ namespace inquest::netmon {
 /// A port through which a bridge reaches its guests, and no other host.
 bool leads_to_guests(const Link& port);
 
+/// A bridge or an internal port of Open vSwitch. The kernel names no link below it and never drops
+/// its carrier; its bonds and uplinks are known only to ovs-vswitchd.
+bool is_open_vswitch(const Link& link);
+
 /// The links right below: of a VLAN the one it stands on, of a bond its legs, of a bridge the ports
 /// that lead out of this host. In the order of their numbers.
 std::vector<const Link*> below(const Table& table, const Link& link);

@@ -105,8 +105,10 @@ void check_cards(const Link& bond, const std::vector<const Link*>& legs, Finding
 }
 
 /// A frame as long as the link allows must fit through all that it stands on. The legs of a bond
-/// are given its MTU when they join, so one that differs was changed by itself.
+/// are given its MTU when they join, so one that differs was changed by itself. An IPoIB child
+/// has its own queue pair, so its parent's MTU does not limit it.
 void check_mtu(const Table& table, const Link& link, Findings& found) {
+    if (link.kind == "ipoib") return;
     for (const Link* lower : below(table, link)) {
         const bool fits =
             link.bond ? lower->mtu_bytes == link.mtu_bytes : lower->mtu_bytes >= link.mtu_bytes;
@@ -117,6 +119,20 @@ void check_mtu(const Table& table, const Link& link, Findings& found) {
                          fmt::format("`ip link set {} mtu {}`, or longer frames are lost",
                                      lower->name, link.mtu_bytes)});
     }
+}
+
+void check_open_vswitch(const Link& link, Findings& found) {
+    if (!is_open_vswitch(link)) return;
+    found.push_back({link.name,
+                     "Inquest cannot see below Open vSwitch, so a lost cable or bond leg goes "
+                     "unreported",
+                     "monitor its uplinks with `ovs-appctl bond/show`, and keep a path on a NIC "
+                     "outside Open vSwitch"});
+}
+
+bool has_open_vswitch(const std::vector<const Link*>& links) {
+    return std::any_of(links.begin(), links.end(),
+                       [](const Link* link) { return is_open_vswitch(*link); });
 }
 
 /// The switch that a bond's LACP partner says it is; a pair that poses as one says the same.
@@ -135,6 +151,8 @@ std::string shared(const Table& table, const Link& a, const Link& b) {
         if (std::find(under_b.begin(), under_b.end(), link) != under_b.end())
             return fmt::format("both go over {}", link->name);
     }
+    // Even separate bridges depend on one ovs-vswitchd.
+    if (has_open_vswitch(under_a) && has_open_vswitch(under_b)) return "both go over Open vSwitch";
     for (const Link* one : under_a) {
         for (const Link* other : under_b) {
             if (std::string same = one_card(*one, *other); !same.empty()) return same;
@@ -186,6 +204,21 @@ std::vector<Finding> findings_of_bond(const Table& table, const Link& bond) {
     return found;
 }
 
+Finding summary_of(const Table& table, const HcaPort& port) {
+    const Link* link = interface_of(table, port);
+    std::vector<std::string> counted;
+    for (const HcaPort::Count& count : port.faults) {
+        if (count.times > 0) counted.push_back(fmt::format("{} {}", count.what, count.times));
+    }
+    const std::string errors = port.faults.empty() ? "its error counters cannot be read"
+                               : counted.empty()   ? "no errors counted"
+                                                   : "it has counted " + listed(counted);
+    return {port.name(),
+            fmt::format("{}{} at {}; {}", link == nullptr ? "" : link->name + " is ", port.state,
+                        port.rate, errors),
+            ""};
+}
+
 std::vector<Finding> findings(const Table& table, std::span<const PathOnLink> paths) {
     Findings found;
     std::set<LinkIndex> seen;
@@ -197,6 +230,7 @@ std::vector<Finding> findings(const Table& table, std::span<const PathOnLink> pa
                 std::move(of_bond.begin(), of_bond.end(), std::back_inserter(found));
             }
             check_mtu(table, *link, found);
+            check_open_vswitch(*link, found);
         }
     }
     check_shared(table, paths, found);

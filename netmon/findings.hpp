@@ -4,6 +4,7 @@
 // Each of these costs nothing until the day when a cable is pulled or a switch reboots.
 #pragma once
 
+#include "netmon/hca.hpp"
 #include "netmon/table.hpp"
 
 #include <span>
@@ -29,8 +30,12 @@ struct PathOnLink {
 /// Of one bond: its mode, its watch, its legs, its partner.
 std::vector<Finding> findings_of_bond(const Table& table, const Link& bond);
 
-/// Of all links under the paths: bonds, MTUs that do not fit each other, and what two paths share,
-/// as far as this host can know it.
+/// The port's interface, rate and error counters. It has no remedy, because the counters are totals
+/// that say nothing about the present.
+Finding summary_of(const Table& table, const HcaPort& port);
+
+/// Of all links under the paths: bonds, MTUs that do not fit each other, Open vSwitch, and what two
+/// paths share, as far as this host can know it.
 std::vector<Finding> findings(const Table& table, std::span<const PathOnLink> paths);
 
 }  // namespace inquest::netmon

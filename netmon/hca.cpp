@@ -1,8 +1,13 @@
 #include "netmon/hca.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <arpa/inet.h>
 #include <array>
 #include <charconv>
+#include <cmath>
+#include <endian.h>
 #include <fstream>
 #include <string_view>
 #include <system_error>
@@ -15,8 +20,9 @@ namespace fs = std::filesystem;
 /// Addresses and partitions beyond these are seldom in use, and each is a file.
 constexpr int looked_at = 16;
 
-/// The counters that mean a fault, of any kind of card. They lie in two folders.
-constexpr std::array<std::string_view, 14> fault_names{"symbol_error",
+/// The counters that mean a fault, of any kind of card. They lie in two folders. The last four are
+/// mlx4's names for packets out of sequence, exceeded retries and timeouts.
+constexpr std::array<std::string_view, 18> fault_names{"symbol_error",
                                                        "link_error_recovery",
                                                        "link_downed",
                                                        "port_rcv_errors",
@@ -29,7 +35,11 @@ constexpr std::array<std::string_view, 14> fault_names{"symbol_error",
                                                        "out_of_sequence",
                                                        "packet_seq_err",
                                                        "retry_exceeded_err",
-                                                       "local_ack_timeout_err"};
+                                                       "local_ack_timeout_err",
+                                                       "rq_num_oos",
+                                                       "sq_num_oos",
+                                                       "sq_num_tree",
+                                                       "sq_num_to"};
 
 /// The first line; empty where there is none.
 std::string line_of(const fs::path& file) {
@@ -59,6 +69,23 @@ void keep_new(std::vector<std::string>& all, const std::string& one) {
     if (!one.empty() && std::find(all.begin(), all.end(), one) == all.end()) all.push_back(one);
 }
 
+/// A GID is written like an IPv6 address, and its second half is a GUID. Unused entries have 0.
+std::vector<Guid> guids_of(const fs::path& port) {
+    std::vector<Guid> guids;
+    for (int i = 0; i < looked_at; ++i) {
+        const std::string gid = line_of(port / "gids" / std::to_string(i));
+        std::array<std::uint64_t, 2> halves{};
+        if (::inet_pton(AF_INET6, gid.c_str(), halves.data()) == 1 && halves[1] != 0)
+            guids.emplace_back(be64toh(halves[1]));
+    }
+    return guids;
+}
+
+bool sends_on(const Link& link, const HcaPort& port) {
+    if (!link.is_ipoib()) return link.name == port.roce_interface;
+    return std::find(port.guids.begin(), port.guids.end(), link.guid) != port.guids.end();
+}
+
 std::vector<HcaPort::Count> faults_of(const fs::path& port) {
     std::vector<HcaPort::Count> faults;
     for (const std::string_view name : fault_names) {
@@ -84,11 +111,13 @@ HcaPort port_at(const fs::path& place, const std::string& device) {
     port.lid = number_of(line_of(place / "lid"));
     for (int i = 0; i < looked_at; ++i) {
         const std::string entry = std::to_string(i);
-        if (port.interface.empty()) port.interface = line_of(place / "gid_attrs" / "ndevs" / entry);
+        if (port.roce_interface.empty())
+            port.roce_interface = line_of(place / "gid_attrs" / "ndevs" / entry);
         keep_new(port.gid_types, line_of(place / "gid_attrs" / "types" / entry));
         const std::string partition = line_of(place / "pkeys" / entry);
         if (partition != "0x0000") keep_new(port.partitions, partition);
     }
+    if (port.layer == "InfiniBand") port.guids = guids_of(place);
     port.faults = faults_of(place);
     return port;
 }
@@ -105,6 +134,15 @@ std::vector<fs::path> sorted_entries(const fs::path& folder) {
 
 }  // namespace
 
+std::string HcaPort::name() const { return fmt::format("{} port {}", device, port); }
+
+std::uint64_t HcaPort::bytes_per_second() const {
+    constexpr double bytes_per_gigabit = 1e9 / 8;
+    double gigabits = 0;
+    if (is_up()) std::from_chars(rate.data(), rate.data() + rate.size(), gigabits);
+    return static_cast<std::uint64_t>(std::llround(gigabits * bytes_per_gigabit));
+}
+
 std::vector<HcaPort> hca_ports(const fs::path& root) {
     std::vector<HcaPort> ports;
     for (const fs::path& device : sorted_entries(root)) {
@@ -112,6 +150,20 @@ std::vector<HcaPort> hca_ports(const fs::path& root) {
             ports.push_back(port_at(port, device.filename().string()));
     }
     return ports;
+}
+
+const HcaPort* hca_port_of(std::span<const HcaPort> ports, const Link& link) {
+    const auto found = std::find_if(ports.begin(), ports.end(),
+                                    [&](const HcaPort& port) { return sends_on(link, port); });
+    return found == ports.end() ? nullptr : &*found;
+}
+
+const Link* interface_of(const Table& table, const HcaPort& port) {
+    for (const auto& [index, link] : table.links()) {
+        const bool borrows_guid = link.is_ipoib() && (link.bond || link.lower != no_link);
+        if (!borrows_guid && sends_on(link, port)) return &link;
+    }
+    return nullptr;
 }
 
 }  // namespace inquest::netmon

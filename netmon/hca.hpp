@@ -4,8 +4,11 @@
 // Source: Documentation/ABI/stable/sysfs-class-infiniband of Linux.
 #pragma once
 
+#include "netmon/table.hpp"
+
 #include <cstdint>
 #include <filesystem>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -19,7 +22,8 @@ struct HcaPort {
     std::string physical;                 ///< "LinkUp"
     std::string rate;                     ///< "100 Gb/sec (4X EDR)"
     unsigned lid = 0;                     ///< InfiniBand only; 0: none was given
-    std::string interface;                ///< of the network, that bears its addresses; empty: none
+    std::vector<Guid> guids;              ///< InfiniBand only: its own, then any aliases
+    std::string roce_interface;           ///< empty on InfiniBand, whose GIDs name no interface
     std::vector<std::string> gid_types;   ///< each once: "RoCE v2", "IB/RoCE v1"
     std::vector<std::string> partitions;  ///< "0xffff"
     struct Count {
@@ -29,10 +33,21 @@ struct HcaPort {
     std::vector<Count> faults;  ///< all that it counts, 0 included
 
     bool is_up() const { return state == "ACTIVE"; }
+    /// "mlx5_0 port 1"
+    std::string name() const;
+    /// `rate` as a number; 0 if the port is not up, since its rate is then a placeholder.
+    std::uint64_t bytes_per_second() const;
 };
 
 /// All ports, in the order of their names. What cannot be read is left out. May wait for a card's
 /// firmware.
 std::vector<HcaPort> hca_ports(const std::filesystem::path& root = "/sys/class/infiniband");
+
+/// The port that `link` sends on; null if there is none. `link` may be an IPoIB interface, a child
+/// or a bond of those, or the Ethernet interface of a RoCE port. Pure.
+const HcaPort* hca_port_of(std::span<const HcaPort> ports, const Link& link);
+
+/// The port's own interface, not a child or a bond; null if it has none. Pure.
+const Link* interface_of(const Table& table, const HcaPort& port);
 
 }  // namespace inquest::netmon

@@ -98,6 +98,10 @@ struct FrameCounters {
     std::uint64_t sent_dropped = 0;
 };
 
+/// Identifies an InfiniBand port. 0 is none.
+using Guid = Strong<std::uint64_t, struct GuidTag>;
+inline constexpr Guid no_guid{};
+
 struct Link {
     LinkIndex index;
     std::string name;
@@ -112,6 +116,10 @@ struct Link {
     std::optional<Bond> bond;
     std::optional<Leg> leg;
     FrameCounters counters;
+    /// IPoIB only. A child interface has its parent's, and a bond that of its active leg.
+    Guid guid;
+
+    bool is_ipoib() const { return guid != no_guid; }
 };
 
 }  // namespace inquest::netmon

@@ -8,9 +8,12 @@
 #include <chrono>
 #include <cstring>
 #include <linux/if.h>
+#include <linux/if_arp.h>
 #include <linux/if_bonding.h>
+#include <linux/if_infiniband.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
+#include <span>
 #include <string_view>
 #include <sys/socket.h>
 
@@ -86,6 +89,15 @@ bool stands_on_its_link(std::string_view kind) {
 std::string card_of(std::string_view bus, std::string_view device) {
     if (bus != "pci") return {};
     return std::string(device.substr(0, device.rfind('.')));
+}
+
+/// An IPoIB address is a queue pair number, a subnet prefix, and last the port's GUID (RFC 4391).
+using IpoibAddress = std::array<std::uint8_t, INFINIBAND_ALEN>;
+
+Guid guid_in(const IpoibAddress& address) {
+    std::uint64_t guid = 0;
+    for (const std::uint8_t byte : std::span(address).last<sizeof guid>()) guid = guid << 8U | byte;
+    return Guid(guid);
 }
 
 /// Each kernel adds numbers at the end.
@@ -165,6 +177,8 @@ std::optional<Link> link_of(nlmsghdr& message) {
     link.master = said.link(IFLA_MASTER);
     link.card = card_of(said.text(IFLA_PARENT_DEV_BUS_NAME), said.text(IFLA_PARENT_DEV_NAME));
     link.counters = counters_of(said.at(IFLA_STATS64));
+    if (head.ifi_type == ARPHRD_INFINIBAND)
+        link.guid = guid_in(said.value<IpoibAddress>(IFLA_ADDRESS));
     add_kind(Attributes<IFLA_INFO_MAX>(said.at(IFLA_LINKINFO)), link);
     // A number of another network namespace says nothing here.
     if (stands_on_its_link(link.kind) && !said.has(IFLA_LINK_NETNSID))

@@ -56,9 +56,9 @@ void Daemon::open_network() {
         const Clocks clocks = read_clocks();
         events_->report(transition_of(change, config_.cluster, core_.name(), clocks.now), clocks);
     };
-    links_ = std::make_unique<Links>(
-        io_, journal_, Links::Interest{traffic_.wanted(), destinations_of(config_)},
-        Links::Callbacks{.ready = on_ready, .leg_changed = on_leg_change});
+    links_ =
+        std::make_unique<Links>(io_, journal_, interest_of(config_, traffic_.wanted()),
+                                Links::Callbacks{.ready = on_ready, .leg_changed = on_leg_change});
     traffic_.open(read_clocks().now);
 }
 
@@ -260,7 +260,7 @@ void Daemon::reconfigure(HostFiles files) {
     for (const config::Complaint& warning : files.warnings)
         journal_.log(Level::warning, to_string(warning));
     report_configuration(std::move(changes), clocks);
-    links_->follow({traffic_.wanted(), destinations_of(config_)});
+    links_->follow(interest_of(config_, traffic_.wanted()));
     loop_->read_links();
     core_.arm_timer();
 }

@@ -359,6 +359,10 @@ void hca_ports(Page& page, const json& paths) {
         Family up = page.gauge("hca_port_up", "Whether the port of the RDMA card is active");
         for (const json& port : all) up.add(port.at("up"), labels(port));
     }
+    {
+        Family rate = page.gauge("hca_port_rate_bytes_per_second", "The port's negotiated rate");
+        for (const json& port : all) rate.add(port.value("bytes_per_second", json()), labels(port));
+    }
     Family errors = page.counter("hca_port_errors_total", "Errors that the RDMA card counts");
     for (const json& port : all) {
         for (const auto& [kind, count] : port.at("faults").items()) {

@@ -2,6 +2,8 @@
 
 #include "heartbeat/config/address.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
+#include "netmon/bonds.hpp"
+#include "netmon/hca.hpp"
 #include "netmon/network.hpp"
 
 #include <algorithm>
@@ -28,6 +30,11 @@ Ports ports_below(const netmon::Table& table, const Link& link) {
     return ports;
 }
 
+bool ends_at_open_vswitch(const Ports& ports) {
+    return std::any_of(ports.begin(), ports.end(),
+                       [](const Link* port) { return netmon::is_open_vswitch(*port); });
+}
+
 std::string lettered(const std::string& stem, std::size_t count) {
     constexpr std::size_t letters = 26;
     return stem + "-" +
@@ -44,7 +51,7 @@ class Proposer {
         if (link == nullptr || !config::parse_address(address.text)) return;
         const Ports ports = ports_below(hardware_.network, *link);
         if (ports.empty()) return;
-        const netmon::HcaPort* card = rdma_card(*link);
+        const netmon::HcaPort* card = netmon::hca_port_of(hardware_.rdma, *link);
         const bool is_infiniband = card != nullptr && card->layer == "InfiniBand";
         PathProposal path{.name = next_name(is_infiniband ? "ib" : "lan"),
                           .address = (is_infiniband ? "rdma:" : "") + address.text,
@@ -73,15 +80,10 @@ class Proposer {
  private:
     std::string next_name(const std::string& stem) { return lettered(stem, counts_[stem]++); }
 
-    const netmon::HcaPort* rdma_card(const Link& link) const {
-        for (const netmon::HcaPort& card : hardware_.rdma) {
-            if (card.interface == link.name) return &card;
-        }
-        return nullptr;
-    }
-
-    /// One name for each switch that LLDP reports, and for each other cable.
+    /// One name for each switch that LLDP reports, for each other cable, and for all of Open
+    /// vSwitch.
     std::string fate_of(const Ports& ports) {
+        if (ends_at_open_vswitch(ports)) return "ovs";
         std::set<std::string> ends;
         for (const Link* port : ports) {
             const auto& heard = hardware_.switches;
@@ -107,6 +109,7 @@ class Proposer {
 
     static std::string description(const Link& link, const Ports& ports,
                                    const netmon::HcaPort* card) {
+        if (ends_at_open_vswitch(ports)) return "cannot see below Open vSwitch";
         if (card != nullptr)
             return (card->layer == "InfiniBand" ? "InfiniBand card " : "RoCE card ") + card->device;
         std::vector<std::string> names;
@@ -114,8 +117,10 @@ class Proposer {
         return ports.front() == &link ? "" : "over " + listing(names);
     }
 
-    /// In the other modes the switch chooses the member on which a frame arrives.
+    /// In the other modes the switch chooses the member on which a frame arrives. IPoIB carries no
+    /// Ethernet frames.
     void add_leg(const Link& port) {
+        if (port.is_ipoib()) return;
         const Link* above = hardware_.network.link(port.master);
         if (above != nullptr && above->bond && above->bond->mode == netmon::BondMode::active_backup)
             all.push_back({next_name("leg"), "dev:" + port.name, fate_of({&port}), port.name,

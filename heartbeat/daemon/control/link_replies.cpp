@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 
 namespace inquest::daemon {
 namespace {
@@ -21,20 +22,33 @@ std::int64_t milliseconds(Duration length) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
 }
 
+/// The port that an `rdma` path is bound to, or else the one below the path's IPoIB interface.
 /// Null: the path goes over no RDMA card, or its port was not seen yet.
 const netmon::HcaPort* hca_port(const ReplyContext& k, PathId path) {
-    const Port& port = k.traffic.port(path.value);
-    const std::vector<netmon::HcaPort>& all = k.links.hca_ports();
-    const auto found = std::find_if(all.begin(), all.end(), [&](const netmon::HcaPort& each) {
-        return port.interface() == fmt::format("{} port {}", each.device, each.port);
-    });
-    return found == all.end() ? nullptr : &*found;
+    const std::string bound_to = k.traffic.port(path.value).interface();
+    for (const netmon::HcaPort& port : k.links.hca_ports()) {
+        if (port.name() == bound_to) return &port;
+    }
+    const netmon::Link* link = k.links.link_of(path);
+    if (link == nullptr || !link->is_ipoib()) return nullptr;
+    return netmon::hca_port_of(k.links.hca_ports(), *link);
 }
 
-/// What bears the path; null: none, or it is a disk.
+/// The link with the path's address, or else that of its RDMA port; null: none, or it is a disk.
 const netmon::Link* bearer_of(const ReplyContext& k, PathId path) {
+    if (const netmon::Link* link = k.links.link_of(path)) return link;
     const netmon::HcaPort* const hca = hca_port(k, path);
-    return hca == nullptr ? k.links.link_of(path) : k.links.table().link(hca->interface);
+    return hca == nullptr ? nullptr : netmon::interface_of(k.links.table(), *hca);
+}
+
+/// Each active RDMA port below a path, once. The path's own check reports a port that is down.
+void describe_hca_ports(const ReplyContext& k, std::vector<Finding>& found) {
+    std::set<const netmon::HcaPort*> described;
+    for (std::size_t i = 0; i < k.traffic.size(); ++i) {
+        const netmon::HcaPort* port = hca_port(k, PathId(static_cast<std::uint8_t>(i)));
+        if (port != nullptr && port->is_up() && described.insert(port).second)
+            found.push_back(netmon::summary_of(k.links.table(), *port));
+    }
 }
 
 std::vector<netmon::PathOnLink> paths_on_links(const ReplyContext& k) {
@@ -115,12 +129,20 @@ ordered_json hca_of_path(const ReplyContext& k, PathId path) {
     if (port == nullptr) return nullptr;
     ordered_json faults = ordered_json::object();
     for (const netmon::HcaPort::Count& count : port->faults) faults[count.what] = count.times;
-    return {{"device", port->device},       {"port", port->port},
-            {"up", port->is_up()},          {"state", port->state},
-            {"physical", port->physical},   {"layer", port->layer},
-            {"rate", port->rate},           {"lid", port->lid},
-            {"gid_types", port->gid_types}, {"partitions", port->partitions},
-            {"interface", port->interface}, {"faults", std::move(faults)}};
+    const netmon::Link* const link = netmon::interface_of(k.links.table(), *port);
+    return {{"device", port->device},
+            {"port", port->port},
+            {"up", port->is_up()},
+            {"state", port->state},
+            {"physical", port->physical},
+            {"layer", port->layer},
+            {"rate", port->rate},
+            {"lid", port->lid},
+            {"gid_types", port->gid_types},
+            {"partitions", port->partitions},
+            {"interface", link == nullptr ? "" : link->name},
+            {"faults", std::move(faults)},
+            {"bytes_per_second", port->bytes_per_second()}};
 }
 
 ordered_json way_to(const ReplyContext& k, PathId path, const std::string& peer) {
@@ -152,6 +174,7 @@ std::vector<Finding> link_findings(const ReplyContext& k) {
     }
     for (Finding& finding : netmon::findings_of_ways(k.links.table(), paths, k.links.ways()))
         found.push_back(std::move(finding));
+    describe_hca_ports(k, found);
     check_fates(k, found);
     check_history(k, found);
     if (const AgreementRunner* runner = k.membership.runner())

@@ -26,6 +26,19 @@ netmon::Watch open_watch(std::vector<netmon::Wanted> wanted) {
                                        watch.error().message()));
 }
 
+/// All peers that are reached over IP, on each path.
+std::vector<netmon::Destination> destinations_of(const config::HostConfig& config) {
+    std::vector<netmon::Destination> all;
+    for (const config::Endpoint& there : config.endpoints) {
+        const config::Endpoint* const here = config.endpoint(config.self, there.path);
+        if (here == nullptr || there.member == config.self || !config::is_ip(there.address))
+            continue;
+        all.push_back({there.path, config.cluster.paths[there.path.value].name,
+                       config.member(there.member).name, here->address.text, there.address.text});
+    }
+    return all;
+}
+
 }  // namespace
 
 Links::Links(boost::asio::io_context& io, Journal& journal, Interest interest, Callbacks callbacks)
@@ -61,7 +74,7 @@ std::vector<netmon::Change> Links::read(Instant now) {
         return {};
     }
     std::vector<netmon::LegChange> of_legs;
-    legs_.judge(watch_.table(), interest_.halves, now, of_legs);
+    legs_.judge(watch_.table(), interest_.on_links, now, of_legs);
     for (const netmon::LegChange& change : of_legs) callbacks_.leg_changed(change);
     return std::move(news->changes);
 }
@@ -88,22 +101,21 @@ void Links::surveyed(Result<Surroundings> found) {
 }
 
 const netmon::Link* Links::link_of(PathId path) const {
-    const std::vector<netmon::Wanted>& halves = interest_.halves;
-    const auto wanted = std::find_if(halves.begin(), halves.end(),
-                                     [&](const auto& each) { return each.path == path; });
-    return wanted == halves.end() ? nullptr : netmon::link_of(watch_.table(), *wanted);
+    const std::vector<netmon::Wanted>& all = interest_.on_links;
+    const auto wanted =
+        std::find_if(all.begin(), all.end(), [&](const auto& each) { return each.path == path; });
+    return wanted == all.end() ? nullptr : netmon::link_of(watch_.table(), *wanted);
 }
 
-std::vector<netmon::Destination> destinations_of(const config::HostConfig& config) {
-    std::vector<netmon::Destination> all;
-    for (const config::Endpoint& there : config.endpoints) {
-        const config::Endpoint* const here = config.endpoint(config.self, there.path);
-        if (here == nullptr || there.member == config.self || !config::is_ip(there.address))
-            continue;
-        all.push_back({there.path, config.cluster.paths[there.path.value].name,
-                       config.member(there.member).name, here->address.text, there.address.text});
+Links::Interest interest_of(const config::HostConfig& config, std::vector<netmon::Wanted> halves) {
+    std::vector<netmon::Wanted> on_links = halves;
+    for (const config::Endpoint& endpoint : config.endpoints) {
+        const PathConfig& path = config.cluster.paths[endpoint.path.value];
+        if (endpoint.member == config.self && path.kind == PathKind::rdma &&
+            path.admin == Switched::on)
+            on_links.push_back({endpoint.path, "", endpoint.address.text});
     }
-    return all;
+    return {std::move(halves), std::move(on_links), destinations_of(config)};
 }
 
 }  // namespace inquest::daemon

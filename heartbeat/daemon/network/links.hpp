@@ -24,9 +24,11 @@ class Links {
         std::function<void(const netmon::LegChange&)> leg_changed;
     };
 
-    /// Paths that are over sockets, and where they lead.
     struct Interest {
-        std::vector<netmon::Wanted> halves;
+        std::vector<netmon::Wanted> halves;  ///< paths over sockets, which their links make blind
+        /// `halves` and the RDMA paths. Those watch their cards themselves, but have links and
+        /// legs.
+        std::vector<netmon::Wanted> on_links;
         std::vector<netmon::Destination> destinations;
     };
 
@@ -43,7 +45,7 @@ class Links {
 
     const netmon::Table& table() const { return watch_.table(); }
     const netmon::Legs& legs() const { return legs_; }
-    /// The link that bears the path; null: none, or it goes over no socket.
+    /// The link that bears the path; null: none, or it is a disk.
     const netmon::Link* link_of(PathId path) const;
     /// As of the last survey.
     const std::vector<netmon::Way>& ways() const { return ways_; }
@@ -67,7 +69,7 @@ class Links {
     LinkSurvey survey_;         ///< last: it posts to the others
 };
 
-/// All peers that are reached over IP, on each path.
-std::vector<netmon::Destination> destinations_of(const config::HostConfig& config);
+/// Adds the RDMA paths and the peers' addresses of `config` to `halves`.
+Links::Interest interest_of(const config::HostConfig& config, std::vector<netmon::Wanted> halves);
 
 }  // namespace inquest::daemon

@@ -1,9 +1,14 @@
 // The paths that `inquest setup` proposes for the hardware that it finds.
 #include "heartbeat/cli/setup/path_proposals.hpp"
 
+#include "tests/unit/netmon/drivers.hpp"
+#include "tests/unit/netmon/rdma_sysfs.hpp"
+
 #include <doctest/doctest.h>
 
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace inquest::cli::setup::path_proposals_test {
 namespace {
@@ -17,6 +22,18 @@ struct Server : Hardware {
         network.put(link);
         if (!address.empty())
             network.put(netmon::Address{.link = link.index, .text = address, .prefix_bits = 24});
+    }
+
+    void add(netmon::LinkMessage message, const std::string& address = "") {
+        netmon::add_link(network, std::move(message), address);
+    }
+
+    /// A ConnectX-3 whose two ports are InfiniBand.
+    void add_connectx3() {
+        const netmon::RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, netmon::first_guid);
+        sysfs.add_mlx4_infiniband(2, netmon::second_guid);
+        rdma = sysfs.ports();
     }
 
     std::string proposed() const {
@@ -41,14 +58,76 @@ TEST_CASE("setup: a bridge over a bond, a VLAN on it, InfiniBand, libvirt's brid
                    .bond = netmon::Bond{.mode = netmon::BondMode::active_backup}});
     server.add(5, {.name = "br0", .kind = "bridge"}, "192.0.2.1");
     server.add(6, {.name = "bond0.7", .kind = "vlan", .lower = LinkIndex(4)}, "198.51.100.1");
-    server.add(7, {.name = "ib0", .kind = "ipoib"}, "203.0.113.1");
+    server.add(7, {.name = "ib0", .kind = "ipoib", .guid = netmon::first_guid}, "203.0.113.1");
     server.add(8, {.name = "virbr0", .kind = "bridge"}, "2001:db8::1");
     server.add(9, {.name = "vnet0", .kind = "tun", .master = LinkIndex(8)}, "fe80::1");
-    server.rdma = {{.device = "mlx4_0", .layer = "InfiniBand", .interface = "ib0"}};
+    server.rdma = {{.device = "mlx4_0", .layer = "InfiniBand", .guids = {netmon::first_guid}}};
     server.disks = {"/dev/disk/by-id/wwn-0x1"};
     CHECK(server.proposed() ==
           "lan-a=192.0.2.1@bond-a leg-a=dev:eno1@sw-a leg-b=dev:eno2@sw-b (shares eno1 with lan-a) "
           "ib-a=rdma:203.0.113.1@sw-c (is overwritten if you choose it) ");
+}
+
+TEST_CASE("setup: two igb ports in a bond below a VLAN-aware bridge, and a ConnectX-3") {
+    using namespace netmon;
+    Server server;
+    server.add(on_pci(leg_message(2, "eno1", up_and_running, {.bond = 6}), "0000:02:00.0"));
+    server.add(
+        on_pci(leg_message(3, "eno2", up_and_running, {.bond = 6, .state = BOND_STATE_BACKUP}),
+               "0000:02:00.1"));
+    server.add(bond_message(6, "bond0", {.active = 2}).put(IFLA_MASTER, 7U));
+    SUBCASE("the address is on the bridge") {
+        server.add(vlan_aware_bridge(7, "vmbr0"), "192.0.2.1");
+    }
+    SUBCASE("the address is on a VLAN of the bridge") {
+        server.add(vlan_aware_bridge(7, "vmbr0"));
+        server.add(vlan_message(8, "vmbr0.10", 7), "192.0.2.1");
+    }
+    server.add(virtual_link(9, "tap100i0", "tun").put(IFLA_MASTER, 7U));
+    server.add(virtual_link(10, "fwpr101p0", "veth").put(IFLA_MASTER, 7U).put(IFLA_LINK, 11U));
+    server.add(ipoib_message(4, "ibp1s0", first_guid), "203.0.113.1");
+    server.add(ipoib_message(5, "ibp1s0d1", second_guid));
+    server.add_connectx3();
+    CHECK(server.proposed() ==
+          "lan-a=192.0.2.1@bond-a leg-a=dev:eno1@sw-a leg-b=dev:eno2@sw-b "
+          "ib-a=rdma:203.0.113.1@sw-c ");
+    CHECK(propose_paths(server).back().remark == "InfiniBand card mlx4_0");
+}
+
+TEST_CASE("setup: an IPoIB child gives an rdma path, and shares its parent's cable") {
+    Server server;
+    server.add(netmon::ipoib_child(5, "ib0.8001", netmon::first_guid, 4), "203.0.113.1");
+    server.add(netmon::ipoib_message(4, "ib0", netmon::first_guid), "198.51.100.1");
+    server.add_connectx3();
+    CHECK(server.proposed() == "ib-a=rdma:203.0.113.1@sw-a (shares ib0 with ib-a) ");
+}
+
+TEST_CASE("setup: an IPoIB bond gives an rdma path, and no paths on its legs") {
+    Server server;
+    netmon::add_ipoib_bond(server.network, "203.0.113.1");
+    server.add_connectx3();
+    CHECK(server.proposed() == "ib-a=rdma:203.0.113.1@bond-a ");
+}
+
+TEST_CASE("setup: a RoCE port is named, and proposed as Ethernet") {
+    const netmon::RdmaSysfs sysfs;
+    sysfs.add_mlx5_roce("ens1f0np0");
+    Server server;
+    server.add(netmon::ethernet_port(2, "ens1f0np0", "0000:3b:00.0"), "192.0.2.1");
+    server.rdma = sysfs.ports();
+    CHECK(server.proposed() == "lan-a=192.0.2.1@sw-a ");
+    CHECK(propose_paths(server).front().remark == "RoCE card mlx5_0");
+}
+
+TEST_CASE("setup: everything on Open vSwitch is one failure domain") {
+    Server server;
+    netmon::add_open_vswitch(server.network);
+    server.add(netmon::ethernet_port(9, "eno3", "0000:00:1f.6"), "203.0.113.1");
+    CHECK(server.proposed() ==
+          "lan-a=192.0.2.1@ovs lan-b=198.51.100.1@ovs lan-c=203.0.113.1@sw-a ");
+    const std::vector<PathProposal> paths = propose_paths(server);
+    CHECK(paths.front().remark == "cannot see below Open vSwitch");
+    CHECK(paths.back().remark.empty());
 }
 
 TEST_CASE("setup: one switch is one failure domain, and one subnet is one path") {

@@ -1,71 +1,148 @@
-// RDMA ports as the kernel's files show them; some drivers leave files out, or write nonsense.
+// RDMA ports as the kernel's files show them, and the interfaces that belong to them.
 #include "netmon/hca.hpp"
 
+#include "netmon/findings.hpp"
+#include "tests/unit/netmon/drivers.hpp"
+#include "tests/unit/netmon/rdma_sysfs.hpp"
 #include "tests/unit/reboot_reason/files.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
+#include <vector>
 
 namespace inquest::netmon::hca_test {
 namespace {
 
-std::string place(const char* device, const char* port, const char* file) {
-    return std::string(device) + "/ports/" + port + "/" + file;
+using Names = std::vector<std::string>;
+
+std::string port_below(const std::vector<HcaPort>& ports, const Link* link) {
+    const HcaPort* port = hca_port_of(ports, *link);
+    return port == nullptr ? "none" : port->name();
 }
 
 }  // namespace
 
 TEST_SUITE("netmon.hca") {
-    TEST_CASE("a port with all that the kernel tells") {
-        const reboot_reason::Folder folder;
-        const auto write = [&](const char* file, const char* text) {
-            folder.write(place("mlx5_0", "1", file), text);
-        };
-        write("state", "4: ACTIVE\n");
-        write("phys_state", "5: LinkUp\n");
-        write("link_layer", "InfiniBand\n");
-        write("rate", "100 Gb/sec (4X EDR)\n");
-        write("lid", "0x2a\n");
-        write("pkeys/0", "0xffff\n");
-        write("pkeys/1", "0x8001\n");
-        write("pkeys/2", "0x0000\n");
-        write("gid_attrs/ndevs/0", "ib0\n");
-        write("gid_attrs/types/0", "IB/RoCE v1\n");
-        write("gid_attrs/types/1", "IB/RoCE v1\n");
-        write("counters/link_downed", "3\n");
-        write("counters/symbol_error", "not a number\n");
-        write("hw_counters/out_of_sequence", "0\n");
-
-        const std::vector<HcaPort> ports = hca_ports(folder.path());
+    TEST_CASE("mlx5 on InfiniBand: a GUID, and no interface in sysfs") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx5_infiniband(first_guid);
+        sysfs.write("mlx5_0/ports/1/pkeys/1", "0x8001");
+        const std::vector<HcaPort> ports = sysfs.ports();
         REQUIRE(ports.size() == 1);
         const HcaPort& port = ports.front();
-        CHECK(port.device == "mlx5_0");
-        CHECK(port.port == 1);
+        CHECK(port.name() == "mlx5_0 port 1");
         CHECK(port.is_up());
         CHECK(port.physical == "LinkUp");
         CHECK(port.layer == "InfiniBand");
         CHECK(port.rate == "100 Gb/sec (4X EDR)");
+        CHECK(port.bytes_per_second() == 12'500'000'000);
         CHECK(port.lid == 42);
-        CHECK(port.interface == "ib0");
-        CHECK(port.partitions == std::vector<std::string>{"0xffff", "0x8001"});
-        CHECK(port.gid_types == std::vector<std::string>{"IB/RoCE v1"});
-        REQUIRE(port.faults.size() == 2);
-        CHECK(port.faults[0].what == "link_downed");
-        CHECK(port.faults[0].times == 3);
-        CHECK(port.faults[1].what == "out_of_sequence");
+        CHECK(port.guids == std::vector{first_guid});
+        CHECK(port.roce_interface.empty());
+        CHECK(port.partitions == Names{"0xffff", "0x8001"});
+        CHECK(port.gid_types == Names{"IB/RoCE v1"});
     }
 
-    TEST_CASE("a port of which next to nothing is told is down, and no error") {
-        const reboot_reason::Folder folder;
-        folder.write(place("rxe0", "1", "state"), "1: DOWN\n");
-        folder.write(place("rxe0", "2", "state"), "");
-        const std::vector<HcaPort> ports = hca_ports(folder.path());
+    TEST_CASE("mlx5 on RoCE: sysfs names the interface") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx5_roce("ens1f0np0");
+        sysfs.write("mlx5_0/ports/1/hw_counters/out_of_sequence", "9");
+        Table table;
+        add_link(table, ethernet_port(2, "ens1f0np0", "0000:3b:00.0"));
+        const std::vector<HcaPort> ports = sysfs.ports();
+        REQUIRE(ports.size() == 1);
+        CHECK(ports[0].guids.empty());
+        CHECK(ports[0].gid_types == Names{"IB/RoCE v1", "RoCE v2"});
+        CHECK(summary_of(table, ports[0]).what ==
+              "ens1f0np0 is ACTIVE at 25 Gb/sec (1X EDR); it has counted out_of_sequence 9");
+    }
+
+    TEST_CASE("mlx4 with one port of each kind: each interface finds its own") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, first_guid);
+        sysfs.add_mlx4_roce(2, "enp1s0d1");
+        Table table;
+        add_link(table, ethernet_port(2, "eno1", "0000:02:00.0"));
+        add_link(table, ipoib_child(3, "storage", first_guid, 4));
+        add_link(table, ipoib_message(4, "ibp1s0", first_guid));
+        add_link(table, ethernet_port(5, "enp1s0d1", "0000:01:00.0"));
+        add_link(table, ipoib_message(6, "ib9", second_guid));
+        const std::vector<HcaPort> ports = sysfs.ports();
         REQUIRE(ports.size() == 2);
-        CHECK_FALSE(ports[0].is_up());
-        CHECK(ports[0].state == "DOWN");
-        CHECK(ports[0].faults.empty());
-        CHECK_FALSE(ports[1].is_up());
+        CHECK(port_below(ports, table.link("ibp1s0")) == "mlx4_0 port 1");
+        CHECK(port_below(ports, table.link("storage")) == "mlx4_0 port 1");
+        CHECK(port_below(ports, table.link("enp1s0d1")) == "mlx4_0 port 2");
+        CHECK(port_below(ports, table.link("eno1")) == "none");
+        CHECK(port_below(ports, table.link("ib9")) == "none");
+        CHECK(interface_of(table, ports[0]) == table.link("ibp1s0"));
+        CHECK(interface_of(table, ports[1]) == table.link("enp1s0d1"));
+    }
+
+    TEST_CASE("an IPoIB bond sends on the port of its active leg") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, first_guid);
+        sysfs.add_mlx4_infiniband(2, second_guid);
+        Table table;
+        add_ipoib_bond(table, "203.0.113.1");
+        const std::vector<HcaPort> ports = sysfs.ports();
+        CHECK(port_below(ports, table.link("bond1")) == "mlx4_0 port 2");
+        CHECK(interface_of(table, ports.at(1)) == table.link("ib1"));
+    }
+
+    TEST_CASE("an interface may use an alias GUID of its port") {  // ipoib_set_mac
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, first_guid);
+        sysfs.write("mlx4_0/ports/1/gids/2", "fe80:0000:0000:0000:0014:0500:0000:0007");
+        Table table;
+        add_link(table, ipoib_message(4, "ib0", Guid(0x0014'0500'0000'0007)));
+        CHECK(port_below(sysfs.ports(), table.link("ib0")) == "mlx4_0 port 1");
+    }
+
+    TEST_CASE("the summary has the interface, the rate, and the errors under mlx4's names") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, first_guid);
+        Table table;
+        const auto summary = [&] { return summary_of(table, sysfs.ports().at(0)).what; };
+        CHECK(summary() == "ACTIVE at 56 Gb/sec (4X FDR); no errors counted");
+
+        add_link(table, ipoib_message(4, "ib0", first_guid));
+        sysfs.write("mlx4_0/ports/1/counters/symbol_error", "3");
+        sysfs.write("mlx4_0/ports/1/hw_counters/sq_num_to", "2");
+        CHECK(summary() ==
+              "ib0 is ACTIVE at 56 Gb/sec (4X FDR); it has counted symbol_error 3 and sq_num_to 2");
+
+        // show_pma_counter and show_hw_stats pass the firmware's error on.
+        for (const HcaPort port = sysfs.ports().at(0); const HcaPort::Count& count : port.faults) {
+            for (const char* folder : {"mlx4_0/ports/1/counters/", "mlx4_0/ports/1/hw_counters/"})
+                sysfs.make_unreadable(folder + count.what);
+        }
+        CHECK(summary() ==
+              "ib0 is ACTIVE at 56 Gb/sec (4X FDR); its error counters cannot be read");
+    }
+
+    TEST_CASE("a rate may have a fraction, and a port that is down has none") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, first_guid);
+        sysfs.write("mlx4_0/ports/1/rate", "2.5 Gb/sec (1X SDR)");
+        CHECK(sysfs.ports().at(0).bytes_per_second() == 312'500'000);
+        // ib_link_query_port reports SDR for a port that is down.
+        sysfs.write("mlx4_0/ports/1/rate", "10 Gb/sec (4X SDR)");
+        sysfs.write("mlx4_0/ports/1/state", "1: DOWN");
+        CHECK(sysfs.ports().at(0).state == "DOWN");
+        CHECK(sysfs.ports().at(0).bytes_per_second() == 0);
+    }
+
+    TEST_CASE("a port whose firmware does not answer is down, and keeps its cached GUID") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, first_guid);
+        // Each of these calls ib_query_port, and returns its error.
+        for (const char* file : {"state", "phys_state", "rate", "lid"})
+            sysfs.make_unreadable(std::string("mlx4_0/ports/1/") + file);
+        const HcaPort port = sysfs.ports().at(0);
+        CHECK_FALSE(port.is_up());
+        CHECK(port.rate.empty());
+        CHECK(port.guids == std::vector{first_guid});
     }
 
     TEST_CASE("a host without such cards has no ports") {

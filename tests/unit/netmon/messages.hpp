@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstring>
 #include <linux/if.h>
+#include <linux/if_arp.h>
 #include <linux/if_bonding.h>
 #include <linux/if_link.h>
 #include <linux/netlink.h>
@@ -24,13 +25,19 @@ class LinkMessage {
     LinkMessage(int index, std::string_view name, unsigned flags,
                 unsigned char family = AF_UNSPEC) {
         const ifinfomsg head{.ifi_family = family,
-                             .ifi_type = 1,
+                             .ifi_type = ARPHRD_ETHER,
                              .ifi_index = index,
                              .ifi_flags = flags,
                              .ifi_change = 0};
         append(nlmsghdr{.nlmsg_type = RTM_NEWLINK});
         append(head);
         put_text(IFLA_IFNAME, name);
+    }
+
+    LinkMessage& set_type(unsigned short type) {
+        std::memcpy(bytes_.data() + NLMSG_HDRLEN + offsetof(ifinfomsg, ifi_type), &type,
+                    sizeof type);
+        return *this;
     }
 
     template <typename T>
@@ -160,11 +167,13 @@ struct LegSaid {
     unsigned char partner_churn = 0;
 };
 
+/// `kind` is the leg's own; Ethernet drivers have none.
 inline LinkMessage leg_message(int index, std::string_view name, unsigned flags,
-                               const LegSaid& said) {
+                               const LegSaid& said, std::string_view kind = "") {
     LinkMessage message(index, name, flags | IFF_SLAVE);
     message.put(IFLA_MASTER, said.bond);
     message.nest(IFLA_LINKINFO, [&](LinkMessage& info) {
+        if (!kind.empty()) info.put_text(IFLA_INFO_KIND, kind);
         info.put_text(IFLA_INFO_SLAVE_KIND, "bond");
         info.nest(IFLA_INFO_SLAVE_DATA, [&](LinkMessage& data) {
             data.put(IFLA_BOND_SLAVE_STATE, said.state);

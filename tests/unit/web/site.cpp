@@ -112,6 +112,23 @@ TEST_SUITE("web") {
         CHECK(text.find("watchdog_timeout") == std::string::npos);
     }
 
+    TEST_CASE("an RDMA port has a rate, unless the daemon is too old to report it") {
+        const auto served_with = [](const std::string& rate) {
+            Picture picture = small_cluster();
+            const std::string none = R"("hca":null)";
+            picture.paths.replace(
+                picture.paths.find(none), none.size(),
+                R"("hca":{"device":"mlx4_0","port":1,"up":true,"faults":{})" + rate + "}");
+            return served(metrics_of(picture));
+        };
+        const std::string series =
+            R"(inquest_hca_port_rate_bytes_per_second{device="mlx4_0",port="1"} )";
+        const std::string text = served_with(R"(,"bytes_per_second":7000000000)");
+        REQUIRE(text.find(series) != std::string::npos);
+        CHECK(std::stod(text.substr(text.find(series) + series.size())) == 7e9);
+        CHECK(served_with("").find(series) == std::string::npos);
+    }
+
     TEST_CASE("a picture of another version is refused") {
         Picture wrong = small_cluster();
         wrong.health = "{}";
