@@ -88,7 +88,7 @@ class Guard {
     Instant images_due_;
     std::vector<wire::VmFault> image_faults_;
     PeerTests peers_;
-    std::vector<wire::PeerConnection> connections_;  ///< as in the last Fitness
+    std::vector<wire::PeerConnection> connections_;  ///< as in the last Preflight
     bool acts_soon_ = false;
 };
 

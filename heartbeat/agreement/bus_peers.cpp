@@ -7,14 +7,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The word that somebody was removed is sent but once; it may have to be asked for again.
+/// A removal notice is sent only once, so the removed node may have to request it again.
 constexpr Duration linger = 10s;
 
 bool contains(const std::vector<MemberId>& members, MemberId member) {
     return std::find(members.begin(), members.end(), member) != members.end();
 }
 
-/// No more than a cluster has; whoever holds the key could make up any number.
+/// At most the size of a cluster, since any holder of the key could invent ids.
 constexpr std::size_t passing_max = members_max;
 
 }  // namespace

@@ -84,7 +84,7 @@ struct Answered {
 };
 
 struct CoordinatorChanged {
-    MemberId coordinator;  ///< nobody: none is known
+    MemberId coordinator;  ///< no_member_id: none is known
     std::uint64_t term = 0;
 };
 

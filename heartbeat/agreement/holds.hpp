@@ -36,7 +36,7 @@ class Holds {
     std::optional<Duration> last_fence_age(const ClusterState& state, std::uint64_t condemnation,
                                            Instant now) const;
 
-    /// The hold that the member deserves now.
+    /// The hold that applies to the member now.
     Hold hold_for(const Context& context, const AgreedMember& member) const;
     /// The change that is due for a condemned member. To be called at each wake.
     std::optional<HoldSet> review(const Context& context, const AgreedMember& member);

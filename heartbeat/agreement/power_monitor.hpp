@@ -1,8 +1,8 @@
-// Fence devices as witnesses: a node that is lost and has no power need not be waited for.
+// Queries fence devices for the power state: a lost node that has no power is condemned at once.
 //
-// A device's "off" counts only if it said "on" while the same boot was heard: a device that is
-// wired to another machine, or that always says "off", testifies nothing. The evidence replaces
-// condemn_after and the guard against fence storms. The proof is still the receipt of an ordinary
+// A device's "off" counts only if it reported "on" while the same boot was heard. This rules out a
+// device that is wired to another machine, or that always reports "off". The evidence replaces
+// condemn_after and the limit on fencing storms. The proof is still the receipt of an ordinary
 // `off`. From level 3 on the ledger keeps the "on", so it outlasts a restart of every daemon.
 #pragma once
 

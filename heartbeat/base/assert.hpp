@@ -1,5 +1,5 @@
-// INQUEST_ASSERT: a broken invariant ends the process, in every build. Going on would not be safe,
-// and whoever supervises the daemon starts it again while the guests run on.
+// INQUEST_ASSERT: a broken invariant ends the process, in every build. Continuing would be unsafe,
+// and the daemon's supervisor restarts it while the VMs keep running.
 #pragma once
 
 namespace inquest {

@@ -1,4 +1,4 @@
-// A file descriptor that is closed by whoever owned it last.
+// A file descriptor that its last owner closes.
 #pragma once
 
 #include <unistd.h>
@@ -21,7 +21,7 @@ class Descriptor {
 
     bool is_open() const { return fd_ != none; }
     int get() const { return fd_; }
-    /// Gives the descriptor away: closing it is the caller's affair now.
+    /// Releases ownership: the caller must close the descriptor.
     int release() { return std::exchange(fd_, none); }
     void close() {
         if (is_open()) ::close(std::exchange(fd_, none));

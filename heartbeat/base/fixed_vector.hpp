@@ -1,4 +1,4 @@
-// A vector with its room inside it: bounded, and no allocation. For evidence that is copied per
+// A vector with inline storage: bounded, and without allocation. For evidence that is copied per
 // beat.
 #pragma once
 

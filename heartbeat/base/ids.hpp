@@ -17,11 +17,11 @@ struct Strong {
     friend constexpr auto operator<=>(const Strong&, const Strong&) = default;
 };
 
-/// A configured host, 1..65535; 0 is nobody.
+/// A configured host, 1..65535; 0 is no_member_id.
 using MemberId = Strong<std::uint16_t, struct MemberIdTag>;
 inline constexpr MemberId no_member_id{};
 
-/// A path's place in the cluster's list of paths, 0..paths_max-1.
+/// A path's index in the cluster's list of paths, 0..paths_max-1.
 using PathId = Strong<std::uint8_t, struct PathIdTag>;
 
 /// One boot of a member, a durable counter from 1; 0 is "never heard".

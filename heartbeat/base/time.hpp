@@ -1,7 +1,7 @@
 // Time as the project knows it: a length and an instant, both in nanoseconds.
 //
-// The clock type has no now(): pure code that tries to read the time does not compile. Whoever runs
-// the core (the daemon, the simulator, a test) passes the instant in.
+// The clock type has no now(): pure code that tries to read the time does not compile. The caller
+// of the core (the daemon, the simulator, a test) passes the instant in.
 #pragma once
 
 #include <algorithm>
@@ -30,12 +30,12 @@ struct Reading {
     Duration raw{};
 };
 
-/// What has passed between two readings by whichever clock says more: for a right that must end.
+/// The time between two readings by the faster clock: for a lease that must end.
 constexpr Duration at_most_between(const Reading& from, const Reading& to) {
     return std::max(to.now - from.now, to.raw - from.raw);
 }
 
-/// The same by whichever says less: for a wait that must have passed. Never below zero.
+/// The same by the slower clock: for a wait that must have passed. Never below zero.
 constexpr Duration at_least_between(const Reading& from, const Reading& to) {
     return std::max(Duration::zero(), std::min(to.now - from.now, to.raw - from.raw));
 }

@@ -2,7 +2,7 @@
 //
 //   the agreed VMs, this boot, its lease ──> DesiredState
 //   GuardStatus, the agreed VMs ──> VmReleased, VmFailed, VmMoveFailed
-//   GuardStatus, Fitness ──> HypervisorStatus
+//   GuardStatus, Preflight ──> HypervisorStatus
 //
 // Pure and level-triggered: each DesiredState is complete, and the caller proposes an entry again
 // until the ledger shows it.
@@ -57,7 +57,7 @@ wire::WhenIsolated when_isolated(const ClusterState& state, const GuardedVm& vm)
 wire::DesiredState desired_state_of(const ClusterState& state, const ThisBoot& here,
                                     DefinitionDigests& digests, const placement::Hosts& hosts = {});
 
-/// This node's input to placement. `fitness`: the newest of any age, or null.
+/// This node's input to placement. `preflight`: the newest of any age, or null.
 placement::HypervisorStatus hypervisor_status(const ClusterState& state, MemberId self,
                                               const std::optional<wire::GuardStatus>& guard_status,
                                               const wire::Preflight* preflight,

@@ -1,4 +1,4 @@
-// Which wanted VMs are down for longer than a failover may take.
+// Which VMs are down for longer than a failover may take.
 //
 // A VM counts as down while no node reports it as running: also while it is paused, asleep, saved,
 // stuck in its start or unknown. Each node measures that by its own clock, from its own start at

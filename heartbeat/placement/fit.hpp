@@ -58,7 +58,7 @@ std::string describe(const Obstacle& obstacle, const GuardedVm& vm, const Agreed
 
 class Fit {
  public:
-    /// `state` must outlive it. Each move that is under way has reserved its place.
+    /// `state` must outlive it. Each move that is under way has reserved its resources.
     Fit(const ClusterState& state, const Hosts& hosts);
 
     /// All obstacles, the most permanent first.
@@ -69,7 +69,7 @@ class Fit {
     /// Ranks by the requested node, then no failed start, then free processors, then free memory.
     /// Returns `no_member_id` if there are no candidates.
     MemberId best(const GuardedVm& vm, const std::vector<MemberId>& candidates) const;
-    /// The best node other than its owner's that fits; nobody: none does.
+    /// The best node other than its owner's that fits; no_member_id: none does.
     MemberId best_target(const GuardedVm& vm) const;
     void reserve(const GuardedVm& vm, MemberId member);
 

@@ -106,7 +106,7 @@ Choice choose(const ClusterState& state, const Fit& fit, const GuardedVm& vm) {
                               : VmBlocker::drifted};
 }
 
-/// Reserves a place for each of these VMs in turn.
+/// Reserves resources for each of these VMs in turn.
 std::vector<Move> moves_of(Fit fit, const std::vector<const GuardedVm*>& vms,
                            MemberId only = no_member_id) {
     std::vector<Move> moves;

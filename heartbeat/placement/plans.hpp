@@ -76,7 +76,7 @@ Duration restart_pause(std::size_t failures);
 struct Move {
     VmUuid vm{};
     MemberId from;
-    MemberId to;                 ///< nobody: no node can take the VM
+    MemberId to;                 ///< no_member_id: no node can take the VM
     std::string restart_reason;  ///< why only a restart can move it; empty: it can migrate
 
     friend bool operator==(const Move&, const Move&) = default;

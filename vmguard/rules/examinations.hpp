@@ -21,10 +21,11 @@ Examined examined_form(const LocalVm& vm);
 
 class Examinations {
  public:
-    /// `vms`: all that have a desired state. Sets `tasks.examination` and `tasks.fitness` when due.
+    /// `vms`: all that have a desired state. Sets `tasks.examination` and `tasks.preflight` when
+    /// due.
     void step(const std::vector<const LocalVm*>& vms, Instant now, Tasks& tasks);
     void take(std::uint64_t number, const ExaminedFaults& found, Instant now);
-    /// The next step sets `tasks.fitness`.
+    /// The next step sets `tasks.preflight`.
     void repeat() { reported_.reset(), checks_at_ = {}; }
 
     /// A start has failed for a missing thing. The node takes the VM again after a pause that grows

@@ -63,7 +63,7 @@ struct Migrating {
     Instant began{};
     int tries = 1;
     /// The guard has lost track of the migration, by its restart or by a lost answer, or the move
-    /// is no longer wanted. It aborts the migration, and then looks again.
+    /// is cancelled. It aborts the migration, and then checks again.
     bool is_abandoned = false;
     bool is_of_old_move =
         false;  ///< or of an earlier guard: its end is no failure of the present move

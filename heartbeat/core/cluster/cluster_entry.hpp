@@ -133,7 +133,7 @@ struct Recovered {
 };
 
 /// That incarnation must stop running VMs. Each voter stops granting it leases before it
-/// acknowledges this entry. An administrator's request has no silence, witnesses or hold.
+/// acknowledges this entry. An administrator's request has no silence, testifiers or hold.
 struct Condemned {
     MemberId member;
     Incarnation incarnation;
@@ -252,7 +252,7 @@ struct FenceBegun {
     MemberId member;
     std::uint64_t condemnation = 0;  ///< its index
     std::uint16_t number = 0;        ///< of the attempt, from 1
-    std::uint8_t fence_level = 0;    ///< its place in the plan
+    std::uint8_t fence_level = 0;    ///< its index in the plan
     std::vector<MemberId> by;        ///< the member that runs each device, in order
     std::int64_t wall_seconds = 0;
     /// The age of limiting_fence() by the coordinator's clock; from cluster level 1 on.
@@ -269,7 +269,7 @@ struct FenceResultRecorded {
     MemberId member;                 ///< the target
     std::uint64_t condemnation = 0;  ///< its index
     std::uint64_t attempt = 0;       ///< its index
-    std::uint8_t task = 0;           ///< its place in the attempt
+    std::uint8_t task = 0;           ///< its index in the attempt
     MemberId by;                     ///< the reporting member
     FenceStatus result = FenceStatus::failed;
     std::string why;  ///< the reason of a failure

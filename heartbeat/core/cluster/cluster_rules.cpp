@@ -23,16 +23,16 @@ namespace {
 
 using Refusal = EntryRefusal;
 
-/// Does anybody but `member` vote? The ledger's members are those that vote here, and it never
-/// gives up the last one.
+/// True if another member than `member` votes. The voters are Raft's configuration, which must
+/// never become empty.
 bool others_vote(const ClusterState& state, MemberId member) {
     return std::any_of(state.members.begin(), state.members.end(), [&](const AgreedMember& other) {
         return other.id != member && other.votes == Vote::yes;
     });
 }
 
-/// Does the configuration hold as it will be when everybody invited has joined? Before the first
-/// member there is nothing to hold.
+/// True if the configuration will be valid once all invited members have joined. An empty cluster
+/// has nothing to check.
 bool sound(const ClusterState& state) {
     if (state.members.empty()) return true;
     ClusterConfig cluster = configuration(state);
@@ -45,9 +45,9 @@ bool sound(const ClusterState& state) {
     });
 }
 
-// ---- What each sentence asks for and makes ------------------------------------------------------
+// ---- The rule for each kind of entry ------------------------------------------------------------
 //
-// Each takes a state that it may spoil where it refuses: apply() works on a copy.
+// Each may leave the state half changed when it refuses: apply() works on a copy.
 
 Refusal make(ClusterState& state, const Founded& founded) {
     if (state.founded()) return Refusal::founded_already;
@@ -77,7 +77,7 @@ Refusal make(ClusterState& state, const PathSet& set) {
     return Refusal::none;
 }
 
-/// A watchdog that is open stays as it is until its machine boots.
+/// An open watchdog keeps its settings until its machine reboots.
 bool every_watchdog_keeps(const ClusterState& state, const Timing& timing) {
     if (timing.watchdog >= state.timing.watchdog) return true;
     return std::all_of(state.members.begin(), state.members.end(), [&](const auto& member) {
@@ -95,7 +95,7 @@ Refusal make(ClusterState& state, const TimingSet& set) {
     return Refusal::none;
 }
 
-/// Addresses that member `id` is to have.
+/// Checks the addresses for member `id`.
 Refusal check_addresses(const ClusterState& state, MemberId id,
                         const std::vector<PathAddress>& addresses) {
     for (std::size_t i = 0; i < addresses.size(); ++i) {
@@ -115,7 +115,8 @@ Refusal check_addresses(const ClusterState& state, MemberId id,
     return Refusal::none;
 }
 
-/// What only the founder is from its first entry on: everybody else is invited, joins, gets a vote.
+/// Only the founder is a joined voter from its first entry on. All others are invited, join, and
+/// then get a vote.
 bool has_begun(const AgreedMember& member) {
     return member.votes == Vote::yes || member.standing == AgreedMember::Standing::joined ||
            member.boot_tag != 0;
@@ -194,7 +195,8 @@ Refusal make(ClusterState& state, const VoteSet& set) {
     return Refusal::none;
 }
 
-/// Behind the key that signs; whatever stood there goes, since everybody signs with the first.
+/// The new key follows the signing key. It replaces any key there, since all members sign with the
+/// first.
 Refusal add_key(ClusterState& state, const AgreedKey& added) {
     const auto same = [&](const AgreedKey& key) {
         return key.number == added.number || key.key == added.key;
@@ -261,7 +263,7 @@ Refusal make(ClusterState& state, const MaintenanceSet& set) {
     return Refusal::none;
 }
 
-/// One boot of one kernel is one machine, whatever its state folder calls it by now.
+/// The same kernel boot means the same machine, even if the id in its state folder has changed.
 Refusal know_machine(AgreedMember& member, const IncarnationBegun& begun) {
     if (begun.boot_tag != member.boot_tag) return Refusal::other_boot;
     if (begun.machine == member.machine || begun.machine == MachineId{}) return Refusal::already;
@@ -269,7 +271,7 @@ Refusal know_machine(AgreedMember& member, const IncarnationBegun& begun) {
     return Refusal::none;
 }
 
-/// Is it another machine than the one that the boot before ran on? Then that boot may run on.
+/// True if the previous boot ran on another machine, where it may still be running.
 bool is_other_machine(const AgreedMember& member, const IncarnationBegun& begun) {
     return member.machine != MachineId{} && begun.machine != member.machine;
 }
@@ -279,13 +281,14 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     if (member == nullptr) return Refusal::no_member;
     if (begun.incarnation == Incarnation{} || begun.boot_tag == 0) return Refusal::malformed;
     if (begun.incarnation < member->incarnation) return Refusal::old_incarnation;
-    // At the floor of an invitation no boot has begun, and none may.
+    // An invitation's incarnation is only a floor: no boot has that number, and none may take it.
     if (begun.incarnation == member->incarnation && member->boot_tag == 0)
         return Refusal::old_incarnation;
     if (begun.incarnation == member->incarnation) return know_machine(*member, begun);
     if (is_other_machine(*member, begun) && owns_any(state, begun.member))
         return Refusal::other_machine;
-    // Another kernel is the receipt `rebooted`; the same one proves nothing of what ran before.
+    // A new kernel is the receipt `rebooted`. The same kernel does not prove that the VMs have
+    // stopped.
     const bool is_fenced = begun.boot_tag != member->boot_tag || !member->condemnation ||
                            member->condemnation->receipt != Receipt::none;
     if (!is_fenced) return Refusal::same_kernel;
@@ -302,7 +305,7 @@ Refusal make(ClusterState& state, const IncarnationBegun& begun) {
     return Refusal::none;
 }
 
-// condemnation_rules.hpp has the sentences about condemnations.
+// condemnation_rules.hpp has the entries about condemnations.
 Refusal make(ClusterState& state, const Condemned& payload) { return condemn(state, payload); }
 Refusal make(ClusterState& state, const Acquitted& payload) { return acquit(state, payload); }
 Refusal make(ClusterState& state, const ConfirmedOff& payload) {
@@ -376,7 +379,7 @@ Refusal make(ClusterState& state, const OvercommitSet& payload) {
     return is_same ? Refusal::already : Refusal::none;
 }
 
-/// One above what this program reads is never judged: its member takes no part before.
+/// A level above this program's is never judged here: the member stops participating first.
 Refusal make(ClusterState& state, const LevelSet& set) {
     if (set.release.empty() || set.release.size() > release_bytes_max) return Refusal::malformed;
     if (set.level <= state.level || set.level > level_read) return Refusal::old_level;
@@ -397,14 +400,14 @@ Refusal make(ClusterState&, const NoChange& payload) {
 
 // ---- A majority that is lost for good -----------------------------------------------------------
 
-/// Whether a member can be all that is left of a cluster.
+/// Checks that a member can be the cluster's only survivor.
 Refusal check_survivor(const AgreedMember& survivor) {
     const bool joined = survivor.standing == AgreedMember::Standing::joined;
     return joined && survivor.may_vote == Vote::yes ? Refusal::none : Refusal::unsound;
 }
 
-/// The old key stays behind the new one, so that those who return can be told that they are
-/// members no more; they are no members, so it lets them do nothing.
+/// The old key stays behind the new one, so that returning nodes can receive their removal notice.
+/// It allows them nothing else, because they are no longer members.
 Refusal make(ClusterState& state, const Recovered& recovered) {
     if (recovered.generation != state.generation + 1) return Refusal::other_generation;
     const AgreedMember* found = state.member(recovered.survivor);
@@ -418,12 +421,12 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
         forget_in_devices(state, member.id);
         forget_in_unguarded(state.vms, member.id);
     }
-    // The same person has seen the others off, and nobody else could ever prove it.
+    // The same administrator confirms that the others are off. No member is left to prove it.
     for (GuardedVm& vm : state.vms.list)
         if (vm.owner && vm.owner->member != survivor.id) vm.owner.reset();
     keep_newest(state.tombstones, tombstones_max);
     survivor.votes = Vote::yes;
-    // Those who condemned it are gone, by the word of a person, and nobody is left to hear it.
+    // The administrator has removed the voters that condemned it, so none could hear and acquit it.
     survivor.condemnation.reset();
     state.members = {survivor};
     state.generation = recovered.generation;
@@ -437,7 +440,7 @@ Refusal make(ClusterState& state, const Recovered& recovered) {
     return Refusal::none;
 }
 
-/// Does it speak of somebody else where only a member itself can know?
+/// True if the entry reports on another member what only that member can know.
 bool speaks_for_another(const ClusterEntry& entry) {
     if (const auto* set = std::get_if<SelfFencingSet>(&entry.body))
         return set->member != entry.asked_by;
@@ -470,7 +473,7 @@ bool speaks_for_another(const ClusterEntry& entry) {
     return false;
 }
 
-/// Which sentences change what the members run with, so that its relations must hold afterwards.
+/// True for entries that change the configuration, which must then be validated again.
 template <typename Body>
 constexpr bool shapes_configuration =
     std::is_same_v<Body, PathSet> || std::is_same_v<Body, TimingSet> ||

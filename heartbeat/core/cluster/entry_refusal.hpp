@@ -8,7 +8,7 @@
 
 namespace inquest {
 
-/// Why an entry changed nothing when its turn came.
+/// Why an entry changed nothing when it was applied.
 enum class EntryRefusal : std::uint8_t {
     none,
     repeated,         ///< this request was carried out, or refused, before
@@ -23,49 +23,49 @@ enum class EntryRefusal : std::uint8_t {
     kind_fixed,     ///< a path's name and kind stay as they are
     no_room,
     joined_already,
-    wrong_invitation,  ///< not the secret that was given out
-    last_member,       ///< nobody would be left, or nobody that votes
+    wrong_invitation,  ///< not the secret of the invitation
+    last_member,       ///< no member, or no voter, would be left
     old_incarnation,   ///< not newer than one that has begun
     other_boot,        ///< the same incarnation under another boot of a kernel
     key_taken,
     no_key,
     key_in_use,        ///< a key is being changed already, or this one signs
-    already,           ///< it is as the entry would have it
-    unsound,           ///< a relation of the configuration would not hold
+    already,           ///< the entry would change nothing
+    unsound,           ///< the configuration would be invalid
     other_generation,  ///< it was meant for a cluster that another recovery has changed
     not_armed,         ///< the cluster only observes
-    in_maintenance,    ///< nothing is to be recovered of a node that is worked on
-    no_condemnation,   ///< the one that is named does not stand
+    in_maintenance,    ///< a node in maintenance mode is not recovered
+    no_condemnation,   ///< the named condemnation is not current
     same_kernel,       ///< the condemned incarnation may run on in the very boot that begins
-    condemned,         ///< what a condemned incarnation has said of itself stays as it is
-    old_timing,        ///< it was said under timings that have changed meanwhile
-    no_self_fencing,   ///< nothing says when that incarnation resets itself, or it is not trusted
-    too_soon,          ///< the wait was shorter than its self-fencing times ask for
+    condemned,         ///< a condemned incarnation cannot change its reports
+    old_timing,        ///< the timings have changed since the report
+    no_self_fencing,   ///< that incarnation has no trusted watchdog
+    too_soon,          ///< the self-fencing wait is not over
     being_fenced,      ///< a device may be switching it off already
     no_device,         ///< there is no fence device of that name
     device_in_use,     ///< a plan names it
-    no_attempt,        ///< the one that is named does not stand, or another one has begun
-    not_fit,           ///< that member may not ask that device, or is the one to be switched off
-    storm,             ///< enough were switched off lately
-    no_confirmation,   ///< no person's word stands
-    not_trusted,       ///< that node's reset is no proof, so nothing may rest on it
+    no_attempt,        ///< the named attempt is not current
+    not_fit,           ///< that member may not run that device, or is the target
+    storm,             ///< the limit on recent fencings is reached
+    no_confirmation,   ///< there is no `confirm-off` to revoke
+    not_trusted,       ///< that node's watchdog is not trusted for self-fencing
     no_vm,             ///< no VM of that uuid is guarded
     vm_name_taken,     ///< another VM has that name
     uuid_taken,        ///< that VM is guarded under another name
-    no_definition,     ///< what the VM is started from has not come, or not all of it
+    no_definition,     ///< the VM's definition has not arrived in full
     owned,             ///< the boot that owns a VM may still run it
-    not_owner,         ///< not the VM's owner, or it speaks of another boot or another epoch
+    not_owner,         ///< not the VM's owner, or from another boot or epoch
     target_stopped,    ///< the VM is to stay stopped
     old_epoch,         ///< another owner was named meanwhile
     not_allowed,       ///< a witness, or not among the nodes that the VM may run on
-    unconfirmed,       ///< a guest keeps running there, and less than a device's word is a proof
-    no_switch,         ///< no level of that node asks a device
-    old_level,         ///< the cluster's level has no such sentence yet, or is as high already
-    other_machine,     ///< the machine that bore this name before may run guarded VMs still
+    unconfirmed,       ///< a `keep-running` VM needs fencing by devices alone
+    no_switch,         ///< no fence level of that node has a device
+    old_level,         ///< the cluster's level lacks this entry, or is as high already
+    other_machine,     ///< the previous machine of this name may still run guarded VMs
     disk_taken,        ///< another guarded VM writes to one of its disks
     drifted,           ///< other nodes cannot start it as it is
     too_old,           ///< the request may have been handled and forgotten since it was sent
-    withdrawn,         ///< its asker took it back before it took effect
+    withdrawn,         ///< the requester withdrew it before it took effect
     loss_not_applied,  ///< the node has lost a VM to a storage cut, and may still run it
     too_many_disks,    ///< of one VM, or of all together
     old_arming,        ///< the cluster was armed or disarmed once more meanwhile

@@ -50,7 +50,7 @@ struct FenceTask {
 
 struct FenceAttempt {
     std::uint64_t index = 0;       ///< of its entry: answers name it
-    std::uint8_t fence_level = 0;  ///< its place in the plan
+    std::uint8_t fence_level = 0;  ///< its index in the plan
     std::vector<FenceTask> tasks;
     std::int64_t wall_seconds = 0;  ///< since 1970, by the coordinator's clock; for display
     bool reported_off = false;      ///< as in FenceBegun

@@ -1,5 +1,5 @@
 // The rules for a move that is under way (VmMove): how an administrator changes or cancels it, and
-// how it ends without a new owner. `want` in vm_rules.hpp begins a move.
+// how it ends without a new owner. set_target() in vm_rules.hpp begins a move.
 #pragma once
 
 #include "heartbeat/core/cluster/cluster_state.hpp"

@@ -15,7 +15,8 @@ EntryRefusal finish_unguard(ClusterState& state, const VmUnguardDone& entry);
 /// Drops a removed member from the pending nodes of each unguarded VM.
 void forget_in_unguarded(GuardedVms& vms, MemberId gone);
 
-/// Such a VM has no keeper yet: it may arrive on the target after its source was told to keep it.
+/// Such a VM cannot be unguarded yet: it may arrive on the target after its source was chosen to
+/// keep it.
 bool may_be_migrating(const ClusterState& state, const GuardedVm& vm);
 
 bool is_pending(const UnguardedVm& vm, MemberId member);

@@ -1,9 +1,9 @@
 // The text that a VM is started from, known by its digest. Its hypervisor decides on the format,
 // and the core does not read it.
 //
-// A state is copied at each entry, and the definitions of a cluster are megabytes: so copies share
-// one text, which nobody changes. An entry has no room for a text either: it names one that came
-// before, in parts (vm_entry.hpp).
+// The state is copied at each entry, and the definitions of a cluster take megabytes. So copies
+// share one immutable text. An entry has no room for a text either: it names one that earlier
+// entries have transferred in parts (vm_entry.hpp).
 #pragma once
 
 #include "heartbeat/core/settings/level.hpp"

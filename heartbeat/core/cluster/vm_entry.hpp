@@ -47,8 +47,8 @@ struct VmGuarded {
 /// Stops guarding a VM. If its owner proposes this, the VM keeps running unguarded.
 struct VmUnguarded {
     VmUuid uuid{};
-    MemberId owner = no_member_id;  ///< the proposer; nobody: the VM has no owner
-    /// The one node that keeps a definition of it; nobody: every node keeps what it has.
+    MemberId owner = no_member_id;  ///< the proposer; no_member_id: the VM has no owner
+    /// The one node that keeps a definition of it; no_member_id: every node keeps what it has.
     MemberId keep_node = no_member_id;
 
     friend bool operator==(const VmUnguarded&, const VmUnguarded&) = default;
@@ -66,7 +66,7 @@ struct VmUnguardDone {
 struct VmTargetSet {
     VmUuid uuid{};
     TargetRole target_role = TargetRole::running;
-    MemberId at = no_member_id;  ///< the target node; nobody: any node
+    MemberId at = no_member_id;  ///< the target node; no_member_id: any node
     /// An administrator's override: start from the stored definition although the VM has drifted.
     bool from_agreed = false;
     /// A drain or a shutdown moves the VM only while it should still run on this owner, so that it
@@ -97,7 +97,7 @@ struct VmReleased {
     Incarnation incarnation;
     std::uint64_t epoch = 0;
     std::string how{};                    ///< GuardedVm::last_stop, from level 1 on
-    MemberId migrated_to = no_member_id;  ///< as in VmArrival; nobody: the VM has stopped
+    MemberId migrated_to = no_member_id;  ///< as in VmArrival; no_member_id: the VM has stopped
     bool is_paused = false;
 
     friend bool operator==(const VmReleased&, const VmReleased&) = default;
@@ -169,9 +169,9 @@ struct VmDrifted {
 /// neither, the result has no text.
 VmDefinition known_text(const GuardedVms& vms, const VmDefinition& named);
 
-/// The next entry to propose in order to guard `wanted`: the parts of its definition, those of an
-/// annex if it needs one, and then `wanted` itself. Call it until the state shows the VM. Pre: the
-/// definition has its text.
+/// The next entry to propose for `request`: the parts of its definition, those of an annex if it
+/// needs one, and then `request` itself. Call it until the state shows the VM. Pre: the definition
+/// has its text.
 std::variant<DefinitionPart, VmGuarded> next_to_guard(const GuardedVms& vms,
                                                       const VmGuarded& request);
 /// The same for a changed definition.

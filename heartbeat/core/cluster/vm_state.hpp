@@ -263,7 +263,7 @@ struct GuardedVm {
     std::string name;
     VmSettings settings;
     TargetRole target_role = TargetRole::stopped;
-    MemberId at = no_member_id;    ///< the requested next node; nobody: wherever it fits
+    MemberId at = no_member_id;    ///< the requested next node; no_member_id: wherever it fits
     MemberId home = no_member_id;  ///< the node to which it returns after maintenance
     std::optional<VmOwner> owner;
     std::uint64_t epoch = 0;          ///< of the last owner; 0: it never had one
@@ -289,14 +289,14 @@ struct ArrivingDefinition {
     friend bool operator==(const ArrivingDefinition&, const ArrivingDefinition&) = default;
 };
 
-/// A VM that is no longer guarded, while some nodes still have to tidy their definitions of it: the
-/// keeper hands its own back to the hypervisor, and the others remove theirs.
+/// A VM that is no longer guarded, while some nodes still have to clean up their definitions of it:
+/// `keep_node` unmarks its own, and the others remove theirs.
 struct UnguardedVm {
     VmUuid uuid{};
     std::string name;
     std::uint64_t index = 0;  ///< of the entry that unguarded it
     MemberId keep_node;
-    /// For the keeper to define. Without a text where the keeper's own is the newest.
+    /// For `keep_node` to define. It has no text if that node's own definition is the newest.
     VmDefinition definition;
     std::vector<MemberId> pending;  ///< ascending; nodes that have not reported their part done
 

@@ -1,7 +1,8 @@
-// What a beat says: who sends it, which one it is, and what its sender hears of everybody else.
+// The content of a heartbeat (a beat): its sender, its number, and what the sender hears of every
+// peer.
 //
-// The view row is what lets every node tell a lost node from a cut network: with the rows of all
-// members a node holds the whole matrix. Bytes and authentication are wire's affair.
+// The rows let every node tell a lost node from a cut network: the rows of all members form the
+// whole matrix. heartbeat/wire encodes and authenticates beats.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -15,8 +16,8 @@
 
 namespace inquest {
 
-/// "Your beat number …s arrived here, and I held this answer back for so long": with it the peer
-/// computes the round-trip time of the path that carries the answer.
+/// The peer's last beat on this path, and how long this node held the reply. The peer computes the
+/// round-trip time of the path from it.
 struct Echo {
     std::uint16_t sequence_low = 0;  ///< low 16 bits of the sequence heard
     std::uint32_t held_ns = 0;       ///< arrival to sending, at most ~4.29 s
@@ -27,7 +28,7 @@ struct Echo {
 /// Ages travel in whole milliseconds; this one means "never, or longer ago than that".
 inline constexpr std::uint16_t age_unknown_ms = 0xffff;
 
-/// What the sender of a beat says of one peer.
+/// The sender's testimony about one peer.
 struct PeerRow {
     MemberId peer;
     Incarnation incarnation;  ///< newest one heard; 0 = never heard
@@ -50,16 +51,16 @@ inline constexpr std::size_t answers_max = (members_max - 1 + answer_turns - 1) 
 
 struct Beat {
     MemberId sender;
-    MemberId via = no_member_id;  ///< the member that relays it; nobody: it came straight
+    MemberId via = no_member_id;  ///< the relaying member; no_member_id: direct
     PathId path;                  ///< the path it travels on
     Incarnation incarnation;
     Session session;
     Sequence sequence;
     std::uint32_t boot_tag = 0;     ///< digest of the sender's kernel boot id
     std::uint32_t config_hash = 0;  ///< digest of the sender's cluster configuration
-    bool goodbye = false;           ///< the sender stops on purpose
-    bool stalled = false;           ///< the sender woke late and testifies nothing yet
-    bool restarting = false;        ///< its daemon has died; its supervisor says that it runs on
+    bool goodbye = false;           ///< the sender shuts down cleanly
+    bool stalled = false;           ///< the sender woke late, and cannot testify yet
+    bool restarting = false;        ///< from the keeper: the daemon died, the node runs
     std::uint8_t paths = 0;         ///< cells in each row, 1..paths_max
     Electorate electorate;          ///< among whom its grants count; the sender is one of them
     FixedVector<PeerRow, members_max - 1> row;

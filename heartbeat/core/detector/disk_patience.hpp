@@ -1,10 +1,9 @@
-// How much silence a disk path is granted.
+// The timeouts of a disk path.
 //
-// A beat on a disk is written when the disk has time for it, and comes to light when the next read
-// finds it. Between two beats of one interval there may be one and a half without fault of anybody,
-// and no disk that several hosts share is asked every ten milliseconds for long. So a disk has a
-// floor of its own. It costs what it says: with a disk path nobody is missed sooner than the floor,
-// for as long as it is fresh nobody is missed at all.
+// A beat is written when the disk has time for it, and is seen at the next read. So two beats may
+// be one and a half intervals apart without any fault, and a shared disk cannot be polled every ten
+// milliseconds for long. A disk path therefore has its own minimum timeout. The cost: with a disk
+// path no node is lost sooner than that, and none at all while the path is fresh.
 #pragma once
 
 #include "heartbeat/core/detector/detector.hpp"
@@ -14,9 +13,9 @@
 
 namespace inquest {
 
-/// A disk is not written and read more often.
+/// The shortest interval at which a disk is written and read.
 inline constexpr Duration disk_interval_min{50ms};
-/// Nor is a disk judged by less.
+/// The shortest silence that makes a disk path silent.
 inline constexpr Duration disk_limit_min{4 * disk_interval_min};
 
 constexpr Detector::Limits disk_limits(const Timing& timing) {
@@ -24,8 +23,8 @@ constexpr Detector::Limits disk_limits(const Timing& timing) {
     return {interval + interval / 2, std::max(timing.path_limit, disk_limit_min)};
 }
 
-/// So long a word that stands on a disk must stand before its reader acts on it: time enough to be
-/// heard there, acquitted, and for the word to be taken away.
+/// How long a poison pill must stay on the disk before its reader obeys it: long enough for the
+/// reader to be heard there and acquitted, and for the pill to be removed.
 constexpr Duration poison_pill_patience(const Timing& timing) {
     return 3 * disk_limits(timing).limit;
 }

@@ -1,8 +1,8 @@
 // The matrix: the views of all members that this node can reach (docs/internals/verdicts.md).
 //
 // A view is one node's testimony about all others, from its newest beat. The caller passes each
-// beat to heard(), and refreshes own() before it computes verdicts. Views and their claims expire
-// here, so an outdated "I hear n3" counts for nothing.
+// beat to heard(), and refreshes own() before it computes verdicts. Views and their observations
+// expire here, so an outdated "I hear n3" counts for nothing.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -51,13 +51,13 @@ struct View {
     MemberId via = no_member_id;  ///< the relaying member
     Instant received{};
     Instant counted_from{};                       ///< received, plus own stalls since
-    std::array<PeerObservation, members_max> of;  ///< by the peer's place in the roster
+    std::array<PeerObservation, members_max> of;  ///< by the peer's index in the roster
 };
 
 /// Whether a path that was not heard yet counts as a fault. It does only for this node's own paths.
 enum class Unheard : std::uint8_t { excused, counted };
 
-/// Converts a beat's row, sent at `said`, to a claim.
+/// Converts a row of a beat that was sent at `sent_at`.
 PeerObservation observation_of(const PeerRow& row, std::size_t paths, Instant sent_at,
                                Unheard unheard);
 
@@ -70,7 +70,7 @@ class Matrix {
     /// This node's own view. The caller rewrites it before each evaluation.
     View& own() { return views_[self_]; }
     void extend(Duration stall, Instant now);
-    /// Adopts a new roster. Only the views and claims of remaining members are kept.
+    /// Adopts a new roster. Only the views and observations of remaining members are kept.
     void follow(const Roster& roster, const PreviousIndexes& before);
     /// Sets the age at which a view expires.
     void end_views_after(Duration view_limit) { view_limit_ = view_limit; }

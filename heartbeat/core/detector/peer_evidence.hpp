@@ -1,9 +1,9 @@
-// What this node itself has heard of one peer: a state for each path, honest about its own
-// blindness.
+// What this node itself has heard of one peer: a state for each path, which is `blind` where this
+// node cannot tell.
 //
-// Beats only take notes here; judge() turns the notes into states, after every socket has been
-// drained. The paths of a peer are staggered, so their silences add up: p paths that are all
-// overdue at once say more than p times one missed beat, and make the peer suspect sooner.
+// Beats are only recorded here; judge() computes the states, after every socket has been drained.
+// The paths of a peer are staggered, so their silences add up: p paths that are all overdue at once
+// are stronger evidence than p single missed beats, and make the peer suspect sooner.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -30,7 +30,7 @@ namespace inquest {
 /// Why a beat was not accepted as evidence.
 enum class BeatRefusal : std::uint8_t {
     none,
-    unknown_member,  ///< nobody of that id is in the cluster
+    unknown_member,  ///< the cluster has no member of that id
     own,             ///< this node's own beat came back
     wrong_path,      ///< it names another path than the one it came on
     ancient,         ///< of an incarnation or session that has ended
@@ -52,13 +52,13 @@ constexpr std::string_view word(BeatRefusal refusal) {
 }
 inline constexpr std::size_t beat_refusals = word_count<BeatRefusal>();
 
-/// What this node knows of its own half of one path; shared by all peers on that path.
+/// The state of this node's side of one path; shared by all peers on that path.
 struct LocalSide {
     bool broken = false;
     bool known_good = false;  ///< netmon has seen link and address
     Instant broken_since{};
-    Instant blind_until{};        ///< mended, but peers have had no time yet to be heard again
-    std::string reason;           ///< for a person; empty unless broken
+    Instant blind_until{};        ///< repaired, but peers have had no time to be heard again
+    std::string reason;           ///< for display; empty unless broken
     Instant overrun_until{};      ///< own drops: nothing is testified on this path before that
     Instant last_heard_anyone{};  ///< newest arrival on this path, of any peer
     bool heard_anyone = false;
@@ -82,33 +82,33 @@ class PeerEvidence {
         Quality quality;           ///< last: it is long, and judging does not read it
     };
 
-    /// The instants between which this node itself could not see.
+    /// The periods in which this node could not observe.
     struct Gate {
         bool closed = false;
-        Instant relistens_until{};  ///< it heard nobody at all; silence from then is its own
+        Instant relistens_until{};  ///< it heard no peer, so the fault may be its own
     };
 
     PeerEvidence(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant started);
 
-    /// Another configuration. What was heard stays; paths that are new or switched on are expected
-    /// from now on. Until the peer's beats show that it has followed, it is judged by whatever
-    /// grants it more time: its old limits or the new ones.
+    /// Adopts a new configuration and keeps the evidence. Paths that are new or switched on are
+    /// expected from now on. Until the peer's beats show the new configuration, the longer of its
+    /// old limits and the new ones apply.
     void follow(const ClusterConfig& cluster, const std::vector<bool>& connects, Instant now);
-    /// The peer has spoken, and does not know this node: it has another configuration, and sends
-    /// nothing here. Its silence is no evidence for a boot grace from then.
+    /// The peer's beat does not list this node: it has another configuration, and sends nothing
+    /// here. Its silence is no evidence for a boot grace from then.
     void speaks_to_others(Instant now);
-    /// It has spoken, and knows this node; where it did not before, its paths are met anew.
+    /// The peer's beat lists this node. If it did not before, its paths start over.
     void speaks_to_us(Instant now);
-    /// A beat that is passed on proves life for so long, and another peer's that a path is good.
+    /// How long a relayed beat proves life, and another peer's beat proves that a path works.
     void be_patient(Duration patience) { patience_ = patience; }
 
-    /// Beats of a boot before the agreed one, or of another under its number, are no evidence from
-    /// now on. What was taken from the latter is forgotten; true: there was some.
+    /// From now on rejects beats of a boot before the committed one, or of another boot with its
+    /// number. Evidence from the latter is discarded; returns true if there was any.
     bool agree_on(Incarnation incarnation, std::uint32_t boot_tag, Instant now);
 
-    /// Takes note of an authenticated beat that came straight from the peer.
+    /// Records an authenticated beat that came directly from the peer.
     BeatRefusal heard(const Beat& beat, PathId path, Instant arrived, Instant now);
-    /// The same for one that another member passed on: it proves life, and makes no path fresh.
+    /// The same for a relayed beat: it proves life, and makes no path fresh.
     BeatRefusal relayed(const Beat& beat, Instant arrived, Instant now);
     void round_trip(PathId path, Duration trip);
     void pulse_seen(PathId path, const PulseCount& count, Instant begun, const PulseWaits& waits);
@@ -134,21 +134,22 @@ class PeerEvidence {
     std::uint32_t config_hash() const { return config_hash_; }
     /// Its newest beat was sent under this node's configuration.
     bool follows() const { return config_hash_ == own_hash_; }
-    /// What it may go by until it follows: never shorter than this node's own timings.
+    /// The timings that it may use until it has this configuration: never shorter than this node's
+    /// own.
     const Timing& lenient() const { return lenient_; }
-    /// The interval at which it expects beats until it follows; at most this node's own.
+    /// The interval at which it expects beats until then; at most this node's own.
     Duration interval_expected() const { return interval_expected_; }
     /// Newest beat of any kind.
     std::optional<Instant> last_life() const { return std::max(last_heard_, last_relayed_); }
     /// Others have heard it since: it is back, or was.
     void farewell_is_over() { left_ = false; }
     bool left() const { return left_; }
-    /// Its newest beat is its supervisor's: its daemon has died, and it runs on.
+    /// Its newest beat came from its keeper: its daemon has died, but the node runs.
     bool restarting() const { return restarting_; }
     bool ever_heard() const { return incarnation_ != Incarnation{}; }
     /// Newest beat on any path of its own.
     std::optional<Instant> last_heard() const { return last_heard_; }
-    /// Newest beat that another member passed on.
+    /// Newest relayed beat.
     std::optional<Instant> last_relayed() const { return last_relayed_; }
     bool hears_by_relay(Instant now) const;
     /// Since when its software is seen to stand still, where a path says so now.
@@ -156,7 +157,7 @@ class PeerEvidence {
     Instant first_heard() const { return first_heard_; }
     /// Without any beat of its own: now, or at the worst of the last minutes; nothing: never heard.
     std::optional<Duration> longest_silence(Instant now) const;
-    /// Why the path has its state, for a person.
+    /// Why the path has its state, for display.
     std::string reason(std::size_t path, Instant now, const std::vector<LocalSide>& halves) const;
 
  private:
@@ -181,8 +182,8 @@ class PeerEvidence {
     std::size_t carrying_paths(Instant now) const;
 
     Timing timing_;
-    Timing lenient_;              ///< what a beat under another configuration is judged by
-    Duration interval_expected_;  ///< by a peer that does not follow yet
+    Timing lenient_;              ///< the limits for a beat under another configuration
+    Duration interval_expected_;  ///< by a peer that has the old configuration
     Duration patience_;
     std::uint32_t own_hash_;
     Duration slot_;

@@ -1,5 +1,5 @@
 // Refuses a beat that is not newer than all before it on the same path: duplicated, reordered,
-// delayed for ages, or recorded and sent again by somebody else.
+// delayed for ages, or recorded and sent again by an attacker.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"

@@ -1,4 +1,4 @@
-// The members of a cluster by id, name and place. A place is an index in the order of the
+// The members of a cluster by id, name and index. The indexes follow the order of the
 // configuration, so every node iterates over the members in the same order.
 #pragma once
 
@@ -54,7 +54,7 @@ class Roster {
     int voters_ = 0;
 };
 
-/// [place now] = the place before of the same member, by its id; nothing for a newcomer.
+/// Maps each member's new index to its previous one; nullopt for a new member.
 using PreviousIndexes = std::vector<std::optional<std::size_t>>;
 PreviousIndexes previous_indexes(const Roster& now, const Roster& before);
 

@@ -1,7 +1,7 @@
-// When this node beats: time is cut into slots, one path a slot, so that p paths at interval T give
-// the peer news every T/p. A beat's sequence is its slot's number; of the slots that a stall
-// swallowed only the last interval's are made up for. Jitter keeps the nodes of a cluster from
-// beating in step.
+// When this node sends its beats. Time is cut into slots, one path a slot, so with p paths at
+// interval T a peer gets a beat every T/p. A beat's sequence is its slot's number. After a stall
+// only the slots of the last interval are sent late. Jitter keeps the nodes of a cluster from
+// synchronising.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -28,8 +28,8 @@ class Schedule {
     /// The next slot although it is not due yet: for a goodbye that cannot wait.
     Slot hurry();
 
-    /// Another interval, or another number of paths, from now on. Numbers go on where they are, so
-    /// they rise on every path; nobody waits longer for the next beat than before or after.
+    /// Sets another interval or number of paths. The sequence numbers continue, so they rise on
+    /// every path. The gap to the next beat is no longer than under the old or the new settings.
     /// Pre: interval > 0, paths > 0.
     void follow(Duration interval, std::size_t paths, Instant now);
 

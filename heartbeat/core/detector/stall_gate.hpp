@@ -1,4 +1,4 @@
-// Self-doubt: a node that woke late has missed evidence and accuses nobody for a while.
+// Local health: a node that woke late has missed evidence, and abstains for a while.
 //
 // On a shared machine almost every false alarm comes from the observer's own stalls (Lifeguard,
 // arXiv 1707.00788, cuts them fifty-fold with local health alone). A stall is seen as the
@@ -18,16 +18,16 @@ class StallGate {
     };
     explicit StallGate(Limits limits) : limits_(limits) {}
 
-    /// Other limits from the next stall on; one that lasts ends as it was told.
+    /// New limits apply from the next stall on. A current one keeps its end.
     void follow(Limits limits) { limits_ = limits; }
 
-    /// The node woke at `now` having asked for `promised`. The stall's length, zero if it was none.
+    /// The node woke at `now` for the deadline `promised`. Returns the stall's length, or zero.
     Duration woke(Instant now, Instant promised);
 
     bool closed(Instant now) const { return now < opens_at_; }
     Instant opens_at() const { return opens_at_; }
     Duration last_stall() const { return last_stall_; }
-    /// Three stalls in a row: this node cannot testify, and somebody should know.
+    /// Three stalls in a row: this node cannot testify, which the administrator should know.
     bool cannot_testify() const { return in_a_row_ >= 3; }
     /// When the row is over, if nothing happens until then.
     Instant row_ends() const { return after(opens_at_, limits_.row); }

@@ -1,4 +1,4 @@
-// Everything that the core asks for: data, in order.
+// The outputs of Node::step. The caller carries them out in order.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -25,8 +25,8 @@ struct RelayBeat {
     Beat beat;    ///< the other member's, with `via` set to this node
 };
 
-/// Feed the watchdog, behind the beats of this step and before everything else: a lease allows it,
-/// or no guest needs one.
+/// Feed the watchdog, after the beats of this step and before everything else: a lease allows it,
+/// or no VM needs one.
 struct FeedWatchdog {};
 
 using Action = std::variant<FeedWatchdog, SendBeat, RelayBeat, Transition, Proposals>;

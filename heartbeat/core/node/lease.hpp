@@ -1,14 +1,14 @@
 // This node's lease: its right to run guarded VMs, which others give and which ends by itself.
 //
-// Each voter's beat says which of this node's beats it has heard. From the instant at which that
-// one left, the grant counts for the length of the lease. The lease ends that long after the latest
-// instant such that a *blocking set* of the settled voters has granted beats sent at or after it:
-// so many that the others are no majority, and can condemn nobody without them
+// Each voter's beat names the newest beat of this node that it has heard. That grant lasts for the
+// length of the lease from the instant at which the beat was sent. The lease ends that long after
+// the latest instant such that a *blocking set* of the settled voters has granted beats sent at or
+// after it: so many that the others are no majority, and cannot condemn without them
 // (docs/internals/safety.md).
 //
-// A grant is a statement about the past, so one that was delayed or repeated only makes a lease
-// shorter. The daemon and the simulator never ask it of anybody but themselves: what a node knows
-// of the others' leases is what its ledger says.
+// A grant is a statement about the past, so a delayed or repeated one only makes a lease shorter.
+// The daemon and the simulator read only their own lease here: a node knows the others' leases from
+// its ledger.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -22,33 +22,32 @@
 
 namespace inquest {
 
-/// The fewest of so many voters without which the others are no majority. Pre: voters > 0.
-/// Result: 1..voters. Of four two are enough: a split into two halves stops nobody, and neither
-/// half can condemn.
+/// The fewest voters without which the others are no majority. Pre: voters > 0. Result: 1..voters.
+/// Two of four are enough: a split into two halves stops no VM, and neither half can condemn.
 constexpr std::size_t blocking(std::size_t voters) { return voters - voters / 2; }
 
 static_assert(blocking(1) == 1 && blocking(2) == 1 && blocking(3) == 2 && blocking(4) == 2);
 static_assert(blocking(5) == 3);
 
-/// When each beat left, as far back as a lease reaches.
+/// The send time of each beat, as far back as a lease reaches.
 class Departures {
  public:
     /// Keeps what `reach` needs, and more.
     explicit Departures(Duration reach) { keep(reach); }
     void keep(Duration reach) { spacing_ = reach / (places / 2); }
 
-    /// A beat leaves; the clocks were read before. Sequences rise.
+    /// Records a beat; the clocks were read before it was sent. Sequences rise.
     void sent(Sequence sequence, const Reading& when);
-    /// When this beat left, or a moment before; nothing for one that never did, or too long ago.
+    /// When this beat was sent, or a moment before; nullopt if it never was, or too long ago.
     std::optional<Reading> of(Sequence sequence) const;
     Sequence newest() const { return newest_; }
-    /// As if no beat had left yet.
+    /// Forgets all beats.
     void forget() { kept_ = 0; }
 
  private:
     static constexpr std::size_t places = 512;
     struct Departure {
-        Sequence first;  ///< of the beats from here to the next place
+        Sequence first;  ///< of the beats from here to the next element
         Reading when;
     };
     const Departure& back(std::size_t steps) const {
@@ -65,7 +64,7 @@ class Departures {
 /// One voter's part of the lease.
 struct GrantHeld {
     MemberId voter;
-    std::optional<Reading> sent;  ///< when the newest beat left that it has granted; nothing: none
+    std::optional<Reading> sent;  ///< the send time of its newest granted beat, if any
 };
 
 /// The end of a lease, which a daemon hands to the next one of the same boot.
@@ -83,13 +82,14 @@ class Lease {
     Lease(MemberId self, Session session, Duration length)
         : self_(self), session_(session), length_(length), departures_(length) {}
 
-    /// The ledger's word on who grants. What was granted among other voters keeps its end: all of
-    /// it was given before the new voters could condemn without the old. `grants`: to itself too.
+    /// Sets the voters from the ledger. Grants among the previous voters keep their end: all were
+    /// given before the new voters could condemn without the old. `grants`: this node grants itself
+    /// too.
     void follow(const Electorate& voters, bool grants, const Reading& when);
-    /// What was granted before is worth the new length at once: who shortens it does so before it
-    /// says so, who lengthens it after.
+    /// The new length applies to earlier grants at once. A node shortens its lease before it
+    /// reports that, and lengthens it only afterwards.
     void last(Duration length);
-    /// Now. Only what is granted of beats that leave later makes another one.
+    /// Ends the lease now. Only grants of later beats begin a new one.
     void end();
 
     /// The lease of the previous daemon lasts until its end, and never longer.
@@ -100,9 +100,9 @@ class Lease {
     /// `voter` says that among `voters` it grants this beat.
     void granted(MemberId voter, const Electorate& voters, const Grant& grant);
 
-    /// How long it lasts still; zero: there is none.
+    /// The remaining time; zero: there is no lease.
     Duration remaining(const Reading& now) const;
-    /// Will this node ever have one: does it know whose grants it needs?
+    /// True if this node knows whose grants it needs, so that it can get a lease.
     bool expected() const { return !voters_.empty(); }
     Duration length() const { return length_; }
     /// The settled voters and what they have granted, ascending by id.
@@ -118,8 +118,8 @@ class Lease {
     Electorate voters_;
     bool grants_ = false;
     LeaseEnd inherited_;
-    std::array<std::optional<Reading>, voters_max> newest_{};  ///< [place in voters_]
-    std::optional<Reading> kept_;  ///< what other voters, or other grants, were worth
+    std::array<std::optional<Reading>, voters_max> newest_{};  ///< by index in voters_
+    std::optional<Reading> kept_;  ///< the lease from earlier voters or grants
 };
 
 }  // namespace inquest

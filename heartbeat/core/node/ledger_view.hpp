@@ -33,7 +33,7 @@ struct KnownCondemnation {
     /// The time from a known commit until the watchdog has reset that boot for certain. Nothing: it
     /// has no trusted watchdog, or the entry is not committed.
     std::optional<Duration> self_fence_wait{};
-    Receipt receipt = Receipt::none;  ///< of `proven` alone
+    Receipt receipt = Receipt::none;  ///< only when `fenced`
     Cause cause = Cause::silence;
 
     friend bool operator==(const KnownCondemnation&, const KnownCondemnation&) = default;

@@ -263,7 +263,7 @@ class Node {
     Duration raw_{};  ///< the raw hardware clock at the last wake
     Instant woke_;    ///< when that was
     std::vector<LocalSide> halves_;
-    std::vector<Peer> peers_;  ///< by place; this node's own entry is unused
+    std::vector<Peer> peers_;  ///< by roster index; this node's own entry is unused
     Verdict self_verdict_ = Verdict::unknown;
     Instant self_since_;
     Instant apart_until_;     ///< last instant without quorum

@@ -1,4 +1,4 @@
-// What a node takes note of: beats heard and refused, its own links and stalls, the state of paths.
+// Records evidence: beats heard and refused, this node's links and stalls, and the state of paths.
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 
@@ -9,7 +9,7 @@
 namespace inquest {
 namespace {
 
-/// Whoever passes a beat on signs it with a key that grants.
+/// The relaying member signs the beat with a current key, which would make its grants count.
 Beat without_grants(Beat beat) {
     beat.electorate.clear();
     for (PeerRow& row : beat.row) row.grant.reset();
@@ -47,7 +47,7 @@ void Node::on(const BeatHeard& heard, Instant now, Actions& out) {
     accept(*index, heard, now);
 }
 
-/// True: what was taken for a member's beats was not its own.
+/// True if the beats that were accepted for a member came from another boot.
 bool Node::know_boots(Instant now) {
     bool forgets = false;
     for (const KnownBoot& boot : ledger_.boots) {
@@ -86,8 +86,8 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
     note_echo(index, heard);
 }
 
-/// The first beat after a silence of everybody ends it for one peer alone. To testify against the
-/// others now would accuse whoever beats last.
+/// The first beat after a total silence ends it for only one peer. Testimony against the others now
+/// would accuse the peer whose beat comes last.
 void Node::note_end_of_isolation(Instant arrived) {
     std::optional<Instant> newest;
     for (const LocalSide& half : halves_) {
@@ -123,9 +123,9 @@ void Node::report_member_change(std::size_t index, Incarnation before, Session s
 
 void Node::report_old_incarnation(std::size_t index, const Beat& beat, Instant now, Actions& out) {
     Peer& peer = peers_[index];
-    // A life that has been told is no news, and two of them that take turns would never end.
+    // Report each boot only once: two that alternate would flood the log.
     if (beat.incarnation <= peer.refused_incarnation) return;
-    // Nor is a beat that was only delayed; a node that lives in the past is.
+    // A merely delayed beat is not reported, but a node that runs with an old number is.
     const auto heard = std::max(peer.evidence.last_heard(), peer.evidence.last_relayed());
     if (heard && now - *heard < timing_.path_limit) return;
     peer.refused_incarnation = beat.incarnation;
@@ -139,8 +139,7 @@ void Node::report_old_incarnation(std::size_t index, const Beat& beat, Instant n
     out.push_back(std::move(change));
 }
 
-/// Beats that were only delayed come to an end; those of a second machine count on for as long as
-/// it runs.
+/// Delayed beats come to an end, but those of a second machine continue for as long as it runs.
 void Node::note_duplicate(std::size_t index, const Beat& beat, Instant now, Actions& out) {
     Peer& peer = peers_[index];
     const auto heard = std::max(peer.evidence.last_heard(), peer.evidence.last_relayed());
@@ -184,7 +183,7 @@ void Node::on(const LocalSideGood& good, Instant now, Actions&) {
     if (good.path.value >= halves_.size()) return;
     LocalSide& half = halves_[good.path.value];
     half.known_good = true;
-    // What was not heard while the link was down is no silence: the count begins anew.
+    // The time while the link was down is no silence, so the count restarts.
     if (half.broken) half.blind_until = now + limits_.limit;
     half.broken = false;
     half.reason.clear();
@@ -220,7 +219,7 @@ void Node::stalled(Duration stall, Instant now, Actions& out) {
     ++stalls_.count;
     stalls_.total += stall;
     stalls_.longest = std::max(stalls_.longest, stall);
-    // Small stalls are counted, not told: they are many on a shared machine, and harmless.
+    // Short stalls are counted, not logged: they are frequent on a shared machine, and harmless.
     if (stall < timing_.path_limit) return;
     Transition change = transition(Transition::Kind::stall, roster_.self(), now);
     change.from = "running";

@@ -1,6 +1,6 @@
 // Why a verdict is what it is: Node::explain and the reasons in transitions.
 //
-// The tree goes from the verdict over the witnesses to their single paths. Every sentence can be
+// The tree goes from the verdict over the testimony to their single paths. Every sentence can be
 // read aloud; figures carry their limit, so that the reader sees how far it was from another word.
 #include "heartbeat/core/detector/fault_side.hpp"
 #include "heartbeat/core/node/node.hpp"

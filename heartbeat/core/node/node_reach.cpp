@@ -1,4 +1,4 @@
-// Peers that get no lease though they are not lost, and this node's own fitness to coordinate.
+// Peers that get no lease though they are not lost, and this node's own ability to coordinate.
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"

@@ -1,5 +1,5 @@
-// What a node concludes: a verdict on each peer and on itself, kept from flickering, and the record
-// of when it has seen enough to condemn.
+// Computes the verdict on each peer and on this node, with hysteresis, and records when the
+// evidence would suffice to condemn.
 #include "heartbeat/core/node/node.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/core/settings/quorum.hpp"
@@ -40,7 +40,7 @@ void Node::judge_verdicts(Instant now, Actions& out) {
         Peer& peer = peers_[index];
         if (!roster_.joined(index)) peer.met = now;
         peer.assessment = find(index, now);
-        // Said once is enough: the younger beat that took a farewell back grows old as well.
+        // Cancel the goodbye for good, because the newer beat that cancelled it will expire.
         if (peer.assessment.verdict != Verdict::left) peer.evidence.farewell_is_over();
         for (const auto heard : {peer.assessment.last_heard, peer.evidence.last_relayed()}) {
             if (heard) peer.silent_from = std::max(peer.silent_from, *heard);
@@ -49,7 +49,7 @@ void Node::judge_verdicts(Instant now, Actions& out) {
         if (verdict != peer.verdict) {
             peer.verdict = verdict;
             peer.since = now;
-            // Doubt whether all can say so is no new loss; only being heard ends one.
+            // A doubt about the testimony starts no new loss; only a beat ends a loss.
             if (verdict != Verdict::lost && verdict != Verdict::suspect) peer.recorded = false;
         }
         const Verdict known = refine_by_ledger(index, verdict);
@@ -59,7 +59,7 @@ void Node::judge_verdicts(Instant now, Actions& out) {
     }
 }
 
-/// Does somebody in this component read its memory, and find its software standing still?
+/// True if a member of this partition reads its memory over RDMA, and finds its software stopped.
 bool Node::is_frozen(std::size_t index, Instant now) const {
     for (std::size_t observer = 0; observer < roster_.size(); ++observer) {
         if (observer == index || !matrix_.current(observer, now)) continue;
@@ -83,11 +83,10 @@ void Node::publish_verdict(std::size_t index, Verdict verdict, Instant now, Acti
     out.push_back(std::move(change));
 }
 
-/// Keeps a verdict from flickering. Views are a little old, so that two of them contradict each
-/// other in passing at every loss, boot and healed cut: a peer is called partitioned only when that
-/// has outlived the age at which a view ends. One that was missed is called alive only when it has
-/// been well for as long, and one that is just met is not called degraded before. Every other
-/// change for the worse is told at once.
+/// Applies hysteresis. Views lag a little, so two of them briefly contradict each other at every
+/// loss, boot and healed cut. A peer is therefore partitioned only after that has outlasted the
+/// lifetime of a view. A missed peer is alive only after it has been healthy for as long, and a new
+/// peer is not degraded before that time. Every other change for the worse applies at once.
 Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
     const auto for_long = [&](std::optional<Instant>& since, bool holds) {
         if (!holds)
@@ -103,7 +102,7 @@ Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
     const bool cut_for_long = for_long(peer.cut_since, found == Verdict::partitioned);
     const Verdict before = peer.verdict;
     if (found == Verdict::lost) peer.lost_at = now;
-    // A witness that cannot speak for a moment takes nothing back.
+    // A member that briefly cannot testify does not retract its testimony.
     if (before == Verdict::lost && found == Verdict::suspect && peer.assessment.quorate &&
         peer.assessment.doubting.empty() && now - peer.lost_at < limits_.limit) {
         return before;
@@ -116,7 +115,7 @@ Verdict Node::settle(Peer& peer, Verdict found, Instant now) const {
     return before == Verdict::unknown && !heard_for_long ? Verdict::unknown : Verdict::degraded;
 }
 
-/// Nobody has joined but itself: there is nobody to hear.
+/// True if no other member has joined, so there is none to hear.
 bool Node::is_alone() const {
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index != roster_.self() && roster_.joined(index)) return false;
@@ -156,9 +155,9 @@ void Node::judge_self(Instant now, Actions& out) {
     out.push_back(std::move(change));
 }
 
-/// Since when the silence counts: the newest beat that anyone heard, put off by this node's own
-/// stalls since. Of a peer that it has never heard this node knows no silence: it counts from when
-/// a majority first told it.
+/// The start of the silence: the newest beat that any member heard, plus this node's own stalls
+/// since. For a peer that this node has never heard, it is the time when a majority first
+/// testified.
 Instant Node::silent_since(const Peer& peer) const {
     const Instant counted = std::max(peer.silent_from, apart_until_);
     return peer.evidence.ever_heard() ? counted : std::max(counted, peer.since);
@@ -167,7 +166,7 @@ Instant Node::silent_since(const Peer& peer) const {
 void Node::record_failover(std::size_t index, Instant now, Actions& out) {
     Peer& peer = peers_[index];
     if (peer.assessment.verdict != Verdict::lost || peer.recorded) return;
-    // Of whom it is proven that they run nothing, nothing more is wanted.
+    // A fenced node runs nothing, so it needs no failover.
     if (refine_by_ledger(index, Verdict::lost) == Verdict::fenced) return;
     if (now < silent_since(peer) + limits_.condemn) return;
     peer.recorded = true;

@@ -23,7 +23,7 @@ class Reach {
     /// Counts every voter as in reach at this instant.
     void restart(const Electorate& voters, Instant now);
     const Electorate& voters() const { return voters_; }
-    /// `voter` is a place in voters().
+    /// `voter` is an index into voters().
     void note(std::size_t voter, Directions working, Instant now);
 
     /// The last instant at which a blocking set was in reach. Pre: there are voters.

@@ -1,9 +1,9 @@
-// Who passes whose beats on to whom.
+// Decides which beats this node relays, and to which members.
 //
-// A member that hears n3 sends n3's beats on to a member that does not: so every node that can be
-// reached at all gets all views, and a cut between two nodes splits nobody's matrix. Nothing is
-// relayed while everybody hears everybody. To keep a wide cluster from shouting, only the first two
-// members that could relay a beat do; news travels on over several hops where none hears directly.
+// A member that hears n3 relays n3's beats to a member that does not. So every reachable node gets
+// all views, and a cut between two nodes splits no matrix. Nothing is relayed while all members
+// hear each other. To limit the traffic of a large cluster, only the first two members that could
+// relay a beat do so. A beat takes several hops where necessary.
 #pragma once
 
 #include "heartbeat/base/ids.hpp"
@@ -25,14 +25,13 @@ class Relays {
 
     /// Keeps the newest beat of each member, whichever way it came.
     void heard(std::size_t sender, const Beat& beat, Instant arrived);
-    /// Asks for what is to be passed on over `path` now, each beat once and at most one an
-    /// interval.
+    /// Emits the relays that are due on `path`: each beat once, and at most one an interval.
     void send(std::size_t path, const Matrix& matrix, const Roster& roster, Instant now,
               Actions& out);
 
     /// Another configuration: what is known of members that stay is kept.
     void follow(const PreviousIndexes& before);
-    /// From now on each beat is passed on at most once in this time.
+    /// From now on each member's beat is relayed at most once in this time.
     void pace(Duration interval) { interval_ = interval; }
 
  private:

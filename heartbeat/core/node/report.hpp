@@ -43,10 +43,10 @@ struct PeerReport {
     bool relayed = false;  ///< its beats come through another member
     bool config_differs = false;
     bool has_duplicate = false;  ///< two machines beat under its name
-    /// How short of being silent on all paths it was at the worst of the last minutes, or is now;
-    /// zero: it was silent. Nothing: never heard.
+    /// The smallest margin to silence on all paths, now or in the last minutes; zero: it was
+    /// silent. Nothing: never heard.
     std::optional<Duration> margin;
-    std::optional<Duration> self_fence_left;  ///< condemned: until its own reset is a proof
+    std::optional<Duration> self_fence_left;  ///< condemned: until self-fencing counts
     std::vector<PathReport> paths;            ///< only those that both nodes are on
 };
 
@@ -73,7 +73,7 @@ struct Stalls {
     bool cannot_testify = false;  ///< three in a row
 };
 
-/// What one voter has granted: when the newest beat left that it has said to have heard.
+/// One voter's grant: the send time of the newest beat that it has acknowledged.
 struct GrantReport {
     std::string voter;
     std::optional<Duration> age;  ///< of that beat; nothing: none in this session

@@ -8,7 +8,7 @@ namespace inquest {
 
 /// Running, paused, starting and coming in alike.
 enum class RunningVms : std::uint8_t {
-    unknown,  ///< nobody has said; it counts as some
+    unknown,  ///< not reported yet; treated as `some`
     none,
     some,
 };

@@ -1,8 +1,7 @@
-// How long this node has known of each condemnation that it is committed, on its own clocks.
+// How long this node has known that each condemnation is committed, by its own clocks.
 //
-// Every member keeps them, so that a new coordinator need not begin to wait; a daemon that starts
-// begins anew. A stopwatch belongs to one condemnation: one that was acquitted leaves nothing
-// behind for the next.
+// Every member keeps them, so that a new coordinator need not restart the wait. A restarted daemon
+// starts from zero. A stopwatch belongs to one condemnation, so no time carries over an acquittal.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -16,7 +15,7 @@ namespace inquest {
 
 class Stopwatches {
  public:
-    /// One for each condemnation that is committed there and waits for a proof; no other.
+    /// Keeps one for each committed condemnation that waits for a receipt, and drops the others.
     void follow(const LedgerView& update);
     /// The clocks were read together: those that are new start here, a moment late.
     void read(const Reading& now);

@@ -1,9 +1,9 @@
-// What a node says while its daemon is down and its guests run on.
+// The beats that the keeper sends while the daemon is down and the VMs keep running.
 //
-// The process that starts the daemon outlives it. It knows by the daemon's will who that was and
-// where it spoke, and beats in its place until the next one speaks: for restart_grace at most, and
-// once in ten minutes, so that a daemon which dies again and again vetoes nothing. Its beats say
-// that they are a supervisor's: they count as heard, testify nothing, and earn no lease.
+// The keeper outlives the daemon. The BeatHandover gives it the daemon's identity and paths. It
+// sends beats until the next daemon does: for restart_grace at most, and once in ten minutes, so
+// that a daemon in a crash loop cannot prevent a failover. Its beats are marked: they count as
+// heard, carry no testimony, and earn no lease.
 #pragma once
 
 #include "heartbeat/base/fixed_vector.hpp"
@@ -18,13 +18,13 @@
 
 namespace inquest {
 
-/// From one death of a daemon that its supervisor speaks after to the next, at least.
+/// The least time between two crashes that the keeper covers.
 inline constexpr Duration supervisor_rest = std::chrono::minutes(10);
 
-/// A supervisor's numbers begin here: no daemon of the same session comes so far.
+/// The keeper's sequence numbers begin here, beyond any that a daemon of the same session reaches.
 inline constexpr std::uint64_t supervisor_sequence_min = std::uint64_t{1} << 63;
 
-/// What a daemon leaves to its supervisor.
+/// What the daemon hands over to its keeper.
 struct BeatHandover {
     MemberId self;
     Incarnation incarnation;
@@ -32,27 +32,27 @@ struct BeatHandover {
     std::uint32_t boot_tag = 0;
     std::uint32_t config_hash = 0;
     Duration beat_interval{};                      ///< > 0
-    Duration restart_grace{};                      ///< how long its supervisor may speak
+    Duration restart_grace{};                      ///< how long the keeper may send beats
     std::uint8_t paths = 0;                        ///< 1..paths_max, of the cluster
-    FixedVector<PathId, paths_max> speaks_on;      ///< those that it beat on
-    FixedVector<MemberId, members_max - 1> peers;  ///< whom a beat has a row for
+    FixedVector<PathId, paths_max> speaks_on;      ///< the paths that the daemon used
+    FixedVector<MemberId, members_max - 1> peers;  ///< the members that have a row in a beat
 
     friend constexpr bool operator==(const BeatHandover&, const BeatHandover&) = default;
 };
 
 class SupervisorBeats {
  public:
-    /// The daemon speaks for itself; this is its will from now on. Nothing: it leaves none, as one
-    /// that stops on purpose.
+    /// The daemon sends its own beats, and this is its handover from now on. nullopt: there is
+    /// none, as after a clean shutdown.
     void daemon_speaks(const std::optional<BeatHandover>& will);
-    /// It is dead. Whether that is excused is decided here.
+    /// The daemon has died. This decides whether the keeper covers for it.
     void daemon_died(Instant now);
     /// Appends a SendBeat for each beat that is due. Pre: now never goes back.
     void step(Instant now, Actions& out);
 
     /// When to step it at the latest.
     Instant next_deadline() const;
-    /// A death is excused now, and nobody speaks but the supervisor.
+    /// True while the keeper covers for a dead daemon.
     bool speaks() const { return ends_.has_value(); }
 
  private:
@@ -60,10 +60,10 @@ class SupervisorBeats {
     void send(Schedule::Slot slot, Actions& out) const;
 
     std::optional<BeatHandover> will_;
-    std::optional<Schedule> schedule_;  ///< while it speaks
-    bool spoke_ = false;                ///< since it began to
-    std::optional<Instant> ends_;       ///< when it falls silent, whoever speaks then
-    std::optional<Instant> excused_;    ///< the last death that was
+    std::optional<Schedule> schedule_;  ///< while it sends beats
+    bool spoke_ = false;                ///< it has sent one since it began
+    std::optional<Instant> ends_;       ///< when it stops, even without a new daemon
+    std::optional<Instant> excused_;    ///< the last crash that it covered
 };
 
 }  // namespace inquest

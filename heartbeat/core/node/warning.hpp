@@ -1,9 +1,9 @@
-// When a node believes what is said to it over a disk: that it is condemned.
+// Decides when a node obeys a poison pill, which says over a shared disk that it is condemned.
 //
-// The word lies there until somebody takes it away, so one look proves little: a node that was
-// missed for a moment is heard again, acquitted, and still reads the word for an instant. It counts
-// once it has stood for longer than that takes. It can only make a node stop earlier than the end
-// of its lease would: a proof of anything it is to nobody.
+// A pill stays until a member removes it, so one read proves little: a node that was missed briefly
+// is heard again and acquitted, and still reads the pill for a moment. The pill counts once it has
+// stayed for longer than that takes. It can only stop a node before the end of its lease, and is
+// never a receipt.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -14,8 +14,8 @@ namespace inquest {
 
 class Warning {
  public:
-    /// The word was read, now. True where it has to be believed from now on, once for each
-    /// condemnation. `patience`: how long it must stand.
+    /// The pill was read at `now`. True if it must be obeyed from now on, once for each
+    /// condemnation. `patience`: how long it must have stayed.
     bool on_seen(std::uint64_t condemnation, Instant now, Duration patience) {
         if (condemnation != condemnation_) since_ = now;
         condemnation_ = condemnation;

@@ -24,11 +24,11 @@ struct Timing {
     Duration path_limit{400ms};     ///< silence that makes a path silent
     Duration condemn_after{3s};     ///< unanimous silence since the last beat heard by anyone
     Duration boot_grace{30s};       ///< how long "not heard yet" is an excuse
-    Duration lease{30s};            ///< how long a loss of all networks stops nobody
-    Duration restart_grace{3s};  ///< how long a supervisor beats in place of a daemon that has died
-    Duration watchdog{10s};      ///< from the last feed that a lease allowed to the reset
-    Duration margin{500ms};      ///< slack in the wait for a node that resets itself
-    Duration pulse_limit{1s};    ///< a pulse that stands still for so long is frozen (RDMA)
+    Duration lease{30s};            ///< how long VMs survive a loss of all networks
+    Duration restart_grace{3s};     ///< how long the keeper covers for a dead daemon
+    Duration watchdog{10s};         ///< from the last feed that a lease allowed to the reset
+    Duration margin{500ms};         ///< slack in the wait for a node that resets itself
+    Duration pulse_limit{1s};       ///< a pulse that stands still for so long is frozen (RDMA)
 
     /// The column `fast`.
     static constexpr Timing fast() { return {10ms, 40ms, 400ms, 10s, 2s, 1s, 5s, 500ms, 50ms}; }
@@ -83,7 +83,7 @@ constexpr bool has_port(PathKind kind) { return kind != PathKind::disk; }
 struct PathConfig {
     std::string name;
     PathKind kind = PathKind::udp;
-    std::string fate;  ///< what it shares with others: switch, card, cable
+    std::string fate;  ///< its failure domain: switch, card, cable
     Switched admin = Switched::on;
 
     friend bool operator==(const PathConfig&, const PathConfig&) = default;
@@ -95,7 +95,7 @@ struct MemberConfig {
     Role role = Role::voter;
     bool votes = true;          ///< at most voters_max members do
     std::vector<PathId> paths;  ///< the paths that this member is on
-    bool joined = true;         ///< no: invited, and it has not shown itself yet: nobody misses it
+    bool joined = true;         ///< false: only invited, so it cannot be lost
     FencePlan fence;            ///< how it is switched off
 
     friend bool operator==(const MemberConfig&, const MemberConfig&) = default;
@@ -104,7 +104,7 @@ struct MemberConfig {
 struct ClusterConfig {
     std::string name;
     Timing timing;
-    std::vector<PathConfig> paths;      ///< PathId is the place in this list
+    std::vector<PathConfig> paths;      ///< PathId is the index into this list
     std::vector<MemberConfig> members;  ///< in the order of the file
     std::uint32_t hash = 0;             ///< digest of the file, so that nodes notice a difference
     std::vector<FenceDevice> devices;   ///< ascending by name

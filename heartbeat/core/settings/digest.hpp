@@ -1,6 +1,6 @@
 // A digest of 64 bits for "the same or not": FNV-1a, its state mixed once more at the end.
 //
-// It finds differences that nobody made on purpose; it authenticates nothing. Each part ends with a
+// It finds differences that are accidental; it authenticates nothing. Each part ends with a
 // mark, so that parts cannot run into one another.
 // Source: draft-eastlake-fnv (FNV-1a, 64 bits); the finish is that of SplitMix64.
 #pragma once

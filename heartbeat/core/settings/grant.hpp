@@ -6,7 +6,7 @@
 
 namespace inquest {
 
-/// A voter's statement: "I have heard this beat of yours". It is no promise, and needs no memory.
+/// A voter's acknowledgement of one beat. It promises nothing, so the voter need not store it.
 struct Grant {
     Session session;  ///< of the beat that was heard; its incarnation is that of the row
     Sequence sequence;

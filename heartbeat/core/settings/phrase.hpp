@@ -13,7 +13,7 @@ namespace inquest {
 std::string phrase(Duration length);
 
 std::string join(const std::vector<std::string>& words, std::string_view between);
-/// `no_member_id`, `n1`, `n1 and n2`, `n1, n2 and n3`.
+/// `nobody`, `n1`, `n1 and n2`, `n1, n2 and n3`.
 std::string listing(const std::vector<std::string>& words);
 
 }  // namespace inquest

@@ -1,9 +1,8 @@
-// What an incarnation has committed about itself: by it the others know how long a condemned one
-// may still run something (docs/internals/safety.md).
+// The self-fencing times that an incarnation has committed. They tell the others how long it may
+// still run VMs after its condemnation (docs/internals/safety.md).
 //
-// Self-fencing times belong to one boot. Whoever shortens does so first and says it afterwards;
-// whoever lengthens says it first. So nothing that a node does is ever longer than what its
-// self-fencing times say.
+// The times belong to one boot. A node shortens them before it commits the change, and lengthens
+// them only afterwards. So its real times are never longer than the committed ones.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -35,8 +34,8 @@ inline constexpr std::size_t watchdog_kinds = word_count<WatchdogKind>();
 /// How this node reaches it.
 enum class WatchdogDoor : std::uint8_t { device, mux };
 
-/// May its reset, which nobody sees, stand for a proof? Where the machine or the device are such
-/// that it may fail, only if a person has allowed it in writing.
+/// Whether its reset, which no member observes, counts as a receipt. If the machine or the device
+/// is of a kind that may fail, the administrator must allow that in the configuration.
 enum class Trusted : std::uint8_t { no, yes };
 
 /// A watchdog that is open and stays so for this boot.
@@ -57,12 +56,11 @@ struct SelfFencing {
     friend constexpr bool operator==(const SelfFencing&, const SelfFencing&) = default;
 };
 
-/// By so many millionths any two clocks of the members may go apart from true time, each.
+/// The most that each member's clock may drift from true time, in parts per million.
 inline constexpr Duration::rep drift_ppm = 1000;
 
-/// From when somebody knows its condemnation to be committed, by their own clock, to when a node
-/// with these self-fencing times runs nothing any more, for certain. Pre: both lengths are at most
-/// an hour.
+/// The time from a known commit of the condemnation, by the observer's clock, until a node with
+/// these self-fencing times has certainly stopped. Pre: both lengths are at most an hour.
 constexpr Duration self_fence_wait(const SelfFencing& self_fencing, Duration margin) {
     constexpr Duration::rep million = 1'000'000;
     const Duration::rep plain = (self_fencing.lease + self_fencing.watchdog.reset_within).count();

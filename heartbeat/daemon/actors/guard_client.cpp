@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The guard reports its fitness every 10 s.
+/// The guard sends its Preflight every 10 s.
 constexpr Duration preflight_lifetime = 30s;
 
 /// Short enough for the shortest lease.

@@ -4,7 +4,7 @@
 //     LedgerDisk ── durable ───┼──> Agreement::step ───┼──> FenceRunner, VmExchange, Admission
 //     timer, requests ─────────┘                       └──> Callbacks
 //
-// The caller must call begin() once, and tend() once a second. No call blocks: the store answers
+// The caller must call begin() once, and tick() once a second. No call blocks: the store answers
 // from its own thread, and the bus drops what it cannot send. on_ledger_update runs before an entry
 // is acknowledged, so the lease reflects the entry before any peer can count on that.
 #pragma once

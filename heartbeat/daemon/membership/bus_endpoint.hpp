@@ -2,7 +2,7 @@
 //
 // The list holds the members, removed members that still need their last entries, and unknown
 // senders of valid heartbeats. The caller must call reconfigure() at each change of members or
-// keys, and tend() regularly. Messages are rare, so unlike heartbeats each one wakes the thread.
+// keys, and tick() regularly. Messages are rare, so unlike heartbeats each one wakes the thread.
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"

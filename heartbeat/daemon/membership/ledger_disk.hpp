@@ -1,7 +1,7 @@
 // Writes the ledger on the store's thread, and tracks the health of every member's state disk.
 //
 // A node whose disk is full, failing or hanging stops voting and broadcasts its disk's state. Each
-// member reports a change as an event. The caller must call tend() once a second, and pass on every
+// member reports a change as an event. The caller must call tick() once a second, and pass on every
 // status message from a peer.
 #pragma once
 

@@ -3,7 +3,7 @@
 //
 // It is the event loop's only way to the ledger. It turns each committed change into the running
 // configuration and into the files for the next start. The caller must call begin() once, and
-// tend() once a second. Inputs that need a ledger are ignored if there is none.
+// tick() once a second. Inputs that need a ledger are ignored if there is none.
 #pragma once
 
 #include "heartbeat/agreement/agreement.hpp"

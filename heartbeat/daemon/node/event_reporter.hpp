@@ -1,7 +1,7 @@
 // Delivers each event to the journal, to `inquest events --follow`, to the alert program, to the
 // event log, and to the memory that peers read over RDMA if this node hangs.
 //
-// No call blocks. The caller must call tend() once in each wake, so that flapping paths calm down.
+// No call blocks. The caller must call tick() once in each wake, so that flapping paths calm down.
 #pragma once
 
 #include "heartbeat/config/host_config.hpp"

@@ -124,7 +124,7 @@ struct Unguarding {
     std::uint64_t index = 0;  ///< of the entry that unguarded it
     std::string name;
     std::string keep_node;     ///< the name of the node that keeps it; the others undefine it
-    std::string definition{};  ///< for the keeper to define; empty: its own is the newest
+    std::string definition{};  ///< for `keep_node` to define; empty: its own is the newest
 
     friend bool operator==(const Unguarding&, const Unguarding&) = default;
 };

@@ -9,7 +9,7 @@
 //   guard -> inquestd   GuardStatus         on every change, and at least each second
 //                       PieceRequest        the guard lacks a definition
 //                       CandidateFound      the answer, each with a piece of the definition
-//                       Fitness             what would block or harm guarded VMs here; periodic
+//                       Preflight           what would block or harm guarded VMs here; periodic
 //                       DefinitionProposal  a VM of this node differs from its agreed definition
 //
 // No message is a command. Each side repeats its whole state, so a message may be lost, late or

@@ -1,7 +1,7 @@
 // The result of the guard's examination of its node: what would keep each guarded VM from running
 // there, or harm it.
 //
-// Each Fitness replaces the previous one. fault_effect.hpp says which faults prevent a start.
+// Each Preflight replaces the previous one. fault_effect.hpp says which faults prevent a start.
 #pragma once
 
 #include "heartbeat/core/cluster/vm_state.hpp"
