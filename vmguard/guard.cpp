@@ -157,7 +157,7 @@ void Guard::carry_out(const Tasks& tasks) {
         log_(fmt::format("vm={} action={}", uuid_text(request.uuid), word(request.action)));
         hypervisor_->carry_out(request);
     }
-    for (const wire::PieceRequest& wanted : tasks.wants) daemon_.send(wanted);
+    for (const wire::PieceRequest& wanted : tasks.piece_requests) daemon_.send(wanted);
     for (const Tasks::Probe& wanted : tasks.probes) probe(wanted);
     for (const auto& [uuid, definition] : tasks.image_checks) check_images(uuid, definition);
     for (const wire::DefinitionProposal& proposal : tasks.proposals) daemon_.send(proposal);

@@ -25,13 +25,13 @@ void one_form(const wire::Bytes& again, std::span<const std::byte> bytes) {
 }
 
 /// A longer interval than any configuration allows overflows the schedule.
-void speak_for(const BeatHandover& will) {
-    if (will.beat_interval > beat_interval_max) return;
+void speak_for(const BeatHandover& beat_state) {
+    if (beat_state.beat_interval > beat_interval_max) return;
     SupervisorBeats supervisor;
-    supervisor.daemon_speaks(will);
+    supervisor.on_daemon_alive(beat_state);
     supervisor.daemon_died(at(1s));
     Actions actions;
-    for (const Instant now : {at(1s), at(1s + will.beat_interval / 2)}) {
+    for (const Instant now : {at(1s), at(1s + beat_state.beat_interval / 2)}) {
         supervisor.step(now, actions);
         for (const Action& action : actions)
             INQUEST_ASSERT(wire::sound(std::get<SendBeat>(action).beat));
@@ -45,12 +45,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const std::span<const std::byte> bytes = std::as_bytes(std::span(data, size));
     const auto order = wire::decode_watchdog_order(bytes);
     const auto news = wire::decode_watchdog_reply(bytes);
-    const auto last_will = wire::decode_beat_handover(bytes);
+    const auto handover_message = wire::decode_beat_handover(bytes);
     const bool last_word = size == 1 && bytes[0] == wire::exit_notice;
-    INQUEST_ASSERT(order.has_value() + news.has_value() + last_will.has_value() + last_word <= 1);
+    INQUEST_ASSERT(
+        order.has_value() + news.has_value() + handover_message.has_value() + last_word <= 1);
     if (order) one_form(wire::encode(*order), bytes);
     if (news) one_form(wire::encode(*news), bytes);
-    if (last_will) one_form(wire::encode(*last_will), bytes);
-    if (last_will && *last_will) speak_for((*last_will)->will);
+    if (handover_message) one_form(wire::encode(*handover_message), bytes);
+    if (handover_message && *handover_message) speak_for((*handover_message)->beat_state);
     return 0;
 }

@@ -44,7 +44,7 @@ std::string in_quotes(const std::string& why) {
 
 Reconciler::Reconciler(const Format& format, const VmRecords& before, Duration shutdown_grace,
                        const Definitions& definitions, const std::vector<VmUuid>& writers)
-    : format_(&format), shutdown_grace_(shutdown_grace), records_(before), wanted_(before) {
+    : format_(&format), shutdown_grace_(shutdown_grace), records_(before), records_due_(before) {
     for (const auto& [uuid, record] : before) {
         LocalVm& vm = entry(uuid).vm;
         vm.record = record;
@@ -262,7 +262,8 @@ void Reconciler::fetch(Entry& entry, const Clocks& now, Tasks& tasks) {
     if (now.now < after(entry.fetched, ask_again)) return;
     const bool goes_on = vm.text.digest == vm.desired->domain;
     const std::size_t offset = goes_on ? vm.text.definition.size() : 0;
-    tasks.wants.push_back({vm.uuid, vm.desired->domain, static_cast<std::uint32_t>(offset)});
+    tasks.piece_requests.push_back(
+        {vm.uuid, vm.desired->domain, static_cast<std::uint32_t>(offset)});
     entry.fetched = now.now;
 }
 
@@ -295,7 +296,7 @@ void Reconciler::carry_out(Entry& entry, const Decision& decision, const Clocks&
     const std::uint64_t recorded_since = vm.record ? vm.record->since : 0;
     if (decision.record && decision.record->since >= recorded_since &&
         !vm.is_ending(decision.record->since)) {
-        wanted_[vm.uuid] = *decision.record;
+        records_due_[vm.uuid] = *decision.record;
         vm.pending_record = decision.record;
     }
     if (decision.fetch) fetch(entry, now, tasks);
@@ -347,9 +348,9 @@ bool Reconciler::submit(Entry& entry, VmAction action, const Clocks& now, Tasks&
 }
 
 void Reconciler::write_records(const Clocks& now, Tasks& tasks) {
-    if (writing_ || wanted_ == records_ || now.now < write_at_) return;
-    writing_ = wanted_;
-    tasks.records = wanted_;
+    if (writing_ || records_due_ == records_ || now.now < write_at_) return;
+    writing_ = records_due_;
+    tasks.records = records_due_;
 }
 
 }  // namespace inquest::vmguard

@@ -160,7 +160,7 @@ class Reconciler {
     std::optional<Instant> handing_over_;  ///< the machine shuts down: the last instant with work
     std::optional<Instant> last_listed_;   ///< when the newest good listing was asked
     VmRecords records_;                    ///< on the disk
-    VmRecords wanted_;                     ///< to be there
+    VmRecords records_due_;                ///< to be there
     std::optional<VmRecords> writing_;
     Instant write_at_;  ///< not before
     std::optional<Error> write_error_;

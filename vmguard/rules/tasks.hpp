@@ -29,7 +29,7 @@ struct Tasks {
     /// For inquestd, before the next GuardStatus. It comes on each change, and every few seconds.
     std::optional<wire::Preflight> preflight;
     std::vector<ActionRequest> requests;              ///< for the hypervisor
-    std::vector<wire::PieceRequest> wants;            ///< for inquestd
+    std::vector<wire::PieceRequest> piece_requests;   ///< for inquestd
     std::vector<wire::DefinitionProposal> proposals;  ///< for inquestd
     std::vector<Probe> probes;                        ///< answered by `probed`
     std::vector<domain::Source> sources;              ///< answered by `identified`

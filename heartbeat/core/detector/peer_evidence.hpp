@@ -119,9 +119,9 @@ class PeerEvidence {
     void excuse(PathId path, Instant now);
 
     /// New states of all paths.
-    void judge(Instant now, const std::vector<LocalSide>& halves, Gate gate);
+    void judge(Instant now, const std::vector<LocalSide>& sides, Gate gate);
     /// The next instant at which judge() could find something else.
-    Instant next_deadline(Instant now, const std::vector<LocalSide>& halves) const;
+    Instant next_deadline(Instant now, const std::vector<LocalSide>& sides) const;
 
     const PathNotes& path(std::size_t path) const { return paths_[path]; }
     std::size_t path_count() const { return paths_.size(); }
@@ -142,7 +142,7 @@ class PeerEvidence {
     /// Newest beat of any kind.
     std::optional<Instant> last_life() const { return std::max(last_heard_, last_relayed_); }
     /// Others have heard it since: it is back, or was.
-    void farewell_is_over() { left_ = false; }
+    void cancel_goodbye() { left_ = false; }
     bool left() const { return left_; }
     /// Its newest beat came from its keeper: its daemon has died, but the node runs.
     bool restarting() const { return restarting_; }
@@ -158,7 +158,7 @@ class PeerEvidence {
     /// Without any beat of its own: now, or at the worst of the last minutes; nothing: never heard.
     std::optional<Duration> longest_silence(Instant now) const;
     /// Why the path has its state, for display.
-    std::string reason(std::size_t path, Instant now, const std::vector<LocalSide>& halves) const;
+    std::string reason(std::size_t path, Instant now, const std::vector<LocalSide>& sides) const;
 
  private:
     BeatRefusal admit(const Beat& beat, Instant now);
@@ -172,10 +172,10 @@ class PeerEvidence {
     void begin_incarnation(const Beat& beat, Instant now);
     void forget(Instant now);
     void note_newest(const Beat& beat);
-    Cell judge_path(const PathNotes& notes, Instant now, const LocalSide& half, Gate gate) const;
+    Cell judge_path(const PathNotes& notes, Instant now, const LocalSide& side, Gate gate) const;
     bool rests_on_put_off_deadline(const Detector& detector, PathState state, Instant now) const;
-    BlindReason why_put_off(const Detector& detector, const LocalSide& half) const;
-    Cell never_heard(const PathNotes& notes, Instant now, const LocalSide& half) const;
+    BlindReason why_put_off(const Detector& detector, const LocalSide& side) const;
+    Cell never_heard(const PathNotes& notes, Instant now, const LocalSide& side) const;
     Instant excused_until(const PathNotes& notes) const;
     bool overdue_together(Instant now) const;
     Instant together_late_after(Instant now) const;

@@ -25,12 +25,12 @@ std::string owed_then(const PulseWaits& waits) {
 
 }  // namespace
 
-void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& halves, Gate gate) {
-    INQUEST_ASSERT(halves.size() == paths_.size());
+void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& sides, Gate gate) {
+    INQUEST_ASSERT(sides.size() == paths_.size());
     const bool overdue = overdue_together(now);
     for (std::size_t i = 0; i < paths_.size(); ++i) {
         PathNotes& notes = paths_[i];
-        Cell cell = judge_path(notes, now, halves[i], gate);
+        Cell cell = judge_path(notes, now, sides[i], gate);
         if (overdue && cell.state == PathState::fresh) cell.state = PathState::late;
         if (cell.state != PathState::fresh && cell.state != PathState::blind && is_stranger(now))
             cell = {PathState::blind, BlindReason::not_heard_yet};
@@ -41,25 +41,25 @@ void PeerEvidence::judge(Instant now, const std::vector<LocalSide>& halves, Gate
     }
 }
 
-Cell PeerEvidence::judge_path(const PathNotes& notes, Instant now, const LocalSide& half,
+Cell PeerEvidence::judge_path(const PathNotes& notes, Instant now, const LocalSide& side,
                               Gate gate) const {
     if (!notes.connects) return off_cell;
     const bool heard_since_break =
-        notes.detector && notes.detector->last_arrival() > half.broken_since;
+        notes.detector && notes.detector->last_arrival() > side.broken_since;
     const PathState state = notes.detector ? notes.detector->judge(now) : PathState::blind;
-    const bool not_heard_again = now < half.blind_until && !heard_since_break;
-    if (not_heard_again || (half.broken && !(state == PathState::fresh && heard_since_break))) {
+    const bool not_heard_again = now < side.blind_until && !heard_since_break;
+    if (not_heard_again || (side.broken && !(state == PathState::fresh && heard_since_break))) {
         return {PathState::blind, BlindReason::link_down};
     }
     // Only what really arrived makes a path fresh; a deadline that was put off is no evidence.
     const bool arrived_lately = notes.detector && now - notes.detector->last_arrival() <=
                                                       2 * notes.detector->limits().interval;
-    if ((gate.closed || now < half.overrun_until) && !arrived_lately) {
+    if ((gate.closed || now < side.overrun_until) && !arrived_lately) {
         return {PathState::blind, gate.closed ? BlindReason::stall : BlindReason::overrun};
     }
-    if (!notes.detector) return never_heard(notes, now, half);
+    if (!notes.detector) return never_heard(notes, now, side);
     if (rests_on_put_off_deadline(*notes.detector, state, now)) {
-        return {PathState::blind, why_put_off(*notes.detector, half)};
+        return {PathState::blind, why_put_off(*notes.detector, side)};
     }
     // Who heard nobody at all has counted its own deafness: the others get their turn to beat
     // first. One that was heard since is late like any other.
@@ -86,8 +86,8 @@ bool PeerEvidence::rests_on_put_off_deadline(const Detector& detector, PathState
     return state == PathState::late && silence >= detector.limits().limit;
 }
 
-BlindReason PeerEvidence::why_put_off(const Detector& detector, const LocalSide& half) const {
-    const bool dropped = half.overrun_until > detector.last_arrival();
+BlindReason PeerEvidence::why_put_off(const Detector& detector, const LocalSide& side) const {
+    const bool dropped = side.overrun_until > detector.last_arrival();
     return dropped ? BlindReason::overrun : BlindReason::stall;
 }
 
@@ -99,10 +99,10 @@ Instant PeerEvidence::excused_until(const PathNotes& notes) const {
     return after(std::max(expected_since_, notes.expected_since), timing_.boot_grace);
 }
 
-Cell PeerEvidence::never_heard(const PathNotes& notes, Instant now, const LocalSide& half) const {
+Cell PeerEvidence::never_heard(const PathNotes& notes, Instant now, const LocalSide& side) const {
     const bool excused = now < excused_until(notes);
     const bool hand_is_good =
-        half.known_good || (half.heard_anyone && now - half.last_heard_anyone < patience_);
+        side.known_good || (side.heard_anyone && now - side.last_heard_anyone < patience_);
     if (excused || !hand_is_good) return {PathState::blind, BlindReason::not_heard_yet};
     return {PathState::silent, BlindReason::none};
 }
@@ -133,7 +133,7 @@ Instant PeerEvidence::together_late_after(Instant now) const {
 
 bool PeerEvidence::overdue_together(Instant now) const { return now > together_late_after(now); }
 
-Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& halves) const {
+Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& sides) const {
     Instant next = never;
     const auto consider = [&](Instant instant) {
         if (instant > now) next = std::min(next, instant);
@@ -141,8 +141,8 @@ Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& h
     for (std::size_t i = 0; i < paths_.size(); ++i) {
         const PathNotes& notes = paths_[i];
         if (!notes.connects) continue;
-        consider(halves[i].overrun_until);
-        consider(halves[i].blind_until);
+        consider(sides[i].overrun_until);
+        consider(sides[i].blind_until);
         if (!notes.detector) {
             consider(excused_until(notes));
             continue;
@@ -163,7 +163,7 @@ Instant PeerEvidence::next_deadline(Instant now, const std::vector<LocalSide>& h
 }
 
 std::string PeerEvidence::reason(std::size_t path, Instant now,
-                                 const std::vector<LocalSide>& halves) const {
+                                 const std::vector<LocalSide>& sides) const {
     const PathNotes& notes = paths_[path];
     const auto silence = [&] { return phrase(now - notes.detector->last_arrival()); };
     switch (notes.cell.state) {
@@ -196,8 +196,8 @@ std::string PeerEvidence::reason(std::size_t path, Instant now,
         case BlindReason::not_heard_yet: return "not heard yet";
         case BlindReason::off: return "off";
         case BlindReason::link_down:
-            return halves[path].broken ? halves[path].reason
-                                       : "the link is back, not heard on it yet";
+            return sides[path].broken ? sides[path].reason
+                                      : "the link is back, not heard on it yet";
         case BlindReason::stall: return "this node woke late";
         case BlindReason::overrun: return "this node dropped datagrams of this path";
     }

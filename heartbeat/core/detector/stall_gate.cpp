@@ -2,8 +2,8 @@
 
 namespace inquest {
 
-Duration StallGate::woke(Instant now, Instant promised) {
-    const Duration late = now - promised;
+Duration StallGate::woke(Instant now, Instant deadline) {
+    const Duration late = now - deadline;
     if (late <= limits_.stall) {
         if (in_a_row_ > 0 && now >= row_ends()) in_a_row_ = 0;
         return Duration::zero();

@@ -22,7 +22,7 @@ class StallGate {
     void follow(Limits limits) { limits_ = limits; }
 
     /// The node woke at `now` for the deadline `promised`. Returns the stall's length, or zero.
-    Duration woke(Instant now, Instant promised);
+    Duration woke(Instant now, Instant deadline);
 
     bool closed(Instant now) const { return now < opens_at_; }
     Instant opens_at() const { return opens_at_; }

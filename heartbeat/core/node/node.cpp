@@ -20,7 +20,7 @@ Node::Node(const ClusterConfig& cluster, const Identity& identity, Instant now)
       relays_(roster_, timing_.beat_interval),
       lease_(identity.self, identity.session, timing_.lease),
       woke_(now),
-      halves_(roster_.path_count()),
+      sides_(roster_.path_count()),
       self_since_(now),
       apart_until_(now),
       relisten_until_(now),
@@ -79,7 +79,7 @@ Instant Node::find_deadline(Instant now) const {
     for (std::size_t index = 0; index < peers_.size(); ++index) {
         if (index == roster_.self()) continue;
         const Peer& peer = peers_[index];
-        next = std::min(next, peer.evidence.next_deadline(now, halves_));
+        next = std::min(next, peer.evidence.next_deadline(now, sides_));
         if (peer.verdict == Verdict::lost && !peer.recorded) {
             const Instant due = silent_since(peer) + limits_.condemn;
             if (due > now) next = std::min(next, due);

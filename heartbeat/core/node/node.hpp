@@ -262,7 +262,7 @@ class Node {
     bool vms_outlive_lease_ = false;
     Duration raw_{};  ///< the raw hardware clock at the last wake
     Instant woke_;    ///< when that was
-    std::vector<LocalSide> halves_;
+    std::vector<LocalSide> sides_;
     std::vector<Peer> peers_;  ///< by roster index; this node's own entry is unused
     Verdict self_verdict_ = Verdict::unknown;
     Instant self_since_;

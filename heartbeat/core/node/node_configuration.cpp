@@ -17,7 +17,7 @@ void Node::on(const Reconfigured& reconfigured, Instant now, Actions&) {
     roster_ = std::move(roster);
     timing_ = cluster.timing;
     config_hash_ = cluster.hash;
-    halves_.resize(roster_.path_count());
+    sides_.resize(roster_.path_count());
     matrix_.follow(roster_, before);
     relays_.follow(before);
     gate_.follow({timing_.stall_limit(), timing_.beat_interval, timing_.path_limit});

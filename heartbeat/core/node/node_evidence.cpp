@@ -80,9 +80,9 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
         (is_direct && heard.retired_key) || (!voters.empty() && voters != ledger_.voters);
     if (!is_direct) return;
     note_end_of_isolation(arrived);
-    LocalSide& half = halves_[heard.path.value];
-    half.heard_anyone = true;
-    half.last_heard_anyone = std::max(half.last_heard_anyone, arrived);
+    LocalSide& side = sides_[heard.path.value];
+    side.heard_anyone = true;
+    side.last_heard_anyone = std::max(side.last_heard_anyone, arrived);
     note_echo(index, heard);
 }
 
@@ -90,8 +90,8 @@ void Node::accept(std::size_t index, const BeatHeard& heard, Instant now) {
 /// would accuse the peer whose beat comes last.
 void Node::note_end_of_isolation(Instant arrived) {
     std::optional<Instant> newest;
-    for (const LocalSide& half : halves_) {
-        if (half.heard_anyone) newest = std::max(newest, std::optional(half.last_heard_anyone));
+    for (const LocalSide& side : sides_) {
+        if (side.heard_anyone) newest = std::max(newest, std::optional(side.last_heard_anyone));
     }
     if (newest && arrived - *newest >= limits_.limit)
         relisten_until_ = std::max(relisten_until_, arrived + limits_.limit);
@@ -169,30 +169,30 @@ bool Node::has_duplicate(std::size_t index) const {
 }
 
 void Node::on(const LocalSideBroken& broken, Instant now, Actions&) {
-    if (broken.path.value >= halves_.size()) return;
-    LocalSide& half = halves_[broken.path.value];
-    half.known_good = false;
-    half.reason = broken.reason;
-    if (half.broken) return;
-    half.broken = true;
-    half.broken_since = now;
+    if (broken.path.value >= sides_.size()) return;
+    LocalSide& side = sides_[broken.path.value];
+    side.known_good = false;
+    side.reason = broken.reason;
+    if (side.broken) return;
+    side.broken = true;
+    side.broken_since = now;
     next_wake_ = std::min(next_wake_, now);
 }
 
 void Node::on(const LocalSideGood& good, Instant now, Actions&) {
-    if (good.path.value >= halves_.size()) return;
-    LocalSide& half = halves_[good.path.value];
-    half.known_good = true;
+    if (good.path.value >= sides_.size()) return;
+    LocalSide& side = sides_[good.path.value];
+    side.known_good = true;
     // The time while the link was down is no silence, so the count restarts.
-    if (half.broken) half.blind_until = now + limits_.limit;
-    half.broken = false;
-    half.reason.clear();
+    if (side.broken) side.blind_until = now + limits_.limit;
+    side.broken = false;
+    side.reason.clear();
     next_wake_ = std::min(next_wake_, now);
 }
 
 void Node::on(const Overrun& overrun, Instant now, Actions&) {
-    if (overrun.path.value >= halves_.size()) return;
-    halves_[overrun.path.value].overrun_until = now + timing_.beat_interval;
+    if (overrun.path.value >= sides_.size()) return;
+    sides_[overrun.path.value].overrun_until = now + timing_.beat_interval;
     for (Peer& peer : peers_) peer.evidence.excuse(overrun.path, now);
 }
 
@@ -245,7 +245,7 @@ void Node::judge_paths(Instant now, Actions& out) {
         if (index == roster_.self()) continue;
         PeerEvidence& evidence = peers_[index].evidence;
         const FixedVector<Cell, paths_max> before = evidence.cells();
-        evidence.judge(now, halves_, gate);
+        evidence.judge(now, sides_, gate);
         for (std::size_t path = 0; path < before.size(); ++path) {
             const Cell& cell = evidence.path(path).cell;
             if (cell.state == before[path].state) continue;
@@ -253,7 +253,7 @@ void Node::judge_paths(Instant now, Actions& out) {
             change.path = roster_.path_name(path);
             change.from = word(before[path].state);
             change.to = word(cell.state);
-            change.reason = evidence.reason(path, now, halves_);
+            change.reason = evidence.reason(path, now, sides_);
             out.push_back(std::move(change));
         }
     }

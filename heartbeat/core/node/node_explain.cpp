@@ -97,10 +97,10 @@ std::vector<std::string> Node::faults(Instant now) const {
 /// What the matrix says of one path, with what this node knows of its own half.
 std::string Node::fault_on(std::size_t path, Instant now) const {
     std::string text = sentence(fault_side(path, matrix_, roster_, now), path, roster_);
-    if (!halves_[path].broken) return text;
+    if (!sides_[path].broken) return text;
     if (text.empty()) text = roster_.path_name(path) + " is down on this node";
-    if (text.ends_with(')')) return text.insert(text.size() - 1, ", " + halves_[path].reason);
-    return fmt::format("{} ({})", text, halves_[path].reason);
+    if (text.ends_with(')')) return text.insert(text.size() - 1, ", " + sides_[path].reason);
+    return fmt::format("{} ({})", text, sides_[path].reason);
 }
 
 /// The newest beat that anybody told of, or that came here by relay.
@@ -293,7 +293,7 @@ Explanation Node::explain_testifier(std::size_t observer, std::size_t index, Ins
     if (observation.heard_at) testifier.age = now - *observation.heard_at;
     for (std::size_t path = 0; path < observation.cells.size(); ++path) {
         if (observation.cells[path] == off_cell) continue;
-        const std::string detail = here ? peers_[index].evidence.reason(path, now, halves_) : "";
+        const std::string detail = here ? peers_[index].evidence.reason(path, now, sides_) : "";
         testifier.because.push_back(
             explain_cell(observation.cells[path], roster_.path_name(path), detail));
     }
@@ -323,15 +323,15 @@ Explanation Node::explain_self(Instant now) const {
         root.because.push_back(explain_condemnation(roster_.self(), now));
     root.because.push_back(explain_lease(now));
     if (watchdog_) root.because.push_back(explain_watchdog(now));
-    for (std::size_t path = 0; path < halves_.size(); ++path) {
+    for (std::size_t path = 0; path < sides_.size(); ++path) {
         if (!on_path(path)) continue;
-        const LocalSide& half = halves_[path];
+        const LocalSide& local_side = sides_[path];
         Explanation leaf;
         leaf.claim =
-            half.broken ? fmt::format("{}: {}", roster_.path_name(path), half.reason)
-            : half.heard_anyone
+            local_side.broken ? fmt::format("{}: {}", roster_.path_name(path), local_side.reason)
+            : local_side.heard_anyone
                 ? fmt::format("{}: last heartbeat received {} ago", roster_.path_name(path),
-                              phrase(now - half.last_heard_anyone))
+                              phrase(now - local_side.last_heard_anyone))
                 : fmt::format("{}: no heartbeat received yet", roster_.path_name(path));
         root.because.push_back(std::move(leaf));
     }

@@ -15,12 +15,12 @@ std::optional<Duration> age_at(std::optional<Instant> instant, Instant now) {
 }
 
 PathReport report_path(const PeerEvidence& evidence, std::size_t path,
-                       const std::vector<LocalSide>& halves, Instant now) {
+                       const std::vector<LocalSide>& sides, Instant now) {
     const PeerEvidence::PathNotes& notes = evidence.path(path);
     PathReport report;
     report.path = path;
     report.cell = notes.cell;
-    report.reason = evidence.reason(path, now, halves);
+    report.reason = evidence.reason(path, now, sides);
     report.since = notes.since;
     report.rtt = notes.quality.rtt();
     report.losses = notes.quality.loss();
@@ -94,7 +94,7 @@ NodeReport Node::report(Instant now) const {
             peer.evidence.ever_heard() && peer.evidence.config_hash() != config_hash_;
         for (std::size_t path = 0; path < roster_.path_count(); ++path) {
             if (!peer.evidence.path(path).connects) continue;
-            entry.paths.push_back(report_path(peer.evidence, path, halves_, now));
+            entry.paths.push_back(report_path(peer.evidence, path, sides_, now));
         }
     }
     return report;

@@ -90,21 +90,21 @@ PeerRow Node::row(std::size_t index, std::size_t path, Instant now) const {
 
 std::optional<BeatHandover> Node::beat_handover() const {
     if (leaving_ || !ledger_.may_send_beats) return std::nullopt;
-    BeatHandover will{.self = identity_.self,
-                      .incarnation = identity_.incarnation,
-                      .session = identity_.session,
-                      .boot_tag = identity_.boot_tag,
-                      .config_hash = config_hash_,
-                      .beat_interval = timing_.beat_interval,
-                      .restart_grace = timing_.restart_grace,
-                      .paths = static_cast<std::uint8_t>(roster_.path_count())};
-    for (std::uint8_t path = 0; path < will.paths; ++path) {
-        if (on_path(path)) will.speaks_on.push_back(PathId(path));
+    BeatHandover beat_state{.self = identity_.self,
+                            .incarnation = identity_.incarnation,
+                            .session = identity_.session,
+                            .boot_tag = identity_.boot_tag,
+                            .config_hash = config_hash_,
+                            .beat_interval = timing_.beat_interval,
+                            .restart_grace = timing_.restart_grace,
+                            .paths = static_cast<std::uint8_t>(roster_.path_count())};
+    for (std::uint8_t path = 0; path < beat_state.paths; ++path) {
+        if (on_path(path)) beat_state.sends_on.push_back(PathId(path));
     }
     for (std::size_t index = 0; index < roster_.size(); ++index) {
-        if (index != roster_.self()) will.peers.push_back(roster_.id(index));
+        if (index != roster_.self()) beat_state.peers.push_back(roster_.id(index));
     }
-    return will;
+    return beat_state;
 }
 
 void Node::on(const Leave&, Instant now, Actions& out) {

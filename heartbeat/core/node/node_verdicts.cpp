@@ -41,7 +41,7 @@ void Node::judge_verdicts(Instant now, Actions& out) {
         if (!roster_.joined(index)) peer.met = now;
         peer.assessment = find(index, now);
         // Cancel the goodbye for good, because the newer beat that cancelled it will expire.
-        if (peer.assessment.verdict != Verdict::left) peer.evidence.farewell_is_over();
+        if (peer.assessment.verdict != Verdict::left) peer.evidence.cancel_goodbye();
         for (const auto heard : {peer.assessment.last_heard, peer.evidence.last_relayed()}) {
             if (heard) peer.silent_from = std::max(peer.silent_from, *heard);
         }
@@ -135,8 +135,8 @@ bool Node::hears_anyone(Instant now) const {
 }
 
 void Node::judge_self(Instant now, Actions& out) {
-    const bool all_broken = std::all_of(halves_.begin(), halves_.end(),
-                                        [](const LocalSide& half) { return half.broken; });
+    const bool all_broken = std::all_of(sides_.begin(), sides_.end(),
+                                        [](const LocalSide& side) { return side.broken; });
     Verdict verdict = Verdict::alive;
     if (!is_alone() && !hears_anyone(now)) {
         const bool can_tell = ever_heard_anyone_ || all_broken || boot_grace_over(started_, now);

@@ -4,26 +4,26 @@
 
 namespace inquest {
 
-void SupervisorBeats::daemon_speaks(const std::optional<BeatHandover>& will) {
-    will_ = will;
+void SupervisorBeats::on_daemon_alive(const std::optional<BeatHandover>& beat_state) {
+    beat_state_ = beat_state;
     fall_silent();
 }
 
 void SupervisorBeats::daemon_died(Instant now) {
     // One that died before it spoke is under the grace of the one before.
-    if (ends_ || !will_) return;
+    if (ends_ || !beat_state_) return;
     if (excused_ && now - *excused_ < supervisor_rest) return;
     excused_ = now;
-    ends_ = after(now, will_->restart_grace);
-    schedule_.emplace(will_->beat_interval, will_->paths, now, will_->boot_tag);
+    ends_ = after(now, beat_state_->restart_grace);
+    schedule_.emplace(beat_state_->beat_interval, beat_state_->paths, now, beat_state_->boot_tag);
     spoke_ = false;
 }
 
 void SupervisorBeats::step(Instant now, Actions& out) {
     if (!ends_) return;
-    if (now >= *ends_) return daemon_speaks(std::nullopt);
+    if (now >= *ends_) return on_daemon_alive(std::nullopt);
     // Nobody shall wait longer for the first one than for any beat.
-    for (std::uint8_t i = 0; !spoke_ && i < will_->paths; ++i) send(schedule_->hurry(), out);
+    for (std::uint8_t i = 0; !spoke_ && i < beat_state_->paths; ++i) send(schedule_->hurry(), out);
     spoke_ = true;
     while (now >= schedule_->due()) send(schedule_->take(now), out);
 }
@@ -39,23 +39,23 @@ void SupervisorBeats::fall_silent() {
 }
 
 void SupervisorBeats::send(Schedule::Slot slot, Actions& out) const {
-    const auto& spoken = will_->speaks_on;
+    const auto& spoken = beat_state_->sends_on;
     if (std::find(spoken.begin(), spoken.end(), slot.path) == spoken.end()) return;
     Beat& beat = std::get<SendBeat>(out.emplace_back(SendBeat{})).beat;
-    beat.sender = will_->self;
+    beat.sender = beat_state_->self;
     beat.path = slot.path;
-    beat.incarnation = will_->incarnation;
-    beat.session = will_->session;
+    beat.incarnation = beat_state_->incarnation;
+    beat.session = beat_state_->session;
     beat.sequence = Sequence(supervisor_sequence_min + slot.sequence.value);
-    beat.boot_tag = will_->boot_tag;
-    beat.config_hash = will_->config_hash;
+    beat.boot_tag = beat_state_->boot_tag;
+    beat.config_hash = beat_state_->config_hash;
     beat.restarting = true;
-    beat.paths = will_->paths;
+    beat.paths = beat_state_->paths;
     // It hears nobody, and says so.
-    for (const MemberId peer : will_->peers) {
+    for (const MemberId peer : beat_state_->peers) {
         PeerRow row;
         row.peer = peer;
-        row.cells.resize(will_->paths);
+        row.cells.resize(beat_state_->paths);
         beat.row.push_back(row);
     }
 }

@@ -34,7 +34,7 @@ struct BeatHandover {
     Duration beat_interval{};                      ///< > 0
     Duration restart_grace{};                      ///< how long the keeper may send beats
     std::uint8_t paths = 0;                        ///< 1..paths_max, of the cluster
-    FixedVector<PathId, paths_max> speaks_on;      ///< the paths that the daemon used
+    FixedVector<PathId, paths_max> sends_on;       ///< the paths that the daemon used
     FixedVector<MemberId, members_max - 1> peers;  ///< the members that have a row in a beat
 
     friend constexpr bool operator==(const BeatHandover&, const BeatHandover&) = default;
@@ -44,7 +44,7 @@ class SupervisorBeats {
  public:
     /// The daemon sends its own beats, and this is its handover from now on. nullopt: there is
     /// none, as after a clean shutdown.
-    void daemon_speaks(const std::optional<BeatHandover>& will);
+    void on_daemon_alive(const std::optional<BeatHandover>& beat_state);
     /// The daemon has died. This decides whether the keeper covers for it.
     void daemon_died(Instant now);
     /// Appends a SendBeat for each beat that is due. Pre: now never goes back.
@@ -59,7 +59,7 @@ class SupervisorBeats {
     void fall_silent();
     void send(Schedule::Slot slot, Actions& out) const;
 
-    std::optional<BeatHandover> will_;
+    std::optional<BeatHandover> beat_state_;
     std::optional<Schedule> schedule_;  ///< while it sends beats
     bool spoke_ = false;                ///< it has sent one since it began
     std::optional<Instant> ends_;       ///< when it stops, even without a new daemon

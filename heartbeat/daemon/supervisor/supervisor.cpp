@@ -71,7 +71,7 @@ class Supervisor {
     int be_the_daemon(pid_t supervisor, Descriptor line);
     void wait_for_something() const;
     void hear_daemon();
-    void take(wire::BeatHandoverMessage& last_will);
+    void take(wire::BeatHandoverMessage& handover_message);
     wire::WatchdogReply open_watchdog(const wire::OpenWatchdog& order);
     void replace_holder(const wire::HoldWatchdog& order, std::vector<Descriptor>& handed);
     tl::expected<void, std::string> start_holder(watchdog::WatchdogDevice& device,
@@ -182,9 +182,9 @@ void Supervisor::hear_daemon() {
         auto read = wire::decode_beat_handover(message);
         if (!read) {
             log("inquestd left an invalid last will: sending no heartbeats on its behalf");
-            supervisor_.daemon_speaks(std::nullopt);
+            supervisor_.on_daemon_alive(std::nullopt);
         } else if (!*read) {
-            supervisor_.daemon_speaks(std::nullopt);
+            supervisor_.on_daemon_alive(std::nullopt);
         } else {
             take(**read);
         }
@@ -192,13 +192,13 @@ void Supervisor::hear_daemon() {
     }
 }
 
-void Supervisor::take(wire::BeatHandoverMessage& last_will) {
+void Supervisor::take(wire::BeatHandoverMessage& handover_message) {
     has_spoken_ = true;
-    keyring_.emplace(last_will.cluster);
-    static_cast<void>(keyring_->add(last_will.key_id, last_will.key));
-    wire::wipe(last_will);
+    keyring_.emplace(handover_message.cluster);
+    static_cast<void>(keyring_->add(handover_message.key_id, handover_message.key));
+    wire::wipe(handover_message);
     ways_.clear();
-    for (const wire::BeatHandoverMessage::Way& left : last_will.ways) {
+    for (const wire::BeatHandoverMessage::Way& left : handover_message.ways) {
         Way& way = ways_.emplace_back(
             Way{left.path, paths::SocketPath({left.interface, left.address, 0}), {}});
         for (const std::string& peer : left.peers) {
@@ -206,7 +206,7 @@ void Supervisor::take(wire::BeatHandoverMessage& last_will) {
                 way.peers.push_back(*endpoint);
         }
     }
-    supervisor_.daemon_speaks(last_will.will);
+    supervisor_.on_daemon_alive(handover_message.beat_state);
 }
 
 // ---- The watchdog -------------------------------------------------------------------------------

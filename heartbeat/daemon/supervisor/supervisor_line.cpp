@@ -35,13 +35,13 @@ bool send_with_descriptors(int line, std::span<std::byte> bytes, std::span<const
 std::optional<wire::BeatHandoverMessage> last_will_of(const Node& node,
                                                       const config::HostConfig& config,
                                                       const wire::Keyring& keyring) {
-    auto will = node.beat_handover();
-    if (!will) return std::nullopt;
-    wire::BeatHandoverMessage last_will{
-        .will = *will, .cluster = keyring.cluster(), .key_id = keyring.signing()};
+    auto beat_state = node.beat_handover();
+    if (!beat_state) return std::nullopt;
+    wire::BeatHandoverMessage handover_message{
+        .beat_state = *beat_state, .cluster = keyring.cluster(), .key_id = keyring.signing()};
     const auto key = keyring.key(0);
-    std::copy(key.begin(), key.end(), last_will.key.begin());
-    for (const PathId path : will->speaks_on) {
+    std::copy(key.begin(), key.end(), handover_message.key.begin());
+    for (const PathId path : beat_state->sends_on) {
         const config::Endpoint* own = config.endpoint(config.self, path);
         // A supervisor speaks by IP alone: it must never wait for a disk.
         if (own == nullptr || !config::is_ip(own->address)) continue;
@@ -54,15 +54,15 @@ std::optional<wire::BeatHandoverMessage> last_will_of(const Node& node,
             if (other.path == path && other.member != config.self)
                 way.peers.push_back(other.address.text);
         }
-        last_will.ways.push_back(std::move(way));
+        handover_message.ways.push_back(std::move(way));
     }
-    return last_will;
+    return handover_message;
 }
 
-bool SupervisorLine::leave(std::optional<wire::BeatHandoverMessage>&& last_will) {
+bool SupervisorLine::leave(std::optional<wire::BeatHandoverMessage>&& handover_message) {
     wire::Bytes bytes;
-    if (line_.is_open()) bytes = wire::encode(last_will);
-    if (last_will) wire::wipe(*last_will);
+    if (line_.is_open()) bytes = wire::encode(handover_message);
+    if (handover_message) wire::wipe(*handover_message);
     if (!line_.is_open()) return true;
     const ssize_t sent =
         ::send(line_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL);

@@ -30,7 +30,7 @@ class SupervisorLine {
     bool is_there() const { return line_.is_open(); }
     /// From now on this holds, and nothing that was left before. False where the supervisor did not
     /// take it: it keeps the previous one.
-    bool leave(std::optional<wire::BeatHandoverMessage>&& last_will);
+    bool leave(std::optional<wire::BeatHandoverMessage>&& handover_message);
 
     /// False where it was not taken.
     bool ask(const wire::WatchdogOrder& order, std::span<const int> descriptors = {});

@@ -14,17 +14,17 @@ constexpr std::size_t name_max = 63;     ///< of an interface; Linux takes 15
 constexpr std::size_t address_max = 63;  ///< an IPv6 address has 39 letters
 
 template <typename Pack>
-void fields(Pack& pack, typename Pack::template Of<BeatHandover>& will) {
-    pack.number(will.self);
-    pack.number(will.incarnation);
-    pack.number(will.session);
-    pack.number(will.boot_tag);
-    pack.number(will.config_hash);
-    pack.length(will.beat_interval);
-    pack.length(will.restart_grace);
-    pack.number(will.paths);
-    pack.bounded(will.speaks_on, [&](auto& path) { pack.number(path); });
-    pack.bounded(will.peers, [&](auto& peer) { pack.number(peer); });
+void fields(Pack& pack, typename Pack::template Of<BeatHandover>& beat_state) {
+    pack.number(beat_state.self);
+    pack.number(beat_state.incarnation);
+    pack.number(beat_state.session);
+    pack.number(beat_state.boot_tag);
+    pack.number(beat_state.config_hash);
+    pack.length(beat_state.beat_interval);
+    pack.length(beat_state.restart_grace);
+    pack.number(beat_state.paths);
+    pack.bounded(beat_state.sends_on, [&](auto& path) { pack.number(path); });
+    pack.bounded(beat_state.peers, [&](auto& peer) { pack.number(peer); });
 }
 
 template <typename Pack>
@@ -38,7 +38,7 @@ void fields(Pack& pack, typename Pack::template Of<BeatHandoverMessage::Way>& wa
 
 template <typename Pack>
 void fields(Pack& pack, typename Pack::template Of<BeatHandoverMessage>& handover) {
-    fields(pack, handover.will);
+    fields(pack, handover.beat_state);
     pack.number(handover.cluster);
     pack.number(handover.key_id);
     pack.fixed(handover.key);
@@ -46,23 +46,25 @@ void fields(Pack& pack, typename Pack::template Of<BeatHandoverMessage>& handove
 }
 
 /// The supervisor builds beats from it, and they must be encodable.
-bool sound(const BeatHandover& will) {
-    const bool has_paths = will.paths >= 1 && will.paths <= paths_max &&
-                           std::all_of(will.speaks_on.begin(), will.speaks_on.end(),
-                                       [&](PathId path) { return path.value < will.paths; });
-    const bool has_peers = std::all_of(will.peers.begin(), will.peers.end(), [&](MemberId peer) {
-        return peer != no_member_id && peer != will.self &&
-               std::count(will.peers.begin(), will.peers.end(), peer) == 1;
-    });
-    return will.self != no_member_id && will.incarnation.value != 0 && will.session.value != 0 &&
-           will.beat_interval >= beat_interval_min && will.beat_interval <= beat_interval_max &&
-           will.restart_grace > Duration::zero() && has_paths && has_peers;
+bool sound(const BeatHandover& beat_state) {
+    const bool has_paths = beat_state.paths >= 1 && beat_state.paths <= paths_max &&
+                           std::all_of(beat_state.sends_on.begin(), beat_state.sends_on.end(),
+                                       [&](PathId path) { return path.value < beat_state.paths; });
+    const bool has_peers =
+        std::all_of(beat_state.peers.begin(), beat_state.peers.end(), [&](MemberId peer) {
+            return peer != no_member_id && peer != beat_state.self &&
+                   std::count(beat_state.peers.begin(), beat_state.peers.end(), peer) == 1;
+        });
+    return beat_state.self != no_member_id && beat_state.incarnation.value != 0 &&
+           beat_state.session.value != 0 && beat_state.beat_interval >= beat_interval_min &&
+           beat_state.beat_interval <= beat_interval_max &&
+           beat_state.restart_grace > Duration::zero() && has_paths && has_peers;
 }
 
 bool sound(const BeatHandoverMessage& handover) {
-    return handover.key_id.value != 0 && sound(handover.will) &&
+    return handover.key_id.value != 0 && sound(handover.beat_state) &&
            std::all_of(handover.ways.begin(), handover.ways.end(), [&](const auto& way) {
-               return way.path.value < handover.will.paths && way.port != 0;
+               return way.path.value < handover.beat_state.paths && way.port != 0;
            });
 }
 

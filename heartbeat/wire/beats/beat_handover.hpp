@@ -30,7 +30,7 @@ struct BeatHandoverMessage {
 
         friend bool operator==(const Way&, const Way&) = default;
     };
-    BeatHandover will;
+    BeatHandover beat_state;
     ClusterTag cluster;
     KeyId key_id;
     std::array<std::byte, key_bytes> key{};

@@ -16,18 +16,19 @@ using namespace inquest;
 using namespace inquest::wire;
 using namespace std::chrono_literals;
 
-BeatHandoverMessage last_will() {
-    BeatHandover will{.self = MemberId(3),
-                      .incarnation = Incarnation(5),
-                      .session = Session(2),
-                      .boot_tag = 77,
-                      .config_hash = 7,
-                      .beat_interval = 100ms,
-                      .restart_grace = 3s,
-                      .paths = 2};
-    for (const PathId path : {PathId(0), PathId(1)}) will.speaks_on.push_back(path);
-    for (const MemberId peer : {MemberId(1), MemberId(2)}) will.peers.push_back(peer);
-    BeatHandoverMessage left{.will = will, .cluster = cluster_tag("fuzz"), .key_id = KeyId(4)};
+BeatHandoverMessage handover_message() {
+    BeatHandover beat_state{.self = MemberId(3),
+                            .incarnation = Incarnation(5),
+                            .session = Session(2),
+                            .boot_tag = 77,
+                            .config_hash = 7,
+                            .beat_interval = 100ms,
+                            .restart_grace = 3s,
+                            .paths = 2};
+    for (const PathId path : {PathId(0), PathId(1)}) beat_state.sends_on.push_back(path);
+    for (const MemberId peer : {MemberId(1), MemberId(2)}) beat_state.peers.push_back(peer);
+    BeatHandoverMessage left{
+        .beat_state = beat_state, .cluster = cluster_tag("fuzz"), .key_id = KeyId(4)};
     left.ways = {{PathId(0), "eth0", "192.0.2.3", 7740, {"192.0.2.1", "192.0.2.2"}},
                  {PathId(1), "eth1", "2001:db8::3", 7741, {"2001:db8::1"}}};
     return left;
@@ -65,7 +66,7 @@ bool write_all(const std::filesystem::path& folder) {
            write(folder / "close", encode(WatchdogOrder(CloseWatchdog{}))) &&
            write(folder / "is_open", encode(WatchdogReply(is_open))) &&
            write(folder / "refused", encode(WatchdogReply(WatchdogRefused{"it is in use"}))) &&
-           write(folder / "testament", encode(last_will())) &&
+           write(folder / "testament", encode(handover_message())) &&
            write(folder / "no_testament", encode(std::optional<BeatHandoverMessage>())) &&
            write(folder / "last_word", {exit_notice});
 }

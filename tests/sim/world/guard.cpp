@@ -138,7 +138,7 @@ void Guard::act(Moment now) {
     check_writes(tasks, here);
     if (now < connects_at_) return;
     if (tasks.preflight) reports_.emplace_back(std::move(*tasks.preflight));
-    reports_.insert(reports_.end(), tasks.wants.begin(), tasks.wants.end());
+    reports_.insert(reports_.end(), tasks.piece_requests.begin(), tasks.piece_requests.end());
     reports_.insert(reports_.end(), tasks.proposals.begin(), tasks.proposals.end());
 }
 

@@ -100,7 +100,7 @@ void Host::start_daemon(Moment now) {
     } else {
         enforces_lease_ = true;
     }
-    supervisor_.daemon_speaks(node_->beat_handover());
+    supervisor_.on_daemon_alive(node_->beat_handover());
     life_ = stored_;
     open_guard_line(now);
     told_ = {};
@@ -150,7 +150,7 @@ void Host::be_removed() {
     papers_.removed = true;
     close_watchdog_if_idle();
     if (guard_) guard_->daemon_ends();
-    supervisor_.daemon_speaks(std::nullopt);
+    supervisor_.on_daemon_alive(std::nullopt);
     empty_sockets();
     ++alarm_;
 }
@@ -194,7 +194,7 @@ bool Host::follow(Moment now, Actions& out) {
     std::sort(audience_.begin(), audience_.end());
     audience_.erase(std::unique(audience_.begin(), audience_.end()), audience_.end());
     node_->step(local, Reconfigured{papers_.cluster}, out);
-    supervisor_.daemon_speaks(node_->beat_handover());
+    supervisor_.on_daemon_alive(node_->beat_handover());
     return true;
 }
 
@@ -298,7 +298,7 @@ void Host::read_links(Moment now, Actions& out) {
 void Host::leave(Moment now, Actions& out) {
     leaves_at_ = std::min(leaves_at_, now + 2 * papers_.cluster.timing.beat_interval);
     node_->step(clock_.since_boot(now), Leave{}, out);
-    supervisor_.daemon_speaks(node_->beat_handover());
+    supervisor_.on_daemon_alive(node_->beat_handover());
 }
 
 /// Where its ledger has come so far, that knows better.

@@ -535,7 +535,7 @@ TEST_CASE("what a VM of another node is started from is here before it is needed
     CHECK(vms->front().definition == xml_of(web));
     CHECK(vms->front().is_defined);
     world.say(Goal::run, 5, 1h);
-    for (int i = 0; i < 5; ++i) CHECK(world.step().wants.empty());
+    for (int i = 0; i < 5; ++i) CHECK(world.step().piece_requests.empty());
     CHECK(world.was(VmAction::start));
 }
 

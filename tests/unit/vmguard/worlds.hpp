@@ -70,7 +70,7 @@ class GuardWorld {
         if (tasks.records)
             reconciler.records_written(
                 records_fail ? std::optional(Error{"no space left"}) : std::nullopt, now());
-        for (const wire::PieceRequest& wanted : tasks.wants) {
+        for (const wire::PieceRequest& wanted : tasks.piece_requests) {
             reconciler.receive(wire::DefinitionPiece{wanted.uuid, wanted.domain, probes,
                                                      static_cast<std::uint32_t>(xml.size()),
                                                      wanted.offset, xml.substr(wanted.offset)},

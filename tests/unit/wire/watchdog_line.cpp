@@ -107,15 +107,16 @@ std::vector<Bytes> news_bytes() {
 
 /// What else comes over the line: a last will, that there is none, and the word before a death.
 std::vector<Bytes> other_bytes() {
-    BeatHandover will{.self = MemberId(3),
-                      .incarnation = Incarnation(5),
-                      .session = Session(2),
-                      .beat_interval = 100ms,
-                      .restart_grace = 3s,
-                      .paths = 1};
-    will.speaks_on.push_back(PathId(0));
-    will.peers.push_back(MemberId(1));
-    BeatHandoverMessage left{.will = will, .cluster = cluster_tag("prod"), .key_id = KeyId(4)};
+    BeatHandover beat_state{.self = MemberId(3),
+                            .incarnation = Incarnation(5),
+                            .session = Session(2),
+                            .beat_interval = 100ms,
+                            .restart_grace = 3s,
+                            .paths = 1};
+    beat_state.sends_on.push_back(PathId(0));
+    beat_state.peers.push_back(MemberId(1));
+    BeatHandoverMessage left{
+        .beat_state = beat_state, .cluster = cluster_tag("prod"), .key_id = KeyId(4)};
     left.ways = {{PathId(0), "eth0", "192.0.2.3", 7740, {"192.0.2.1"}}};
     return {encode(left), encode(std::optional<BeatHandoverMessage>()), Bytes{exit_notice}};
 }

@@ -25,7 +25,7 @@ ClusterConfig cluster(const Timing& timing) {
 class Ears {
  public:
     explicit Ears(const Timing& timing)
-        : evidence_(cluster(timing), {true, true}, at(0ms)), halves_(2) {}
+        : evidence_(cluster(timing), {true, true}, at(0ms)), sides_(2) {}
 
     void hear(PathId path, Duration arrived, std::uint64_t sequence, Duration now) {
         Beat beat{.sender = MemberId(2), .path = path};
@@ -37,7 +37,7 @@ class Ears {
     }
     BeatRefusal refusal() const { return refusal_; }
     PathState state(PathId path, Duration now) {
-        evidence_.judge(at(now), halves_, {});
+        evidence_.judge(at(now), sides_, {});
         return evidence_.path(path.value).cell.state;
     }
     double loss(PathId path) const {
@@ -49,7 +49,7 @@ class Ears {
 
  private:
     PeerEvidence evidence_;
-    std::vector<LocalSide> halves_;
+    std::vector<LocalSide> sides_;
     BeatRefusal refusal_ = BeatRefusal::none;
 };
 

@@ -61,9 +61,9 @@ TEST_SUITE("core.stall_gate") {
             Instant now = at(1s);
             for (int i = 0; i < 3; ++i) {
                 CHECK_FALSE(gate.cannot_testify());
-                const Instant promised = now;
-                now = promised + 60ms;
-                gate.woke(now, promised);
+                const Instant deadline = now;
+                now = deadline + 60ms;
+                gate.woke(now, deadline);
                 now = gate.opens_at() + row.pause;
             }
             CHECK(gate.cannot_testify() == row.expect);

@@ -33,18 +33,18 @@ std::vector<Beat> spoken(SupervisorBeats& supervisor, Instant from, Instant to) 
     return beats;
 }
 
-std::optional<BeatHandover> will() {
-    BeatHandover will{.self = MemberId(3),
-                      .incarnation = Incarnation(5),
-                      .session = Session(2),
-                      .boot_tag = 77,
-                      .config_hash = 7,
-                      .beat_interval = timing.beat_interval,
-                      .restart_grace = timing.restart_grace,
-                      .paths = 3};
-    for (const PathId path : {PathId(0), PathId(2)}) will.speaks_on.push_back(path);
-    for (const MemberId peer : {MemberId(1), MemberId(2)}) will.peers.push_back(peer);
-    return will;
+std::optional<BeatHandover> beat_state() {
+    BeatHandover beat_state{.self = MemberId(3),
+                            .incarnation = Incarnation(5),
+                            .session = Session(2),
+                            .boot_tag = 77,
+                            .config_hash = 7,
+                            .beat_interval = timing.beat_interval,
+                            .restart_grace = timing.restart_grace,
+                            .paths = 3};
+    for (const PathId path : {PathId(0), PathId(2)}) beat_state.sends_on.push_back(path);
+    for (const MemberId peer : {MemberId(1), MemberId(2)}) beat_state.peers.push_back(peer);
+    return beat_state;
 }
 
 bool says_nothing(const PeerRow& row) {
@@ -59,13 +59,13 @@ class Keeping {
     Keeping(Cluster& cluster, std::string node) : cluster_(cluster), node_(std::move(node)) {}
 
     void die() {
-        supervisor_.daemon_speaks(cluster_.node(node_).beat_handover());
+        supervisor_.on_daemon_alive(cluster_.node(node_).beat_handover());
         cluster_.power_off(node_);
         supervisor_.daemon_died(cluster_.now());
     }
     void come_back() {
         cluster_.restart_daemon(node_);
-        supervisor_.daemon_speaks(cluster_.node(node_).beat_handover());
+        supervisor_.on_daemon_alive(cluster_.node(node_).beat_handover());
     }
     /// Time passes, and the supervisor's beats reach everybody else.
     void run(Duration length) {
@@ -89,7 +89,7 @@ class Keeping {
 TEST_SUITE("core.keeper") {
     TEST_CASE("it speaks at once on every path of its daemon, and then in its pace") {
         SupervisorBeats supervisor;
-        supervisor.daemon_speaks(will());
+        supervisor.on_daemon_alive(beat_state());
         CHECK(supervisor.next_deadline() == never);
         CHECK(spoken(supervisor, at(10s)).empty());
         supervisor.daemon_died(at(20s));
@@ -131,25 +131,25 @@ TEST_SUITE("core.keeper") {
 
     TEST_CASE("it falls silent when its grace ends, or when a daemon speaks again") {
         SupervisorBeats supervisor;
-        supervisor.daemon_speaks(will());
+        supervisor.on_daemon_alive(beat_state());
         supervisor.daemon_died(at(20s));
         CHECK_FALSE(spoken(supervisor, at(20s), at(23s) - 1ms).empty());
         CHECK(spoken(supervisor, at(23s), at(60s)).empty());
         CHECK(supervisor.next_deadline() == never);
 
-        supervisor.daemon_speaks(will());
+        supervisor.on_daemon_alive(beat_state());
         supervisor.daemon_died(at(1h));
         CHECK(supervisor.speaks());
-        supervisor.daemon_speaks(will());
+        supervisor.on_daemon_alive(beat_state());
         CHECK_FALSE(supervisor.speaks());
         CHECK(spoken(supervisor, at(1h), at(1h + 10s)).empty());
     }
 
     TEST_CASE("a daemon that dies again within ten minutes is not excused") {
         SupervisorBeats supervisor;
-        supervisor.daemon_speaks(will());
+        supervisor.on_daemon_alive(beat_state());
         supervisor.daemon_died(at(20s));
-        supervisor.daemon_speaks(will());
+        supervisor.on_daemon_alive(beat_state());
         struct Row {
             const char* why;
             Instant dies;
@@ -166,13 +166,13 @@ TEST_SUITE("core.keeper") {
             supervisor.daemon_died(row.dies);
             CHECK(supervisor.speaks() == row.excused);
             CHECK(spoken(supervisor, row.dies).empty() != row.excused);
-            supervisor.daemon_speaks(will());
+            supervisor.on_daemon_alive(beat_state());
         }
     }
 
     TEST_CASE("one that dies before it has spoken has what is left of the grace") {
         SupervisorBeats supervisor;
-        supervisor.daemon_speaks(will());
+        supervisor.on_daemon_alive(beat_state());
         supervisor.daemon_died(at(20s));
         supervisor.daemon_died(at(22s));
         CHECK_FALSE(spoken(supervisor, at(22s), at(23s) - 1ms).empty());
@@ -185,8 +185,8 @@ TEST_SUITE("core.keeper") {
         SupervisorBeats supervisor;
         supervisor.daemon_died(at(20s));
         CHECK_FALSE(supervisor.speaks());
-        supervisor.daemon_speaks(will());
-        supervisor.daemon_speaks(std::nullopt);
+        supervisor.on_daemon_alive(beat_state());
+        supervisor.on_daemon_alive(std::nullopt);
         supervisor.daemon_died(at(30s));
         CHECK_FALSE(supervisor.speaks());
         CHECK(spoken(supervisor, at(30s), at(40s)).empty());
@@ -270,7 +270,7 @@ TEST_SUITE("core.keeper") {
         const auto before = node.beat_handover();
         REQUIRE(before.has_value());
         CHECK(before->peers.size() == 2);
-        CHECK(before->speaks_on.size() == 2);
+        CHECK(before->sends_on.size() == 2);
         Actions actions;
         node.step(at(2s), Leave{}, actions);
         CHECK_FALSE(node.beat_handover().has_value());
