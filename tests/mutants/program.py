@@ -22,10 +22,13 @@ PAIRS = (
     "heartbeat/machine/marks", "tests/unit/ledger/world", "tests/unit/ledger/trouble",
     "tests/unit/agreement/world",
 )
+# Further sources of those worlds.
+PARTS = ("tests/unit/agreement/world_invariants.cpp",)
 # Unit tests of rules that no simulated world reaches: all its members run one release, and
 # propose only sound entries.
 UNITS = (
     "core/cluster/levels", "agreement/levels", "guests/duties", "vmguard/reconciler",
+    "vmguard/migrations", "vmguard/hook_answers",
     "vmguard/following", "vmguard/domain_claims", "core/cluster/self_fencing",
     "agreement/power_monitor", "agreement/fencing",
     "vmguard/permits", "vmguard/last_writes", "vmguard/consoles", "vmguard/nothing_dropped",
@@ -183,6 +186,7 @@ def sources(root: Path, mutants: list[entries.Mutant]) -> dict[str, str]:
             if path.name != "main.cpp":
                 files[str(path.relative_to(root))] = path.read_text(encoding="utf-8")
     singles = [root / f"{pair}.{ending}" for pair in PAIRS for ending in ("hpp", "cpp")]
+    singles += [root / part for part in PARTS]
     singles += [root / f"tests/unit/{unit}.cpp" for unit in UNITS]
     for path in singles + sorted((root / "tests/unit").rglob("*.hpp")):
         files[str(path.relative_to(root))] = path.read_text(encoding="utf-8")

@@ -1,7 +1,7 @@
 # The tests in network namespaces are Python, all but those that look at one module by itself.
 find_package(doctest REQUIRED)
 
-add_executable(inquest-probe-paths socket_path_probe.cpp)
+add_executable(inquest-probe-paths socket_path_probe.cpp netmon_probe.cpp)
 inquest_view(inquest-probe-paths tests/netns PRIVATE)
 target_link_libraries(inquest-probe-paths PRIVATE
     inquest_paths inquest_netmon fmt::fmt doctest::doctest)

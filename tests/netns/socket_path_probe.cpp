@@ -1,101 +1,31 @@
-// The udp path and netmon against a real kernel: two network namespaces with a pair of veths, made
-// by this program and gone with it. Nothing outside is touched.
+// The udp path against a real kernel: two network namespaces with a pair of veths, made by
+// this program and gone with it. Nothing outside is touched.
 //
 // Judged by content and order, not by speed: waits end when what they wait for is there, and their
 // bound is far beyond any machine's slowness. Without the right to make a network namespace it says
 // so and exits with 77 (CTest: skipped).
 #define DOCTEST_CONFIG_IMPLEMENT
 #include "heartbeat/paths/socket_path.hpp"
-#include "heartbeat/service/clocks.hpp"
-#include "netmon/rtnetlink.hpp"
-#include "tests/netns/network_namespace.hpp"
+#include "tests/netns/two_nodes.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
 #include <array>
 #include <cstdlib>
-#include <ctime>
 #include <fcntl.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
-#include <poll.h>
 #include <sched.h>
 #include <string>
 #include <sys/socket.h>
 #include <unistd.h>
 #include <vector>
 
-namespace inquest {
+namespace inquest::probe {
 namespace {
 
-using namespace std::chrono_literals;
-using netmon::Change;
-using netmon::News;
-using netmon::Watch;
-using paths::Drained;
-using paths::Endpoint;
-using paths::SocketPath;
-
 constexpr int skipped = 77;
-constexpr int wait_max_ms = 60'000;
-
-Duration read_clock(clockid_t clock) {
-    timespec now{};
-    ::clock_gettime(clock, &now);
-    return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
-}
-
-Clocks read_clocks() { return {at(read_clock(CLOCK_BOOTTIME)), read_clock(CLOCK_REALTIME)}; }
-
-std::span<const std::byte> bytes_of(std::string_view text) {
-    return std::as_bytes(std::span(text.data(), text.size()));
-}
-
-struct Heard {
-    std::string text;
-    Endpoint from;
-    Instant arrived;
-};
-
-struct Hearing {
-    std::vector<Heard> datagrams;
-    Drained drained;
-    Clocks clocks;
-};
-
-Hearing drain(SocketPath& path, std::size_t limit = paths::drain_limit) {
-    Hearing hearing;
-    hearing.clocks = read_clocks();
-    hearing.drained = path.drain(
-        hearing.clocks,
-        [&](std::span<const std::byte> bytes, const Endpoint& from, Instant arrived) {
-            const auto* text = reinterpret_cast<const char*>(bytes.data());
-            hearing.datagrams.push_back({std::string(text, bytes.size()), from, arrived});
-        },
-        limit);
-    return hearing;
-}
-
-void wait_readable(int fd) {
-    pollfd wanted{fd, POLLIN, 0};
-    REQUIRE(::poll(&wanted, 1, wait_max_ms) == 1);
-}
-
-/// Drains until `count` datagrams were heard, and returns them all.
-Hearing hear(SocketPath& path, std::size_t count) {
-    Hearing all;
-    while (all.datagrams.size() < count) {
-        wait_readable(path.fd());
-        const Hearing some = drain(path);
-        all.datagrams.insert(all.datagrams.end(), some.datagrams.begin(), some.datagrams.end());
-        all.clocks = some.clocks;
-        all.drained.complete = some.drained.complete;
-        all.drained.datagrams += some.drained.datagrams;
-        all.drained.kernel_drops += some.drained.kernel_drops;
-    }
-    return all;
-}
 
 template <typename Predicate>
 void wait_until(Predicate&& holds) {
@@ -113,72 +43,11 @@ std::uint32_t queued_bytes(const SocketPath& path) {
     return memory[SK_MEMINFO_RMEM_ALLOC];
 }
 
-/// The kernel stamps nothing until some socket has asked for stamps, and begins a moment after the
-/// first one did; until then a datagram's age is that of its reading. This one is kept open.
-SocketPath begin_stamping() {
-    SocketPath path({"lo", "127.0.0.1", paths::port_default});
-    REQUIRE(path.open(read_clocks().now).has_value());
-    for (Duration age{}; age < 20ms;) {
-        path.send(bytes_of("stamp"), *Endpoint::parse("127.0.0.1", paths::port_default));
-        wait_readable(path.fd());
-        ::usleep(20'000);
-        const Hearing hearing = drain(path);
-        age = hearing.clocks.now - hearing.datagrams.at(0).arrived;
-    }
-    return path;
-}
-
-/// n1 and n2, each with eth0: 192.0.2.1 and .2, 2001:db8::1 and ::2. Everything runs in n1 unless
-/// `n2.enter()` was called.
-struct TwoNodes {
-    Namespace n2;
-    Namespace n1;
-    SocketPath stamping = begin_stamping();
-
-    TwoNodes() {
-        plug_in();
-        address(n2, 2);
-        address(n1, 1);
-    }
-    void plug_in() const {
-        n1.enter();
-        run("ip link add eth0 type veth peer name eth0 netns " + n2.path());
-    }
-    static void address(const Namespace& node, int number) {
-        node.enter();
-        run("ip link set eth0 up");
-        run(fmt::format("ip address add 192.0.2.{}/24 dev eth0", number));
-        run(fmt::format("ip address add 2001:db8::{}/64 dev eth0 nodad", number));
-    }
-};
-
-SocketPath opened(const Namespace& node, const std::string& address,
-                  const std::string& interface = "eth0") {
-    node.enter();
-    SocketPath path({interface, address, paths::port_default});
-    const Result<void> done = path.open(read_clocks().now);
-    INFO(address);
-    REQUIRE(done.has_value());
-    return path;
-}
-
 int option(const SocketPath& path, int level, int name) {
     int value = -1;
     socklen_t size = sizeof value;
     REQUIRE(::getsockopt(path.fd(), level, name, &value, &size) == 0);
     return value;
-}
-
-/// Reads until `path` is told to be good or broken as wanted.
-Change wait_for(Watch& watch, PathId path, bool good) {
-    for (;;) {
-        Result<News> news = watch.read();
-        REQUIRE(news.has_value());
-        for (const Change& change : news->changes) {
-            if (change.path == path && change.good == good) return change;
-        }
-        if (news->complete) wait_readable(watch.fd());
-    }
 }
 
 TEST_CASE("a beat arrives with its source and its instant, on IPv4 and IPv6") {
@@ -424,236 +293,13 @@ TEST_CASE("what the kernel drops is told at the very drain that follows") {
     CHECK(drain(receiver).drained.kernel_drops == 0);
 }
 
-TEST_CASE("netmon names what is wrong with the local half, and the path works when it is back") {
-    const TwoNodes lab;
-    SocketPath path = opened(lab.n1, "192.0.2.1");
-    const PathId id(3);
-    Result<Watch> watch = Watch::open({{id, "eth0", "192.0.2.1"}});
-    REQUIRE(watch.has_value());
-    CHECK(wait_for(*watch, id, true).reopen);
-
-    const auto comes_back = [&] {
-        const Change good = wait_for(*watch, id, true);
-        if (good.reopen) REQUIRE(path.open(read_clocks().now).has_value());
-        SocketPath peer = opened(lab.n2, "192.0.2.2");
-        peer.send(bytes_of("beat"), *Endpoint::parse("192.0.2.1", paths::port_default));
-        CHECK(hear(path, 1).datagrams.size() == 1);
-        lab.n1.enter();
-        return good.reopen;
-    };
-
-    SUBCASE("switched off and on") {
-        run("ip link set eth0 down");
-        CHECK(wait_for(*watch, id, false).reason == "eth0: switched off (ip link set eth0 up)");
-        run("ip link set eth0 up");
-        CHECK_FALSE(comes_back());
-    }
-    SUBCASE("the other end of the cable") {
-        lab.n2.enter();
-        run("ip link set eth0 down");
-        CHECK(wait_for(*watch, id, false).reason == "eth0: no carrier");
-        run("ip link set eth0 up");
-        CHECK_FALSE(comes_back());
-    }
-    SUBCASE("the address goes and returns") {
-        run("ip address del 192.0.2.1/24 dev eth0");
-        CHECK(wait_for(*watch, id, false).reason == "192.0.2.1 is not on eth0");
-        run("ip address add 192.0.2.1/24 dev eth0");
-        CHECK(comes_back());
-    }
-    SUBCASE("the address moves to another interface") {
-        run("ip link add eth1 type veth peer name eth1-far");
-        run("ip link set eth1 up");
-        run("ip address add 192.0.2.1/32 dev eth1");
-        run("ip address del 192.0.2.1/24 dev eth0");
-        CHECK(wait_for(*watch, id, false).reason == "eth1: no carrier");
-        run("ip link del eth1");
-        CHECK(wait_for(*watch, id, false).reason == "192.0.2.1 is not on eth0");
-        run("ip address add 192.0.2.1/24 dev eth0");
-        CHECK(comes_back());
-    }
-    SUBCASE("the interface is deleted and made anew") {
-        run("ip link del eth0");
-        CHECK(wait_for(*watch, id, false).reason == "eth0: no such interface");
-        const Endpoint to = *Endpoint::parse("192.0.2.2", paths::port_default);
-        path.send(bytes_of("beat"), to);  // into nowhere
-        CHECK(path.counters().send_errors.total() == 1);
-        CHECK(drain(path).drained.complete);
-        lab.plug_in();
-        TwoNodes::address(lab.n2, 2);
-        TwoNodes::address(lab.n1, 1);
-        CHECK(comes_back());
-    }
-    SUBCASE("the interface is renamed and named back") {
-        run("ip link set eth0 down");
-        run("ip link set eth0 name other0");
-        wait_for(*watch, id, false);
-        run("ip link set other0 name eth0");
-        run("ip link set eth0 up");
-        comes_back();
-    }
-    SUBCASE("the interface is moved to another namespace and back") {
-        run("ip link set eth0 netns " + lab.n2.path() + " name guest0");
-        CHECK(wait_for(*watch, id, false).reason == "eth0: no such interface");
-        lab.n2.enter();
-        run("ip link set guest0 netns " + lab.n1.path() + " name eth0");
-        TwoNodes::address(lab.n1, 1);
-        CHECK(comes_back());
-    }
-}
-
-TEST_CASE("netmon knows an IPv6 address that cannot be used yet") {
-    const TwoNodes lab;
-    run("sysctl -qw net.ipv6.conf.eth0.accept_dad=1 net.ipv6.conf.eth0.dad_transmits=3");
-    Result<Watch> watch = Watch::open({{PathId(0), "eth0", "2001:db8::7"}});
-    REQUIRE(watch.has_value());
-    CHECK(wait_for(*watch, PathId(0), false).reason == "2001:db8::7 is not on eth0");
-
-    run("ip address add 2001:db8::7/64 dev eth0");
-    CHECK(wait_for(*watch, PathId(0), false).reason ==
-          "2001:db8::7 on eth0 is tentative, the kernel is checking for duplicates");
-    CHECK(wait_for(*watch, PathId(0), true).reopen);
-    CHECK(opened(lab.n1, "2001:db8::7").is_open());
-}
-
-TEST_CASE("netmon knows an IPv6 address that another host has") {
-    const TwoNodes lab;
-    Result<Watch> watch = Watch::open({{PathId(0), "eth0", "2001:db8::2"}});
-    REQUIRE(watch.has_value());
-    run("ip address add 2001:db8::2/64 dev eth0");
-    std::string reason;
-    while (reason != "2001:db8::2 on eth0 is in use by another host on that link") {
-        reason = wait_for(*watch, PathId(0), false).reason;
-    }
-}
-
-TEST_CASE("a port that leaves a bridge is no interface that vanished") {
-    const TwoNodes lab;
-    Result<Watch> watch = Watch::open({{PathId(0), "eth0", "192.0.2.1"}});
-    REQUIRE(watch.has_value());
-    CHECK(wait_for(*watch, PathId(0), true).reopen);
-    run("ip link add br0 type bridge");
-    run("ip link set eth0 master br0");
-    run("ip link set eth0 nomaster");
-    const Result<News> news = watch->read();
-    REQUIRE(news.has_value());
-    CHECK(news->complete);
-    CHECK(news->changes.empty());
-}
-
-/// All that waits; changes in their order.
-std::vector<Change> read_all(Watch& watch) {
-    std::vector<Change> changes;
-    for (bool more = true; more;) {
-        const Result<News> news = watch.read();
-        REQUIRE(news.has_value());
-        changes.insert(changes.end(), news->changes.begin(), news->changes.end());
-        more = !news->complete;
-    }
-    return changes;
-}
-
-TEST_CASE("lost notices end in one survey, and in the truth") {
-    const TwoNodes lab;
-    constexpr int small_bytes = 2048;
-    Result<Watch> watch = Watch::open({{PathId(0), "eth0", "192.0.2.1"}}, small_bytes);
-    REQUIRE(watch.has_value());
-    CHECK(wait_for(*watch, PathId(0), true).reopen);
-    CHECK_FALSE(watch->needs_survey());
-    run("for i in $(seq 100); do echo link set eth0 alias is$i; done | ip -batch -");
-    run("ip address del 192.0.2.1/24 dev eth0");
-
-    CHECK(read_all(*watch).empty());
-    REQUIRE(watch->needs_survey());
-    watch->expect_survey();
-    watch->learn(*netmon::survey());
-    const std::vector<Change> changes = read_all(*watch);
-    REQUIRE(changes.size() == 1);
-    CHECK(changes[0].reason == "192.0.2.1 is not on eth0");
-    CHECK_FALSE(watch->needs_survey());
-}
-
-TEST_CASE("a survey that is older than a notice does not undo it") {
-    const TwoNodes lab;
-    Result<Watch> watch = Watch::open({{PathId(0), "eth0", "192.0.2.1"}});
-    REQUIRE(watch.has_value());
-    CHECK(wait_for(*watch, PathId(0), true).reopen);
-    watch->expect_survey();
-    Result<netmon::Table> old = netmon::survey();
-    REQUIRE(old.has_value());
-    run("ip address del 192.0.2.1/24 dev eth0");
-    CHECK(read_all(*watch).size() == 1);
-    watch->learn(std::move(*old));
-    CHECK(read_all(*watch).empty());
-}
-
-TEST_CASE("a path goes blind with the cable below it, whatever stands between") {
-    const TwoNodes lab;
-    run("ip address flush dev eth0");
-    std::string interface;
-    SUBCASE("a VLAN") {
-        interface = "eth0.7";
-        if (std::system("ip link add link eth0 name eth0.7 type vlan id 7 2>/dev/null") != 0) {
-            MESSAGE("skipped: this kernel has no VLANs");
-            return;
-        }
-    }
-    SUBCASE("a macvlan") {
-        interface = "mac0";
-        run("ip link add link eth0 name mac0 type macvlan mode bridge");
-    }
-    SUBCASE("a bridge, which keeps its carrier for the sake of a guest") {
-        interface = "br0";
-        run("ip link add link eth0 name mac0 type macvlan mode bridge");
-        run("ip link add br0 type bridge");
-        run("ip link add guest0 type veth peer name guest0-far");
-        for (const char* port : {"mac0", "guest0"})
-            run(fmt::format("ip link set {0} master br0 && ip link set {0} up", port));
-        run("ip link set guest0-far up");
-    }
-    run(fmt::format("ip link set {0} up && ip address add 192.0.2.1/24 dev {0}", interface));
-
-    Result<Watch> watch = Watch::open({{PathId(0), "", "192.0.2.1"}});
-    REQUIRE(watch.has_value());
-    CHECK(wait_for(*watch, PathId(0), true).reopen);
-    lab.n2.enter();
-    run("ip link set eth0 down");
-    CHECK(wait_for(*watch, PathId(0), false).reason ==
-          fmt::format("eth0: no carrier; {} depends on it", interface));
-    run("ip link set eth0 up");
-    CHECK_FALSE(wait_for(*watch, PathId(0), true).reopen);
-}
-
-TEST_CASE("a survey knows kinds, MTUs and what stands on what") {
-    const TwoNodes lab;
-    run("ip link set eth0 mtu 9000");
-    run("ip link add link eth0 name mac0 mtu 1400 type macvlan mode bridge");
-    run("ip link add br0 type bridge");
-    run("ip link set mac0 master br0");
-    const Result<netmon::Table> table = netmon::survey();
-    REQUIRE(table.has_value());
-    const netmon::Link* cable = table->link("eth0");
-    const netmon::Link* above = table->link("mac0");
-    const netmon::Link* bridge = table->link("br0");
-    REQUIRE((cable != nullptr && above != nullptr && bridge != nullptr));
-    CHECK(cable->kind == "veth");
-    CHECK(cable->lower == netmon::no_link);
-    CHECK(cable->state == "up");
-    CHECK(cable->mtu_bytes == 9000);
-    CHECK(above->kind == "macvlan");
-    CHECK(above->lower == cable->index);
-    CHECK(above->master == bridge->index);
-    CHECK(above->mtu_bytes == 1400);
-    CHECK(bridge->kind == "bridge");
-}
-
 }  // namespace
-}  // namespace inquest
+}  // namespace inquest::probe
 
 int main(int argc, char** argv) {
     if (::unshare(CLONE_NEWNET) != 0) {
         fmt::print("skipped: a network namespace cannot be made here (root, or CAP_SYS_ADMIN)\n");
-        return inquest::skipped;
+        return inquest::probe::skipped;
     }
     return doctest::Context(argc, argv).run();
 }

@@ -44,7 +44,7 @@ endfunction()
 
 unit_world(node_world inquest_core_node core/node/cluster.cpp)
 unit_world(ledger_world inquest_sim_judges ledger/world.cpp ledger/trouble.cpp)
-unit_world(agreement_world inquest_sim_world agreement/world.cpp)
+unit_world(agreement_world inquest_sim_world agreement/world.cpp agreement/world_invariants.cpp)
 
 unit_tests(agreement inquest_sim_world agreement_world)
 unit_tests(bus inquest_bus)

@@ -1,15 +1,12 @@
 // When an entry of the ledger is accepted, and what it makes of the state: one table for each.
 #include "heartbeat/core/cluster/cluster_rules.hpp"
 
-#include "heartbeat/core/cluster/expected_votes.hpp"
 #include "tests/unit/core/cluster/cluster_states.hpp"
 
 #include <doctest/doctest.h>
 
-#include <algorithm>
-#include <array>
-#include <functional>
-#include <set>
+#include <string>
+#include <vector>
 
 namespace inquest::test::cluster_rules_test {
 
@@ -46,18 +43,6 @@ AgreedMember called(int number, std::string name) {
     AgreedMember member = newcomer(number);
     member.name = std::move(name);
     return member;
-}
-
-AgreedMember witness(int number) {
-    AgreedMember member = newcomer(number);
-    member.role = Role::witness;
-    return member;
-}
-
-std::vector<int> expected(const ClusterState& state, Counting counting = Counting::joined_only) {
-    std::vector<int> numbers;
-    for (const MemberId voting : expected_votes(state, counting)) numbers.push_back(voting.value);
-    return numbers;
 }
 
 }  // namespace
@@ -147,7 +132,7 @@ TEST_CASE("cluster rules: invitations") {
     check_rows(
         {
             {"the next one", Invited{newcomer(4)}, Refusal::none},
-            {"a witness", Invited{witness(4)}, Refusal::none},
+            {"a witness", Invited{new_witness(4)}, Refusal::none},
             {"an id that is in use", Invited{newcomer(3)}, Refusal::id_taken},
             {"an id that comes later", Invited{newcomer(5)}, Refusal::id_taken},
             {"nobody", Invited{newcomer(0)}, Refusal::id_taken},
@@ -183,7 +168,7 @@ TEST_CASE("cluster rules: invitations") {
             {"the same address on another path",
              with([](auto& m) { m.addresses[1].address = "192.0.2.2"; }), Refusal::none},
             {"a witness that must not vote",
-             Invited{changed(witness(4), [](auto& m) { m.may_vote = Vote::no; })},
+             Invited{changed(new_witness(4), [](auto& m) { m.may_vote = Vote::no; })},
              Refusal::unsound},
         },
         cluster_of(3));
@@ -418,163 +403,6 @@ TEST_CASE("cluster rules: incarnations rise, and one belongs to one boot") {
             {"the next one", begun(9, 51), Refusal::none},
         },
         told);
-}
-
-// ---- Requests, places and hashes ----------------------------------------------------------------
-
-TEST_CASE("cluster rules: a request is carried out once, and its outcome stays known") {
-    Told told = cluster_of(2);
-    CHECK(told.tell(entry(ArmedSet{Armed::yes}, 77)) == Refusal::none);
-    const HandledRequest handled{RequestId(77), Refusal::none, told.state.index};
-    CHECK(told.tell(entry(ArmedSet{Armed::no}, 77)) == Refusal::repeated);
-    CHECK(told.state.armed == Armed::yes);
-    REQUIRE(told.state.request(RequestId(77)) != nullptr);
-    CHECK(*told.state.request(RequestId(77)) == handled);
-
-    // A refused one is remembered as refused, even when it would be accepted by now.
-    CHECK(told.tell(entry(Removed{id(9), key(200)}, 78)) == Refusal::no_member);
-    CHECK(told.state.request(RequestId(78))->outcome == Refusal::no_member);
-    CHECK(told.tell(entry(ArmedSet{Armed::no}, 78)) == Refusal::repeated);
-    CHECK(told.state.requests.size() == 2);
-    CHECK(told.state.request(RequestId{}) == nullptr);
-}
-
-TEST_CASE("cluster rules: of the requests, the newest are remembered") {
-    Told told = cluster_of(1);
-    for (std::uint64_t request = 1; request <= requests_max + 1; ++request) {
-        told.tell(entry(ArmedSet{Armed::no}, request));
-    }
-    CHECK(told.state.requests.size() == requests_max);
-    CHECK(told.state.request(RequestId(1)) == nullptr);
-    CHECK(told.state.request(RequestId(2)) != nullptr);
-    CHECK(told.state.request(RequestId(requests_max + 1)) != nullptr);
-}
-
-TEST_CASE("cluster rules: the hash tells histories apart, whatever they made of the state") {
-    const std::array<std::byte, 2> one{std::byte{1}, std::byte{2}};
-    const std::array<std::byte, 2> other{std::byte{1}, std::byte{3}};
-    const std::span<const std::byte> none;
-    struct Step {
-        std::uint64_t index;
-        std::span<const std::byte> bytes;
-    };
-    const std::vector<std::vector<Step>> histories = {
-        {},
-        {{1, none}},
-        {{2, none}},
-        {{1, none}, {2, none}},
-        {{1, one}},
-        {{1, other}},
-        {{1, std::span(one).first(1)}, {2, std::span(one).last(1)}},
-        {{1, one}, {2, other}},
-        {{1, other}, {2, one}},
-    };
-    std::set<std::uint64_t> hashes;
-    for (const auto& history : histories) {
-        ClusterState state;
-        for (const Step& step : history) pass(state, step.index, step.bytes);
-        CHECK(state.index == (history.empty() ? 0 : history.back().index));
-        hashes.insert(state.hash);
-    }
-    CHECK(hashes.size() == histories.size());
-}
-
-TEST_CASE("cluster rules: a refused entry has its place in the hash too") {
-    Told once = cluster_of(2);
-    Told again = once;
-    apply(once.state, 50, entry(Removed{id(9), key(200)}), std::as_bytes(std::span("x")));
-    pass(again.state, 50, std::as_bytes(std::span("x")));
-    CHECK(once.state == again.state);
-    CHECK(once.state.index == 50);
-}
-
-TEST_CASE("cluster rules: the core's configuration is of what the state says") {
-    const Told told = cluster_of(6);
-    const ClusterConfig cluster = configuration(told.state);
-    CHECK(problems(cluster).empty());
-    CHECK(cluster.members[4].votes);
-    CHECK_FALSE(cluster.members[5].votes);
-    CHECK(cluster.hash != 0);
-    Told later = told;
-    later.accept(ArmedSet{Armed::yes});
-    CHECK(configuration(later.state).hash == cluster.hash);
-    later.accept(PathSet{path_id(0), path("a", "sw-x")});
-    CHECK(configuration(later.state).hash != cluster.hash);
-}
-
-// ---- Who should vote ----------------------------------------------------------------------------
-
-TEST_CASE("expected votes: five of those who may, in the order in which they came") {
-    CHECK(expected(ClusterState{}).empty());
-    CHECK(expected(cluster_of(1).state) == std::vector{1});
-    CHECK(expected(cluster_of(4).state) == std::vector{1, 2, 3, 4});
-    CHECK(expected(cluster_of(5).state) == std::vector{1, 2, 3, 4, 5});
-    CHECK(expected(cluster_of(7).state) == std::vector{1, 2, 3, 4, 5});
-    Told told = cluster_of(7);
-    told.accept(Removed{id(2), key(200)});
-    CHECK(expected(told.state) == std::vector{1, 3, 4, 5, 6});
-}
-
-TEST_CASE("expected votes: witnesses first, invited ones when they have joined") {
-    Told told = cluster_of(5);
-    told.accept(Invited{witness(6)});
-    CHECK(expected(told.state) == std::vector{1, 2, 3, 4, 5});
-    CHECK(expected(told.state, Counting::invited_too) == std::vector{1, 2, 3, 4, 6});
-    told.accept(Joined{id(6), secret_of(6)});
-    CHECK(expected(told.state) == std::vector{1, 2, 3, 4, 6});
-}
-
-TEST_CASE("expected votes: who may not vote never does") {
-    Told told = cluster_of(1);
-    AgreedMember silent = newcomer(2);
-    silent.may_vote = Vote::no;
-    told.accept(Invited{silent});
-    told.accept(Joined{id(2), secret_of(2)});
-    CHECK(expected(told.state) == std::vector{1});
-    CHECK(expected(told.state, Counting::invited_too) == std::vector{1});
-}
-
-// ---- Words --------------------------------------------------------------------------------------
-
-TEST_CASE("cluster rules: every refusal has a word of its own") {
-    std::set<std::string_view> words;
-    for (std::size_t i = 0; i < entry_refusals; ++i) {
-        words.insert(word(static_cast<EntryRefusal>(i)));
-    }
-    CHECK(words.size() == entry_refusals);
-    CHECK_FALSE(words.contains("?"));
-}
-
-TEST_CASE("sentences: what an entry says, in the words of before it") {
-    const Told told = cluster_of(3);
-    AgreedPath off = path("a", "sw-a");
-    off.admin = Switched::off;
-    struct Said {
-        ClusterEntry::Body body;
-        const char* expect;
-    };
-    const Said all[] = {
-        {Founded{"lab", {}, {}}, "founded the cluster lab"},
-        {PathSet{path_id(0), off}, "set path a (fate sw-a, port 7740, off)"},
-        {TimingSet{Timing{}},
-         "set timings: beat_interval 100ms, path_limit 400ms, condemn_after 3s, boot_grace 30s, "
-         "lease 30s, restart_grace 3s, watchdog 10s, margin 500ms, "
-         "pulse_limit 1s"},
-        {Invited{newcomer(4)}, "invited n4 as member 4"},
-        {reinvited(newcomer(3)), "invited n3 again"},
-        {Joined{id(2), {}}, "n2 joined"},
-        {VoteSet{id(2), Vote::yes}, "n2 became a voter"},
-        {VoteSet{id(2), Vote::no}, "n2 is no longer a voter"},
-        {Removed{id(3), key(200)}, "removed n3"},
-        {Removed{id(9), key(200)}, "removed member 9"},
-        {KeyAdded{key(2)}, "added cluster key 2"},
-        {KeyTakesOver{KeyNumber{2}}, "cluster key 2 is now active"},
-        {ArmedSet{Armed::yes}, "armed"},
-        {ArmedSet{Armed::no}, "disarmed"},
-        {MaintenanceSet{id(2), Maintenance::on}, "maintenance of n2 started"},
-        {IncarnationBegun{id(2), Incarnation(4), 1}, "n2 began incarnation 4"},
-    };
-    for (const Said& said : all) CHECK(sentence(entry(said.body), told.state) == said.expect);
 }
 
 }  // namespace inquest::test::cluster_rules_test

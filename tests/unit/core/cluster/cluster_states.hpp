@@ -119,4 +119,10 @@ inline Told cluster_of(int count) {
     return told;
 }
 
+inline AgreedMember new_witness(int number) {
+    AgreedMember member = newcomer(number);
+    member.role = Role::witness;
+    return member;
+}
+
 }  // namespace inquest::test

@@ -78,4 +78,12 @@ struct VmsTold {
     bool owned(int number = 1) const { return is_owned(told.state, vm(number)); }
 };
 
+/// vm1 belongs to n3's boot 4 under epoch 1.
+inline VmsTold owned_by_n3() {
+    VmsTold guests;
+    guests.accept(guarded(1));
+    guests.accept(given(1, 3));
+    return guests;
+}
+
 }  // namespace inquest::test
