@@ -115,20 +115,20 @@ void flatten(const config::Value& table, Text lead, Answers& answers) {
 
 }  // namespace
 
-std::string objection_to(Text key, Text answer) {
+std::optional<Error> objection_to(Text key, Text answer) {
     if (key != "token") {
-        if (answer.size() > answer_bytes_max) return "give at most 1024 bytes";
+        if (answer.size() > answer_bytes_max) return Error{"give at most 1024 bytes"};
         if (std::any_of(answer.begin(), answer.end(),
                         [](unsigned char byte) { return byte < ' ' || byte == 0x7f; }))
-            return "leave out control characters, such as those of arrow keys";
+            return Error{"leave out control characters, such as those of arrow keys"};
     }
     std::vector<std::string_view> known;
     for (const Key& one : keys) {
         if (::fnmatch(one.pattern, key.c_str(), 0) == 0)
-            return one.form.fits(answer) ? "" : one.form.expected;
+            return one.form.fits(answer) ? std::nullopt : std::optional(Error{one.form.expected});
         known.emplace_back(one.pattern);
     }
-    return "unknown key; " + config::suggestion(key, known);
+    return Error{"unknown key; " + config::suggestion(key, known)};
 }
 
 bool is_secret(Text key) {
@@ -147,12 +147,12 @@ tl::expected<Answers, config::Complaint> parse_answers(Text file, std::string_vi
     Answers answers;
     flatten(*document, "", answers);
     for (const auto& [key, answer] : answers) {
-        if (const std::string remedy = objection_to(key, answer.text); !remedy.empty())
+        if (const auto objection = objection_to(key, answer.text))
             return tl::unexpected(config::Complaint{.file = file,
                                                     .line = answer.line,
                                                     .key = key,
                                                     .what = "is not accepted",
-                                                    .remedy = remedy});
+                                                    .remedy = objection->message});
     }
     return answers;
 }

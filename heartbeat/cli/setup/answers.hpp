@@ -1,6 +1,7 @@
 // The keys of the wizard's questions, their checks, and the file that answers them. Pure.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/config/complaint.hpp"
 
 #include <tl/expected.hpp>
@@ -18,8 +19,8 @@ struct Answer {
 };
 using Answers = std::map<std::string, Answer>;
 
-/// Says what is expected instead, and never repeats the answer. Empty: it fits.
-std::string objection_to(const std::string& key, const std::string& answer);
+/// Says what is expected instead, and never repeats the answer. Nothing if it fits.
+std::optional<Error> objection_to(const std::string& key, const std::string& answer);
 
 bool is_secret(const std::string& key);
 

@@ -79,9 +79,9 @@ std::string typed_answer(const Question& question) {
     return text.empty() ? question.proposal : text;
 }
 
-std::string fault_of(const Question& question, const std::string& answer) {
-    const std::string fault = objection_to(question.key, answer);
-    return fault.empty() && question.check ? question.check(answer) : fault;
+std::optional<Error> fault_of(const Question& question, const std::string& answer) {
+    const auto fault = objection_to(question.key, answer);
+    return !fault && question.check ? question.check(answer) : fault;
 }
 
 }  // namespace
@@ -117,18 +117,18 @@ Dialogue::Dialogue(std::string file) : file_(std::move(file)) {
 std::string Dialogue::ask(const Question& question) const {
     while (!is_scripted()) {
         std::string answer = typed_answer(question);
-        const std::string fault = fault_of(question, answer);
-        if (fault.empty()) return answer;
-        tell("Not accepted: " + fault + ".");
+        const auto fault = fault_of(question, answer);
+        if (!fault) return answer;
+        tell("Not accepted: " + fault->message + ".");
     }
     const bool is_given = has_answer(question.key);
     const Answer answer = is_given ? answers_.at(question.key) : Answer{question.proposal};
-    if (const std::string fault = fault_of(question, answer.text); !fault.empty())
+    if (const auto fault = fault_of(question, answer.text))
         stop(to_string(config::Complaint{.file = file_,
                                          .line = answer.line,
                                          .key = question.key,
                                          .what = is_given ? "is not accepted" : "is missing",
-                                         .remedy = fault}),
+                                         .remedy = fault->message}),
              "");
     tell(question.prompt + ": " +
          (is_secret(question.key) && is_given ? "(not shown)" : answer.text));

@@ -1,6 +1,7 @@
 // Asks the wizard's questions at a terminal, or takes the answers from a file.
 #pragma once
 
+#include "heartbeat/base/error.hpp"
 #include "heartbeat/cli/setup/answers.hpp"
 #include "heartbeat/wire/local/control.hpp"
 
@@ -24,8 +25,8 @@ struct Question {
     std::string key;
     std::string prompt;
     std::string proposal{};  ///< taken for Enter, and where the file lacks the key
-    /// A further check, which returns what is expected instead; empty: the answer fits.
-    std::function<std::string(const std::string&)> check{};
+    /// A further check, which returns what is expected instead; nothing if the answer fits.
+    std::function<std::optional<Error>(const std::string&)> check{};
 };
 
 class Dialogue {

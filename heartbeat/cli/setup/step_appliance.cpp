@@ -72,10 +72,11 @@ void configure_appliance(const Session& session, const wire::JoinToken& token) {
     const std::vector<std::string> cards = list_cards();
     const auto ask_card = [&](const std::string& key, const std::string& use, std::size_t place) {
         return session.ask({"network.card." + key, "Card for " + use,
-                            cards[std::min(place, cards.size() - 1)], [&](const std::string& card) {
-                                return std::count(cards.begin(), cards.end(), card) > 0
-                                           ? ""
-                                           : "choose from " + listing(cards);
+                            cards[std::min(place, cards.size() - 1)],
+                            [&](const std::string& card) -> std::optional<Error> {
+                                if (std::count(cards.begin(), cards.end(), card) > 0)
+                                    return std::nullopt;
+                                return Error{"choose from " + listing(cards)};
                             }});
     };
     std::map<std::string, std::string> settings;
@@ -88,8 +89,9 @@ void configure_appliance(const Session& session, const wire::JoinToken& token) {
         const std::string card = ask_card(path, own.address, addresses.size());
         const std::string prefix = session.ask(
             {"network.prefix." + path, "Prefix length of " + own.address, is_short ? "24" : "64",
-             [&](const std::string& bits) {
-                 return std::stoi(bits) <= (is_short ? 32 : 128) ? "" : "give a shorter prefix";
+             [&](const std::string& bits) -> std::optional<Error> {
+                 if (std::stoi(bits) <= (is_short ? 32 : 128)) return std::nullopt;
+                 return Error{"give a shorter prefix"};
              }});
         settings[card] += "Address=" + own.address + "/" + prefix + "\n";
         addresses.push_back(own.address);

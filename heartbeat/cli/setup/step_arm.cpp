@@ -162,11 +162,11 @@ void offer_vms(const Session& session) {
     const auto is_known = [&](const std::string& name) {
         return is_guarded(name) || std::count(names.begin(), names.end(), name) > 0;
     };
-    const auto check = [&](const std::string& answer) -> std::string {
+    const auto check = [&](const std::string& answer) -> std::optional<Error> {
         for (const std::string& name : vms_in(answer, is_known)) {
-            if (!is_known(name)) return "this node has no VM " + name;
+            if (!is_known(name)) return Error{"this node has no VM " + name};
         }
-        return "";
+        return std::nullopt;
     };
     for (const std::string& name :
          vms_in(session.ask({"guard", "VMs to guard", "none", check}), is_known)) {

@@ -87,9 +87,10 @@ Proposals ask_paths(const Session& session) {
     for (const PathProposal& path : proposals) {
         if (path.is_recommended) recommended.push_back(path.name);
     }
-    const auto check = [&](const std::string& answer) {
+    const auto check = [&](const std::string& answer) -> std::optional<Error> {
         const auto chosen = chosen_paths(proposals, answer);
-        return chosen ? "" : chosen.error();
+        if (chosen) return std::nullopt;
+        return Error{chosen.error()};
     };
     return *chosen_paths(proposals,
                          session.ask({"paths", "Paths to use", join(recommended, " "), check}));

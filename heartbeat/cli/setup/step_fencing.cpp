@@ -96,15 +96,15 @@ Reported find_cipher(const Session& session, FenceDevice& device, const AgreedMe
     return Reported::nothing;
 }
 
-std::string taken_address(const ClusterState& state, const std::string& address) {
+std::optional<Error> taken_address(const ClusterState& state, const std::string& address) {
     const auto [host, port] = host_and_port(address);
     for (const FenceDevice& device : state.devices) {
         std::map<std::string, std::string> options{{"ipport", "623"}};
         for (const FenceOption& option : device.options) options[option.name] = option.value;
         if (options["ip"] == host && options["ipport"] == (port.empty() ? "623" : port))
-            return "that is the address of " + device.name;
+            return Error{"that is the address of " + device.name};
     }
-    return "";
+    return std::nullopt;
 }
 
 /// `is_other`: this host names another address for its BMC.

@@ -58,9 +58,10 @@ std::vector<std::string> invite_command(const Session& session, const std::strin
         const std::string address =
             session.ask({"address." + name + "." + path.name,
                          "Address of " + name + " on " + path.name + " (here: " + own + ")",
-                         proposal, [&](const std::string& typed) {
+                         proposal, [&](const std::string& typed) -> std::optional<Error> {
                              const std::string holder = holder_of(state, i, typed, name);
-                             return holder.empty() ? "" : holder + " has that address";
+                             if (holder.empty()) return std::nullopt;
+                             return Error{holder + " has that address"};
                          }});
         if (address == "none") continue;
         if (first.empty() && path.kind == PathKind::udp) first = address;

@@ -16,14 +16,14 @@ tl::expected<wire::JoinToken, wire::TokenRefusal> token_in(const std::string& an
     return wire::decode_token(files::read_start(answer, wire::token_text_max + 1).value_or(answer));
 }
 
-std::string token_fault(const std::string& answer) {
+std::optional<Error> token_fault(const std::string& answer) {
     const auto token = token_in(answer);
-    if (token) return "";
+    if (token) return std::nullopt;
     if (token.error() == wire::TokenRefusal::no_token)
-        return "give the text that begins with inquest-join-, or a file that holds it";
-    return token.error() == wire::TokenRefusal::truncated
-               ? "the token is cut off or changed; copy it again"
-               : "the token is from a later release; upgrade this node first";
+        return Error{"give the text that begins with inquest-join-, or a file that holds it"};
+    return Error{token.error() == wire::TokenRefusal::truncated
+                     ? "the token is cut off or changed; copy it again"
+                     : "the token is from a later release; upgrade this node first"};
 }
 
 }  // namespace
@@ -31,7 +31,7 @@ std::string token_fault(const std::string& answer) {
 void join_cluster(const Session& session) {
     const bool has_begun = !traces(folders(session.command)).node.empty();
     const auto check = [&](const std::string& answer) {
-        return has_begun && answer == "same" ? "" : token_fault(answer);
+        return has_begun && answer == "same" ? std::nullopt : token_fault(answer);
     };
     const auto token =
         token_in(session.ask({"token", "Token, or its file", has_begun ? "same" : "", check}));

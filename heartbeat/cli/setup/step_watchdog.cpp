@@ -96,10 +96,12 @@ void choose_watchdog(const Session& session) {
                                         names.begin());
     };
     tell("Choices: " + join(names, ", "));
-    const WatchdogChoice& choice = choices[place_of(session.ask(
-        {"watchdog", "Watchdog", names.front(), [&](const std::string& name) {
-             return place_of(name) < names.size() ? "" : "choose from " + join(names, ", ");
-         }}))];
+    const WatchdogChoice& choice =
+        choices[place_of(session.ask({"watchdog", "Watchdog", names.front(),
+                                      [&](const std::string& name) -> std::optional<Error> {
+                                          if (place_of(name) < names.size()) return std::nullopt;
+                                          return Error{"choose from " + join(names, ", ")};
+                                      }}))];
     if (choice.device.empty()) return;
     prepare_watchdog(session, choice);
     const std::string text = config::read_texts(session.command.etc).node.value_or("") +

@@ -58,4 +58,15 @@ TEST_CASE("guest sight: anything else is none") {
     CHECK_FALSE(decode_hypervisor_report(later).has_value());
 }
 
+TEST_CASE("the error texts that released members send have their kinds") {
+    CHECK(host_error_of("") == HostError::none);
+    CHECK(host_error_of("inquest-guardd does not run") == HostError::no_guard);
+    CHECK(host_error_of("inquest-guardd does not answer") == HostError::silent_guard);
+    CHECK(host_error_of("its machine is shutting down") == HostError::shutdown);
+    CHECK(host_error_of("the hypervisor has not answered yet") == HostError::slow_hypervisor);
+    CHECK(host_error_of("the hook is not proven") == HostError::untested_hook);
+    CHECK(host_error_of("the hook is not proven: reload it") == HostError::failed_hook);
+    CHECK(host_error_of("connection refused") == HostError::other);
+}
+
 }  // namespace inquest::wire::hypervisor_report_test
