@@ -136,6 +136,10 @@ class Proposer {
 
 }  // namespace
 
+std::string PathProposal::plain_address() const {
+    return address.starts_with("rdma:") ? address.substr(address.find(':') + 1) : address;
+}
+
 std::vector<PathProposal> propose_paths(const Hardware& hardware) {
     Proposer proposer(hardware);
     for (const netmon::Address& address : hardware.network.addresses())

@@ -15,6 +15,9 @@ struct PathProposal {
     std::string device;  ///< the interface, or the disk
     std::string remark{};
     bool is_recommended = true;
+
+    /// `address` without `rdma:`, as other programs write it.
+    std::string plain_address() const;
 };
 
 std::vector<PathProposal> propose_paths(const Hardware& hardware);

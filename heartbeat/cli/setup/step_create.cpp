@@ -33,8 +33,8 @@ void show_proposals(const Proposals& proposals) {
         names.cells.push_back(path.name);
         addresses.cells.push_back(path.address);
         devices.cells.push_back(clean(path.device));
-        remarks.cells.push_back(
-            clean((corosync_link(path.address).empty() ? "" : "(corosync) ") + path.remark));
+        const bool has_corosync = !corosync_link(path.plain_address()).empty();
+        remarks.cells.push_back(clean((has_corosync ? "(corosync) " : "") + path.remark));
     }
     print(table({.width = 79}, {names, addresses, devices, remarks}));
 }

@@ -92,6 +92,8 @@ TEST_CASE("setup: two igb ports in a bond below a VLAN-aware bridge, and a Conne
           "lan-a=192.0.2.1@bond-a leg-a=dev:eno1@sw-a leg-b=dev:eno2@sw-b "
           "ib-a=rdma:203.0.113.1@sw-c ");
     CHECK(propose_paths(server).back().remark == "InfiniBand card mlx4_0");
+    CHECK(propose_paths(server).back().plain_address() == "203.0.113.1");
+    CHECK(propose_paths(server).front().plain_address() == "192.0.2.1");
 }
 
 TEST_CASE("setup: an IPoIB child gives an rdma path, and shares its parent's cable") {
