@@ -121,18 +121,22 @@ void check_mtu(const Table& table, const Link& link, Findings& found) {
     }
 }
 
-void check_open_vswitch(const Link& link, Findings& found) {
-    if (!is_open_vswitch(link)) return;
-    found.push_back({link.name,
-                     "Inquest cannot see below Open vSwitch, so a lost cable or bond leg goes "
-                     "unreported",
-                     "monitor its uplinks with `ovs-appctl bond/show`, and keep a path on a NIC "
-                     "outside Open vSwitch"});
-}
-
 bool has_open_vswitch(const std::vector<const Link*>& links) {
     return std::any_of(links.begin(), links.end(),
                        [](const Link* link) { return is_open_vswitch(*link); });
+}
+
+/// A warning makes `doctor` exit with 3, so it must end once its remedy has been followed.
+void check_open_vswitch(const Table& table, const Link& link, std::span<const PathOnLink> paths,
+                        Findings& found) {
+    if (!is_open_vswitch(link)) return;
+    const bool carries_all = std::all_of(paths.begin(), paths.end(), [&](const PathOnLink& path) {
+        return has_open_vswitch(foundation(table, *path.link));
+    });
+    found.push_back({link.name,
+                     "Inquest cannot see below Open vSwitch, so a lost cable or bond leg goes "
+                     "unreported",
+                     carries_all ? "add a path on a NIC outside Open vSwitch" : ""});
 }
 
 /// The switch that a bond's LACP partner says it is; a pair that poses as one says the same.
@@ -230,7 +234,7 @@ std::vector<Finding> findings(const Table& table, std::span<const PathOnLink> pa
                 std::move(of_bond.begin(), of_bond.end(), std::back_inserter(found));
             }
             check_mtu(table, *link, found);
-            check_open_vswitch(*link, found);
+            check_open_vswitch(table, *link, paths, found);
         }
     }
     check_shared(table, paths, found);

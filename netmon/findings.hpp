@@ -17,7 +17,7 @@ namespace inquest::netmon {
 struct Finding {
     std::string name;  ///< what it is about: "bond0"
     std::string what;
-    std::string remedy;
+    std::string remedy;        ///< empty: the finding only describes
     bool joins_paths = false;  ///< one fault would take two paths
 };
 

@@ -166,4 +166,13 @@ const Link* interface_of(const Table& table, const HcaPort& port) {
     return nullptr;
 }
 
+Bearer bearer_of(const Table& table, std::span<const HcaPort> ports, const Link* link,
+                 std::string_view bound_to) {
+    for (const HcaPort& port : ports) {
+        if (port.name() == bound_to)
+            return {link != nullptr ? link : interface_of(table, port), &port};
+    }
+    return {link, link != nullptr && link->is_ipoib() ? hca_port_of(ports, *link) : nullptr};
+}
+
 }  // namespace inquest::netmon

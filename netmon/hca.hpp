@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace inquest::netmon {
@@ -49,5 +50,16 @@ const HcaPort* hca_port_of(std::span<const HcaPort> ports, const Link& link);
 
 /// The port's own interface, not a child or a bond; null if it has none. Pure.
 const Link* interface_of(const Table& table, const HcaPort& port);
+
+/// What a path sends on. Either part is null if it is not known.
+struct Bearer {
+    const Link* link = nullptr;
+    const HcaPort* port = nullptr;  ///< null for a path over sockets on Ethernet
+};
+
+/// `link` has the path's address, or is null. `bound_to` is the `name()` of the port that an `rdma`
+/// path is bound to. Either stands in for the other where that is missing. Pure.
+Bearer bearer_of(const Table& table, std::span<const HcaPort> ports, const Link* link,
+                 std::string_view bound_to);
 
 }  // namespace inquest::netmon

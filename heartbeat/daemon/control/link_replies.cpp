@@ -4,6 +4,7 @@
 #include "heartbeat/daemon/host/wall_time.hpp"
 #include "heartbeat/daemon/network/fence_networks.hpp"
 #include "netmon/bonds.hpp"
+#include "netmon/hca.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -22,30 +23,17 @@ std::int64_t milliseconds(Duration length) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(length).count();
 }
 
-/// The port that an `rdma` path is bound to, or else the one below the path's IPoIB interface.
-/// Null: the path goes over no RDMA card, or its port was not seen yet.
-const netmon::HcaPort* hca_port(const ReplyContext& k, PathId path) {
-    const std::string bound_to = k.traffic.port(path.value).interface();
-    for (const netmon::HcaPort& port : k.links.hca_ports()) {
-        if (port.name() == bound_to) return &port;
-    }
-    const netmon::Link* link = k.links.link_of(path);
-    if (link == nullptr || !link->is_ipoib()) return nullptr;
-    return netmon::hca_port_of(k.links.hca_ports(), *link);
-}
-
-/// The link with the path's address, or else that of its RDMA port; null: none, or it is a disk.
-const netmon::Link* bearer_of(const ReplyContext& k, PathId path) {
-    if (const netmon::Link* link = k.links.link_of(path)) return link;
-    const netmon::HcaPort* const hca = hca_port(k, path);
-    return hca == nullptr ? nullptr : netmon::interface_of(k.links.table(), *hca);
+/// A disk has neither a link nor a port.
+netmon::Bearer bearer_of(const ReplyContext& k, PathId path) {
+    return netmon::bearer_of(k.links.table(), k.links.hca_ports(), k.links.link_of(path),
+                             k.traffic.port(path.value).interface());
 }
 
 /// Each active RDMA port below a path, once. The path's own check reports a port that is down.
 void describe_hca_ports(const ReplyContext& k, std::vector<Finding>& found) {
     std::set<const netmon::HcaPort*> described;
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
-        const netmon::HcaPort* port = hca_port(k, PathId(static_cast<std::uint8_t>(i)));
+        const netmon::HcaPort* port = bearer_of(k, PathId(static_cast<std::uint8_t>(i))).port;
         if (port != nullptr && port->is_up() && described.insert(port).second)
             found.push_back(netmon::summary_of(k.links.table(), *port));
     }
@@ -54,7 +42,7 @@ void describe_hca_ports(const ReplyContext& k, std::vector<Finding>& found) {
 std::vector<netmon::PathOnLink> paths_on_links(const ReplyContext& k) {
     std::vector<netmon::PathOnLink> found;
     for (std::size_t i = 0; i < k.traffic.size(); ++i) {
-        const netmon::Link* link = bearer_of(k, PathId(static_cast<std::uint8_t>(i)));
+        const netmon::Link* link = bearer_of(k, PathId(static_cast<std::uint8_t>(i))).link;
         if (link != nullptr) found.push_back({k.config.cluster.paths[i].name, link});
     }
     return found;
@@ -88,7 +76,7 @@ void check_history(const ReplyContext& k, std::vector<Finding>& found) {
 
 ordered_json links_of_path(const ReplyContext& k, PathId path) {
     ordered_json links = ordered_json::array();
-    const netmon::Link* top = bearer_of(k, path);
+    const netmon::Link* top = bearer_of(k, path).link;
     if (top == nullptr) return links;
     for (const netmon::Link* link : netmon::foundation(k.links.table(), *top)) {
         links.push_back({{"name", link->name},
@@ -125,7 +113,7 @@ ordered_json bond_of_path(const ReplyContext& k, PathId path) {
 }
 
 ordered_json hca_of_path(const ReplyContext& k, PathId path) {
-    const netmon::HcaPort* const port = hca_port(k, path);
+    const netmon::HcaPort* const port = bearer_of(k, path).port;
     if (port == nullptr) return nullptr;
     ordered_json faults = ordered_json::object();
     for (const netmon::HcaPort::Count& count : port->faults) faults[count.what] = count.times;

@@ -24,8 +24,8 @@ nlohmann::ordered_json hca_of_path(const ReplyContext& context, PathId path);
 /// has `answered`; null if there is no route, or it has not been looked up yet.
 nlohmann::ordered_json way_to(const ReplyContext& context, PathId path, const std::string& peer);
 
-/// Faults that may later break a path. A finding without a remedy describes a healthy bond or
-/// RDMA port.
+/// Faults that may later break a path. A finding without a remedy only describes a bond, an
+/// RDMA port or Open vSwitch.
 std::vector<netmon::Finding> link_findings(const ReplyContext& context);
 
 /// For `status`: the findings that two paths share a point of failure.

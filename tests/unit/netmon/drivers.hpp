@@ -1,5 +1,5 @@
 // The link messages of particular drivers, with the kernel function that decides each part. All are
-// written by rtnl_fill_ifinfo in net/core/rtnetlink.c.
+// written by rtnl_fill_ifinfo in net/core/rtnetlink.c. Linux 6.1 and 6.12 agree on them.
 #pragma once
 
 #include "netmon/link_message.hpp"
@@ -26,27 +26,34 @@ inline void add_link(Table& table, LinkMessage message, const std::string& addre
         table.put(Address{.link = link.index, .text = address, .prefix_bits = 24});
 }
 
-/// The driver's probe function makes the PCI function the parent (SET_NETDEV_DEV).
+/// SET_NETDEV_DEV makes the PCI function the parent: in igb_probe, e1000e's e1000_probe,
+/// mlx4_en_init_netdev, mlx5e_build_nic_netdev and ipoib_parent_init.
 inline LinkMessage on_pci(LinkMessage message, std::string_view function) {
     message.put_text(IFLA_PARENT_DEV_NAME, function).put_text(IFLA_PARENT_DEV_BUS_NAME, "pci");
     return message;
 }
 
-/// igb_probe, e1000e's e1000_probe, mlx4_en_init_netdev and mlx5e_create_netdev set no
-/// rtnl_link_ops, so the link has no kind.
+/// The four Ethernet drivers set no rtnl_link_ops, so the link has no kind.
 inline LinkMessage ethernet_port(int index, std::string_view name, std::string_view function) {
     LinkMessage message(index, name, up_and_running);
     message.put(IFLA_MTU, 1500U).put(IFLA_ADDRESS, Mac{2, 0, 0, 0, 0, 1});
     return on_pci(std::move(message), function);
 }
 
-/// igb_update_stats and e1000e_get_stats64 count CRC errors in rx_errors too, but frames that
-/// found no room in the card only in rx_missed_errors.
-inline rtnl_link_stats64 intel_counters(std::uint64_t crc_errors, std::uint64_t missed) {
+/// e1000e_get_stats64 counts CRC errors in rx_errors too, but frames that found no room in the card
+/// only in rx_missed_errors.
+inline rtnl_link_stats64 e1000e_counters(std::uint64_t crc_errors, std::uint64_t missed) {
     rtnl_link_stats64 counted{};
     counted.rx_errors = crc_errors;
     counted.rx_crc_errors = crc_errors;
     counted.rx_missed_errors = missed;
+    return counted;
+}
+
+/// igb_update_stats does the same, and adds the missed frames to rx_fifo_errors.
+inline rtnl_link_stats64 igb_counters(std::uint64_t crc_errors, std::uint64_t missed) {
+    rtnl_link_stats64 counted = e1000e_counters(crc_errors, missed);
+    counted.rx_fifo_errors = missed;
     return counted;
 }
 
@@ -73,8 +80,9 @@ inline LinkMessage vlan_aware_bridge(int index, std::string_view name) {
     return message;
 }
 
-/// ipoib_setup_common sets the type. The address is a byte of flags and the queue pair number
-/// (ipoib_dev_init_default), then the port's GID 0 (ipoib_parent_init).
+/// ipoib_setup_common sets the type. The address is a byte of flags (ipoib_cm_dev_init), the queue
+/// pair number (ipoib_dev_init_default), and the port's GID 0 (ipoib_parent_init). With mlx5's
+/// enhanced IPoIB the flags are 0, and mlx5i_dev_init writes the number.
 inline LinkMessage as_ipoib(LinkMessage message, Guid guid, unsigned mtu = 2044) {
     std::array<std::uint8_t, 20> address{0x80, 0x00, 0x02, 0x08, 0xfe, 0x80};
     for (std::size_t i = 0; i < sizeof guid.value; ++i)
@@ -83,25 +91,31 @@ inline LinkMessage as_ipoib(LinkMessage message, Guid guid, unsigned mtu = 2044)
     return message;
 }
 
-/// The same for mlx4 and mlx5. ipoib_add_port gives a port's own interface a kind too. It has no
-/// IFLA_LINK, because ipoib_get_iflink returns its own index.
+/// ipoib_add_port gives a port's own interface a kind too. It has no IFLA_LINK, because
+/// ipoib_get_iflink returns its own index.
 inline LinkMessage ipoib_message(int index, std::string_view name, Guid guid) {
     return on_pci(as_ipoib(virtual_link(index, name, "ipoib"), guid), "0000:01:00.0");
 }
 
-/// ipoib_child_init copies the parent's address. This child is in connected mode.
+/// ipoib_child_init copies the parent's GID, and sets no PCI parent. This child is in connected
+/// mode (ipoib_set_mode).
 inline LinkMessage ipoib_child(int index, std::string_view name, Guid guid, unsigned parent) {
     return as_ipoib(virtual_link(index, name, "ipoib"), guid, 65520).put(IFLA_LINK, parent);
 }
 
-/// bond1 of ib0 and ib1, running on ib1. The bond takes its legs' type (bond_setup_by_slave) and
-/// the active leg's address (bond_do_fail_over_mac). A bond may be older than its legs.
+/// bond1 of both ports of one card, running on ib1. The bond takes its legs' type
+/// (bond_setup_by_slave). bond_enslave sets fail_over_mac, so the bond has the active leg's address
+/// (bond_do_fail_over_mac). A bond may be older than its legs.
 inline void add_ipoib_bond(Table& table, const std::string& address) {
-    const LegSaid standby{.bond = 3, .state = BOND_STATE_BACKUP};
+    const auto add_leg = [&](int index, std::string_view name, Guid guid, unsigned char state) {
+        const LegSaid said{.bond = 3, .state = state};
+        add_link(table,
+                 on_pci(as_ipoib(leg_message(index, name, up_and_running, said, "ipoib"), guid),
+                        "0000:01:00.0"));
+    };
     add_link(table, as_ipoib(bond_message(3, "bond1", {.active = 5}), second_guid), address);
-    add_link(table, as_ipoib(leg_message(4, "ib0", up_and_running, standby, "ipoib"), first_guid));
-    add_link(table,
-             as_ipoib(leg_message(5, "ib1", up_and_running, {.bond = 3}, "ipoib"), second_guid));
+    add_leg(4, "ib0", first_guid, BOND_STATE_BACKUP);
+    add_leg(5, "ib1", second_guid, BOND_STATE_ACTIVE);
 }
 
 /// Proxmox's OVSBridge vmbr0 and OVSIntPort vlan50, over an OVSBond of eno1 and eno2. Internal

@@ -90,6 +90,33 @@ TEST_SUITE("netmon.hca") {
         CHECK(interface_of(table, ports.at(1)) == table.link("ib1"));
     }
 
+    TEST_CASE("a path's link and its port are each found from the other") {
+        const RdmaSysfs sysfs;
+        sysfs.add_mlx4_infiniband(1, first_guid);
+        sysfs.add_mlx4_infiniband(2, second_guid);
+        sysfs.add_mlx5_roce("ens1f0np0");
+        Table table;
+        add_ipoib_bond(table, "203.0.113.1");
+        add_link(table, ethernet_port(6, "ens1f0np0", "0000:3b:00.0"));
+        add_link(table, vlan_message(7, "vlan7", 6));
+        const std::vector<HcaPort> ports = sysfs.ports();
+        const auto bearer = [&](const char* link, const char* bound_to) {
+            const Bearer found = bearer_of(table, ports, table.link(link), bound_to);
+            return (found.link == nullptr ? "none" : found.link->name) + " on " +
+                   (found.port == nullptr ? "none" : found.port->name());
+        };
+        // An rdma path keeps its port until it has followed a failover.
+        CHECK(bearer("bond1", "mlx4_0 port 1") == "bond1 on mlx4_0 port 1");
+        CHECK(bearer("vlan7", "mlx5_0 port 1") == "vlan7 on mlx5_0 port 1");
+        // An rdma path that is not bound yet, and one whose address is gone.
+        CHECK(bearer("bond1", "") == "bond1 on mlx4_0 port 2");
+        CHECK(bearer("gone", "mlx4_0 port 1") == "ib0 on mlx4_0 port 1");
+        // Paths over sockets, and a disk.
+        CHECK(bearer("bond1", "bond1") == "bond1 on mlx4_0 port 2");
+        CHECK(bearer("ens1f0np0", "ens1f0np0") == "ens1f0np0 on none");
+        CHECK(bearer("gone", "/dev/sdb") == "none on none");
+    }
+
     TEST_CASE("an interface may use an alias GUID of its port") {  // ipoib_set_mac
         const RdmaSysfs sysfs;
         sysfs.add_mlx4_infiniband(1, first_guid);
@@ -136,12 +163,13 @@ TEST_SUITE("netmon.hca") {
     TEST_CASE("a port whose firmware does not answer is down, and keeps its cached GUID") {
         const RdmaSysfs sysfs;
         sysfs.add_mlx4_infiniband(1, first_guid);
-        // Each of these calls ib_query_port, and returns its error.
-        for (const char* file : {"state", "phys_state", "rate", "lid"})
+        // Each of these returns the error of ib_query_port or ib_query_pkey.
+        for (const char* file : {"state", "phys_state", "rate", "lid", "pkeys/0"})
             sysfs.make_unreadable(std::string("mlx4_0/ports/1/") + file);
         const HcaPort port = sysfs.ports().at(0);
         CHECK_FALSE(port.is_up());
         CHECK(port.rate.empty());
+        CHECK(port.partitions.empty());
         CHECK(port.guids == std::vector{first_guid});
     }
 

@@ -1,5 +1,6 @@
-// /sys/class/infiniband as Linux fills it for Mellanox cards. The named functions are below
-// drivers/infiniband: in core/sysfs.c unless another file is given. Tables are cut to four entries.
+// /sys/class/infiniband as Linux 6.1 and 6.12 fill it for Mellanox cards. The named functions are
+// below drivers/infiniband: in core/sysfs.c unless another file is given. Tables are cut to four
+// entries.
 #pragma once
 
 #include "netmon/hca.hpp"
@@ -89,8 +90,9 @@ class RdmaSysfs {
         add(port / "gid_attrs/ndevs" / entry, interface);
     }
 
-    /// core/cache.c: config_non_roce_gid_cache gives no entry an interface. The driver puts the
-    /// subnet prefix before each GUID, also before the zeros of an unused entry.
+    /// core/cache.c: config_non_roce_gid_cache gives no entry an interface. __mlx4_ib_query_gid
+    /// puts the subnet prefix before each GUID, also before the zeros of an unused entry. On mlx5
+    /// the firmware supplies the whole entry.
     void add_infiniband(const Path& port, Guid guid, const char* rate) const {
         add_port(port, "InfiniBand", rate, "0x2a");
         for (int i = 0; i < table_length; ++i) {
@@ -103,19 +105,21 @@ class RdmaSysfs {
         }
     }
 
-    /// core/cache.c: ib_cache_gid_set_default_gid makes one GID of each type from the MAC address.
-    /// An unused entry reads as zeros, and its attributes fail (_show_port_gid_attr).
+    /// core/cache.c: ib_cache_gid_set_default_gid makes one GID of each type from the MAC address,
+    /// here 02:00:00:00:00:01. An unused entry reads as zeros, and its attributes fail
+    /// (_show_port_gid_attr).
     void add_roce(const Path& port, const std::string& interface, const char* rate,
                   std::initializer_list<const char*> types) const {
         add_port(port, "Ethernet", rate, "0x0");
         int index = 0;
         for (const char* type : types)
-            add_gid(port, index++, "fe80:0000:0000:0000:0202:c9ff:fe00:0001", type, interface);
+            add_gid(port, index++, "fe80:0000:0000:0000:0000:00ff:fe00:0001", type, interface);
         while (index < table_length)
             add_gid(port, index++, "0000:0000:0000:0000:0000:0000:0000:0000", "", "");
     }
 
-    /// hw/mlx4/main.c: some of diag_basic and diag_ext.
+    /// hw/mlx4/main.c: some of diag_basic and diag_ext. A port has them only if the firmware
+    /// counts by port (mlx4_ib_alloc_diag_counters).
     void add_mlx4_counters(const Path& port) const {
         add_zeros(port / "hw_counters", {"sq_num_wrfe", "sq_num_tree", "sq_num_rnr", "rq_num_oos",
                                          "sq_num_oos", "rq_num_dup", "sq_num_to"});
