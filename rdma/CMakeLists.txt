@@ -7,5 +7,6 @@ else()
     inquest_module(inquest_rdma
                    USES inquest_paths
                    LIBS fmt::fmt
-                   EXCEPT card_thread.cpp datagrams.cpp window.cpp)
+                   EXCEPT beat_exchange.cpp card.cpp card_thread.cpp datagrams.cpp port_monitor.cpp
+                          pulse_exchange.cpp window.cpp)
 endif()

@@ -1,7 +1,7 @@
-// When to ask a peer where its datagrams go. Pure.
+// When to resolve the datagram address of a peer. Pure.
 //
-// A queue pair has a number that changes with each run of its program, so an address that was
-// learnt once may lead nowhere. A peer that asks has begun anew, and one that is silent may have.
+// The address is a LID or MAC and a queue pair number, and each may change when the peer restarts.
+// An unchanged number proves nothing: mlx4 counts them up from the same start at each boot.
 #pragma once
 
 #include "heartbeat/base/time.hpp"
@@ -17,29 +17,33 @@ class Acquaintance {
 
     bool should_ask(Instant now) const {
         if (asks_ || now < asked_ + pause) return false;
-        return !knows_ || has_started_over_ || now - heard_ >= pause;
+        return is_in_doubt_ || now - heard_ >= pause;
     }
-    /// Has nobody answered for too long?
     bool should_give_up(Instant now) const { return asks_ && now - asked_ >= patience; }
 
     void asked(Instant now) {
         asks_ = true;
         asked_ = now;
-        has_started_over_ = false;
+        is_in_doubt_ = false;
     }
-    void answered() {
+    void answered() { asks_ = false; }
+    /// The question is repeated even if the peer is heard, which proves only the other direction.
+    /// The old address stays in use meanwhile.
+    void not_answered() {
         asks_ = false;
-        knows_ = true;
+        doubt();
     }
-    /// What was known before stays good for as long as the peer is heard.
-    void not_answered() { asks_ = false; }
-    void heard(Instant now) { heard_ = now; }
-    void has_asked() { has_started_over_ = true; }
+    /// A peer that returns after a silence may have rebooted.
+    void heard(Instant now) {
+        if (heard_ != Instant{} && now - heard_ >= pause) doubt();
+        heard_ = now;
+    }
+    /// The address may have changed.
+    void doubt() { is_in_doubt_ = true; }
 
  private:
     bool asks_ = false;
-    bool knows_ = false;
-    bool has_started_over_ = false;
+    bool is_in_doubt_ = true;
     Instant asked_{};
     Instant heard_{};
 };

@@ -50,11 +50,13 @@ enum class CardTrouble : std::uint8_t {
     starting,  ///< not opened yet
     none,
     no_library,  ///< this program was built without RDMA
+    no_device,   ///< libibverbs finds no card that it has a provider for
     no_driver,   ///< the kernel has no connection manager for it
     no_card,     ///< the address is on no link of an RDMA card
     port_down,
-    card_lost,  ///< it reported a fatal error, or was taken away
-    refused,    ///< by the kernel or the card: see `error`
+    no_subnet_manager,  ///< the link is up, and the port is not active
+    card_lost,          ///< it reported a fatal error, or was taken away
+    refused,            ///< by the kernel or the card: see `error`
 };
 
 struct CardDatagram {

@@ -129,25 +129,31 @@ CardState CardPath::state(Instant now) {
                             "log",
                             options_.address,
                             std::chrono::duration_cast<std::chrono::seconds>(silent).count())};
-    return {trouble, false, words(trouble)};
+    return {trouble, false, trouble_text(trouble, line_->error, options_.address, device())};
 }
 
-std::string CardPath::words(CardTrouble trouble) {
-    const std::string& address = options_.address;
-    const std::string why = std::error_code(line_->error, std::system_category()).message();
+std::string trouble_text(CardTrouble trouble, int error, const std::string& address,
+                         const std::string& device) {
+    const std::string why = std::error_code(error, std::system_category()).message();
     switch (trouble) {
         case CardTrouble::none: return "";
         case CardTrouble::starting: return address + ": being opened";
         case CardTrouble::no_library: return "this inquestd was built without RDMA";
+        case CardTrouble::no_device:
+            return "no RDMA device is usable; install ibverbs-providers, and load the card's RDMA "
+                   "module (mlx4_ib for ConnectX-3, mlx5_ib for later ones)";
         case CardTrouble::no_driver:
             return fmt::format(
                 "no connection manager for RDMA in this kernel ({}): `modprobe rdma_ucm`", why);
         case CardTrouble::no_card:
             return fmt::format("{}: on no link of an RDMA card: `rdma link` shows which there are",
                                address);
-        case CardTrouble::port_down: return device() + ": the port is down";
+        case CardTrouble::port_down: return device + ": the port is down";
+        case CardTrouble::no_subnet_manager:
+            return device + ": the link is up, but no subnet manager has activated the port; " +
+                   "run opensm on two nodes";
         case CardTrouble::card_lost:
-            return fmt::format("{}: failed, or was taken away: look at the kernel's log", device());
+            return fmt::format("{}: failed, or was taken away: look at the kernel's log", device);
         case CardTrouble::refused:
             return fmt::format("{}: {}: look at `rdma link` and the kernel's log", address, why);
     }

@@ -38,6 +38,10 @@ struct CardState {
     bool good() const { return trouble == CardTrouble::none && !stuck; }
 };
 
+/// The reason for a person, with its remedy; empty for `none`. `device`: "mlx5_0 port 1".
+std::string trouble_text(CardTrouble trouble, int error, const std::string& address,
+                         const std::string& device);
+
 /// Lines that are told of a peer whose software stands still.
 inline constexpr std::size_t final_log_max = 20;
 
@@ -96,8 +100,6 @@ class CardPath {
     std::size_t mtu_bytes() const { return line_ == nullptr ? 0 : line_->mtu_bytes.load(); }
 
  private:
-    std::string words(CardTrouble trouble);
-
     CardOptions options_;
     CardPace pace_;
     CardPeers peers_;

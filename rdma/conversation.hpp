@@ -17,7 +17,6 @@ struct News {
     rdma_cm_event_type what{};
     rdma_cm_id* end = nullptr;
     rdma_cm_id* listener = nullptr;  ///< of a request to connect
-    void* context = nullptr;         ///< of the end; of a request: of its listener
     rdma_ud_param answer{};          ///< of datagrams; without its private data
     std::array<std::byte, 256> said{};
     std::size_t said_bytes = 0;
@@ -29,7 +28,7 @@ struct News {
 inline std::optional<News> next_news(rdma_event_channel* events) {
     rdma_cm_event* event = nullptr;
     if (rdma_get_cm_event(events, &event) != 0) return std::nullopt;
-    News news{event->event, event->id, event->listen_id, event->id->context};
+    News news{event->event, event->id, event->listen_id};
     const bool is_datagrams = event->id->ps == RDMA_PS_UDP;
     const void* const said =
         is_datagrams ? event->param.ud.private_data : event->param.conn.private_data;

@@ -3,6 +3,7 @@
 // Sources: rdma_cm(7), ibv_create_qp(3), and the manual pages that these name.
 #pragma once
 
+#include <fcntl.h>
 #include <infiniband/verbs.h>
 #include <memory>
 #include <rdma/rdma_cma.h>
@@ -20,6 +21,7 @@ template <typename T, auto give_back>
 using Owned = std::unique_ptr<T, GiveBack<give_back>>;
 
 using Events = Owned<rdma_event_channel, rdma_destroy_event_channel>;
+using Context = Owned<ibv_context, ibv_close_device>;
 using Completions = Owned<ibv_comp_channel, ibv_destroy_comp_channel>;
 using Domain = Owned<ibv_pd, ibv_dealloc_pd>;
 using Region = Owned<ibv_mr, ibv_dereg_mr>;
@@ -37,5 +39,7 @@ struct GiveBackEnd {
 using End = std::unique_ptr<rdma_cm_id, GiveBackEnd>;
 
 inline constexpr int resolve_ms = 2000;
+
+inline void never_block(int fd) { ::fcntl(fd, F_SETFL, ::fcntl(fd, F_GETFL) | O_NONBLOCK); }
 
 }  // namespace inquest::rdma

@@ -26,11 +26,10 @@ Result<void> make_pair(rdma_cm_id& end, ibv_pd* domain, ibv_cq* completed) {
 
 }  // namespace
 
-Result<std::unique_ptr<Window>> Window::open(const Ground& ground, void* context,
-                                             const paths::Endpoint& to) {
+Result<std::unique_ptr<Window>> Window::open(const Ground& ground, const paths::Endpoint& to) {
     std::unique_ptr<Window> made(new Window(ground.completed));
     rdma_cm_id* end = nullptr;
-    if (rdma_create_id(ground.events, &end, context, RDMA_PS_TCP) != 0) return failed(errno);
+    if (rdma_create_id(ground.events, &end, nullptr, RDMA_PS_TCP) != 0) return failed(errno);
     made->end_.reset(end);
     std::uint8_t timeout = ack_timeout;
     // Older kernels do not know it, and have a longer one.

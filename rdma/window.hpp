@@ -29,8 +29,8 @@ class Window {
  public:
     static constexpr std::size_t bytes_max = 16384;
 
-    /// Begins to connect; events tell how it goes on. `context` comes with each of them.
-    [[nodiscard]] static Result<std::unique_ptr<Window>> open(const Ground& ground, void* context,
+    /// Begins to connect; events tell how it goes on.
+    [[nodiscard]] static Result<std::unique_ptr<Window>> open(const Ground& ground,
                                                               const paths::Endpoint& to);
 
     /// The next step after its address was found, and the one after its route was.

@@ -72,8 +72,7 @@ class RdmaPort final : public DevicePort<rdma::CardPath> {
 
     std::vector<Check> checks() const override {
         if (!good())
-            return {{"path", reason(),
-                     "fix the card, its driver or the address; the path recovers automatically"}};
+            return {{"path", reason(), "fix that cause; the path then recovers automatically"}};
         return {{"path",
                  fmt::format("{} on {}, {} bytes per datagram; pulses of peers were read {} times",
                              device_->options().address, interface(), device_->mtu_bytes(),

@@ -93,14 +93,32 @@ TEST_SUITE("rdma.talk") {
             CHECK_FALSE(peer.should_ask(at(10s + i * 100ms)));
         }
         SUBCASE("it asks itself") {
-            peer.has_asked();
+            peer.doubt();
             CHECK(peer.should_ask(at(20s)));
             peer.asked(at(20s));
             peer.answered();
-            peer.heard(at(21s));
+            peer.heard(at(20500ms));
             CHECK_FALSE(peer.should_ask(at(21s)));
         }
         SUBCASE("it has fallen silent") { CHECK(peer.should_ask(at(21s))); }
+    }
+
+    TEST_CASE(
+        "a peer that returns after a silence is asked until it answers, although it is heard") {
+        Acquaintance peer;
+        peer.asked(at(10s));
+        peer.answered();
+        peer.heard(at(10s));
+        peer.heard(at(70s));
+        CHECK(peer.should_ask(at(70s)));
+        peer.asked(at(70s));
+        for (int i = 1; i <= 30; ++i) peer.heard(at(70s + i * 100ms));
+        peer.not_answered();
+        CHECK(peer.should_ask(at(73s)));
+        peer.asked(at(73s));
+        peer.answered();
+        peer.heard(at(73500ms));
+        CHECK_FALSE(peer.should_ask(at(74s)));
     }
 
     TEST_CASE(
