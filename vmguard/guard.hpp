@@ -4,6 +4,7 @@
 #pragma once
 
 #include "heartbeat/base/error.hpp"
+#include "vmguard/ceph/caps_schedule.hpp"
 #include "vmguard/daemon_connection.hpp"
 #include "vmguard/hook_socket.hpp"
 #include "vmguard/lanes/storage_lanes.hpp"
@@ -86,6 +87,7 @@ class Guard {
     Instant reported_at_;
     Instant looked_at_;
     Instant images_due_;
+    ceph::CapsSchedule caps_;
     std::vector<wire::VmFault> image_faults_;
     PeerTests peers_;
     std::vector<wire::PeerConnection> connections_;  ///< as in the last Preflight

@@ -18,7 +18,7 @@ constexpr Duration sound_images_examined_each = 1min;
 constexpr Duration faulty_images_examined_each = 10s;
 
 std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
-                                        const domain::ImageFinder& find) {
+                                        const domain::ImageFinder& find, ceph::CapsSchedule& caps) {
     std::vector<domain::RbdImage> images;
     std::vector<VmUuid> owners;
     for (const Examined& vm : vms) {
@@ -26,7 +26,10 @@ std::vector<wire::VmFault> image_faults(const std::vector<Examined>& vms,
         owners.resize(images.size(), vm.uuid);
     }
     std::set<wire::VmFault> faults;
-    const std::vector<ceph::ImageState> states = ceph::ask_images(images, ceph_patience);
+    const Instant now = read_clocks().now;
+    const std::vector<ceph::ImageState> states =
+        ceph::ask_images(images, ceph_patience, caps.due(images, now));
+    caps.take(states, now);
     for (std::size_t i = 0; i < states.size(); ++i) {
         if (std::string finding = ceph::finding_of(states[i]); !finding.empty())
             faults.insert({ceph::fails_start(states[i]) ? wire::VmFault::What::unusable
@@ -72,8 +75,12 @@ void Guard::examine_images() {
     auto vms = reconciler_.to_examine();
     if (!vms || (vms->empty() && image_faults_.empty())) return;
     images_due_ = never;
-    lanes_.take("images", [this, vms = std::move(*vms), find = hypervisor_->image_finder()] {
-        return [this, faults = image_faults(vms, find)] {
+    lanes_.take("images", [this, vms = std::move(*vms), find = hypervisor_->image_finder(),
+                           before = caps_] {
+        ceph::CapsSchedule caps = before;
+        const std::vector<wire::VmFault> faults = image_faults(vms, find, caps);
+        return [this, faults, caps] {
+            caps_ = caps;
             images_due_ = after(read_clocks().now, faults.empty() ? sound_images_examined_each
                                                                   : faulty_images_examined_each);
             if (std::exchange(image_faults_, faults) != faults) reconciler_.repeat_preflight();

@@ -80,7 +80,8 @@ class Client:
         return json.loads(output) if output.strip() else None
 
     def may_block(self, nonce: int) -> bool:
-        """Changes nothing: the monitor checks the rights first, and then finds no address."""
+        """Changes nothing: the monitor checks the rights first, and then finds no address. It
+        writes the command to its audit log, so this is not for routine probes."""
         try:
             self.command("osd blocklist", blocklistop="add", addr=f"none/{nonce}")
         except Refused as refusal:
@@ -104,7 +105,7 @@ class Client:
 
 def host_of(address: str) -> str:
     """Of `v2:192.0.2.3:6800/17` or `[2001:db8::3]:0/0`."""
-    for kind in ("v1:", "v2:", "any:"):
+    for kind in ("v1:", "v2:", "any:", "cidr:"):
         address = address.removeprefix(kind)
     return str(ipaddress.ip_address(address.rpartition(":")[0].strip("[]")))
 
@@ -139,6 +140,19 @@ def blocked(osd_map: Json) -> dict[str, timedelta]:
         host_of(entry): datetime.fromisoformat(end) - changed
         for entry, end in osd_map["blocklist"].items()
         if entry.endswith(":0/0")
+    }
+
+
+def blocking_ranges(osd_map: Json, addresses: Iterable[str]) -> dict[str, str]:
+    """For each of the addresses that a range on the blocklist covers, that range: `192.0.2.0/24`.
+    The map writes it as `cidr:192.0.2.0:0/24`."""
+    entries = osd_map.get("range_blocklist", {})
+    ranges = [f"{host_of(entry)}/{entry.rpartition('/')[2]}" for entry in entries]
+    return {
+        address: one
+        for address in addresses
+        for one in ranges
+        if ipaddress.ip_address(address) in ipaddress.ip_network(one, strict=False)
     }
 
 

@@ -7,7 +7,7 @@ import errno
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 
-from ceph_client import Client, Refused, blocked, is_local, public_addresses
+from ceph_client import Client, Refused, blocked, blocking_ranges, is_local, public_addresses
 
 LASTS = timedelta(days=3650)
 LASTS_AT_LEAST = timedelta(days=365)
@@ -61,12 +61,14 @@ class Cut:
         lasting = {one for one, left in blocked(self.osd_map).items() if left > LASTS_AT_LEAST}
         return (self.plug | self.noted) - lasting
 
-    def check_plug(self) -> None:
+    def check_plug(self) -> set[str]:
+        """Returns the addresses from which the node reaches Ceph."""
         used = self.notes.of("uses").get(self.node, set())
         if self.is_own:
             used = self.note_routes(self.node)
         if missing := ", ".join(sorted(used - self.plug)):
             raise Refused(f"{self.node} reaches Ceph from {missing}: add that to its plug")
+        return used
 
     def note_routes(self, node: str) -> set[str]:
         """Only a node itself knows its routes, so it notes their sources for the others."""
@@ -107,7 +109,11 @@ class Cut:
         self.osd_map = self.client.command("osd dump")
         if left := sorted((self.plug | ours) & blocked(self.osd_map).keys()):
             raise Refused(f"{left[0]} is blocked for another reason: see `ceph osd blocklist ls`")
-        self.check_plug()
+        if ranges := blocking_ranges(self.osd_map, self.check_plug()):
+            address, entry = min(ranges.items())
+            raise Refused(
+                f"{address} is blocked by the range {entry}: see `ceph osd blocklist ls`"
+            )
 
     def block(self, address: str) -> None:
         # `add` leaves the end of an existing entry as it is.

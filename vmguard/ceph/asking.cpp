@@ -8,7 +8,7 @@ namespace inquest::ceph {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Pool, name, is_rbd, is_full, size, min_size)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Cluster, health, checks, daemons, pools, monitors, own, blocked,
-                                   keeps_notes, cuts)
+                                   ranges, may_block, keeps_notes, cuts)
 
 namespace {
 
@@ -38,9 +38,9 @@ Is state_of(const json& answer) {
     return found == words.end() ? Is::unknown : found->second;
 }
 
-void fill(const std::vector<ImageState*>& states, const domain::CephLogin& login,
-          Duration patience) try {
-    json question{{"ask", "images"}};
+void fill(const std::vector<ImageState*>& states, const domain::CephLogin& login, Duration patience,
+          const std::set<domain::CephLogin>& caps_to_test) try {
+    json question{{"ask", "images"}, {"tests_caps", caps_to_test.contains(login)}};
     for (const ImageState* state : states) question["images"].push_back(state->image.name);
     const json answer = ask(question, login, patience);
     for (ImageState* state : states) {
@@ -50,6 +50,7 @@ void fill(const std::vector<ImageState*>& states, const domain::CephLogin& login
         state->why = said.value("why", "");
         state->here = said.value("here", state->here);
         state->elsewhere = said.value("elsewhere", state->elsewhere);
+        state->full_pool = said.value("full_pool", "");
         state->is_open_here = said.value("is_open_here", false);
         state->may_break_locks = answer.value("may_break_locks", true);
     }
@@ -71,12 +72,13 @@ tl::expected<Result, Failure> result_of(const json& question, const domain::Ceph
 
 }  // namespace
 
-std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, Duration patience) {
+std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, Duration patience,
+                                   const std::set<domain::CephLogin>& caps_to_test) {
     std::vector<ImageState> states;
     for (const domain::RbdImage& image : images) states.push_back({image});
     std::map<domain::CephLogin, std::vector<ImageState*>> by_login;
     for (ImageState& state : states) by_login[state.image.login].push_back(&state);
-    for (const auto& [login, group] : by_login) fill(group, login, patience);
+    for (const auto& [login, group] : by_login) fill(group, login, patience, caps_to_test);
     return states;
 }
 

@@ -7,13 +7,16 @@
 
 #include <tl/expected.hpp>
 
+#include <set>
 #include <string>
 #include <vector>
 
 namespace inquest::ceph {
 
-/// In the order of `images`. The patience counts for each login.
-std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, Duration patience);
+/// In the order of `images`. The patience counts for each login. Only the logins in
+/// `caps_to_test` are tested for the right to break locks.
+std::vector<ImageState> ask_images(const std::vector<domain::RbdImage>& images, Duration patience,
+                                   const std::set<domain::CephLogin>& caps_to_test = {});
 
 struct Failure {
     std::string why;

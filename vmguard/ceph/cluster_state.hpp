@@ -26,8 +26,10 @@ struct Cluster {
     std::vector<std::string> monitors;  ///< for `mon_host`
     Addresses own;                      ///< from which this node reaches Ceph
     Addresses blocked;
-    bool keeps_notes = true;                ///< the user may store what fence_ceph has cut
-    std::map<std::string, Addresses> cuts;  ///< those notes, by node
+    std::map<std::string, std::string> ranges;  ///< the blocked range that has a node's address
+    bool may_block = true;                      ///< the user may change the blocklist
+    bool keeps_notes = true;                    ///< the user may store what fence_ceph has cut
+    std::map<std::string, Addresses> cuts;      ///< those notes, by node
 };
 
 }  // namespace inquest::ceph

@@ -36,7 +36,8 @@ std::string finding_of(const ImageState& state) {
         case Is::silent:
             return "the pool " + pool + " does not answer here, so starts wait; see `ceph status`";
         case Is::full:
-            return "the pool " + pool + " is full, so writes hang and starts wait; see `ceph df`";
+            return "the pool " + state.full_pool +
+                   " is full, so writes hang and starts wait; see `ceph df`";
         case Is::missing: return "Ceph has no image " + name + "; see `rbd ls " + pool + "`";
         case Is::denied:
             return "its Ceph user may not open the pool " + pool +

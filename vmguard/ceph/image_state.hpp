@@ -26,7 +26,8 @@ struct ImageState {
     std::vector<std::string> here{};  ///< addresses of watchers that may write
     std::vector<std::string> elsewhere{};
     bool is_open_here = false;
-    bool may_break_locks = true;
+    bool may_break_locks = true;  ///< also where that was not tested
+    std::string full_pool{};      ///< the image's own pool, or its data pool
 };
 
 /// Why the VM must not start now. The lack of a veto proves nothing. A start that is bound to fail

@@ -85,6 +85,9 @@ void check_device(const ceph::Cluster& ceph, const FenceDevice& device, const Cl
             add("failed", "it covers " + storage + ", and its Ceph has no such pool",
                 "correct `covers` or `mon_host`");
     }
+    if (!ceph.may_block)
+        add("failed", "its Ceph user may not change the blocklist",
+            "give it the caps of fence_ceph(8)");
     if (!ceph.keeps_notes)
         add("warning", "its Ceph user cannot note a cut, so a changed address would stay blocked",
             "give it the caps of fence_ceph(8)");
@@ -126,6 +129,14 @@ Json ceph_checks(const ceph::Cluster& ceph, const FenceDevice* device, const Clu
                          "it has this node's " + listing(cut) + ": all Ceph clients here fail",
                          "a fenced node lifts its cut after a reboot; then restart unguarded VMs, "
                          "mounts and gateways"));
+    for (const auto& [address, range] : ceph.ranges) {
+        if (ceph.own.contains(address))
+            checks.push_back(doctor_check(
+                "Ceph blocklist", "failed",
+                fmt::format("its range {} has this node's {}, so all Ceph clients here fail", range,
+                            address),
+                "Inquest adds no ranges; run `ceph osd blocklist range rm " + range + "`"));
+    }
     if (in_both(ceph.own, path_addresses(self)).empty())
         checks.push_back(doctor_check("storage network", "warning",
                                       "no path uses " +
@@ -144,7 +155,9 @@ std::string ceph_evidence(const ceph::Cluster& ceph, const FenceDevice* device,
     for (const auto& [daemon, at] : ceph.daemons) {
         if (!in_both(at, addresses).empty()) heard.push_back(daemon);
     }
-    const std::vector<std::string> cut = in_both(addresses, ceph.blocked);
+    ceph::Addresses blocked = ceph.blocked;
+    for (const auto& [address, range] : ceph.ranges) blocked.insert(address);
+    const std::vector<std::string> cut = in_both(addresses, blocked);
     return (heard.empty() ? "Ceph hears no monitor or OSD at the known addresses of " + node.name
                           : "Ceph still hears " + node.name + ": " + listing(heard)) +
            (cut.empty() ? "" : "; it blocks the clients at " + listing(cut));

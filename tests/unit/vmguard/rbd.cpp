@@ -1,5 +1,6 @@
 // Guests on RBD: Ceph's vetoes, and guests that it has shut out.
 #include "tests/unit/vmguard/worlds.hpp"
+#include "vmguard/ceph/caps_schedule.hpp"
 #include "vmguard/ceph/image_state.hpp"
 
 #include <doctest/doctest.h>
@@ -25,6 +26,27 @@ void stay_stuck(GuardWorld& world) {
 }
 
 }  // namespace
+
+TEST_CASE("rbd: a finding names the data pool that is full") {
+    const State state{.image = {"vms/web"}, .is = State::Is::full, .full_pool = "data"};
+    CHECK(ceph::finding_of(state).starts_with("the pool data is full"));
+}
+
+TEST_CASE("rbd: the caps of a login are tested until they pass, and then once an hour") {
+    const domain::RbdImage image{"vms/web", {{"username", "libvirt"}}};
+    const Instant start = at(std::chrono::hours(5));
+    const Instant end = start + ceph::CapsSchedule::pass_lasts;
+    ceph::CapsSchedule caps;
+    caps.take({{image, State::Is::silent},
+               {.image = image, .is = State::Is::ready, .may_break_locks = false}},
+              start);
+    CHECK(caps.due({image}, start).size() == 1);
+    caps.take({{image, State::Is::ready}}, start);
+    caps.take({{image, State::Is::ready}}, end - std::chrono::seconds(1));
+    CHECK(caps.due({image}, end - std::chrono::seconds(1)).empty());
+    CHECK(caps.due({image, {"vms/db", {{"username", "other"}}}}, start).size() == 1);
+    CHECK(caps.due({image}, end).size() == 1);
+}
 
 TEST_CASE("rbd: the state of an image vetoes a start, or shows that its guest is shut out") {
     using Is = State::Is;
