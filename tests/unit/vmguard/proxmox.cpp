@@ -20,6 +20,7 @@ Assessment assessed(const std::string& file) {
         "dir: local\n\tpath /var/lib/vz\n\nzfspool: tank\n\nlvm: san\n\tshared 1\n\n"
         "nfs: nas\n\tpath /mnt/pve/nas\n\nlvm: lun\n\tvgname vg0\n\n"
         "dir: odd\n\tpath /odd\n\tcontent-dirs iso=cd,images=vm/disks\n\n"
+        "glusterfs: bricks\n\tpath /mnt/pve/bricks\n\tvolume gv0\n\n"
         "rbd: ceph\n\tpool vms\n\tkrbd 0\n\nrbd: mapped\n\tkrbd\n");
     cluster.migratable_mappings = parse_migratable_mappings(
         "vgpu\n\tmap node=n1,path=0000:01:00\n\tlive-migration-capable 1\n\nhba\n\tmap node=n1\n");
@@ -71,6 +72,14 @@ TEST_CASE("proxmox: the disks of a QEMU that the guard never saw are found by th
     CHECK(on_host("mapped:vm-100-disk-0") == "dev ");
     CHECK(on_host("gone:vm-100-disk-0") == "dev ");
     CHECK(on_host("ceph:vm-100-disk-0") == "");
+}
+
+TEST_CASE("proxmox: GlusterFS is shared, and QEMU reaches it by its own client") {
+    const Assessment vm = assessed("scsi0: bricks:100/a.qcow2");
+    CHECK(vm.problems.empty());
+    CHECK(domain::network_identity(vm.summary.disks.at(0).source).storage == "pve:bricks");
+    CHECK(domain::text_of(vm.host_disks.at(0).source) == "gluster gv0/images/100/a.qcow2");
+    CHECK(mount_point({{"type", "glusterfs"}, {"path", "/mnt/pve/bricks"}}) == "/mnt/pve/bricks");
 }
 
 TEST_CASE("proxmox: local resources rule out a live migration") {

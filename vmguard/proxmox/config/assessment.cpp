@@ -14,9 +14,10 @@ bool is_numbered(const std::string& key, std::initializer_list<std::string_view>
     return digits < key.size() && std::count(stems.begin(), stems.end(), key.substr(0, digits)) > 0;
 }
 
+/// As @SHARED_STORAGE in pve-storage's Plugin.pm. Only Proxmox VE 8 has GlusterFS.
 bool is_shared_storage(const Keys& storage) {
-    static const std::set<std::string> always{"iscsi", "iscsidirect", "nfs", "cifs",
-                                              "rbd",   "cephfs",      "zfs", "drbd"};
+    static const std::set<std::string> always{"iscsi",  "iscsidirect", "nfs",  "cifs",     "rbd",
+                                              "cephfs", "zfs",         "drbd", "glusterfs"};
     return always.contains(value_of(storage, "type")) || is_on(storage, "shared");
 }
 
@@ -34,11 +35,16 @@ Source source_on(const Keys& storage, const std::string& name, const std::string
             .name = pool + "/" + volume.substr(volume.rfind('/') + 1)};
 }
 
-/// Where the kernel has the volume. None for the storage clients inside QEMU.
+/// Where the kernel has the volume. None for the storage clients inside QEMU, except for Gluster's:
+/// the summary does not name its protocol, which the check for unsent writes needs.
 Source host_source(const Keys& storage, const std::string& volume) {
     const std::string type = value_of(storage, "type");
     if (type == "iscsidirect" || type == "zfs" || (type == "rbd" && !is_on(storage, "krbd")))
         return {};
+    if (type == "glusterfs")
+        return {.kind = Source::Kind::network,
+                .protocol = "gluster",
+                .name = value_of(storage, "volume") + "/images/" + volume};
     // A linked clone has its template in front.
     const std::size_t name = volume.rfind('/');
     if (storage.contains("vgname"))
@@ -161,8 +167,8 @@ std::string mount_point(const Keys& storage) {
     const std::string type = value_of(storage, "type");
     const std::string demanded = value_of(storage, "is_mountpoint");
     if (demanded.starts_with('/')) return demanded;
-    const bool is_mount =
-        type == "nfs" || type == "cifs" || type == "cephfs" || is_on(storage, "is_mountpoint");
+    const bool is_mount = type == "nfs" || type == "cifs" || type == "cephfs" ||
+                          type == "glusterfs" || is_on(storage, "is_mountpoint");
     return is_mount ? value_of(storage, "path") : "";
 }
 
