@@ -58,6 +58,7 @@ std::optional<Collision> collision(const Claims& claims, std::string_view uuid,
         if (!disk.is_written() || claims.empty()) continue;
         const Identity identity = identify(disk.source);
         const std::uint64_t itself = digest_of(identity.disk);
+        const bool has_aliases = !identity.storage_names.empty();
         // A partition or a logical volume lies within the disk that a VM may write as a whole.
         const std::uint64_t whole = digest_of(identity.storage);
         // A local file of the same name is another disk.
@@ -65,6 +66,7 @@ std::optional<Collision> collision(const Claims& claims, std::string_view uuid,
         const std::uint64_t named = goes_by_name ? name_key(disk.source) : itself;
         for (const Claim& claim : claims) {
             const bool is_same = claim.key == itself || claim.key == named ||
+                                 (has_aliases && identity.matches(claim.key)) ||
                                  (claim.key == whole && claim.use != Use::below);
             const bool is_allowed = claim.use == Use::shareable && disk.is_shareable;
             if (is_same && !is_allowed && claim.uuid != uuid)

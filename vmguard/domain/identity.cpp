@@ -15,6 +15,17 @@ bool is_this_node(const std::string& host) {
 
 }  // namespace
 
+Identity Identity::named_after(const std::string& name) const {
+    return {kind, name + disk.substr(storage.size()), name, storage_names};
+}
+
+bool Identity::matches(std::uint64_t digest) const {
+    return digest_of(disk) == digest ||
+           std::any_of(storage_names.begin(), storage_names.end(), [&](const std::string& name) {
+               return digest_of(named_after(name).disk) == digest;
+           });
+}
+
 /// Ceph, Gluster and iSCSI have many addresses for one image, so the address is no part of its
 /// name.
 Identity network_identity(const Source& source) {
@@ -31,11 +42,28 @@ Identity network_identity(const Source& source) {
     return {Identity::Kind::shared, scheme + name, scheme + name.substr(0, name.find('/'))};
 }
 
-std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Identify& identify) {
+Identity as_agreed(const Identity& identity, const std::vector<AgreedDisk>& agreed) {
+    const auto has = [&](std::uint64_t AgreedDisk::*part, const std::string& name) {
+        const std::uint64_t digest = digest_of(name);
+        return std::any_of(agreed.begin(), agreed.end(),
+                           [&](const AgreedDisk& disk) { return disk.*part == digest; });
+    };
+    for (const std::string& name : identity.storage_names) {
+        if (has(&AgreedDisk::disk, identity.named_after(name).disk))
+            return identity.named_after(name);
+    }
+    if (identity.storage_names.empty() || has(&AgreedDisk::storage, identity.storage))
+        return identity;
+    const std::string& first = identity.storage_names.front();
+    return has(&AgreedDisk::storage, first) ? identity.named_after(first) : identity;
+}
+
+std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Identify& identify,
+                                     const std::vector<AgreedDisk>& before) {
     std::vector<AgreedDisk> all;
     for (const Disk& disk : disks) {
         if (!disk.is_written()) continue;
-        const Identity identity = identify(disk.source);
+        const Identity identity = as_agreed(identify(disk.source), before);
         if (!identity.is_known()) return {};
         all.push_back({digest_of(identity.disk), digest_of(identity.storage), disk.is_shareable});
     }
@@ -46,9 +74,8 @@ std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Ident
 }
 
 bool is_agreed(const Identity& identity, const std::vector<AgreedDisk>& agreed) {
-    const std::uint64_t digest = digest_of(identity.disk);
     return std::any_of(agreed.begin(), agreed.end(),
-                       [&](const AgreedDisk& disk) { return disk.disk == digest; });
+                       [&](const AgreedDisk& disk) { return identity.matches(disk.disk); });
 }
 
 bool is_another_disk(const Identity& identity, const std::vector<AgreedDisk>& agreed) {

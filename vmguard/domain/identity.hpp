@@ -22,8 +22,15 @@ struct Identity {
     Kind kind = Kind::unknown;
     std::string disk;     ///< `wwn:0x5000c500a1b2c3d4`, `rbd:vms/web`, `nfs:192.0.2.9:/vms#1207`
     std::string storage;  ///< that a fence device may cut: `rbd:vms`, `nfs:192.0.2.9:/vms`
+    /// All names of a file system that this node has mounted under several, in the order of the
+    /// mount table; else empty. Releases up to 0.3 name every file on it after the first.
+    std::vector<std::string> storage_names{};
 
     bool is_known() const { return kind != Kind::unknown; }
+    /// The same file under one of `storage_names`.
+    Identity named_after(const std::string& name) const;
+    /// Is `digest` that of this disk, under any of its names?
+    bool matches(std::uint64_t digest) const;
 
     friend bool operator==(const Identity&, const Identity&) = default;
 };
@@ -34,7 +41,14 @@ using Identify = std::function<Identity(const Source&)>;
 Identity network_identity(const Source& source);
 
 /// The written disks as the ledger keeps them. Empty where one is unknown, or they are too many.
-std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Identify& identify);
+/// They keep the names that they have in `before`.
+std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Identify& identify,
+                                     const std::vector<AgreedDisk>& before = {});
+
+/// The disk under the name that `agreed` has for it. A new disk, such as a snapshot, keeps the
+/// first of `storage_names` if `agreed` has only that one, since a fence device `covers` it by
+/// name.
+Identity as_agreed(const Identity& identity, const std::vector<AgreedDisk>& agreed);
 
 bool is_agreed(const Identity& identity, const std::vector<AgreedDisk>& agreed);
 

@@ -115,7 +115,7 @@ void examine_disks(const Examined& vm, std::vector<wire::VmFault>& faults,
                                           disk.target, error->message),
                               vm.uuid});
         if (domain::is_agreed(identity, vm.disks))
-            storages.insert(identity.storage);
+            storages.insert(domain::as_agreed(identity, vm.disks).storage);
         else if (identity.kind == domain::Identity::Kind::local_file)
             faults.push_back({What::own_disk, name, vm.uuid});
         else if (domain::is_another_disk(identity, vm.disks))

@@ -115,6 +115,20 @@ void DefinitionTracker::look_at(const LocalVm& vm, const Step& step) {
 bool DefinitionTracker::is_reached(const Step& step) const {
     const std::set<domain::Source> agreed = sources_of(look_.agreed_disks);
     const std::vector<std::uint64_t>& reached = step.desired.peer_report.reached;
+    const auto ask = [&](const std::string& name, const domain::Identity& identity) {
+        step.disk_report.questions.push_back({name, digest_of(identity.disk)});
+        return std::count(reached.begin(), reached.end(), step.disk_report.questions.back().key()) >
+               0;
+    };
+    // A node of an older release knows only the first name of a file system with several mounts.
+    // The disk's own name is asked later, since few questions fit a report.
+    const auto is_found = [&](const std::string& name, const domain::Identity& identity) {
+        if (identity.storage_names.empty()) return ask(name, identity);
+        const std::string& first = identity.storage_names.front();
+        if (ask(name, identity.named_after(first))) return true;
+        return first != identity.storage && step.now >= after(changed_, reach_patience / 2) &&
+               ask(name, identity);
+    };
     bool all = true;
     for (const domain::Source& source : sources_of(step.format.disks_of(definition_.current))) {
         if (agreed.contains(source)) continue;
@@ -124,9 +138,7 @@ bool DefinitionTracker::is_reached(const Step& step) const {
             name.size() > wire::disk_source_bytes_max) {
             all = false;
         } else if (source.kind != domain::Source::Kind::network) {
-            step.disk_report.questions.push_back({name, digest_of(identity->disk)});
-            all = all && std::count(reached.begin(), reached.end(),
-                                    step.disk_report.questions.back().key()) > 0;
+            all = is_found(name, *identity) && all;
         }
     }
     return all;
@@ -135,7 +147,7 @@ bool DefinitionTracker::is_reached(const Step& step) const {
 /// A node that has not started the VM yet may find other disks under the agreed names.
 std::vector<AgreedDisk> DefinitionTracker::disks_to_agree(const LocalVm& vm,
                                                           const Step& step) const {
-    auto found = domain::agreed_disks(look_.disks, step.identities.at(step.now));
+    auto found = domain::agreed_disks(look_.disks, step.identities.at(step.now), vm.desired->disks);
     if (!look_.moved.empty() || (vm.is_active() && !found.empty())) return found;
     return vm.desired->disks;
 }

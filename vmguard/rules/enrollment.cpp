@@ -61,7 +61,8 @@ wire::CandidateFound assess_enrollment(const Format& format, const Enrollment& e
     if (const auto taken =
             domain::collision(enrollment.claims, uuid_text(answer.uuid), disks, identify))
         add(answer.problems, to_text(*taken) + ": " + domain::collision_remedy);
-    answer.disks = domain::agreed_disks(disks, identify);
+    answer.disks = domain::agreed_disks(disks, identify,
+                                        enrollment.agreed.value_or(std::vector<AgreedDisk>()));
     if (answer.disks.size() > written_disks_max) {
         add(answer.problems, fmt::format("it writes {} disks, and the limit is {}",
                                          answer.disks.size(), written_disks_max));

@@ -85,7 +85,7 @@ void Reconciler::follow_disks(Instant now, Tasks& tasks) {
     for (const wire::DiskQuestion& question : desired_->peer_report.questions) {
         const domain::Identity* here =
             identities_.of(domain::parse_source(question.source), now, new_identity_lasts);
-        if (here != nullptr && here->is_known() && digest_of(here->disk) == question.disk)
+        if (here != nullptr && here->is_known() && here->matches(question.disk))
             disk_report_.reached.push_back(question.key());
     }
     tasks.sources = identities_.due(now);

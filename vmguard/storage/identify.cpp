@@ -5,6 +5,7 @@
 #include "vmguard/storage/pool_volume.hpp"
 #include "vmguard/storage/shared_file.hpp"
 
+#include <algorithm>
 #include <fcntl.h>
 #include <fstream>
 #include <sstream>
@@ -30,16 +31,36 @@ std::string option(const std::string& options, const std::string& name) {
     return "";
 }
 
-std::string shared_storage(const std::string& path, dev_t device) {
+/// Nodes call one server by different names, so its address counts; each server of a Gluster volume
+/// has all of it.
+std::string mount_name(const std::string& type, const std::string& source,
+                       const std::string& options) {
+    const std::string exported = source.substr(source.rfind(':') + 1);
+    if (type.starts_with("nfs")) return "nfs:" + option(options, "addr") + ":" + exported;
+    if (type == "fuse.glusterfs")
+        return "gluster:" + exported.substr(exported.starts_with("/") ? 1 : 0);
+    return type + ":" + source;
+}
+
+/// 0, which no such mount has, where the kernel does not tell.
+std::uint64_t mount_id_of(const std::string& path) {
+    struct statx found {};
+    const bool is_known =
+        ::statx(AT_FDCWD, path.c_str(), AT_STATX_DONT_SYNC, STATX_MNT_ID, &found) == 0 &&
+        (found.stx_mask & STATX_MNT_ID) != 0;
+    return is_known ? found.stx_mnt_id : 0;
+}
+
+MountedStorage shared_storage(const std::string& path, dev_t device) {
     // GFS2 and OCFS2 lie on a disk.
-    if (major(device) != 0) return device_identity("/sys", numbers_of(device)).disk;
+    if (major(device) != 0) return {device_identity("/sys", numbers_of(device)).disk};
     std::ifstream mounts("/proc/self/mountinfo");
-    std::string name = mounted_storage(mounts, numbers_of(device));
+    MountedStorage found = mounted_storage(mounts, numbers_of(device), mount_id_of(path));
     // CephFS is mounted by any of its monitors, and tells the same id to all.
     struct statvfs system {};
-    if (name.starts_with("ceph:") && ::statvfs(path.c_str(), &system) == 0)
-        return "cephfs:" + std::to_string(system.f_fsid);
-    return name;
+    if (found.name.starts_with("ceph:") && ::statvfs(path.c_str(), &system) == 0)
+        return {"cephfs:" + std::to_string(system.f_fsid)};
+    return found;
 }
 
 Identity path_identity(const std::string& path) {
@@ -49,30 +70,35 @@ Identity path_identity(const std::string& path) {
     struct stat found {};
     if (::stat(path.c_str(), &found) != 0) return {};
     if (S_ISBLK(found.st_mode)) return device_identity("/sys", numbers_of(found.st_rdev));
-    const std::string shared = is_shared(path) ? shared_storage(path, found.st_dev) : "";
-    const std::string storage = shared.empty() ? local_name(numbers_of(found.st_dev)) : shared;
-    return {shared.empty() ? Identity::Kind::local_file : Identity::Kind::shared,
-            storage + "#" + std::to_string(found.st_ino), storage};
+    const MountedStorage shared =
+        is_shared(path) ? shared_storage(path, found.st_dev) : MountedStorage{};
+    const bool is_local = shared.name.empty();
+    const std::string storage = is_local ? local_name(numbers_of(found.st_dev)) : shared.name;
+    return {is_local ? Identity::Kind::local_file : Identity::Kind::shared,
+            storage + "#" + std::to_string(found.st_ino), storage, shared.all_names};
 }
 
 }  // namespace
 
-/// The format is that of proc(5). Nodes call one server by different names, so its address counts;
-/// each server of a Gluster volume has all of it.
-std::string mounted_storage(std::istream& mounts, const std::string& numbers) {
+/// The format is that of proc(5). NFS mounts with one server, fsid and set of options share their
+/// device and its inodes (nfs_compare_super), and each shows its own export (nfs_show_devname).
+MountedStorage mounted_storage(std::istream& mounts, const std::string& numbers,
+                               std::uint64_t mount_id) {
+    MountedStorage found;
     for (std::string line; std::getline(mounts, line);) {
-        std::string skipped, device, type, source, options;
-        std::istringstream(line) >> skipped >> skipped >> device;
+        std::string id, skipped, device, type, source, options;
+        std::istringstream(line) >> id >> skipped >> device;
         const std::size_t dash = line.find(" - ");
         if (device != numbers || dash == std::string::npos) continue;
         std::istringstream(line.substr(dash)) >> skipped >> type >> source >> options;
-        const std::string exported = source.substr(source.rfind(':') + 1);
-        if (type.starts_with("nfs")) return "nfs:" + option(options, "addr") + ":" + exported;
-        if (type == "fuse.glusterfs")
-            return "gluster:" + exported.substr(exported.starts_with("/") ? 1 : 0);
-        return type.append(":").append(source);
+        const std::string name = mount_name(type, source, options);
+        if (!type.starts_with("nfs")) return {name};
+        if (found.name.empty() || id == std::to_string(mount_id)) found.name = name;
+        if (std::count(found.all_names.begin(), found.all_names.end(), name) == 0)
+            found.all_names.push_back(name);
     }
-    return "";
+    if (found.all_names.size() == 1) found.all_names.clear();
+    return found;
 }
 
 Identity identify(const Source& source) {

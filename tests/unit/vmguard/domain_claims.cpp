@@ -38,6 +38,30 @@ Identify on_node(const std::string& node) {
     };
 }
 
+TEST_CASE("claims: a file keeps the name that it was agreed under, whichever mount gave it") {
+    const auto on = [](const std::string& storage,
+                       const std::vector<std::string>& names) -> Identify {
+        return [=](const Source& source) -> Identity {
+            return {Kind::shared, storage + (source.path.ends_with("top") ? "#1" : "#2"), storage,
+                    names};
+        };
+    };
+    const Identify old_release = on("nfs:/iso", {}),
+                   here = on("nfs:/vms", {"nfs:/iso", "nfs:/vms"});
+    const Disk base = at_path("/vms/base"), top = at_path("/vms/top");
+    const auto stored = agreed_disks({base}, old_release);
+    CHECK(is_agreed(here(base.source), stored));
+    CHECK_FALSE(is_agreed(here(top.source), stored));
+    CHECK(agreed_disks({base}, here, stored) == stored);
+    CHECK(agreed_disks({base}, on("nfs:/vms", {"nfs:/vms", "nfs:/iso"}), stored) == stored);
+    CHECK(agreed_disks({top}, here, stored) == agreed_disks({top}, old_release));
+    CHECK(agreed_disks({base}, here) == agreed_disks({base}, on("nfs:/vms", {})));
+    Claims claims;
+    Claimant{claims, "1", "web"}.claim_agreed(stored, {base});
+    CHECK(collision(claims, "2", {at_path("/link/base")}, here).has_value());
+    CHECK_FALSE(collision(claims, "2", {top}, here).has_value());
+}
+
 TEST_CASE("claims: another domain may not write a disk of a guarded VM") {
     Disk overlay = at_path("/srv/top");
     overlay.backing = {at_path("/srv/base").source};

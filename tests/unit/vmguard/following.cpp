@@ -1,4 +1,5 @@
 // The guard's rules for a VM that changes: snapshots, pivots and edits.
+#include "heartbeat/core/settings/digest.hpp"
 #include "tests/unit/vmguard/worlds.hpp"
 #include "vmguard/libvirt/xml/comparing.hpp"
 #include "vmguard/libvirt/xml/format.hpp"
@@ -34,6 +35,8 @@ const std::string copying =
 std::string first_disk(const std::string& xml) { return domain::disks_of(xml).at(0).source.path; }
 
 domain::Identity identity_of(const domain::Source& source) {
+    if (source.path == "/vms/top")
+        return {domain::Identity::Kind::shared, "nfs:/vms#1", "nfs:/vms", {"nfs:/iso", "nfs:/vms"}};
     const bool is_shared = source.path.starts_with("/srv/");
     return {is_shared ? domain::Identity::Kind::shared : domain::Identity::Kind::local_file,
             source.path, "nfs"};
@@ -69,8 +72,10 @@ struct Host {
             wire::DesiredState all{.lease = {now().reading(), 5s},
                                    .vms = {duty},
                                    .syncs_definitions = syncs_definitions};
+            all.peer_report.questions = questions_of_peers;
             for (const wire::DiskQuestion& question : guard.status(now()).disk_report.questions) {
-                if (question.source.starts_with("file /srv/"))
+                if (question.source.starts_with("file /srv/") ||
+                    question.disk == digest_of(known_to_peers))
                     all.peer_report.reached.push_back(question.key());
             }
             guard.receive(all, now());
@@ -122,6 +127,8 @@ struct Host {
     ListedVm other{.uuid = mail, .name = "mail"};
     Definitions records;
     ActionRequest started;
+    std::string known_to_peers;  ///< a disk outside /srv
+    std::vector<wire::DiskQuestion> questions_of_peers;
     int marks = 0;
     bool commits = true;
     bool syncs_definitions = true;
@@ -145,6 +152,18 @@ TEST_CASE("following: a snapshot is marked first, and agreed on when others reac
     host.pass(1s);
     CHECK(host.duty.drift == Drift::none);
     CHECK(domain::disks_of(host.agreed) == domain::disks_of(overlay));
+}
+
+TEST_CASE("following: a disk on a file system with two mounts is reached under either name") {
+    Host host;
+    host.seen.live = host.seen.defined = vm(disk("/vms/top"));
+    SUBCASE("an older release names it after the first") { host.known_to_peers = "nfs:/iso#1"; }
+    SUBCASE("the peers have only its own mount") { host.known_to_peers = "nfs:/vms#1"; }
+    host.questions_of_peers = {{"file /vms/top", digest_of(host.known_to_peers)}};
+    host.pass(reach_patience - 1s);
+    CHECK(host.duty.drift == Drift::none);
+    CHECK(first_disk(host.agreed) == "/vms/top");
+    CHECK(host.guard.status(host.now()).disk_report.reached.size() == 1);
 }
 
 TEST_CASE("following: a VM is neither released nor started before the ledger has the mark") {

@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
+#include <vector>
 
 namespace inquest::storage::storage_identify_test {
 namespace {
@@ -58,8 +59,25 @@ TEST_CASE("identities: a shared file system has one name, however a node mounts 
     for (const auto& row : rows) {
         std::istringstream mounts(std::string("20 1 8:1 / / rw - ext4 /dev/sda1 rw\n40 20 ") +
                                   row[0]);
-        CHECK(mounted_storage(mounts, "0:51") == row[1]);
+        CHECK(mounted_storage(mounts, "0:51", 40).name == row[1]);
     }
+}
+
+TEST_CASE("identities: two mounts of one NFS file system keep their own names") {
+    // One superblock, so one device (nfs_compare_super); the root is always `/` (nfs_show_path).
+    const auto found = [](std::uint64_t mount_id) {
+        std::istringstream mounts(
+            "40 20 0:51 / /iso rw shared:1 - nfs4 nas:/srv/iso rw,addr=192.0.2.9\n"
+            "43 20 0:51 / /vms rw shared:2 - nfs4 nas:/srv/vms rw,addr=192.0.2.9\n"
+            "47 20 0:51 / /again rw shared:2 - nfs4 nas:/srv/vms rw,addr=192.0.2.9\n");
+        return mounted_storage(mounts, "0:51", mount_id);
+    };
+    const std::vector<std::string> names{"nfs:192.0.2.9:/srv/iso", "nfs:192.0.2.9:/srv/vms"};
+    CHECK(found(40).name == names[0]);
+    CHECK(found(43).name == names[1]);
+    CHECK(found(47).name == names[1]);
+    CHECK(found(0).name == names[0]);
+    CHECK(found(43).all_names == names);
 }
 
 TEST_CASE("identities: a volume leads to the file or image behind it") {
