@@ -54,13 +54,31 @@ bool has_word_off(std::string_view text) {
     return false;
 }
 
+/// The library of fence-agents logs "2026-01-02 03:04:05,678 ERROR: Failed: " before the cause.
+std::string_view without_log_prefix(std::string_view line) {
+    const std::string_view rest =
+        line.substr(std::min(line.find_first_not_of("0123456789-:, "), line.size()));
+    constexpr std::string_view level = "ERROR: ";
+    constexpr std::string_view failed = "Failed: ";
+    if (!rest.starts_with(level)) return line;
+    line = rest.substr(level.size());
+    return line.starts_with(failed) ? line.substr(failed.size()) : line;
+}
+
+/// fence_ipmilan blames the plug for every failure of ipmitool, including a refused login.
+std::string_view likely_cause(std::string_view message) {
+    return message.starts_with("Unable to obtain correct plug status")
+               ? " (usually a wrong password, address or plug)"
+               : "";
+}
+
 std::string how_it_ended(const ProcessEnd& end) {
     switch (end.how) {
-        case ProcessEnd::How::exited: return fmt::format("exit code {}", end.number);
+        case ProcessEnd::How::exited: return fmt::format("ended with exit code {}", end.number);
         case ProcessEnd::How::signalled:
-            return fmt::format("killed by signal {} ({})", end.number, ::strsignal(end.number));
-        case ProcessEnd::How::out_of_time: return "timed out, killed";
-        case ProcessEnd::How::given_up: return "cancelled, killed";
+            return fmt::format("was killed by signal {} ({})", end.number, ::strsignal(end.number));
+        case ProcessEnd::How::out_of_time: return "timed out and was killed";
+        case ProcessEnd::How::given_up: return "was cancelled and killed";
         case ProcessEnd::How::not_started:
             return fmt::format("cannot be started: {}", std::strerror(end.number));
     }
@@ -130,10 +148,11 @@ StatusWord status_word(const ProcessEnd& end) {
 }
 
 std::string described(std::string_view what, const ProcessEnd& end) {
-    std::string text = fmt::format("{}: {}", what, how_it_ended(end));
+    std::string text = fmt::format("{} {}", what, how_it_ended(end));
     std::string_view said = last_line(end.error);
     if (said.empty()) said = last_line(end.output);
-    if (!said.empty()) text += fmt::format(": {}", said.substr(0, shown_bytes_max));
+    said = without_log_prefix(said).substr(0, shown_bytes_max);
+    if (!said.empty()) text += fmt::format(": {}{}", said, likely_cause(said));
     return text;
 }
 

@@ -61,7 +61,7 @@ enum class StatusWord : std::uint8_t {
 
 StatusWord status_word(const ProcessEnd& end);
 
-/// `status: exit code 1: Unable to connect/login to fencing device`
+/// `status ended with exit code 1: Unable to connect/login to fencing device`
 std::string described(std::string_view what, const ProcessEnd& end);
 
 }  // namespace inquest::fence

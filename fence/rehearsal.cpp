@@ -85,8 +85,8 @@ Step Rehearsal::conclude() const {
     });
     if (bad == steps_.end())
         return Conclude{AgentOutcome::ready, "all steps before the power-off passed"};
-    const std::string step = bad->step + ": ";
-    return Conclude{AgentOutcome::failed, bad->why.starts_with(step) ? bad->why : step + bad->why};
+    const bool names_step = bad->why.starts_with(bad->step + " ");
+    return Conclude{AgentOutcome::failed, names_step ? bad->why : bad->step + ": " + bad->why};
 }
 
 }  // namespace inquest::fence

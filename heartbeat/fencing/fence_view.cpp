@@ -1,12 +1,16 @@
 #include "heartbeat/fencing/fence_view.hpp"
 
 #include "heartbeat/core/cluster/fence_attempt.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <string>
 #include <utility>
+#include <vector>
 
 namespace inquest::fencing {
 namespace {
@@ -35,17 +39,39 @@ std::string name_of(const ClusterState& state, MemberId member) {
     return known != nullptr ? known->name : fmt::format("member-{}", member.value);
 }
 
-/// Lists each failure once, as "bmc-n3 from n1: timed out".
+/// Lists each failure once, as "bmc-n3 from n1 and n2: timed out".
 class Failures {
  public:
     void add(const std::string& device, const std::string& from, const std::string& why) {
-        if (!text_.empty()) text_ += "; ";
-        text_ += fmt::format("{} from {}: {}", device, from, why);
+        const auto same = std::ranges::find_if(
+            all_, [&](const Entry& one) { return one.device == device && one.why == why; });
+        if (same == all_.end())
+            all_.push_back({device, why, {from}});
+        else
+            same->nodes.push_back(from);
     }
-    std::string text() const { return wire::presentable(text_, fence_why_bytes_max); }
+
+    std::string text() const {
+        // The text is cut at a limit, and the cause must fit.
+        constexpr std::size_t named_max = 3;
+        std::vector<std::string> parts;
+        for (const Entry& one : all_) {
+            const std::string from = one.nodes.size() > named_max
+                                         ? fmt::format("{} nodes", one.nodes.size())
+                                         : listing(one.nodes);
+            parts.push_back(fmt::format("{} from {}: {}", one.device, from, one.why));
+        }
+        return wire::presentable(join(parts, "; "), fence_why_bytes_max);
+    }
 
  private:
-    std::string text_;
+    struct Entry {
+        std::string device;
+        std::string why;
+        std::vector<std::string> nodes;
+    };
+
+    std::vector<Entry> all_;
 };
 
 }  // namespace

@@ -93,7 +93,8 @@ def test_unfencing_a_node_that_was_cut_off_is_let_in_by_its_next_boot(lab: Lab) 
         bound=120.0,
         seen=lambda: (room(lab, "n1", "n3"), asked(lab)),
     )
-    expect("zone: on: exit code 1: the switch is busy" in why["trouble"], f"in full: {why}")
+    cause = "zone: on ended with exit code 1: the switch is busy"
+    expect(cause in why["trouble"], f"in full: {why}")
     expect(not why["ready"], "and that it takes none")
     found = lab.run("n3", "inquest", "doctor").out
     expect("its storage is still cut off" in found, f"its own doctor says so: {found}")

@@ -54,15 +54,22 @@ bool ask_password(const Session& session, const FenceDevice& device, const std::
 
 enum class Reported : std::uint8_t { on, off, nothing };
 
-/// The node runs, so a BMC that reports "off" belongs to another machine.
-Reported power_state(const Session& session, const FenceDevice& device, const AgreedMember& node) {
+wire::AgentReport test_bmc(const Session& session, const FenceDevice& device,
+                           const AgreedMember& node) {
     tell("Asking " + device.name + " for the power state of " + node.name + "...");
-    const wire::AgentReport answer = must(must(FenceLine::connect(session.command.run))
-                                              .rehearse(wire::call_of(device, node.id, node.name)));
-    const bool is_off =
-        std::any_of(answer.steps.begin(), answer.steps.end(), [](const wire::FenceStep& step) {
-            return wire::power_reply_of(step.why) == wire::PowerReply::off;
-        });
+    return must(must(FenceLine::connect(session.command.run))
+                    .rehearse(wire::call_of(device, node.id, node.name)));
+}
+
+bool reports_off(const wire::AgentReport& answer) {
+    return std::any_of(answer.steps.begin(), answer.steps.end(), [](const wire::FenceStep& step) {
+        return wire::power_reply_of(step.why) == wire::PowerReply::off;
+    });
+}
+
+/// The node runs, so a BMC that reports "off" belongs to another machine.
+Reported show_power_state(const wire::AgentReport& answer) {
+    const bool is_off = reports_off(answer);
     if (answer.answer != wire::AgentOutcome::ready)
         tell("FAILED: " + answer.why);
     else
@@ -70,6 +77,10 @@ Reported power_state(const Session& session, const FenceDevice& device, const Ag
                     : "OK: it reports on. Nothing was switched.");
     if (is_off) return Reported::off;
     return answer.answer == wire::AgentOutcome::ready ? Reported::on : Reported::nothing;
+}
+
+Reported power_state(const Session& session, const FenceDevice& device, const AgreedMember& node) {
+    return show_power_state(test_bmc(session, device, node));
 }
 
 std::string usual_user(const ClusterState& state) {
@@ -84,16 +95,17 @@ std::string usual_user(const ClusterState& state) {
 /// Older BMCs know only cipher suite 3, newer ones only 17. Without one ipmitool negotiates, which
 /// takes some BMCs ten seconds.
 Reported find_cipher(const Session& session, FenceDevice& device, const AgreedMember& self) {
+    wire::AgentReport answer;
     for (const std::string suite : {"3", "17"}) {
         FenceDevice tried = device;
         tried.options.insert(tried.options.begin(), {"cipher", suite});
-        if (suite != "3") tell("Trying cipher suite " + suite + ".");
-        const Reported power = power_state(session, tried, self);
-        if (power == Reported::nothing) continue;
+        if (suite != "3") tell("Cipher suite 3 does not work. Trying cipher suite " + suite + ".");
+        answer = test_bmc(session, tried, self);
+        if (answer.answer != wire::AgentOutcome::ready && !reports_off(answer)) continue;
         device = tried;
-        return power;
+        break;
     }
-    return Reported::nothing;
+    return show_power_state(answer);
 }
 
 std::optional<Error> taken_address(const ClusterState& state, const std::string& address) {

@@ -111,18 +111,28 @@ TEST_CASE("a person is told how it ended, and what it said last") {
         std::string expect;
     };
     const Row rows[] = {
-        {"nothing said", ended(How::exited, 1), "off: exit code 1"},
+        {"nothing said", ended(How::exited, 1), "off ended with exit code 1"},
         {"the last line that says anything",
          ended(How::exited, 1, "out", "WARNING: a\nERROR: no route\n\n \n"),
-         "off: exit code 1: ERROR: no route"},
+         "off ended with exit code 1: no route"},
+        {"a wrong password, as fence_ipmilan logs it",
+         ended(How::exited, 1, "",
+               "2026-12-26 03:20:04,829 ERROR: Failed: Unable to obtain correct plug status or "
+               "plug is not available\n\n"),
+         "off ended with exit code 1: Unable to obtain correct plug status or plug is not "
+         "available (usually a wrong password, address or plug)"},
+        {"a number that is no timestamp", ended(How::exited, 1, "401 Unauthorized"),
+         "off ended with exit code 1: 401 Unauthorized"},
+        {"the last line before a timeout", ended(How::out_of_time, 0, "", "no monitor answers\n"),
+         "off timed out and was killed: no monitor answers"},
         {"only on standard output", ended(How::exited, 1, "  no route  "),
-         "off: exit code 1: no route"},
+         "off ended with exit code 1: no route"},
         {"a signal", ended(How::signalled, SIGSEGV),
-         "off: killed by signal 11 (Segmentation fault)"},
+         "off was killed by signal 11 (Segmentation fault)"},
         {"no program", ended(How::not_started, 2),
-         "off: cannot be started: No such file or directory"},
+         "off cannot be started: No such file or directory"},
         {"no page", ended(How::exited, 1, std::string(5000, 'x')),
-         "off: exit code 1: " + std::string(200, 'x')},
+         "off ended with exit code 1: " + std::string(200, 'x')},
     };
     for (const Row& row : rows) {
         CAPTURE(row.why);

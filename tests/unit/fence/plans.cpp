@@ -156,7 +156,7 @@ TEST_CASE("when the time is up, the reason is what was seen last") {
     SUBCASE("unless it was the only one") {
         plan.heard(code(0), 5s);
         CHECK(why(plan.heard(cut(), 0s)) ==
-              "timed out: off succeeded, but status: timed out, killed");
+              "timed out: off succeeded, but status timed out and was killed");
     }
     SUBCASE("an answer that came in time counts, however little is left") {
         plan.heard(code(0), 5s);

@@ -119,4 +119,14 @@ TEST_CASE("fence view: a change is news once, and names what would not do") {
     CHECK(word(changes[0].to) == "ready");
 }
 
+TEST_CASE("fence view: a failure that several nodes report is named once") {
+    const Told told = planned();
+    FenceView view;
+    for (const int by : {1, 2}) view.take(id(by), sight("bmc-n3", false), told.state, start);
+    view.take(id(2), sight("pdu-a", true), told.state, start);
+    const auto changes = view.judge(told.state, {}, start);
+    REQUIRE(changes.size() == 1);
+    CHECK(changes[0].why == "bmc-n3 from n1 and n2: no route");
+}
+
 }  // namespace inquest::fencing::fence_view_test
