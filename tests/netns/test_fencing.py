@@ -270,7 +270,7 @@ def test_fence_that_would_not_work_is_told_before_it_is_needed(lab: Lab) -> None
         machines["n3"].pull_out()
         broken = lab.run("n2", "inquest", "fence", "test", "n3")
         expect(broken.code == 1, f"it would not work: {broken.out}")
-        expect("bmc-n3: WOULD NOT DO" in broken.out, f"and why: {broken.out}")
+        expect("bmc-n3 NOT READY" in " ".join(broken.out.split()), f"and why: {broken.out}")
         for node in ("n1", "n2"):
             eventually(
                 lambda n=node: fencing_of(lab, n)[1]["n3"] == "unfenceable",

@@ -22,7 +22,7 @@ def push(lab: Lab, head: str, nodes: list[str], plan: str) -> str:
 
 def warning_commands(lab: Lab) -> list[str]:
     said = {
-        command: lab.run("n1", "inquest", *command.split()).out
+        command: " ".join(lab.run("n1", "inquest", *command.split()).out.split())
         for command in ("config check", "doctor", "fence status")
     }
     return [command for command, text in said.items() if WARNING in text]

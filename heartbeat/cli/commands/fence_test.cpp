@@ -3,14 +3,16 @@
 //
 // The first steps change nothing, so that it may be killed and given again at any time:
 //   1. the levels and devices are read from the files that the cluster's agreement keeps here
-//   2. each device that this node may ask is rehearsed by inquest-fenced, one after the other
-//   3. what was seen is shown, step by step
+//   2. inquest-fenced tests each device that this node may run, once and one after the other
+//   3. the result is printed, one row for each device
 #include "heartbeat/cli/commands/fence_test.hpp"
 
 #include "heartbeat/cli/client/conversation.hpp"
 #include "heartbeat/cli/client/fence_line.hpp"
+#include "heartbeat/cli/client/terminal.hpp"
 #include "heartbeat/cli/commands/fence_off.hpp"
 #include "heartbeat/cli/commands/life.hpp"
+#include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/config/files.hpp"
 #include "heartbeat/core/settings/fence_text.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
@@ -19,6 +21,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -70,10 +74,9 @@ Json rehearsed(const FencePart& part, const wire::AgentReport& answer) {
 Json tested(const FencePart& part, const ClusterConfig& cluster, MemberId self,
             const Rehearse& rehearse) {
     if (part.kind == Kind::itself)
-        return not_rehearsed(part,
-                             "uses no device: see `self-fence` in `inquest doctor` on that node");
+        return not_rehearsed(part, "uses the watchdog; run `inquest doctor` on that node");
     if (part.kind == Kind::operator_confirmed)
-        return not_rehearsed(part, "waits for a person: `inquest confirm-off`");
+        return not_rehearsed(part, "needs an operator to run `inquest confirm-off`");
     const FenceDevice* device = device_of(cluster, part.device);
     if (device == nullptr) return not_rehearsed(part, "there is no fence device of that name");
     const auto& by = device->run_by;
@@ -81,7 +84,7 @@ Json tested(const FencePart& part, const ClusterConfig& cluster, MemberId self,
         std::string names;
         for (const MemberId member : by)
             names += (names.empty() ? "" : ", ") + name_of(cluster, member);
-        return not_rehearsed(part, "this node may not ask it: run this command on " + names);
+        return not_rehearsed(part, "this node may not run it; test it from " + names);
     }
     return rehearsed(part, rehearse(*device));
 }
@@ -98,10 +101,39 @@ bool was_rehearsed(const Json& part) {
     return ready != part.end() && ready->is_boolean();
 }
 
+const char* part_result(const Json& part) {
+    if (!was_rehearsed(part)) return "not tested";
+    return flag_of(part, "ready") ? "ready" : "NOT READY";
+}
+
+/// A level needs all its parts.
+const char* level_result(const Json& level) {
+    bool is_tested = true;
+    for (const Json& part : list_of(level, "parts")) {
+        if (was_rehearsed(part) && !flag_of(part, "ready")) return "NOT READY";
+        is_tested = is_tested && was_rehearsed(part);
+    }
+    return is_tested ? "ready" : "not tested";
+}
+
+/// The power state of a ready device. Otherwise each cause once: a wrong login fails several steps.
+std::string part_detail(const Json& part) {
+    const Json& steps = list_of(part, "steps");
+    if (flag_of(part, "ready") && !steps.empty()) return text_of(steps.back(), "why");
+    std::string detail = text_of(part, "why");
+    for (const Json& step : steps) {
+        const std::string why = text_of(step, "why");
+        const std::size_t colon = why.find(": ");
+        const std::string cause = colon == std::string::npos ? why : why.substr(colon);
+        if (!flag_of(step, "good") && detail.find(cause) == std::string::npos) detail += "; " + why;
+    }
+    return detail;
+}
+
 /// What is known to fail is not tried on a node that runs.
 wire::Exit go_on_for_real(const Command& command, const Json& test) {
     const std::string& name = command.life.name;
-    if (!command.json) print(fence_test_text(test));
+    if (!command.json) print(fence_test_text(screen_here(), test));
     if (fence_test_exit(test) == wire::Exit::failed)
         return refused(name + " is not switched off",
                        "none of its fence devices is ready from this node",
@@ -120,12 +152,16 @@ wire::Exit go_on_for_real(const Command& command, const Json& test) {
 Json fence_test(const ClusterConfig& cluster, MemberId self, MemberId target,
                 const Rehearse& rehearse) {
     Json levels = Json::array();
+    std::map<std::string, wire::AgentReport> reports;
+    const Rehearse once = [&](const FenceDevice& device) {
+        if (!reports.contains(device.name)) reports[device.name] = rehearse(device);
+        return reports[device.name];
+    };
     for (const MemberConfig& member : cluster.members) {
         if (member.id != target) continue;
         for (const FenceLevel& level : member.fence.levels) {
             Json parts = Json::array();
-            for (const FencePart& part : level)
-                parts.push_back(tested(part, cluster, self, rehearse));
+            for (const FencePart& part : level) parts.push_back(tested(part, cluster, self, once));
             levels.push_back({{"level", text(level)}, {"parts", std::move(parts)}});
         }
     }
@@ -134,33 +170,29 @@ Json fence_test(const ClusterConfig& cluster, MemberId self, MemberId target,
             {"levels", std::move(levels)}};
 }
 
-std::string fence_test_text(const Json& test) {
-    std::string shown;
-    std::size_t number = 0;
-    for (const Json& level : list_of(test, "levels")) {
-        shown += fmt::format("level {}: {}\n", ++number, text_of(level, "level"));
-        for (const Json& part : list_of(level, "parts")) {
-            const bool ready = flag_of(part, "ready");
-            const auto took = age_of(part, "took_ms");
-            shown += fmt::format("  {}: {}{}{}{}\n", text_of(part, "part"),
-                                 !was_rehearsed(part) ? "not rehearsed"
-                                 : ready              ? "ready"
-                                                      : "WOULD NOT DO",
-                                 took ? fmt::format(" after {}", phrase(*took)) : "",
-                                 text_of(part, "why").empty() ? "" : ": ", text_of(part, "why"));
-            for (const Json& step : list_of(part, "steps")) {
-                const auto length = age_of(step, "took_ms");
-                shown += fmt::format("    {:<4}  {:<10}  {:>8}  {}\n",
-                                     flag_of(step, "good") ? "ok" : "BAD", text_of(step, "step"),
-                                     length ? phrase(*length) : "-", text_of(step, "why"));
-            }
-        }
-    }
-    if (shown.empty()) return text_of(test, "node") + " has no levels: nothing switches it off\n";
-    return shown + fmt::format(
-                       "Nothing was switched. A power-off of {} would continue with `off`, and ask "
-                       "for the status until it is off.\n",
-                       text_of(test, "node"));
+std::string fence_test_text(const Screen& screen, const Json& test) {
+    const std::string node = text_of(test, "node");
+    std::vector<std::string> levels;
+    for (const Json& level : list_of(test, "levels"))
+        levels.push_back(fmt::format("{} ({})", text_of(level, "level"), level_result(level)));
+    if (levels.empty()) return node + " has no fencing levels, so no device can fence it.\n";
+
+    Column devices{"device", {}}, results{"result", {}}, times{"took", {}}, details{"detail", {}};
+    for_each_part(test, [&](const Json& part) {
+        if (std::ranges::count(devices.cells, text_of(part, "part")) > 0) return;
+        const auto took = age_of(part, "took_ms");
+        const Tone tone = !was_rehearsed(part)     ? Tone::plain
+                          : flag_of(part, "ready") ? Tone::good
+                                                   : Tone::bad;
+        devices.cells.push_back(text_of(part, "part"));
+        results.cells.push_back(paint(screen, tone, part_result(part)));
+        times.cells.push_back(took ? phrase(*took) : "-");
+        details.cells.push_back(part_detail(part));
+    });
+    return table(screen, {devices, results, times, details}) + "\n" +
+           paragraph("", fmt::format("Fencing levels of {}: {}.", node, join(levels, ", ")),
+                     screen.width) +
+           "This test did not power off " + node + ".\n";
 }
 
 wire::Exit fence_test_exit(const Json& test) {
@@ -195,7 +227,7 @@ wire::Exit run_fence_test(const Command& command) {
     const Json test =
         fence_test(config->cluster, config->self, target->id, [&](const FenceDevice& device) {
             if (trouble) return wire::AgentReport{};
-            say(fmt::format("{} is asked about {}...\n", device.name, name));
+            say(fmt::format("Testing {} for {}...\n", device.name, name));
             Or<wire::AgentReport> answer =
                 fenced->rehearse(wire::call_of(device, target->id, name));
             if (answer) return std::move(*answer);
@@ -204,7 +236,7 @@ wire::Exit run_fence_test(const Command& command) {
         });
     if (trouble) return refused(*trouble);
     if (command.life.for_real) return go_on_for_real(command, test);
-    print(command.json ? line(test) + "\n" : fence_test_text(test));
+    print(command.json ? line(test) + "\n" : fence_test_text(screen_here(), test));
     return fence_test_exit(test);
 }
 

@@ -1,7 +1,8 @@
-// inquest fence test: what a rehearsal has shown, level by level, as people and programs read it.
+// inquest fence test: tests the fence devices of a node, and reports the result as text or JSON.
 #pragma once
 
 #include "heartbeat/cli/text/reply.hpp"
+#include "heartbeat/cli/text/screen.hpp"
 #include "heartbeat/core/settings/config.hpp"
 #include "heartbeat/wire/local/control.hpp"
 #include "heartbeat/wire/local/fence_line.hpp"
@@ -19,7 +20,8 @@ using Rehearse = std::function<wire::AgentReport(const FenceDevice&)>;
 Json fence_test(const ClusterConfig& cluster, MemberId self, MemberId target,
                 const Rehearse& rehearse);
 
-std::string fence_test_text(const Json& test);
+/// One row for each device, then the result of each level. Only the JSON has every step.
+std::string fence_test_text(const Screen& screen, const Json& test);
 /// Healthy: all that could be rehearsed is ready; degraded: some of it; failed: nothing of it.
 wire::Exit fence_test_exit(const Json& test);
 

@@ -15,29 +15,32 @@ bool is_asked(const Json& one) {
 }
 
 std::string state(const Screen& screen, const Json& one) {
-    if (!is_asked(one)) return "not asked yet";
+    if (!is_asked(one)) return "not checked";
     return flag_of(one, "ready") ? paint(screen, Tone::good, "ready")
                                  : paint(screen, Tone::bad, "NOT READY");
 }
 
-/// Of each node that needs a word: would its levels switch it off?
+/// One line for each node whose first level is not known to work, then the warnings.
 std::string summary(const Screen& screen, const Json& status) {
     std::string text;
+    const auto add = [&](const std::string& first, const std::string& sentence) {
+        text += paragraph(first, sentence, screen.width);
+    };
     for (const Json& one : list_of(status, "fenceable")) {
         const std::string node = text_of(one, "node");
         const std::string state = text_of(one, "state");
         if (state == "unfenceable")
-            text += paint(screen, Tone::bad,
-                          node + " CANNOT BE FENCED: none of its levels would work") +
-                    "\n";
+            add("", paint(screen, Tone::bad,
+                          node + " CANNOT BE FENCED: none of its levels would work"));
         else if (state == "later-level")
-            text += node + " can be fenced only by a later level: the first would fail\n";
+            add("", node + " can be fenced only by a later level: the first would fail");
         else if (state == "unknown")
-            text += "the fence devices of " + node + " have not been checked yet\n";
+            add("", "the fence devices of " + node + " have not been checked yet");
     }
-    for (const Json& one : list_of(status, "fence_warnings"))
-        text += paint(screen, Tone::bad, "warning: ") + text_of(one, "what") + "\n  " +
-                text_of(one, "remedy") + "\n";
+    for (const Json& one : list_of(status, "fence_warnings")) {
+        add(paint(screen, Tone::bad, "warning: "), text_of(one, "what"));
+        add("  ", text_of(one, "remedy"));
+    }
     return text.empty() ? "" : "\n" + text;
 }
 
@@ -61,7 +64,7 @@ bool is_unfenceable(const Json& status) {
 
 std::string fence_status_text(const Screen& screen, const Json& status) {
     Column nodes{"node", {}}, devices{"device", {}}, from{"from", {}}, states{"state", {}},
-        ages{"seen", {}}, seen{"what was seen", {}};
+        ages{"checked", {}}, details{"detail", {}};
     for (const Json& one : sorted_devices(status)) {
         nodes.cells.push_back(text_of(one, "node"));
         devices.cells.push_back(text_of(one, "device"));
@@ -69,12 +72,11 @@ std::string fence_status_text(const Screen& screen, const Json& status) {
         states.cells.push_back(state(screen, one));
         const auto age = age_of(one, "age_ms");
         ages.cells.push_back(age ? phrase(*age) + " ago" : "-");
-        seen.cells.push_back(text_of(one, "why"));
+        details.cells.push_back(text_of(one, "why"));
     }
     if (nodes.cells.empty())
-        return "No fence device is known to this node. docs/guides/fencing.md says how to describe "
-               "them.\n";
-    return table(screen, {nodes, devices, from, states, ages, seen}) + summary(screen, status);
+        return "No fence device is known to this node. See docs/guides/fencing.md.\n";
+    return table(screen, {nodes, devices, from, states, ages, details}) + summary(screen, status);
 }
 
 wire::Exit fence_status_exit(const Json& status) {

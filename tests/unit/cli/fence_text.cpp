@@ -23,13 +23,12 @@ TEST_SUITE("cli fence text") {
         Screen screen;
         screen.width = 120;
         CHECK(fence_status_text(screen, status(three)) ==
-              "node  device  from  state          seen       what was seen\n"
-              "n2    bmc-n2  n1    ready          1.5s ago   on\n"
-              "n3    bmc-n3  n1    NOT READY      1m01s ago  no route\n"
-              "n3    pdu     n1    not asked yet  -\n");
+              "node  device  from  state        checked    detail\n"
+              "n2    bmc-n2  n1    ready        1.5s ago   on\n"
+              "n3    bmc-n3  n1    NOT READY    1m01s ago  no route\n"
+              "n3    pdu     n1    not checked  -\n");
         CHECK(fence_status_text(screen, status("[]")) ==
-              "No fence device is known to this node. docs/guides/fencing.md says how to describe "
-              "them.\n");
+              "No fence device is known to this node. See docs/guides/fencing.md.\n");
     }
 
     TEST_CASE("below it, the nodes that need a word") {
@@ -41,7 +40,7 @@ TEST_SUITE("cli fence text") {
                 {"node":"n3","state":"unfenceable"},{"node":"n4","state":"later-level"},
                 {"node":"n5","state":"unknown"}])");
         CHECK(fence_status_text(screen, all) ==
-              "node  device  from  state  seen      what was seen\n"
+              "node  device  from  state  checked   detail\n"
               "n2    bmc-n2  n1    ready  1.5s ago  on\n"
               "\n"
               "n3 CANNOT BE FENCED: none of its levels would work\n"
