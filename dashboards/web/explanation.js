@@ -47,7 +47,7 @@ function tree(told) {
             : null,
         otherwise.length > 0
             ? [
-                  element('h3', {}, 'What would have changed it'),
+                  element('h3', {}, 'What would change this'),
                   element(
                       'ul',
                       { class: 'otherwise' },

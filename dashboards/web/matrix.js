@@ -5,12 +5,12 @@ import { digest, hearing, told } from './hearing.js';
 import { mark, shape_of, shape_parts, tone_of } from './marks.js';
 
 const meanings = {
-    fresh: 'heard in time',
+    fresh: 'heartbeats arrive on time',
     degraded: 'heard, but not on every path',
     late: 'overdue',
-    silent: 'beats should arrive and do not',
+    silent: 'no heartbeats arrive',
     frozen: 'its RDMA adapter answers, its software does not',
-    blind: 'the listener itself cannot tell',
+    blind: 'the receiver cannot monitor this path',
     off: 'not in use',
     unknown: 'no report from this node',
 };

@@ -139,14 +139,14 @@ void add_switches(const Command& command, Json& checks) {
         {"lldpcli", "-f", "json0", "show", "neighbors"}, std::chrono::seconds(2));
     if (answer.is_late)
         checks.push_back(doctor_check(
-            "lldpd", "warning", "it does not answer: whether paths share a switch is not known",
-            "systemctl restart lldpd"));
+            "lldpd", "warning", "lldpd does not answer, so shared switches cannot be detected",
+            "run `systemctl restart lldpd`"));
     // Without lldpd the check does not apply; only a running one has this socket.
     else if (::access("/run/lldpd.socket", F_OK) == 0 &&
              (answer.has_failed || !parse_reply(answer.text)))
-        checks.push_back(doctor_check(
-            "lldpd", "warning", "lldpcli has failed: whether paths share a switch is not known",
-            "see `lldpcli show neighbors`"));
+        checks.push_back(doctor_check("lldpd", "warning",
+                                      "lldpcli has failed, so shared switches cannot be detected",
+                                      "see `lldpcli show neighbors`"));
     if (answer.text.empty()) return;
     const Or<Json> paths = ask(command, {.verb = wire::Verb::paths});
     if (!paths) return;

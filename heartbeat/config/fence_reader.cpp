@@ -72,7 +72,7 @@ class FenceReader {
                 read.run_by.push_back(*member);
         }
         if (table.find("run_by") && read.run_by.empty())
-            device.complain(*table.find("run_by"), "run_by", "names nobody",
+            device.complain(*table.find("run_by"), "run_by", "is empty",
                             "name the nodes that may run it, or remove it");
         std::sort(read.run_by.begin(), read.run_by.end());
         read.run_by.erase(std::unique(read.run_by.begin(), read.run_by.end()), read.run_by.end());

@@ -145,8 +145,8 @@ std::string DiskPath::words(DiskTrouble trouble) {
         case DiskTrouble::cannot_write: return fmt::format("{}: a write failed: {}", device, why);
         case DiskTrouble::slot_taken:
             return fmt::format(
-                "{}: somebody else writes slot {} too: two nodes with one number, "
-                "or two clusters of one name",
+                "{}: another host writes slot {} too; two nodes have one id, "
+                "or two clusters one name",
                 device, options_.slot);
     }
     return "?";

@@ -118,7 +118,8 @@ void node(Page& page, const json& status, const json& health) {
         .add(status.at("votes_together"));
     page.gauge("votes_needed", "Votes that a majority takes").add(status.at("votes_needed"));
     page.gauge("armed", "Whether the cluster may act, or only observes").add(status.at("armed"));
-    page.gauge("isolated", "Whether this node hears nobody at all").add(status.at("isolated"));
+    page.gauge("isolated", "Whether this node receives no heartbeats on any path")
+        .add(status.at("isolated"));
     page.gauge("coordinator", "Whether this node leads the ledger")
         .add(status.at("coordinator") == self);
     page.gauge("lease_remaining_seconds", "For how long this node may still run guarded VMs")
@@ -137,7 +138,7 @@ void node(Page& page, const json& status, const json& health) {
 
 void peers(Page& page, const json& status) {
     {
-        Family maintenance = page.gauge("maintenance", "Whether somebody works on the node");
+        Family maintenance = page.gauge("maintenance", "Whether the node is in maintenance mode");
         maintenance.add(status.at("maintenance"), {{"node", text(status, "node")}});
         for (const json& peer : status.at("peers"))
             maintenance.add(peer.at("maintenance"), {{"node", text(peer, "name")}});
@@ -300,7 +301,7 @@ void bus_links(Page& page, const std::vector<PeerPath>& all) {
 // ---- This host's own links ---------------------------------------------------------------------
 
 void local_halves(Page& page, const json& paths) {
-    Family up = page.gauge("path_local_up", "Whether this node's own half of the path is sound");
+    Family up = page.gauge("path_local_up", "Whether this node's own side of the path works");
     for (const json& path : paths.at("paths")) {
         if (path.at("off") == true) continue;
         up.add(path.at("local").at("good"),

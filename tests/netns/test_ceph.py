@@ -164,7 +164,7 @@ def test_a_cut_of_one_of_two_addresses_frees_nothing(lab):
     lab.must("n3", "sh", "-ec", f"""ip address add 192.0.2.33/26 dev eth0
         ip route add {monitor} dev eth0 src 192.0.2.33""")
     start_guarded(lab, "n3", "vm1")
-    await_words(lab, "n3", "inquest doctor", "from 192.0.2.33, which its plug lacks",
+    await_words(lab, "n3", "inquest doctor", "from 192.0.2.33, which is not in its plug",
                 "no path uses 192.0.2.33")
     lab.must("n3", "inquest", "fence", "test", "n2")  # as its next routine probe would
     await_words(lab, "n1", "inquest fence test n3", "n3 reaches Ceph from 192.0.2.33")
@@ -222,7 +222,7 @@ def test_starts_wait_for_a_full_pool_and_for_silent_monitors(lab):
     start_guarded(lab, "n3", "vm1")
     lab.must("n1", "inquest", "vm", "stop", "vm1")
     set_full_ratios(lab, 1e-6)
-    await_words(lab, "n1", "inquest doctor", "it is full: guests hang")
+    await_words(lab, "n1", "inquest doctor", "is full, so guests hang")
     lab.run("n1", *"inquest vm start vm1 --timeout 1s".split())
     await_state(lab, "vetoed", "no space left for vms/vm1")
     set_full_ratios(lab, 0.95)
@@ -256,5 +256,5 @@ def test_doctor_finds_what_a_failover_would_meet(lab):
     for guest in ("vm1", "vm2"):
         lab.must("n1", "inquest", "vm", "guard", guest)
     await_words(lab, "n1", "inquest doctor", "no image vms/vm2", "caps 'profile rbd'",
-                "no fence device covers it", "one lost copy stops its writes")
+                "no fence device covers it", "the loss of one replica blocks writes")
     await_words(lab, "n2", "inquest doctor", "qemu-block-extra", ceph_lab.SECRET)

@@ -133,7 +133,7 @@ def test_narrow_paths_let_a_node_join_and_are_told(lab: Lab) -> None:
     expect("check the MTU" in joined.out, f"join tells what does not fit: {joined.out!r}")
     await_all(lab, "alive")
     found = lab.run("n2", "inquest", "doctor")
-    expect("only short messages fit" in found.out, f"so does the doctor: {found.out!r}")
+    expect("the path MTU is too small" in found.out, f"so does the doctor: {found.out!r}")
     lab.must("n2", "inquest", "arm")
     eventually(lambda: status(lab, "n1")["armed"], "what is agreed gets through all the same")
 

@@ -70,7 +70,7 @@ def test_no_start_slips_past(lab):
     await_words(lab, "n1", "qm set 101 --delete hookscript; qm start 101", "systemd job failed")
     guarding.start_services(lab.record(), "n1")
     lab.must("n1", "ha-manager", "add", "vm:101")
-    await_words(lab, "n2", "inquest doctor", "ha-manager remove vm:101", "it has one link")
+    await_words(lab, "n2", "inquest doctor", "ha-manager remove vm:101", "has one link")
     await_words(lab, "n3", "ls /etc/pve/qemu-server/", "101.conf")
     lab.must("n1", "ha-manager", "remove", "vm:101")
     expect(settled(lab, 1) == "n3", "the HA has moved its file round, and started nothing")

@@ -124,7 +124,7 @@ def fitness(lab: Lab, node: str) -> list[str]:
 @needs(**CLUSTER, bound=420.0)
 def test_a_node_knows_what_is_guarded_and_what_it_lacks_for_it(lab: Lab) -> None:
     start_guarded(lab, "n3", "vm1")
-    fit = ["ok: this node has what they need to run here"]
+    fit = ["ok: this node meets their requirements"]
     for node in ("n1", "n3"):
         eventually(lambda n=node: fitness(lab, n) == fit, f"{node} could run it")
     disk = f"{hypervisor.DISKS_INSIDE}/vm1"

@@ -89,7 +89,7 @@ def test_the_test_notices_a_dead_and_a_slow_watchdog(node):
     node.console.ours.sendall(b"\x03")
     node.console.wait_for(f"(?s)cancelled.*{PROMPT}")
     expect(not node.is_reset_within(9), "Ctrl-C disarms the watchdog")
-    expect_result(node, "ok", "never done")
+    expect_result(node, "ok", "not run yet")
 
     node.order("watchdog-set-action", action="none")
     expect_refusal(node, "inquest watchdog test --yes", "this machine still runs")

@@ -51,12 +51,12 @@ Json host_checks(const HostSigns& signs) {
     Json checks = Json::array();
     checks.push_back(signs.clock_is_kept
                          ? check("clock", "synchronized by a time service")
-                         : check("clock", "no time service synchronizes it",
-                                 "install chrony, or the events of several nodes cannot be put in "
-                                 "order; leases and verdicts do not depend on it"));
+                         : check("clock", "not synchronized by a time service",
+                                 "install chrony, so that the events of several nodes sort "
+                                 "correctly; leases and verdicts do not use this clock"));
     if (const auto waited = last_minute(signs.processor_pressure)) {
         const std::string what =
-            fmt::format("programs waited for one in {:.0f} % of the last minute", *waited);
+            fmt::format("CPU pressure was {:.0f} % in the last minute", *waited);
         checks.push_back(
             *waited < processor_tolerated
                 ? check("processors", what)
@@ -64,10 +64,10 @@ Json host_checks(const HostSigns& signs) {
     }
     if (const auto taken = last_minute(signs.interrupt_pressure);
         taken && *taken >= interrupt_tolerated)
-        checks.push_back(check(
-            "interrupts",
-            fmt::format("they took {:.0f} % of the last minute from programs", *taken),
-            "spread them over the CPUs (irqbalance), and find their source in /proc/interrupts"));
+        checks.push_back(check("interrupts",
+                               fmt::format("IRQ pressure was {:.0f} % in the last minute", *taken),
+                               "spread the interrupts over the CPUs (irqbalance), and find their "
+                               "source in /proc/interrupts"));
     return checks;
 }
 

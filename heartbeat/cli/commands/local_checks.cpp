@@ -40,7 +40,7 @@ Complaints placement_complaints(const config::HostConfig& config) {
              "compare them with cluster.toml by hand"}};
 }
 
-/// Found on the day of the alert, nobody would be told of it.
+/// A broken notify program cannot report its own failure, so it is checked here.
 Complaints notify_complaints(const config::HostConfig& config) {
     const auto fault = config.notify.empty() ? std::nullopt : config::program_fault(config.notify);
     if (!fault) return {};
@@ -101,7 +101,7 @@ std::string findings_text(const Screen& screen, const std::filesystem::path& etc
     if (findings.summary.empty()) return text;
     text += text.empty() ? "" : "\n";
     return text + clean(etc.string()) +
-           (findings.complaints.empty() ? " is sound: " : " can be used: ") + findings.summary +
+           (findings.complaints.empty() ? " is valid: " : " can be used: ") + findings.summary +
            "\n";
 }
 

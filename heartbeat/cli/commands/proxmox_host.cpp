@@ -61,8 +61,8 @@ Json proxmox_checks() {
         checks.push_back(doctor_check(name, "warning", what, remedy));
     };
     if (!cluster)
-        return Json::array(
-            {doctor_check("/etc/pve", "failed", cluster.error(), "no VM starts here until then")});
+        return Json::array({doctor_check("/etc/pve", "failed", cluster.error(),
+                                         "no VM starts here until this is fixed")});
     if (cluster->is_quorate)
         checks.push_back(doctor_check("/etc/pve", "ok", "mounted and writable"));
     else
@@ -70,17 +70,17 @@ Json proxmox_checks() {
     const proxmox::Keys& own = cluster->nodes.at(cluster->self);
     if (std::count_if(own.begin(), own.end(),
                       [](const auto& key) { return key.first.starts_with("ring"); }) == 1)
-        warn("corosync", "it has one link, so one switch can stop all starts",
+        warn("corosync", "corosync has one link, so one switch can stop all starts",
              "`cp /etc/pve/corosync.conf{,.new}`; there give each node a ring1_addr and raise "
              "config_version; `mv /etc/pve/corosync.conf{.new,}`");
     if (!is_running("qmeventd"))
-        warn("qmeventd", "it does not run, so ended VMs are not cleaned up",
-             "systemctl start qmeventd");
+        warn("qmeventd", "not running, so stopped VMs are not cleaned up",
+             "run `systemctl start qmeventd`");
     if (const auto names = nodes_with_ha(*cluster); !names.empty())
         warn("Proxmox HA",
-             "it resets " + listing(names) +
+             "Proxmox HA resets " + listing(names) +
                  ", with all guarded VMs, after 60 s without corosync's quorum",
-             "take every resource out with `ha-manager remove`, and wait ten minutes");
+             "remove every resource with `ha-manager remove`, and wait ten minutes");
     const auto status = service::output_of({"pvesm", "status"}, std::chrono::seconds(20));
     if (const std::string what = storage_warning(status); !what.empty())
         warn("storages", what, "see `pvesm status`");

@@ -38,7 +38,7 @@ Json recorded_check(const fs::path& file, const std::string& settings, const std
     if (record) return measurement_check(*record, settings, boot_id);
     if (record.error() == std::errc::no_such_file_or_directory)
         return doctor_check(test_name, "ok",
-                            "never done: `inquest watchdog test` measures how long a reset takes");
+                            "not run yet; `inquest watchdog test` measures how long a reset takes");
     return doctor_check(test_name, "warning", file.string() + ": " + record.error().message(),
                         "run `inquest doctor` as root");
 }
@@ -63,13 +63,14 @@ Json systemd_watchdog_check(const std::string& shown) {
                         "shows the files), then run `systemctl daemon-reload`",
                         occasion));
     }
-    return doctor_check(systemd_name, "ok", "systemd leaves the watchdog alone");
+    return doctor_check(systemd_name, "ok", "systemd does not use the watchdog");
 }
 
 Json measurement_check(const std::string& record, const std::string& settings,
                        const std::string& boot_id) {
     const auto test = watchdog::parse_measurement(record);
-    if (!test) return doctor_check(test_name, "warning", "its record is damaged", test_again);
+    if (!test)
+        return doctor_check(test_name, "warning", "the record of the test is damaged", test_again);
     if (test->settings != settings)
         return doctor_check(test_name, "warning",
                             "the watchdog's settings have changed since the test", test_again);
@@ -81,16 +82,16 @@ Json measurement_check(const std::string& record, const std::string& settings,
             fmt::format("{} did not reset this machine in {}", device, phrase(test->took)),
             "enable the watchdog in the firmware, or name another one in node.toml");
     if (test->boot_id == boot_id)
-        return doctor_check(test_name, "warning", "a test has begun and has not reset this machine",
+        return doctor_check(test_name, "warning",
+                            "a test has started and has not reset this machine",
                             std::string("wait for it, or ") + test_again);
     if (test->took < test->timeout * 3 / 4)
-        return doctor_check(
-            test_name, "warning",
-            fmt::format("{} was not due when the test ended after {}", device, phrase(test->took)),
-            test_again);
-    const std::string result =
-        fmt::format("{} reset this machine after {}; other nodes count on {}", device,
-                    phrase(test->took), phrase(test->allowed()));
+        return doctor_check(test_name, "warning",
+                            fmt::format("{} had not expired when the test ended after {}", device,
+                                        phrase(test->took)),
+                            test_again);
+    const std::string result = fmt::format("{} reset this machine after {}; other nodes rely on {}",
+                                           device, phrase(test->took), phrase(test->allowed()));
     if (test->took <= test->allowed()) return doctor_check(test_name, "ok", result);
     const auto missing =
         std::chrono::ceil<std::chrono::seconds>(2 * (test->took - test->allowed()));

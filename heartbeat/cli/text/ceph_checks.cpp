@@ -51,20 +51,22 @@ void check_pool(const ceph::Cluster& ceph, const ceph::Pool& pool, Json& checks)
                       [](const auto& daemon) { return daemon.first.starts_with("osd."); });
     const std::string name = "pool " + pool.name;
     if (pool.is_full)
-        checks.push_back(doctor_check(name, "failed", "it is full: guests hang, and starts wait",
+        checks.push_back(doctor_check(name, "failed",
+                                      "the pool is full, so guests hang and VMs cannot start",
                                       "free space, or raise its quota"));
     if (osds < pool.min_size)
         checks.push_back(doctor_check(
             name, "failed",
-            fmt::format("too few copies: OSDs up {}, min_size {}; guests hang, and starts wait",
-                        osds, pool.min_size),
+            fmt::format(
+                "too few OSDs are up ({}, min_size {}), so guests hang and VMs cannot start", osds,
+                pool.min_size),
             "see `ceph osd tree`"));
     else if (pool.size <= pool.min_size)
-        checks.push_back(
-            doctor_check(name, "warning",
-                         fmt::format("size {} with min_size {}: one lost copy stops its writes",
-                                     pool.size, pool.min_size),
-                         "use size 3 and min_size 2"));
+        checks.push_back(doctor_check(
+            name, "warning",
+            fmt::format("with size {} and min_size {}, the loss of one replica blocks writes",
+                        pool.size, pool.min_size),
+            "use size 3 and min_size 2"));
 }
 
 void check_device(const ceph::Cluster& ceph, const FenceDevice& device, const ClusterState& state,
@@ -75,28 +77,30 @@ void check_device(const ceph::Cluster& ceph, const FenceDevice& device, const Cl
     const ceph::Addresses plug = config::plug_addresses(device, self.id);
     for (const std::string& address : ceph.own) {
         if (!plug.contains(address) && self.role != Role::witness)
-            add("failed", "this node reaches Ceph from " + address + ", which its plug lacks",
+            add("failed", "this node reaches Ceph from " + address + ", which is not in its plug",
                 "add the address, and push the configuration");
     }
     for (const std::string& storage : device.covers) {
         const auto is_it = [&](const ceph::Pool& pool) { return storage == "rbd:" + pool.name; };
         if (storage.starts_with("rbd:") &&
             std::none_of(ceph.pools.begin(), ceph.pools.end(), is_it))
-            add("failed", "it covers " + storage + ", and its Ceph has no such pool",
+            add("failed", "the device covers " + storage + ", but Ceph has no such pool",
                 "correct `covers` or `mon_host`");
     }
     if (!ceph.may_block)
         add("failed", "its Ceph user may not change the blocklist",
             "give it the caps of fence_ceph(8)");
     if (!ceph.keeps_notes)
-        add("warning", "its Ceph user cannot note a cut, so a changed address would stay blocked",
+        add("warning",
+            "its Ceph user cannot record blocklist entries, so a changed address would stay "
+            "blocked",
             "give it the caps of fence_ceph(8)");
     for (const auto& [node, addresses] : ceph.cuts) {
         if (state.member(node) == nullptr && !in_both(addresses, ceph.blocked).empty())
             add("warning",
-                fmt::format("it still blocks {} for {}, which is no member",
+                fmt::format("the blocklist still has {} of {}, which is not a member",
                             listing(in_both(addresses, ceph.blocked)), node),
-                "once that machine is off for good, run `ceph osd blocklist rm ADDRESS`");
+                "once that machine is permanently off, run `ceph osd blocklist rm ADDRESS`");
     }
 }
 
@@ -117,18 +121,18 @@ Json ceph_checks(const ceph::Cluster& ceph, const FenceDevice* device, const Clu
         if (!is_covered)
             checks.push_back(doctor_check(
                 "pool " + pool.name, "warning",
-                "no fence device covers it, so a cut from Ceph frees none of its VMs",
+                "no fence device covers it, so Ceph fencing cannot fail over its VMs",
                 device == nullptr
                     ? "run `inquest setup`; failovers then also take half a minute less"
                     : "add \"rbd:" + pool.name + "\" to the `covers` of " + device->name));
     }
     if (device == nullptr && !is_used) return Json::array();
     if (const auto cut = in_both(ceph.own, ceph.blocked); !cut.empty())
-        checks.push_back(
-            doctor_check("Ceph blocklist", "failed",
-                         "it has this node's " + listing(cut) + ": all Ceph clients here fail",
-                         "a fenced node lifts its cut after a reboot; then restart unguarded VMs, "
-                         "mounts and gateways"));
+        checks.push_back(doctor_check(
+            "Ceph blocklist", "failed",
+            "this node is blocklisted (" + listing(cut) + "), so all Ceph clients here fail",
+            "a fenced node unfences itself after a reboot; then restart unguarded VMs, "
+            "mounts and gateways"));
     for (const auto& [address, range] : ceph.ranges) {
         if (ceph.own.contains(address))
             checks.push_back(doctor_check(
@@ -158,7 +162,7 @@ std::string ceph_evidence(const ceph::Cluster& ceph, const FenceDevice* device,
     ceph::Addresses blocked = ceph.blocked;
     for (const auto& [address, range] : ceph.ranges) blocked.insert(address);
     const std::vector<std::string> cut = in_both(addresses, blocked);
-    return (heard.empty() ? "Ceph hears no monitor or OSD at the known addresses of " + node.name
+    return (heard.empty() ? "Ceph reports no monitor or OSD at the known addresses of " + node.name
                           : "Ceph still hears " + node.name + ": " + listing(heard)) +
            (cut.empty() ? "" : "; it blocks the clients at " + listing(cut));
 }

@@ -5,7 +5,7 @@
 namespace inquest::cli {
 namespace {
 
-/// Beats that were refused, by reason; zeros are no news.
+/// The counts of refused heartbeats by reason, without the zeros.
 std::string refused_text(const Screen& screen, const Json& refused) {
     std::string list;
     for (const auto& [reason, count] : refused.items()) {
@@ -13,7 +13,7 @@ std::string refused_text(const Screen& screen, const Json& refused) {
         if (!number || *number == 0) continue;
         list += (list.empty() ? "" : ", ") + std::to_string(*number) + " " + clean(reason);
     }
-    return list.empty() ? "" : "\n" + paragraph("beats refused: ", list, screen.width);
+    return list.empty() ? "" : "\n" + paragraph("Heartbeats refused: ", list, screen.width);
 }
 
 }  // namespace
@@ -30,7 +30,7 @@ std::string doctor_text(const Screen& screen, const Json& reply) {
         const std::string remedy = text_of(check, "remedy");
         states.cells.push_back(paint(screen, tone_of(state), state));
         names.cells.push_back(text_of(check, "name"));
-        findings.cells.push_back(text_of(check, "what") + (remedy.empty() ? "" : ": " + remedy));
+        findings.cells.push_back(text_of(check, "what") + (remedy.empty() ? "" : "\n-> " + remedy));
     }
     return table(screen, {states, names, findings}) +
            refused_text(screen, object_of(reply, "refused"));

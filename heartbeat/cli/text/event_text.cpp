@@ -46,11 +46,20 @@ std::string event_text(const Screen& screen, const Json& event) {
         peer += (peer.empty() ? "" : " on ") + path;
     }
     if (screen.width < one_line_width_min) return narrow_text(screen, event, peer);
-    std::string line = padded(text_of(event, "time"), time_width) + "  " +
-                       padded(text_of(event, "observer"), name_width) + "  " +
-                       padded(text_of(event, "event"), event_width) + "  " +
-                       padded(peer, 2 * name_width) + "  " +
-                       padded(change(screen, event), change_width) + "  " + reason_of(event);
+    // A cell that is too wide takes its room from the next ones, so that the rest lines up.
+    std::string line;
+    std::size_t stop = 0;
+    const auto add = [&](const std::string& cell, std::size_t width) {
+        line.erase(line.find_last_not_of(' ') + 1);
+        line = (stop == 0 ? "" : padded(line + "  ", stop)) + cell;
+        stop += width + 2;
+    };
+    add(text_of(event, "time"), time_width);
+    add(text_of(event, "observer"), name_width);
+    add(text_of(event, "event"), event_width);
+    add(peer, 2 * name_width);
+    add(change(screen, event), change_width);
+    add(reason_of(event), 0);
     line.erase(line.find_last_not_of(' ') + 1);
     return line + "\n";
 }

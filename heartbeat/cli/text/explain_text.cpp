@@ -45,7 +45,7 @@ std::string alternatives(const Screen& screen, const Json& claim, const std::str
     }
     return text.empty()
                ? ""
-               : indent + paint(screen, Tone::faint, "would have changed it:") + "\n" + text;
+               : indent + paint(screen, Tone::faint, "what would change this:") + "\n" + text;
 }
 
 std::string rule(const Screen& screen, const Json& claim, const std::string& indent) {

@@ -11,14 +11,6 @@
 namespace inquest::cli {
 namespace {
 
-std::vector<std::string> network_faults(const Json& status) {
-    std::vector<std::string> faults;
-    for (const Json& fault : list_of(object_of(status, "matrix"), "faults")) {
-        if (fault.is_string()) faults.push_back(clean(fault.get_ref<const std::string&>()));
-    }
-    return faults;
-}
-
 /// "n3 is lost", "n2 and n3 have left", "7 nodes are suspect".
 std::string nodes_in_state(const std::vector<std::string>& names, const std::string& state) {
     constexpr std::size_t named_max = 3;
@@ -44,15 +36,14 @@ std::vector<std::string> node_faults(const Json& status) {
     return clauses;
 }
 
-/// A node is up if any member hears it. This node is up, since it has answered.
+/// This node is up, since it has answered.
 std::string nodes_up(const Json& status) {
     std::size_t all = 1;
     std::size_t up = 1;
     for (const Json& peer : list_of(status, "peers")) {
         if (is_invited(peer)) continue;
-        const std::string verdict = text_of(peer, "verdict");
         ++all;
-        if (verdict == "alive" || verdict == "degraded" || verdict == "partitioned") ++up;
+        if (is_up(peer)) ++up;
     }
     if (all == 1) return "1 node is up";
     if (up == all) return all == 2 ? "both nodes are up" : fmt::format("all {} nodes are up", all);
@@ -60,6 +51,14 @@ std::string nodes_up(const Json& status) {
 }
 
 }  // namespace
+
+std::vector<std::string> network_faults(const Json& status) {
+    std::vector<std::string> faults;
+    for (const Json& fault : list_of(object_of(status, "matrix"), "faults")) {
+        if (fault.is_string()) faults.push_back(clean(fault.get_ref<const std::string&>()));
+    }
+    return faults;
+}
 
 std::string health_text(const Screen& screen, const Json& status) {
     const std::vector<std::string> faults = network_faults(status);
@@ -85,6 +84,11 @@ std::string own_reason(const Json& status, const Json& peer) {
         if (at != std::string::npos) reason.erase(at, fault.size() + 2);
     }
     return reason.size() < 4 ? "" : reason.substr(2, reason.size() - 4);
+}
+
+bool is_up(const Json& peer) {
+    const std::string verdict = text_of(peer, "verdict");
+    return verdict == "alive" || verdict == "degraded" || verdict == "partitioned";
 }
 
 bool is_invited(const Json& peer) { return text_of(peer, "standing") == "invited"; }

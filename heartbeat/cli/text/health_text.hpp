@@ -6,6 +6,7 @@
 #include "heartbeat/cli/text/screen.hpp"
 
 #include <string>
+#include <vector>
 
 namespace inquest::cli {
 
@@ -17,5 +18,11 @@ std::string own_reason(const Json& status, const Json& peer);
 
 /// True if the peer has a token and has not joined yet.
 bool is_invited(const Json& peer);
+
+/// True if any member hears the peer.
+bool is_up(const Json& peer);
+
+/// The faults that health_text() names, one sentence each.
+std::vector<std::string> network_faults(const Json& status);
 
 }  // namespace inquest::cli

@@ -1,7 +1,13 @@
+#include "heartbeat/cli/text/health_text.hpp"
 #include "heartbeat/cli/text/matrix_picture.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cstddef>
 #include <map>
+#include <set>
 
 namespace inquest::cli {
 namespace {
@@ -23,22 +29,22 @@ Deaf deaf_to(const Picture& picture, std::size_t speaker, std::size_t path) {
     return deaf;
 }
 
-std::string joined(const std::vector<std::string>& words) {
-    std::string text;
-    for (std::size_t i = 0; i < words.size(); ++i) {
-        text += (i == 0 ? "" : i + 1 == words.size() ? " and " : ", ") + words[i];
-    }
-    return text;
+/// The summary names a node that is down, so its silence needs no sentence.
+bool is_down(const Json& status, const std::string& node) {
+    return std::ranges::any_of(list_of(status, "peers"), [&](const Json& peer) {
+        return text_of(peer, "name") == node && !is_up(peer);
+    });
 }
 
-/// One sentence a path where it is silent everywhere, else one a speaker that somebody misses.
-std::vector<std::string> silences(const Picture& picture) {
+/// One sentence for a path that is silent everywhere, else one for each sender that is missed.
+std::vector<std::string> silences(const Json& status, const Picture& picture) {
     std::vector<std::string> sentences;
     for (std::size_t path = 0; path < picture.paths.size(); ++path) {
         std::vector<std::string> found;
         std::size_t asked = 0;
         std::size_t deaf_count = 0;
         for (std::size_t speaker = 0; speaker < picture.members.size(); ++speaker) {
+            if (is_down(status, picture.members[speaker])) continue;
             const Deaf deaf = deaf_to(picture, speaker, path);
             asked += deaf.asked;
             deaf_count += deaf.listeners.size();
@@ -47,7 +53,7 @@ std::vector<std::string> silences(const Picture& picture) {
             const bool many = deaf.listeners.size() > 1;
             found.push_back(
                 (all ? "no node hears "
-                     : joined(deaf.listeners) + (many ? " do" : " does") + " not hear ") +
+                     : listing(deaf.listeners) + (many ? " do" : " does") + " not hear ") +
                 picture.members[speaker] + " on " + picture.paths[path]);
         }
         if (deaf_count == asked && asked > 0) found = {picture.paths[path] + " is down"};
@@ -56,51 +62,50 @@ std::vector<std::string> silences(const Picture& picture) {
     return sentences;
 }
 
-/// The daemon's own finding of the side at fault, where it sends one; else what the marks say.
-std::vector<std::string> faults(const Json& matrix, const Picture& picture) {
-    std::vector<std::string> sentences;
-    for (const Json& fault : list_of(matrix, "faults")) {
-        if (fault.is_string()) sentences.push_back(clean(fault.get_ref<const std::string&>()));
-    }
-    return sentences.empty() ? silences(picture) : sentences;
+std::string blind_sentence(const std::vector<std::string>& listeners, const std::string& path,
+                           const std::string& reason) {
+    if (reason == "not-heard-yet")
+        return fmt::format("{} {} for a first heartbeat on {}", listing(listeners),
+                           listeners.size() == 1 ? "waits" : "wait", path);
+    return fmt::format("{} cannot monitor {}{}", listing(listeners), path,
+                       reason.empty() ? "" : " (" + reason + ")");
 }
 
-std::string blind_sentence(const std::string& listener, const std::string& path,
-                           const std::string& reason, const std::vector<std::string>& speakers) {
-    if (reason == "not-heard-yet") {
-        return listener + " has not heard " + joined(speakers) + " on " + path +
-               " yet in this session";
-    }
-    return listener + " is blind on " + path + (reason.empty() ? "" : " (" + reason + ")") +
-           "; the fault is on its own side";
-}
-
-/// Which listeners are blind, on which path and why, one sentence each.
-std::vector<std::string> blindness(const Picture& picture) {
-    std::vector<std::string> sentences;
+/// The nodes that are blind on `path`, by reason.
+std::map<std::string, std::vector<std::string>> blind_on(const Picture& picture, std::size_t path) {
+    std::map<std::string, std::vector<std::string>> listeners;
     for (std::size_t i = 0; i < picture.views.size(); ++i) {
         if (!picture.views[i].current) continue;
-        for (std::size_t path = 0; path < picture.paths.size(); ++path) {
-            std::map<std::string, std::vector<std::string>> speakers;  // by reason
-            for (std::size_t j = 0; j < picture.members.size(); ++j) {
-                const Cell& cell = picture.views[i].cells[j][path];
-                if (cell.mark == Mark::blind) speakers[cell.reason].push_back(picture.members[j]);
-            }
-            for (const auto& [reason, names] : speakers) {
-                sentences.push_back(
-                    blind_sentence(picture.members[i], picture.paths[path], reason, names));
-            }
+        std::set<std::string> reasons;
+        for (const std::vector<Cell>& cells : picture.views[i].cells) {
+            if (cells[path].mark == Mark::blind) reasons.insert(cells[path].reason);
         }
+        for (const std::string& reason : reasons) listeners[reason].push_back(picture.members[i]);
     }
-    return sentences;
+    return listeners;
+}
+
+bool names_path(const std::vector<std::string>& faults, const std::string& path) {
+    const std::string text = " " + join(faults, " ") + " ";
+    return text.find(" " + path + " ") != std::string::npos ||
+           text.find(" " + path + ",") != std::string::npos;
 }
 
 }  // namespace
 
-std::vector<std::string> findings(const Json& matrix, const Picture& picture) {
-    std::vector<std::string> sentences = faults(matrix, picture);
-    const std::vector<std::string> blind = blindness(picture);
-    sentences.insert(sentences.end(), blind.begin(), blind.end());
+std::vector<std::string> findings(const Json& status, const Picture& picture) {
+    const std::vector<std::string> faults = network_faults(status);
+    std::vector<std::string> sentences;
+    if (faults.empty()) sentences = silences(status, picture);
+    for (std::size_t path = 0; path < picture.paths.size(); ++path) {
+        for (const auto& [reason, listeners] : blind_on(picture, path)) {
+            // A fault in the summary has this node's reason, but not that of another node.
+            const bool is_in_summary = names_path(faults, picture.paths[path]) &&
+                                       std::ranges::count(listeners, text_of(status, "node")) > 0;
+            if (!is_in_summary)
+                sentences.push_back(blind_sentence(listeners, picture.paths[path], reason));
+        }
+    }
     return sentences;
 }
 

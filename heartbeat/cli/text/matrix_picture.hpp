@@ -35,8 +35,7 @@ struct Picture {
 /// cells.
 Picture picture_of(const Json& matrix);
 
-/// What the picture means, one sentence a finding: the sides at fault as the daemon found them
-/// (`faults`) or, without that, who does not hear whom; and who is blind, where and why.
-std::vector<std::string> findings(const Json& matrix, const Picture& picture);
+/// One sentence for each fault in the picture that the summary of `status` does not name.
+std::vector<std::string> findings(const Json& status, const Picture& picture);
 
 }  // namespace inquest::cli

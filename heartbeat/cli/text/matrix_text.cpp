@@ -1,6 +1,7 @@
 #include "heartbeat/cli/text/matrix_text.hpp"
 
 #include "heartbeat/cli/text/matrix_picture.hpp"
+#include "heartbeat/core/settings/phrase.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,26 +12,28 @@
 namespace inquest::cli {
 namespace {
 
-/// How a mark looks, and what it tells a person who never saw the picture.
+/// How a mark is drawn, and its line in the legend.
 struct Look {
     Mark mark;
     const char* symbol;
     const char* letter;
     const char* name;
     Tone tone;
+    const char* state;  ///< empty where the mark is no path state
     const char* meaning;
 };
 constexpr std::array<Look, 9> looks{{
-    {Mark::fresh, "●", "f", "fresh", Tone::good, "fresh: heard in time"},
-    {Mark::some, "◑", "h", "some", Tone::warning, "heard, but not on every path"},
-    {Mark::late, "◐", "l", "late", Tone::warning, "late: overdue, the limit not yet reached"},
-    {Mark::silent, "✕", "S", "SILENT", Tone::bad, "silent: beats should arrive and do not"},
-    {Mark::frozen, "◆", "Z", "FROZEN", Tone::bad,
-     "frozen: the RDMA adapter answers, the software does not"},
-    {Mark::blind, "○", "b", "blind", Tone::warning, "blind: the listener itself cannot tell"},
-    {Mark::off, "–", "-", "-", Tone::faint, "not in use between the two"},
-    {Mark::unknown, "?", "?", "?", Tone::faint, "the listener's view is not known here"},
-    {Mark::self, "╲", "\\", "\\", Tone::faint, "the node itself"},
+    {Mark::fresh, "●", "f", "fresh", Tone::good, "fresh", "heartbeats arrive on time"},
+    {Mark::some, "◑", "h", "some", Tone::warning, "", "heartbeats arrive, but not on every path"},
+    {Mark::late, "◐", "l", "late", Tone::warning, "late", "overdue, but within the path's limit"},
+    {Mark::silent, "✕", "S", "SILENT", Tone::bad, "silent", "no heartbeats arrive"},
+    {Mark::frozen, "◆", "Z", "FROZEN", Tone::bad, "frozen",
+     "the RDMA adapter answers, the software does not"},
+    {Mark::blind, "○", "b", "blind", Tone::warning, "blind",
+     "the receiver cannot monitor this path"},
+    {Mark::off, "–", "-", "-", Tone::faint, "", "the two nodes do not use this path"},
+    {Mark::unknown, "?", "?", "?", Tone::faint, "", "no report from the receiver"},
+    {Mark::self, "╲", "\\", "\\", Tone::faint, "", "the node itself"},
 }};
 
 const Look& look_of(Mark mark) { return looks[static_cast<std::size_t>(mark)]; }
@@ -147,13 +150,12 @@ class Drawing {
 
  private:
     std::string heading() const {
-        std::string text = "Who hears whom: a row listens, a column speaks.";
+        std::string text = "Heartbeats: each row is a receiver, each column a sender.";
         if (layout_.detail == Detail::marks) {
-            text += " In each cell one mark a path:";
-            for (const std::string& path : picture_.paths) text += " " + path;
-            text += ".";
+            text += " A cell has one mark for each of";
+            text += " " + listing(picture_.paths) + ".";
         } else if (layout_.detail == Detail::digest) {
-            text += " One mark for all paths together.";
+            text += " One mark stands for all paths.";
         }
         text = paragraph("", text, screen_.width) + "\n";
         return text + (layout_.detail == Detail::digest ? numbers() : member_names());
@@ -195,7 +197,7 @@ class Drawing {
                 padded(old ? paint(screen_, Tone::faint, "?") : block(cells, view), layout_.block);
         }
         if (!view.known) {
-            text += "  no view of it here";
+            text += "  no report";
         } else if (!view.current) {
             text +=
                 paint(screen_, Tone::warning,
@@ -246,7 +248,8 @@ class Drawing {
             if (used_.count(look.mark) == 0 || look.mark == Mark::self) continue;
             const std::string sign =
                 padded(mark_text(screen_, look.mark, layout_.detail, true), named ? 6 : 1);
-            text += "  " + sign + "  " + look.meaning + "\n";
+            const std::string state = named ? "" : look.state;
+            text += "  " + sign + "  " + (state.empty() ? "" : state + ": ") + look.meaning + "\n";
         }
         return text;
     }
@@ -269,7 +272,7 @@ std::string list_text(const Screen& screen, const std::vector<std::string>& sent
         text += paragraph("  - ", sentences[i], screen.width);
     }
     if (sentences.size() > shown_max) {
-        text += "  - and " + std::to_string(sentences.size() - shown_max) + " more of the kind\n";
+        text += "  - and " + std::to_string(sentences.size() - shown_max) + " more\n";
     }
     return text;
 }
@@ -277,12 +280,11 @@ std::string list_text(const Screen& screen, const std::vector<std::string>& sent
 }  // namespace
 
 std::string matrix_text(const Screen& screen, const Json& status) {
-    const Json& matrix = object_of(status, "matrix");
-    const Picture picture = picture_of(matrix);
+    const Picture picture = picture_of(object_of(status, "matrix"));
     if (picture.members.empty() || picture.paths.empty()) {
         return "inquestd sent no matrix.\n";
     }
-    const std::string notes = list_text(screen, findings(matrix, picture));
+    const std::string notes = list_text(screen, findings(status, picture));
     return Drawing(screen, picture).text() + (notes.empty() ? "" : "\n" + notes);
 }
 

@@ -4,10 +4,14 @@
 #include "heartbeat/cli/text/table.hpp"
 #include "heartbeat/core/settings/phrase.hpp"
 
+#include <cstddef>
 #include <cstdio>
 
 namespace inquest::cli {
 namespace {
+
+/// One table with all columns needs this width, which pipes have.
+constexpr std::size_t one_table_width_min = 120;
 
 std::string loss_percent(const Json& peer) {
     const auto loss = fraction_of(peer, "loss");
@@ -75,8 +79,10 @@ std::string title(const Screen& screen, const Json& path) {
             (interface.empty() ? "" : " on " + interface);
     if (flag_of(local, "good")) return text + "\n";
     const std::string reason = text_of(local, "reason");
-    return text + ", " + paint(screen, Tone::bad, "BROKEN HERE") +
-           (reason.empty() ? "" : ": " + reason) + "\n";
+    const std::string fault =
+        paint(screen, Tone::bad, "BROKEN HERE") + (reason.empty() ? "" : ": " + reason);
+    return screen.width < one_table_width_min ? text + "\n" + paragraph("  ", fault, screen.width)
+                                              : text + ", " + fault + "\n";
 }
 
 /// "  bond0 (active-backup): eth0 in use, eth1 BROKEN for 3m: no carrier"; nothing without a bond.
@@ -137,6 +143,8 @@ std::string peers(const Screen& screen, const Json& path) {
         ages{"last beat", {}}, trips{"rtt p50/p99", {}}, jitters{"jitter", {}},
         now_lost{"loss", {}}, lost{"p50/p99", {}}, flaps{"flaps", {}}, buses{"bus", {}},
         reasons{"reason", {}};
+    const Json& local = object_of(path, "local");
+    const std::string local_fault = flag_of(local, "good") ? "" : text_of(local, "reason");
     for (const Json& peer : list_of(path, "peers")) {
         const std::string state = text_of(peer, "state");
         const Json& quality = object_of(peer, "quality");
@@ -150,8 +158,13 @@ std::string peers(const Screen& screen, const Json& path) {
         lost.cells.push_back(losses(quality));
         flaps.cells.push_back(text_of(peer, "flaps"));
         buses.cells.push_back(bus(screen, peer));
-        reasons.cells.push_back(reason(peer));
+        // The title has the fault of this node's own side.
+        const std::string why = reason(peer);
+        reasons.cells.push_back(why == local_fault ? "" : why);
     }
+    if (screen.width < one_table_width_min)
+        return table(screen, {names, addresses, states, ages, now_lost, flaps, reasons}) +
+               table(screen, {names, trips, jitters, {"loss p50/p99", lost.cells}, buses});
     return table(screen, {names, addresses, states, ages, trips, jitters, now_lost, lost, flaps,
                           buses, reasons});
 }

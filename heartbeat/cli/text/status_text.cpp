@@ -33,29 +33,29 @@ std::string paint_word(const Screen& screen, const std::string& word) {
     return paint(screen, tone_of(word), word);
 }
 
-/// "2/2 fresh", or "1/2 fresh, lan-b silent": how many, and the worst of the others.
-std::string paths_summary(const Screen& screen, const Json& peer) {
+/// "2/2 fresh", "1/2 fresh, lan-b silent" or "0/2 fresh, all silent". Of several bad paths it names
+/// the worst, and it leaves out a cause that the summary has named.
+std::string paths_summary(const Screen& screen, const Json& status, const Json& peer) {
+    std::map<std::string, std::size_t> counts;
     std::size_t in_use = 0;
-    std::size_t fresh = 0;
     const Json* worst = nullptr;
     for (const Json& path : list_of(peer, "paths")) {
         if (is_off(path)) continue;
         ++in_use;
         const std::string state = text_of(path, "state");
-        if (state == "fresh") {
-            ++fresh;
-        } else if (worst == nullptr || rank(state) < rank(text_of(*worst, "state"))) {
+        ++counts[state];
+        if (state != "fresh" && (worst == nullptr || rank(state) < rank(text_of(*worst, "state"))))
             worst = &path;
-        }
     }
-    std::string text = std::to_string(fresh) + "/" + std::to_string(in_use) + " fresh";
+    std::string text = std::to_string(counts["fresh"]) + "/" + std::to_string(in_use) + " fresh";
     if (worst == nullptr) return text;
-    const std::string which = fresh == 0 && in_use > 1 ? "worst " : "";
+    const std::string state = text_of(*worst, "state");
+    const bool are_all_alike = in_use > 1 && counts[state] == in_use;
     text +=
-        ", " + which + text_of(*worst, "name") + " " + paint_word(screen, text_of(*worst, "state"));
+        ", " + (are_all_alike ? "all" : text_of(*worst, "name")) + " " + paint_word(screen, state);
     const std::string reason = text_of(*worst, "reason");
-    if (text_of(*worst, "state") == "blind" && !reason.empty()) text += " (" + reason + ")";
-    return text;
+    const bool is_in_summary = join(network_faults(status), "; ").find(reason) != std::string::npos;
+    return state == "blind" && !is_in_summary ? text + " (" + reason + ")" : text;
 }
 
 /// What has proven that a condemned node runs nothing any more, or when its own reset will.
@@ -337,7 +337,7 @@ std::string status_text(const Screen& screen, const Json& status) {
         roles.cells.push_back(role(peer));
         verdicts.cells.push_back(paint_word(screen, text_of(peer, "verdict")));
         times.cells.push_back(since(status, peer));
-        paths.cells.push_back(paths_summary(screen, peer));
+        paths.cells.push_back(paths_summary(screen, status, peer));
         reasons.cells.push_back(remarks(status, peer));
     }
     const std::string versions = versions_sentence(status, INQUEST_VERSION);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <sstream>
 
 namespace inquest::cli {
 namespace {
@@ -28,10 +29,15 @@ std::string without_trailing_spaces(std::string line) {
 
 std::string row_text(const Screen& screen, const std::string& front, const std::string& last) {
     if (last.empty()) return without_trailing_spaces(front);
-    if (front.empty() ||
-        columns(front) + std::min(columns(last), wrapped_column_min) <= screen.width)
-        return paragraph(front, last, screen.width);
-    return without_trailing_spaces(front) + paragraph("    ", last, screen.width);
+    const bool is_beside =
+        front.empty() ||
+        columns(front) + std::min(columns(last), wrapped_column_min) <= screen.width;
+    const std::string indent(is_beside ? columns(front) : 4, ' ');
+    std::string text = is_beside ? "" : without_trailing_spaces(front);
+    std::istringstream lines(last);
+    for (std::string line; std::getline(lines, line);)
+        text += paragraph(text.empty() ? front : indent, line, screen.width);
+    return text;
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ struct Column {
 
 /// One line a row, two spaces between columns, none at a line's end. The last column wraps within
 /// the screen's width, or goes below its row where little room is left; an empty column is left
-/// out.
+/// out. A cell of the last column may have several lines.
 std::string table(const Screen& screen, const std::vector<Column>& all_columns);
 
 }  // namespace inquest::cli

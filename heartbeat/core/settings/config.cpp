@@ -293,7 +293,7 @@ void check_member_ids(const ClusterConfig& cluster, Findings& findings) {
         const MemberId id = cluster.members[i].id;
         const std::size_t earlier = ids.take(id);
         if (id == no_member_id) {
-            findings.error(key("node", i, "id"), "0 is nobody's id",
+            findings.error(key("node", i, "id"), "0 is not a valid id",
                            "set it to a number from 1 to 65535 that no other node has");
         } else if (earlier != i) {
             findings.error(key("node", i, "id"),
@@ -309,7 +309,7 @@ void check_member_count(const ClusterConfig& cluster, Findings& findings) {
     if (count == 0) {
         findings.error("node", "there is no [[node]]", "add the nodes of the cluster");
     } else if (count == 1) {
-        findings.warning("node", "one node alone has nobody to watch", "add the other nodes");
+        findings.warning("node", "a single node cannot fail over", "add the other nodes");
     } else if (count > members_max) {
         findings.error(
             key("node", members_max, "name"),
@@ -382,7 +382,7 @@ void check_places(const ClusterConfig& cluster, Findings& findings) {
         }
         if (member.paths.empty()) {
             findings.error(key("node", i, "address"),
-                           member.name + " is on no path, so nobody could ever hear it",
+                           member.name + " is on no path, so it has no heartbeats",
                            "give it an address on each path that it is wired to");
         }
     }

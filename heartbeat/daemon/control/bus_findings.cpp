@@ -22,7 +22,7 @@ constexpr std::array<BusCure, 4> bus_cures{{
     {Refusal::kind, "of a kind that this version does not know",
      "install one version on all nodes"},
     {Refusal::other_cluster, "from a cluster with another name",
-     "two clusters share a key: give each its own with `inquest rekey`"},
+     "two clusters share a key; give each its own with `inquest rekey`"},
     {Refusal::sender, "from a sender that has a false identity or was removed",
      "check that `inquest status` lists the same members on all nodes"},
 }};
@@ -37,17 +37,17 @@ std::vector<BusFinding> bus_findings(const bus::Counters& counters) {
     std::vector<BusFinding> found;
     if (counters.unauthentic > 0) {
         found.push_back({"bus: not authentic",
-                         fmt::format("{} datagrams without this cluster's key since the start",
+                         fmt::format("{} datagrams without this cluster's key since startup",
                                      counters.unauthentic),
-                         "a node with an old key or a foreign host sends to the bus port: find it "
+                         "a node with an old key or a foreign host sends to the bus port; find it "
                          "with tcpdump, and restrict the port to members"});
     }
     for (const BusCure& cure : bus_cures) {
         if (count(counters, cure.refusal) == 0) continue;
-        found.push_back({fmt::format("bus: refused: {}", word(cure.refusal)),
-                         fmt::format("{} messages since the start: {}",
-                                     count(counters, cure.refusal), cure.what),
-                         cure.remedy});
+        found.push_back(
+            {fmt::format("bus: refused: {}", word(cure.refusal)),
+             fmt::format("{} messages {} since startup", count(counters, cure.refusal), cure.what),
+             cure.remedy});
     }
     return found;
 }

@@ -51,14 +51,14 @@ void check_bus(const ReplyContext& k, ordered_json& checks) {
         const std::string name = "bus on " + k.config.cluster.paths[i].name;
         if (!down.empty())
             checks.push_back(
-                check(name, "warning", "it cannot reach " + listed(down),
+                check(name, "warning", "no connection to " + listed(down),
                       "see `inquest paths`; if heartbeats pass, open UDP port 7741 as well"));
         if (!narrow.empty())
             checks.push_back(check(name, "warning",
-                                   "only short messages fit one datagram to " + listed(narrow),
+                                   "the path MTU is too small to " + listed(narrow),
                                    "set the same MTU on all NICs and switches of this path"));
         if (down.empty() && narrow.empty() && !up.empty())
-            checks.push_back(check(name, "ok", "gets through to " + listed(up), ""));
+            checks.push_back(check(name, "ok", "connected to " + listed(up), ""));
     }
 }
 
@@ -83,7 +83,7 @@ void check_peers(const NodeReport& report, ordered_json& checks) {
     }
 }
 
-/// Refused beats that somebody should look after, with what to do.
+/// The refused heartbeats that need an administrator's attention.
 void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agrees,
                    ordered_json& checks) {
     struct Cure {
@@ -100,9 +100,9 @@ void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agr
         {"version", "heartbeats from another version of Inquest",
          "install one version on all nodes"},
         {"ancient", "heartbeats from a node whose boot counter went backwards",
-         "see `inquest explain` of the node that is missing: its boot file was lost or restored"},
+         "its boot file was lost or restored; see `inquest explain` of the missing node"},
         {"other-boot", "heartbeats from a new boot that reuses a boot number",
-         "see `inquest explain` of the node that is missing: its boot file was lost or restored"},
+         "its boot file was lost or restored; see `inquest explain` of the missing node"},
         {"unknown-member", "heartbeats from a node that is not in this node's cluster.toml",
          "make cluster.toml the same on all nodes", true},
     };
@@ -110,10 +110,10 @@ void check_refused(const std::map<std::string, std::uint64_t>& refused, bool agr
         const auto found = refused.find(cure.reason);
         if (found == refused.end()) continue;
         checks.push_back(check(std::string("refused: ") + cure.reason, "warning",
-                               fmt::format("{} since the start: {}", found->second, cure.what),
+                               fmt::format("{} ({} since startup)", cure.what, found->second),
                                // Where members agree nobody keeps files alike by hand.
                                agrees && cure.is_in_files
-                                   ? "a node was removed or has not joined: check `inquest status` "
+                                   ? "a node was removed or has not joined; check `inquest status` "
                                      "there, and stop it with `inquest reset-node`"
                                    : cure.remedy));
     }
@@ -130,16 +130,15 @@ void check_lease(const LeaseReport& report, const std::string& self, ordered_jso
     }
     checks.push_back(check(
         "lease", "warning",
-        fmt::format(
-            "none: fewer than {} of the {} voters have granted a heartbeat of this node for {}",
-            blocking(report.grants.size()), report.grants.size(), phrase(report.length)),
+        fmt::format("no lease; fewer than {} of {} voters have renewed it in the last {}",
+                    blocking(report.grants.size()), report.grants.size(), phrase(report.length)),
         fmt::format("see `inquest explain {}` for the voters that grant the lease", self)));
 }
 
 ordered_json check_supervisor(const ReplyContext& k) {
     if (!k.kept)
         return check("keeper", "warning",
-                     "none: if inquestd crashes, the other nodes see this node as lost",
+                     "not running, so this node counts as lost if inquestd crashes",
                      "start inquestd without --no-keeper");
     return check("keeper", "ok",
                  fmt::format("sends heartbeats for {} if inquestd crashes",
@@ -153,15 +152,15 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered
     const WatchdogControl& watchdog = k.watchdog;
     if (watchdog.error()) {
         checks.push_back(check("watchdog", "warning", *watchdog.error(),
-                               "no guarded VM runs on this node until it is open"));
+                               "no guarded VM runs on this node until the watchdog is open"));
         return;
     }
     if (!report.open) {
-        checks.push_back(check("watchdog", "ok",
-                               k.config.watchdog
-                                   ? "not open: it opens with the first lease after `inquest arm`"
-                                   : "none in node.toml: no guarded VM runs on this node",
-                               ""));
+        checks.push_back(check(
+            "watchdog", "ok",
+            k.config.watchdog ? "not open yet; it opens with the first lease after `inquest arm`"
+                              : "not configured in node.toml, so no guarded VM runs on this node",
+            ""));
         return;
     }
     if (watchdog.holder_error())
@@ -201,12 +200,12 @@ void check_releases(const ReplyContext& k, ordered_json& checks) {
     for (const MemberId member : runner->agreement().level_blockers())
         older.push_back(runner->agreement().state().member(member)->name);
     if (older.empty()) return;
-    checks.push_back(
-        check("releases", "warning",
-              fmt::format("{} run{} an older release, or {} away: what {} adds is not in force yet",
-                          listed(older), older.size() == 1 ? "s" : "",
-                          older.size() == 1 ? "is" : "are", release_of(level_read)),
-              "upgrade them one by one, or remove a node that is permanently lost"));
+    checks.push_back(check(
+        "releases", "warning",
+        fmt::format("{} run{} an older release or {} offline, so the features of {} are disabled",
+                    listed(older), older.size() == 1 ? "s" : "", older.size() == 1 ? "is" : "are",
+                    release_of(level_read)),
+        "upgrade them one by one, or remove a node that is permanently lost"));
 }
 
 /// How long it takes until a node that nobody hears has certainly reset itself.
@@ -219,12 +218,12 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
             checks.push_back(
                 check("failover of " + member.name, "warning",
                       "it has not enforced its lease since `inquest disarm`, so only a power-off, "
-                      "a reboot or a person frees its VMs",
-                      "it needs a lease and an open watchdog: see `inquest doctor` there"));
+                      "a reboot or `inquest confirm-off` lets its VMs fail over",
+                      "it needs a lease and an open watchdog; see `inquest doctor` there"));
         if (!member.self_fencing || member.enforcement != Enforcement::on) continue;
         if (const std::string why = why_self_is_void(member); !why.empty())
             checks.push_back(check("failover of " + member.name, "warning", why,
-                                   "take `self` out of its levels, or set `trusted_because` in "
+                                   "remove `self` from its levels, or set `trusted_because` in "
                                    "its node.toml"));
         if (!can_self_fence(member)) {
             const auto& levels = member.fence.levels;
@@ -248,14 +247,14 @@ void check_takeover(const ReplyContext& k, ordered_json& checks) {
 
 ordered_json check_events(const EventLog::Health& event_log) {
     const std::string lost =
-        event_log.lost == 0 ? "" : fmt::format("; {} are lost since the start", event_log.lost);
+        event_log.lost == 0 ? "" : fmt::format("; {} were lost since startup", event_log.lost);
     if (!event_log.error) {
         return check("events", event_log.lost == 0 ? "ok" : "warning",
                      "written to events.db" + lost,
                      event_log.lost == 0 ? "" : "check whether the disk is full or slow");
     }
     return check("events", "warning", event_log.error->message,
-                 fmt::format("{} are kept in memory meanwhile{}", event_log.unsaved, lost));
+                 fmt::format("{} events are buffered in memory{}", event_log.unsaved, lost));
 }
 
 void check_state_disks(const ReplyContext& k, ordered_json& checks) {
@@ -278,8 +277,8 @@ void check_fences(const ReplyContext& k, ordered_json& checks) {
         if (!one.ready || *one.ready) continue;
         checks.push_back(
             check("fencing", "warning",
-                  fmt::format("{} could not power off {} from this node: {}", one.device.name,
-                              one.node, one.why),
+                  fmt::format("{} cannot fence {} from this node: {}", one.device.name, one.node,
+                              one.why),
                   "see docs/guides/fencing.md; `inquest fence status` shows all nodes"));
     }
     if (ready == runner->fenceability().size())
@@ -311,11 +310,12 @@ std::string doctor_reply(const ReplyContext& k) {
     check_peers(report, checks);
     checks.push_back(
         check("waking in time", report.stalls.cannot_testify ? "warning" : "ok",
-              fmt::format(
-                  "late {} since the start, {} in all, at worst {}",
-                  report.stalls.count == 1 ? "once" : fmt::format("{} times", report.stalls.count),
-                  phrase(report.stalls.total), phrase(report.stalls.longest)),
-              report.stalls.cannot_testify ? "this node is too busy to monitor its peers: give "
+              report.stalls.count == 0
+                  ? std::string("no scheduling delay since startup")
+                  : fmt::format("{} scheduling delay{} since startup ({} in total, longest {})",
+                                report.stalls.count, report.stalls.count == 1 ? "" : "s",
+                                phrase(report.stalls.total), phrase(report.stalls.longest)),
+              report.stalls.cannot_testify ? "this node is too busy to monitor its peers; give "
                                              "inquestd real-time priority and a CPU"
                                            : ""));
     check_fences(k, checks);
@@ -337,10 +337,10 @@ std::string doctor_reply(const ReplyContext& k) {
         checks.push_back(
             check("hearing", "warning", "this node receives no heartbeats on any path",
                   bus_is_up(k) ? "the bus works, so open the firewall for heartbeats too (UDP 7740)"
-                               : "check its links and switches: `inquest explain self`"));
+                               : "check its links and switches; see `inquest explain self`"));
     } else if (!report.quorate) {
         checks.push_back(check("quorum", "warning", "this node has no quorum",
-                               "check connectivity: `inquest status --matrix`"));
+                               "check connectivity with `inquest status --matrix`"));
     }
     ordered_json bus = nullptr;
     if (const AgreementRunner* runner = k.membership.runner()) {

@@ -17,7 +17,7 @@ void check_vm(const GuardedVm& vm, const wire::VmStatus& seen, ordered_json& che
     const std::string name = "vm " + vm.name;
     if (!seen.storage.empty())
         checks.push_back(check(name, "failed", "its storage does not answer: " + seen.storage,
-                               "restore access to its storage, or move it: `inquest vm move`"));
+                               "restore access to its storage, or move it with `inquest vm move`"));
     else if (seen.state == wire::VmState::vetoed || seen.state == wire::VmState::failed ||
              seen.state == wire::VmState::unknown)
         checks.push_back(check(name, "warning",
@@ -35,7 +35,7 @@ void check_preflight(const ReplyContext& k, const ClusterState& state, MemberId 
     constexpr const char* name = "guarded VMs";
     if (k.preflight == nullptr) {
         checks.push_back(
-            check(name, "warning", "it is not known yet whether they could run here",
+            check(name, "warning", "this node has not been checked for their requirements yet",
                   "try again in a few seconds; if this persists, check the hypervisor and "
                   "the VMs' storage on this node"));
         return;
@@ -45,7 +45,7 @@ void check_preflight(const ReplyContext& k, const ClusterState& state, MemberId 
     for (const guests::HostFinding& finding : findings)
         checks.push_back(check(name, "warning", finding.what, finding.remedy));
     if (findings.empty())
-        checks.push_back(check(name, "ok", "this node has what they need to run here", ""));
+        checks.push_back(check(name, "ok", "this node meets their requirements", ""));
 }
 
 void check_hook(const ReplyContext& k, ordered_json& checks) {
@@ -53,12 +53,12 @@ void check_hook(const ReplyContext& k, ordered_json& checks) {
     const wire::HostError error = wire::host_error_of(k.guard->error);
     if (error == wire::HostError::none)
         checks.push_back(
-            check("hook", "ok", "the hypervisor asks it before a guarded VM starts", ""));
+            check("hook", "ok", "the hypervisor calls it before a guarded VM starts", ""));
     else if (error == wire::HostError::untested_hook)
         checks.push_back(check("hook", "warning", "its test is running", "try again in a moment"));
     else if (error == wire::HostError::failed_hook)
-        checks.push_back(
-            check("hook", "failed", k.guard->error, "no guarded VM starts here until then"));
+        checks.push_back(check("hook", "failed", k.guard->error,
+                               "no guarded VM starts here until this is fixed"));
 }
 
 void check_unguarded(const ClusterState& state, ordered_json& checks) {
@@ -118,7 +118,7 @@ void check_placement(const ReplyContext& k, const AgreedMember& self, ordered_js
     }
     if (others == 0) return;
     checks.push_back(check("placement", "ok",
-                           fmt::format("this node could take {} of the {} other VMs, each alone{}",
+                           fmt::format("{} of {} VMs of other nodes fit here, each checked alone{}",
                                        fitting, others, example),
                            ""));
 }
@@ -156,7 +156,7 @@ void check_guard(const ReplyContext& k, ordered_json& checks) {
     if (room == nullptr || !room->ready) {
         checks.push_back(check("guard", "warning",
                                room == nullptr ? wire::guard_absent : room->error,
-                               "no guarded VM starts here: see `systemctl status inquest-guardd "
+                               "no guarded VM starts here; see `systemctl status inquest-guardd "
                                "libvirtd`"));
         return;
     }

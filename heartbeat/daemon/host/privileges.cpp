@@ -68,7 +68,7 @@ Privilege lock_memory() {
     }
     touch_stack();
     ::dl_iterate_phdr(read_segments, nullptr);
-    return {"locked memory", true, "all of it", ""};
+    return {"locked memory", true, "all pages are locked", ""};
 }
 
 }  // namespace

@@ -227,7 +227,7 @@ std::string recovery_summary(const ClusterState& state) {
         "majority of generation {} is lost",
         recovery.generation,
         survivor == nullptr ? fmt::format("member {}", recovery.survivor.value) : survivor->name,
-        left_out.empty() ? "anybody else" : left_out, recovery.person, recovery.generation - 1);
+        left_out.empty() ? "any other node" : left_out, recovery.person, recovery.generation - 1);
 }
 
 }  // namespace inquest::daemon

@@ -110,8 +110,7 @@ std::optional<KeysProblem> parse_key(std::string_view hex, std::size_t line, Key
                            "use 0-9 and a-f only"};
     }
     if (sodium_is_zero(reinterpret_cast<const unsigned char*>(key.bytes.data()), key_bytes) != 0) {
-        return KeysProblem{line, "the key is all zeros, which everybody can guess",
-                           std::string(make_key)};
+        return KeysProblem{line, "the key is all zeros, which is no secret", std::string(make_key)};
     }
     return std::nullopt;
 }

@@ -2,6 +2,7 @@
 #include "heartbeat/cli/text/health_text.hpp"
 
 #include "heartbeat/cli/text/event_text.hpp"
+#include "heartbeat/cli/text/paths_text.hpp"
 #include "heartbeat/cli/text/status_text.hpp"
 
 #include <doctest/doctest.h>
@@ -103,6 +104,35 @@ TEST_SUITE("cli health text") {
         const std::string reason = "2 of 3 voters report it silent, last beat 12s ago";
         CHECK(status_text(terminal, status({{"lost", reason}}, {}))
                   .ends_with("lan-a silent\n    " + reason + "\n"));
+    }
+
+    TEST_CASE("a node that is silent on every path has no worst one") {
+        Json reply = status({{"lost"}}, {});
+        reply["peers"][0]["paths"][1]["state"] = "silent";
+        CHECK(status_text(terminal, reply).ends_with("0/2 fresh, all silent\n"));
+    }
+
+    TEST_CASE("paths fits a narrow terminal, and names a local fault once") {
+        const Json reply = Json::parse(R"({"paths":[{"name":"lan-a","kind":"udp","fate":"sw-a",
+            "local":{"address":"192.0.2.1","interface":"eth0","port":7740,"reason":"no carrier"},
+            "peers":[{"name":"n2","address":"192.0.2.2","state":"blind","reason":"no carrier",
+            "age_ms":4400,"loss":0,"flaps":0,"bus":{"up":false},
+            "quality":{"rtt_p50_us":180,"rtt_p99_us":310}}]}]})");
+        CHECK(paths_text(terminal, reply) ==
+              "lan-a  udp over sw-a, here 192.0.2.1 port 7740 on eth0\n"
+              "  BROKEN HERE: no carrier\n"
+              "  peer  address    state  last beat  loss   flaps\n"
+              "  n2    192.0.2.2  blind  4.4s       0.0 %  0\n"
+              "  peer  rtt p50/p99   jitter  loss p50/p99  bus\n"
+              "  n2    0.18/0.31 ms  -       -             down\n");
+    }
+
+    TEST_CASE("a long kind of event does not shift the later columns") {
+        const Json event = Json::parse(R"({"time":"2026-11-22T09:59:57.150000Z","observer":"n1",
+            "peer":"n1","event":"configuration","to":"followed","reason":"n2 added"})");
+        CHECK(event_text(Screen{.width = 120}, event) ==
+              "2026-11-22T09:59:57.150000Z  n1      configuration  n1       followed              "
+              "  n2 added\n");
     }
 
     TEST_CASE("an event fits a narrow terminal, and the parts of a VM's XML are left out") {

@@ -26,16 +26,16 @@ TEST_CASE("host: its clock and its pressure, as far as the kernel measures it") 
     };
     const Row rows[] = {
         {{true, "", ""}, "ok clock: synchronized by a time service\n"},
-        {{false, "nonsense", "avg60=x"}, "warning clock: no time service synchronizes it\n"},
+        {{false, "nonsense", "avg60=x"}, "warning clock: not synchronized by a time service\n"},
         {{true, "some avg10=0.00 avg60=12.40 avg300=1.73 total=1\nfull avg10=0.00 avg60=90.00",
           "full avg10=0.00 avg60=0.10 avg300=0.00 total=9"},
          "ok clock: synchronized by a time service\n"
-         "ok processors: programs waited for one in 12 % of the last minute\n"},
+         "ok processors: CPU pressure was 12 % in the last minute\n"},
         {{true, "some avg10=0.00 avg60=77.11 avg300=1.73 total=1",
           "full avg10=0.00 avg60=31.00 avg300=0.00 total=9"},
          "ok clock: synchronized by a time service\n"
-         "warning processors: programs waited for one in 77 % of the last minute\n"
-         "warning interrupts: they took 31 % of the last minute from programs\n"},
+         "warning processors: CPU pressure was 77 % in the last minute\n"
+         "warning interrupts: IRQ pressure was 31 % in the last minute\n"},
     };
     for (const Row& row : rows) {
         CAPTURE(row.expect);

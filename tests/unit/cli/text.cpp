@@ -67,7 +67,7 @@ TEST_SUITE("cli text") {
 
     TEST_CASE("the matrix in a pipe is words") {
         CHECK(matrix_text(pipe, status()) ==
-              "Who hears whom: a row listens, a column speaks.\n"
+              "Heartbeats: each row is a receiver, each column a sender.\n"
               "\n"
               "         | n1            | n2            | n3\n"
               "         | lan-a  lan-b  | lan-a  lan-b  | lan-a  lan-b\n"
@@ -75,12 +75,12 @@ TEST_SUITE("cli text") {
               "n2 hears | blind  fresh  |       \\       | blind  fresh\n"
               "n3 hears | ?             | ?             | ?              out of date, 3.1s old\n"
               "\n"
-              "  fresh   fresh: heard in time\n"
-              "  SILENT  silent: beats should arrive and do not\n"
-              "  blind   blind: the listener itself cannot tell\n"
+              "  fresh   heartbeats arrive on time\n"
+              "  SILENT  no heartbeats arrive\n"
+              "  blind   the receiver cannot monitor this path\n"
               "\n"
               "  - n1 does not hear n3 on lan-b\n"
-              "  - n2 is blind on lan-a (link-down); the fault is on its own side\n");
+              "  - n2 cannot monitor lan-a (link-down)\n");
     }
 
     TEST_CASE("the matrix on a terminal is marks") {
@@ -128,8 +128,31 @@ TEST_SUITE("cli text") {
             }
         }
         CHECK(matrix_text(pipe, all).ends_with("\n  - no node hears n3 on lan-b\n"));
-        all["matrix"]["faults"] = {"n3 reaches no node on lan-b"};
-        CHECK(matrix_text(pipe, all).ends_with("\n  - n3 reaches no node on lan-b\n"));
+        all["peers"][1]["verdict"] = "lost";
+        CHECK(matrix_text(pipe, all).find("  - ") == std::string::npos);
+    }
+
+    TEST_CASE("the matrix adds only what the summary of status does not say") {
+        Json all = status();
+        all["matrix"]["faults"] = {"n2 is disconnected on lan-a", "cut n3->n1 on lan-b"};
+        CHECK(matrix_text(pipe, all).ends_with("\n\n  - n2 cannot monitor lan-a (link-down)\n"));
+
+        all["matrix"]["faults"] = {"lan-a is down (sw-a, eth0: no carrier)"};
+        for (Json& view : all["matrix"]["views"]) {
+            view["current"] = true;
+            for (Json& row : view["rows"]) {
+                row["cells"] = {"blind", "fresh"};
+                row["reasons"] = {"link-down", ""};
+            }
+        }
+        all["peers"][0]["paths"][0].update({{"state", "blind"}, {"reason", "eth0: no carrier"}});
+        CHECK(matrix_text(pipe, all).find("  - ") == std::string::npos);
+        CHECK(status_text(pipe, all).find("1/2 fresh, lan-a blind\n") != std::string::npos);
+
+        all["matrix"]["faults"] = Json::array();
+        CHECK(matrix_text(pipe, all).ends_with(
+            "\n\n  - n1, n2 and n3 cannot monitor lan-a (link-down)\n"));
+        CHECK(status_text(pipe, all).find("lan-a blind (eth0: no carrier)") != std::string::npos);
     }
 
     TEST_CASE("status exits with 0 only when all is well") {
@@ -193,7 +216,7 @@ TEST_SUITE("cli text") {
               "        - lan-a is silent\n"
               "    - n2 does not hear it\n"
               "\n"
-              "would have changed it:\n"
+              "what would change this:\n"
               "    - one beat of n3\n");
     }
 
@@ -238,9 +261,10 @@ TEST_SUITE("cli text") {
  "remedy":"raise LimitMEMLOCK"}],"refused":{"mac":3,"magic":0}})");
         CHECK(doctor_text(pipe, doctor) ==
               "state    check   finding\n"
-              "warning  memory  not locked: raise LimitMEMLOCK\n"
+              "warning  memory  not locked\n"
+              "                 -> raise LimitMEMLOCK\n"
               "\n"
-              "beats refused: 3 mac\n");
+              "Heartbeats refused: 3 mac\n");
         CHECK(doctor_exit(doctor) == wire::Exit::degraded);
         CHECK(doctor_exit(json(R"({"checks":[{"state":"failed"}]})")) == wire::Exit::failed);
         CHECK(doctor_exit(json("{}")) == wire::Exit::healthy);

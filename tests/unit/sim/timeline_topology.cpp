@@ -129,7 +129,7 @@ TEST_SUITE("sim.timeline") {
             {two + "without n2 all",
              "2: without: a node on no path could never be heard: name one path"},
             {two + "without n2 lan-a",
-             "2: without: n2 is on no path, so nobody could ever hear it: give it an address on "
+             "2: without: n2 is on no path, so it has no heartbeats: give it an address on "
              "each path that it is wired to"},
             {two + "vms many",
              "2: vms: \"many\" is not what may stand here: write a whole number from 0 to 1000"},
