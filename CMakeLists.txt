@@ -44,6 +44,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     endif()
     # A false alarm of g++ 12 on std::string at -O3 (GCC bug 105651).
     add_compile_options(-Wno-error=restrict)
+    # g++ then collects its garbage at 800 MB instead of 256 MB; `./dev` allows 1.5 GB a job.
+    if(NOT INQUEST_SANITIZE)
+        add_compile_options(--param=ggc-min-heapsize=400000)
+    endif()
 else()
     add_compile_options(-Wno-sign-conversion)
 endif()
@@ -123,8 +127,9 @@ function(inquest_headers name)
     file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cpp CONTENT "")
     add_library(${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/empty.cpp)
     target_precompile_headers(${name} PRIVATE
-        <algorithm> <array> <chrono> <deque> <filesystem> <functional> <map> <memory> <optional>
-        <set> <span> <string> <thread> <variant> <vector> <fmt/format.h> <tl/expected.hpp> ${ARGN})
+        <algorithm> <array> <chrono> <deque> <filesystem> <fstream> <functional> <map> <memory>
+        <mutex> <optional> <set> <span> <string> <thread> <variant> <vector>
+        <fmt/format.h> <nlohmann/json.hpp> <tl/expected.hpp> ${ARGN})
 endfunction()
 add_compile_definitions($<TARGET_PROPERTY:fmt::fmt,INTERFACE_COMPILE_DEFINITIONS>)
 add_compile_options($<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
@@ -132,9 +137,14 @@ if(NOT INQUEST_UNITY OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
 endif()
 inquest_headers(standard_headers)
+inquest_headers(asio_headers <boost/asio/io_context.hpp> <boost/asio/post.hpp>
+                <boost/asio/posix/stream_descriptor.hpp> <boost/asio/steady_timer.hpp>)
+target_link_libraries(asio_headers PRIVATE asio)
 
 # For code that reads options and files or writes text, where no deadline waits for it.
-set(INQUEST_COLD $<$<NOT:$<CONFIG:Debug>>:-O1>)
+set(INQUEST_COLD $<$<NOT:$<CONFIG:Debug>>:-Og>)
+# For code that runs often, but not for each heartbeat, and takes little of the simulator's time.
+set(INQUEST_WARM $<$<NOT:$<CONFIG:Debug>>:-O1>)
 if(INQUEST_SANITIZE MATCHES address AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # The same checks, as calls.
     set(INQUEST_COLD --param=asan-instrumentation-with-call-threshold=0)
@@ -158,15 +168,24 @@ function(inquest_unity target group)
     target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endfunction()
 
-# inquest_module(NAME [COLD] [USES MODULE...] [LIBS LIBRARY...] [EXCEPT FILE...] [PROGRAM NAME])
+# inquest_link_first(PROGRAM MODULE...): the linker keeps the first copy of each template function.
+# This makes it keep the copies of these modules, not the slower ones of a COLD module.
+function(inquest_link_first program)
+    foreach(module ${ARGN})
+        target_sources(${program} PRIVATE $<TARGET_OBJECTS:${module}>)
+    endforeach()
+endfunction()
+
+# inquest_module(NAME [COLD|WARM] [USES MODULE...] [LIBS LIBRARY...] [EXCEPT FILE...]
+#                [PROGRAM NAME])
 #
 # The module of the current folder: a static library of the folder's .cpp files (but those of
 # EXCEPT), or only its headers where there are none. USES names the modules that it may include.
 # LIBS are libraries of others; those who use the module do not see their headers. With PROGRAM the
-# folder's main.cpp becomes an executable of that name, linked to the module. A COLD module is
-# optimised less.
+# folder's main.cpp becomes an executable of that name, linked to the module. A WARM module is
+# optimised less, and a COLD one least.
 function(inquest_module name)
-    cmake_parse_arguments(PARSE_ARGV 1 module "COLD" "PROGRAM" "USES;LIBS;EXCEPT")
+    cmake_parse_arguments(PARSE_ARGV 1 module "COLD;WARM" "PROGRAM" "USES;LIBS;EXCEPT")
     cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${CMAKE_SOURCE_DIR}
                OUTPUT_VARIABLE folder)
     file(GLOB sources CONFIGURE_DEPENDS *.cpp)
@@ -176,9 +195,15 @@ function(inquest_module name)
     if(sources)
         add_library(${name} STATIC ${sources})
         inquest_unity(${name} module ${sources})
-        target_precompile_headers(${name} REUSE_FROM standard_headers)
+        if(asio IN_LIST module_LIBS)
+            target_precompile_headers(${name} REUSE_FROM asio_headers)
+        else()
+            target_precompile_headers(${name} REUSE_FROM standard_headers)
+        endif()
         if(module_COLD OR (INQUEST_SANITIZE AND asio IN_LIST module_LIBS))
             target_compile_options(${name} PRIVATE ${INQUEST_COLD})
+        elseif(module_WARM)
+            target_compile_options(${name} PRIVATE ${INQUEST_WARM})
         endif()
         inquest_view(${name} ${folder} PUBLIC)
         target_link_libraries(${name} PUBLIC ${module_USES} PRIVATE ${module_LIBS})
@@ -202,6 +227,7 @@ add_subdirectory(heartbeat/base)
 add_subdirectory(vmguard/domain)
 add_subdirectory(vmguard/storage)
 add_subdirectory(heartbeat/files)
+add_subdirectory(heartbeat/options)
 add_subdirectory(heartbeat/service)
 add_subdirectory(heartbeat/threads)
 add_subdirectory(heartbeat/core)

@@ -3,9 +3,10 @@ add_subdirectory(libvirt)
 add_subdirectory(proxmox)
 add_subdirectory(writes)
 
-inquest_module(inquest_vmguard
+inquest_module(inquest_vmguard COLD
                USES inquest_ceph inquest_proxmox inquest_vmguard_libvirt inquest_vmguard_writes
-               LIBS asio PkgConfig::SYSTEMD CLI11::CLI11
+               LIBS asio PkgConfig::SYSTEMD
                     fmt::fmt Threads::Threads
                PROGRAM inquest-guardd)
+target_link_libraries(inquest-guardd PRIVATE inquest_options)
 add_subdirectory(hook)

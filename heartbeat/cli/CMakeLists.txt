@@ -8,3 +8,4 @@ inquest_module(inquest_cli COLD
                USES inquest_cli_setup
                LIBS PkgConfig::SODIUM nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest)
+inquest_link_first(inquest inquest_cli_text)

@@ -1,22 +1,31 @@
 # The tests in network namespaces are Python, all but those that look at one module by itself.
 find_package(doctest REQUIRED)
 
+# doctest's runner is compiled once for all probes.
+file(CONFIGURE OUTPUT runner.cpp
+     CONTENT "#define DOCTEST_CONFIG_IMPLEMENT\n#include <doctest/doctest.h>\n")
+add_library(probe_runner STATIC ${CMAKE_CURRENT_BINARY_DIR}/runner.cpp)
+target_compile_definitions(probe_runner PUBLIC
+    DOCTEST_CONFIG_SUPER_FAST_ASSERTS DOCTEST_CONFIG_USE_STD_HEADERS)
+target_compile_options(probe_runner PRIVATE -Og)
+target_link_libraries(probe_runner PUBLIC doctest::doctest)
+
 add_executable(inquest-probe-paths socket_path_probe.cpp netmon_probe.cpp)
 inquest_view(inquest-probe-paths tests/netns PRIVATE)
 target_link_libraries(inquest-probe-paths PRIVATE
-    inquest_paths inquest_netmon fmt::fmt doctest::doctest)
+    inquest_paths inquest_netmon fmt::fmt probe_runner)
 target_compile_definitions(inquest-probe-paths PRIVATE
     INQUEST_SPARE_GUESTS="${PROJECT_SOURCE_DIR}/packaging/nftables/spare-guests.nft")
 
 add_executable(inquest-probe-bonds bond_probe.cpp)
 inquest_view(inquest-probe-bonds tests/netns PRIVATE)
 target_link_libraries(inquest-probe-bonds PRIVATE
-    inquest_netmon fmt::fmt doctest::doctest)
+    inquest_netmon fmt::fmt probe_runner)
 
 add_executable(inquest-probe-disk disk_path_probe.cpp)
 inquest_view(inquest-probe-disk tests/netns PRIVATE)
 target_link_libraries(inquest-probe-disk PRIVATE
-    inquest_paths doctest::doctest)
+    inquest_paths probe_runner)
 
 add_executable(inquest-probe-bus bus_probe.cpp)
 inquest_view(inquest-probe-bus tests/netns PRIVATE)

@@ -3,7 +3,6 @@
 //
 // A kernel without the bonding module, or no right to make a network namespace: it says so and
 // exits with 77 (skipped). Judged by content and order, not by speed.
-#define DOCTEST_CONFIG_IMPLEMENT
 #include "netmon/bonds.hpp"
 #include "netmon/findings.hpp"
 #include "netmon/legs.hpp"

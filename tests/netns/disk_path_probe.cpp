@@ -2,7 +2,6 @@
 //
 // Judged by content and order, not by speed: waits end when what they wait for is there, and their
 // bound is far beyond any machine's slowness.
-#define DOCTEST_CONFIG_IMPLEMENT_WITH_MAIN
 #include "heartbeat/paths/disk.hpp"
 #include "heartbeat/service/clocks.hpp"
 
@@ -311,3 +310,5 @@ TEST_SUITE("paths.disk") {
 }
 
 }  // namespace inquest::paths
+
+int main(int argc, char** argv) { return doctest::Context(argc, argv).run(); }

@@ -4,7 +4,6 @@
 // Judged by content and order, not by speed: waits end when what they wait for is there, and their
 // bound is far beyond any machine's slowness. Without the right to make a network namespace it says
 // so and exits with 77 (CTest: skipped).
-#define DOCTEST_CONFIG_IMPLEMENT
 #include "heartbeat/paths/socket_path.hpp"
 #include "tests/netns/two_nodes.hpp"
 

@@ -11,6 +11,8 @@ inquest_module(inquest_sim COLD
                USES inquest_sim_cells inquest_sim_picture inquest_sim_whatif
                LIBS nlohmann_json::nlohmann_json CLI11::CLI11 fmt::fmt
                PROGRAM inquest-sim)
+inquest_link_first(inquest-sim inquest_core_detector inquest_core_node inquest_agreement
+                   inquest_sim_world inquest_sim_judges)
 # Who reports a broken invariant names the commit, looked up anew whenever HEAD has moved.
 execute_process(COMMAND git -C ${CMAKE_SOURCE_DIR} rev-parse --short=12 HEAD
                 OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)

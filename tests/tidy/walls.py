@@ -46,6 +46,7 @@ MAY_INCLUDE = {
     "incidents": ["core_node", "reboot_reason"],
     "ledger": ["base"],
     "machine": ["core_cluster", "files"],
+    "options": [],
     "paths": ["service", "threads", "wire"],
     "placement": ["core_cluster"],
     "reboot_reason": ["core_settings", "files"],

@@ -1,3 +1,3 @@
-inquest_module(inquest_core_cluster
+inquest_module(inquest_core_cluster WARM
                USES inquest_core_settings
                LIBS fmt::fmt)

@@ -1,3 +1,3 @@
-inquest_module(inquest_libvirt_xml
+inquest_module(inquest_libvirt_xml COLD
                USES inquest_vmguard_rules
                LIBS pugixml fmt::fmt)
