@@ -184,6 +184,7 @@ class DiskThread {
             watch_.forget();
             next_write_ = 0;
             standing_ = {};
+            written_.reset();
             taken_until_.reset();
         }
         if (!is_ours_) written_.reset();
