@@ -13,6 +13,36 @@ bool is_this_node(const std::string& host) {
            host == "localhost" || host.starts_with("localhost:");
 }
 
+bool has_name(const std::vector<AgreedDisk>& agreed, std::uint64_t AgreedDisk::*part,
+              const std::string& name) {
+    const std::uint64_t digest = digest_of(name);
+    return std::any_of(agreed.begin(), agreed.end(),
+                       [&](const AgreedDisk& disk) { return disk.*part == digest; });
+}
+
+/// The name of a written disk, which is one of `disks`. A new one, such as a snapshot, inherits the
+/// first of its `storage_names` from an older release, since a fence device `covers` it by name.
+/// It does not if an agreed disk really lies on that mount, whose cut may spare the new disk.
+Identity name_to_agree(const Identity& identity, const std::vector<Disk>& disks,
+                       const Identify& identify, const std::vector<AgreedDisk>& before) {
+    if (identity.storage_names.empty() || is_agreed(identity, before))
+        return as_agreed(identity, before);
+    const std::string& first = identity.storage_names.front();
+    if (has_name(before, &AgreedDisk::storage, identity.storage) ||
+        !has_name(before, &AgreedDisk::storage, first))
+        return identity;
+    const auto lies_on_first = [&](const Source& source) {
+        const Identity other = identify(source);
+        return other.storage == first && is_agreed(other, before);
+    };
+    const bool uses_first = std::any_of(disks.begin(), disks.end(), [&](const Disk& disk) {
+        return disk.is_written() &&
+               (lies_on_first(disk.source) ||
+                std::any_of(disk.backing.begin(), disk.backing.end(), lies_on_first));
+    });
+    return uses_first ? identity : identity.named_after(first);
+}
+
 }  // namespace
 
 Identity Identity::named_after(const std::string& name) const {
@@ -43,19 +73,11 @@ Identity network_identity(const Source& source) {
 }
 
 Identity as_agreed(const Identity& identity, const std::vector<AgreedDisk>& agreed) {
-    const auto has = [&](std::uint64_t AgreedDisk::*part, const std::string& name) {
-        const std::uint64_t digest = digest_of(name);
-        return std::any_of(agreed.begin(), agreed.end(),
-                           [&](const AgreedDisk& disk) { return disk.*part == digest; });
-    };
     for (const std::string& name : identity.storage_names) {
-        if (has(&AgreedDisk::disk, identity.named_after(name).disk))
+        if (has_name(agreed, &AgreedDisk::disk, identity.named_after(name).disk))
             return identity.named_after(name);
     }
-    if (identity.storage_names.empty() || has(&AgreedDisk::storage, identity.storage))
-        return identity;
-    const std::string& first = identity.storage_names.front();
-    return has(&AgreedDisk::storage, first) ? identity.named_after(first) : identity;
+    return identity;
 }
 
 std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Identify& identify,
@@ -63,7 +85,7 @@ std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Ident
     std::vector<AgreedDisk> all;
     for (const Disk& disk : disks) {
         if (!disk.is_written()) continue;
-        const Identity identity = as_agreed(identify(disk.source), before);
+        const Identity identity = name_to_agree(identify(disk.source), disks, identify, before);
         if (!identity.is_known()) return {};
         all.push_back({digest_of(identity.disk), digest_of(identity.storage), disk.is_shareable});
     }

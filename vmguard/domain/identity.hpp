@@ -45,9 +45,7 @@ Identity network_identity(const Source& source);
 std::vector<AgreedDisk> agreed_disks(const std::vector<Disk>& disks, const Identify& identify,
                                      const std::vector<AgreedDisk>& before = {});
 
-/// The disk under the name that `agreed` has for it. A new disk, such as a snapshot, keeps the
-/// first of `storage_names` if `agreed` has only that one, since a fence device `covers` it by
-/// name.
+/// The disk under the name that `agreed` has for it, or else under its own.
 Identity as_agreed(const Identity& identity, const std::vector<AgreedDisk>& agreed);
 
 bool is_agreed(const Identity& identity, const std::vector<AgreedDisk>& agreed);

@@ -62,6 +62,21 @@ TEST_CASE("claims: a file keeps the name that it was agreed under, whichever mou
     CHECK_FALSE(collision(claims, "2", {top}, here).has_value());
 }
 
+TEST_CASE("claims: a new disk on a second export is not named after the VM's first export") {
+    const Identify identify = [](const Source& source) -> Identity {
+        const std::string storage = "nfs:" + source.path.substr(0, 4);
+        return {
+            Kind::shared, storage + "#" + source.path.substr(5), storage, {"nfs:/ssd", "nfs:/hdd"}};
+    };
+    const Disk system = at_path("/ssd/1");
+    Disk added = at_path("/hdd/2");
+    const auto stored = agreed_disks({system}, identify);
+    CHECK(agreed_disks({system, added}, identify, stored) ==
+          agreed_disks({system, added}, identify));
+    added.backing = {system.source};
+    CHECK(agreed_disks({added}, identify, stored) == agreed_disks({added}, identify));
+}
+
 TEST_CASE("claims: another domain may not write a disk of a guarded VM") {
     Disk overlay = at_path("/srv/top");
     overlay.backing = {at_path("/srv/base").source};
