@@ -41,7 +41,7 @@ class Monitors:
             "pools": [pool(1, "vms"), pool(2, "data")], "blocklist": {}, "range_blocklist": {},
         }
         self.notes: dict[str, str] = {}
-        self.may_block = True
+        self.may_block = self.keeps_notes = True
         self.blocklist_commands = 0  # Monitor::handle_command logs each, whatever its result
 
     def mon_command(self, request: str, _given: bytes) -> tuple[int, bytes, str]:
@@ -50,6 +50,8 @@ class Monitors:
             self.blocklist_commands += 1
             assert command["addr"].startswith("none/"), "these tests block nothing"
             return -errno.EINVAL if self.may_block else -errno.EACCES, b"", "refused"
+        if command["prefix"].startswith("config-key") and not self.keeps_notes:
+            return -errno.EACCES, b"", "access denied"
         if command["prefix"] == "config-key set":
             self.notes[command["key"]] = command["val"]
             return 0, b"", ""
@@ -97,6 +99,13 @@ class CephAgents(unittest.TestCase):
                 self.act(action)
         self.assertFalse(self.ask("cluster")["cluster"]["may_block"])
         self.assertFalse(self.ask("images", images=[], tests_caps=True)["may_break_locks"])
+
+    def test_the_probe_fails_for_a_user_that_may_only_read(self):
+        self.monitors.keeps_notes = False
+        self.assertEqual(self.act("status"), 0)
+        self.monitors.may_block = False
+        with self.assertRaisesRegex(self.agent.Refused, "may not change the blocklist"):
+            self.act("status")
 
     def test_a_full_data_pool_makes_the_image_full(self):
         self.monitors.osd_map["pools"][1]["flags_names"] = "hashpspool,full,full_quota"
