@@ -62,8 +62,8 @@ class Ledger {
     MemberId vote() const { return vote_; }
     MemberId leader() const { return leader_; }
     Index committed() const { return commit_; }
-    /// True if a leader has announced a commit that has not reached this log.
-    bool is_behind() const { return commit_ < announced_commit_; }
+    /// True if a commit has not reached this log although a leader has sent two messages since.
+    bool is_behind() const { return commit_ < overdue_commit_; }
     /// The newest answer of that follower to this leader; the beginning of time where there is
     /// none.
     Instant heard(MemberId follower) const;
@@ -148,6 +148,7 @@ class Ledger {
     Index highest_agreed() const;
     Index durable_on(MemberId member) const;
     void learn_commit(Index commit);
+    void note_announced(Index commit);
     void tell_committed();
     std::optional<Refused> why_refused(std::size_t bytes, std::size_t bytes_max) const;
     void accepted(std::uint64_t id, Index index);
@@ -192,6 +193,7 @@ class Ledger {
 
     Index commit_;
     Index announced_commit_;          ///< the highest that a leader has named
+    Index overdue_commit_;            ///< announced_commit_ before the leader's last message
     Index applied_;                   ///< told so far
     std::optional<Index> asked_for_;  ///< TakeSnapshot without an answer
     std::optional<Incoming> incoming_;

@@ -178,9 +178,15 @@ void Ledger::on(const Message& message, const AppendRefused& reply) {
 
 // ---- A follower's side -------------------------------------------------------------------------
 
+/// A learner gets its entries in batches, so one message may name a commit that the next delivers.
+void Ledger::note_announced(Index commit) {
+    overdue_commit_ = announced_commit_;
+    announced_commit_ = std::max(announced_commit_, commit);
+}
+
 void Ledger::on(const Message& message, const Append& append) {
     if (!follow(message)) return;
-    announced_commit_ = std::max(announced_commit_, append.commit);
+    note_announced(append.commit);
     if (!log_.matches(append.previous, append.previous_term)) {
         if (append.previous <= commit_) return drop(Dropped::contradiction);
         // Not one entry back, but to before the whole term that differs (3.5).

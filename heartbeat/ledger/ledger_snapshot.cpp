@@ -79,7 +79,7 @@ void Ledger::on(const Message& message, const ChunkTaken& reply) {
 
 void Ledger::on(const Message& message, const SnapshotChunk& chunk) {
     if (!follow(message)) return;
-    announced_commit_ = std::max(announced_commit_, chunk.index);
+    note_announced(chunk.index);
     if (chunk.index > commit_) take_chunk(message.term, chunk);
     // Committed entries are the same everywhere, however they came here.
     if (chunk.index <= commit_) return reply(message.from, AppendAccepted{chunk.index});

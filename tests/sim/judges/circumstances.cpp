@@ -41,6 +41,15 @@ bool may_hear(const World& world, std::size_t from, std::size_t to) {
     });
 }
 
+/// A shared disk carries no relayed heartbeats.
+bool may_relay(const World& world, std::size_t from, std::size_t to) {
+    return std::ranges::any_of(world.cluster().members[from].paths, [&](PathId path) {
+        return world.cluster().paths[path.value].kind != PathKind::disk &&
+               share_path(world.cluster(), from, to, path) &&
+               world.network().passes(from, to, path);
+    });
+}
+
 bool keeps_ledger(const World& world, std::size_t host) {
     const Disk& disk = world.host(host).scribe().disk();
     return world.now() >= disk.stalled_until() && !disk.content().lost;
@@ -256,15 +265,19 @@ bool Circumstances::reports_to(const World& world, std::size_t from, std::size_t
 
 // ---- Leases -------------------------------------------------------------------------------------
 
-/// Running members relay heartbeats, and the grants in them.
+/// A voter hears the host directly, or through members that relay heartbeats and their grants.
 bool Circumstances::reaches_grantors(const World& world, std::size_t host) const {
+    const auto relays = [&](std::size_t one) {
+        return one == host || (world.host(one).is_member() && world.host(one).awake(world.now()));
+    };
     Nodes connected{host};
     for (std::size_t next = 0; next < connected.size(); ++next) {
         const std::size_t near = connected[next];
+        if (!relays(near)) continue;
         for (std::size_t far = 0; far < hosts_.size(); ++far) {
-            if (std::ranges::count(connected, far) == 0 && world.host(far).runs() &&
-                may_hear(world, near, far) && may_hear(world, far, near))
-                connected.push_back(far);
+            if (std::ranges::count(connected, far) > 0 || !world.host(far).runs()) continue;
+            const auto passes = near == host ? may_hear : may_relay;
+            if (passes(world, near, far) && passes(world, far, near)) connected.push_back(far);
         }
     }
     const auto reached = std::ranges::count_if(
@@ -309,6 +322,7 @@ void Circumstances::follow_lease(const World& world, std::size_t host) {
 
 void Circumstances::follow_power(const World& world, std::size_t host) {
     OfHost& known = hosts_[host];
+    if (world.host(host).power() != Host::Power::off) known.last_powered = world.now();
     if (state_.level < 3 || state_.armed == Armed::no || !known.in_quorum) return;
     for (const auto& [key, answer] : known.reported_on) {
         const auto& [device, asker] = key;

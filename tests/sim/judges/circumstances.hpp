@@ -48,6 +48,7 @@ class Circumstances : public Watcher {
     /// Is a daemon in the quorum that heard that goodbye? No node stores one.
     bool is_goodbye_remembered(std::size_t host) const;
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
+    Moment last_powered(std::size_t host) const { return at(host).last_powered; }
     /// Has it booted after that entry was committed, and less than boot_grace ago?
     bool is_in_boot_grace(const World& world, std::size_t host, std::uint64_t index) const {
         return at(host).index_at_boot >= index &&
@@ -74,6 +75,7 @@ class Circumstances : public Watcher {
         Moment lease_certain_until{};
         Moment lease_lapsed{};
         Moment daemon_started{};
+        Moment last_powered{};
         Moment booted{};
         std::uint64_t index_at_boot = 0;
         std::uint32_t run = 0;

@@ -50,8 +50,10 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     const auto* begun = std::get_if<FenceBegun>(&applied->entry.body);
     const AgreedMember* target = begun == nullptr ? nullptr : truth_.state().member(begun->member);
     if (target == nullptr) return;
-    // A condemn_after of under a few seconds can end before a device has been asked.
-    const bool is_early = truth_.state().timing.condemn_after < power_query_takes;
+    // A short condemn_after can end before a device has been asked.
+    const std::size_t host = world.place(target->id).value();
+    const bool is_early = truth_.state().timing.condemn_after < power_query_takes &&
+                          world.now() - truth_.last_powered(host) < power_query_takes;
     if (truth_.is_reported_off(world, *target) && (begun->reported_off || !is_early)) return;
     if (target->condemnation && target->condemnation->requested_by.empty())
         fences_.emplace(begun->condemnation, world.now());
