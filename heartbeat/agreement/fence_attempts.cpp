@@ -2,6 +2,7 @@
 
 #include "heartbeat/core/cluster/fence_planning.hpp"
 #include "heartbeat/core/cluster/fence_rules.hpp"
+#include "heartbeat/ledger/membership.hpp"
 
 #include <algorithm>
 #include <set>
@@ -39,16 +40,18 @@ Holds::Context hold_context(const FenceAttempts::Context& context) {
             .wall_seconds = replica.wall_seconds()};
 }
 
-/// The target's new boot may be what has restored the quorum. It answers the ledger before its
-/// heartbeats are heard, and could not report that boot without a coordinator. Only silence that
-/// this coordinator has timed itself rules that out.
-bool may_be_booting(const Replica& replica, const AgreedMember& target) {
+/// The target could not report a new boot without a coordinator. That boot answers the ledger or
+/// sends heartbeats, and either may arrive first. Only silence that this coordinator has timed
+/// itself rules such a boot out.
+bool may_be_booting(const FenceAttempts::Context& context, const AgreedMember& target) {
+    const Replica& replica = context.step.replica();
     const Condemnation& condemnation = *target.condemnation;
     const bool is_own =
         replica.raft.log().term_at(ledger::Index(condemnation.index)) == replica.raft.term();
     if (is_own && condemnation.cause == Cause::silence) return false;
-    return replica.now < after(replica.coordinator_since, own_report_time) &&
-           replica.raft.heard(target.id) > replica.coordinator_since;
+    if (replica.now >= after(replica.coordinator_since, own_report_time)) return false;
+    return replica.raft.heard(target.id) > replica.coordinator_since ||
+           ledger::contains(context.proposals.executors, target.id);
 }
 
 }  // namespace
@@ -155,7 +158,7 @@ void FenceAttempts::advance(const Context& context, const AwaitsAcquittal& await
         const auto entry = next_entry(context, *target, waits);
         if (!entry) continue;
         const bool is_automatic = condemnation.requested_by.empty();
-        if (is_automatic && may_be_booting(replica, *target)) continue;
+        if (is_automatic && may_be_booting(context, *target)) continue;
         if (is_automatic && awaits_acquittal(target->id, waits)) continue;
         if (step.propose(*entry) == Blocker::none) context.orders.on_attempt_proposed(replica);
     }
