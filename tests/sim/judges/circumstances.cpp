@@ -103,6 +103,7 @@ void Circumstances::happened(const World& world, const Event& event) {
                 carries(world, host, peer, Traffic::beats))
                 known.goodbye_heard_by[peer] = world.host(peer).run();
         }
+        if (!known.goodbye_heard_by.empty()) unheard_since_goodbye_.insert(host);
     }
 }
 
@@ -167,6 +168,8 @@ void Circumstances::sampled(const World& world) {
     }
     find_quorum(world);
     for (std::size_t host = 0; host < hosts_.size(); ++host) {
+        if (unheard_since_goodbye_.contains(host) && !has_left(host) && is_heard(world, host))
+            unheard_since_goodbye_.erase(host);
         follow_lease(world, host);
         follow_power(world, host);
     }

@@ -47,6 +47,10 @@ class Circumstances : public Watcher {
     bool has_left(std::size_t host) const { return at(host).has_left; }
     /// Is a daemon in the quorum that heard that goodbye? No node stores one.
     bool is_goodbye_remembered(std::size_t host) const;
+    /// Its daemon may run again, but the quorum has heard nothing after its goodbye.
+    bool is_unheard_since_goodbye(std::size_t host) const {
+        return unheard_since_goodbye_.contains(host);
+    }
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
     Moment last_powered(std::size_t host) const { return at(host).last_powered; }
     /// Has it booted after that entry was committed, and less than boot_grace ago?
@@ -114,6 +118,7 @@ class Circumstances : public Watcher {
     Moment disarmed_at_{};
     std::uint64_t entry_seen_ = 0;
     std::set<MemberId> toggled_by_clients_;
+    std::set<std::size_t> unheard_since_goodbye_;
     std::set<std::pair<VmUuid, std::uint64_t>> released_;  ///< with the epoch
 };
 

@@ -75,7 +75,11 @@ void Oracle::Memory::judge_end(const World& world) {
         // One that was invited and never came is missed by nobody.
         if (member->standing == AgreedMember::Standing::invited) continue;
         const bool all_knew_it = std::all_of(running.begin(), running.end(), [&](std::size_t host) {
-            return facts.host(host).ears[peer].ever;
+            // A path on which the newest boot was never heard is blind until boot_grace ends.
+            const Ear& ear = facts.host(host).ears[peer];
+            return ear.ever && std::ranges::any_of(ear.paths, [](const PathEar& path) {
+                       return path.newest.has_value();
+                   });
         });
         if (all_knew_it || calm >= settling(timing) + timing.boot_grace)
             judge_gone(world, peer, running);

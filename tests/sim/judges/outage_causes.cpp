@@ -236,7 +236,8 @@ std::optional<Duration> OutageCauses::devices_time(const GuardedVm& vm, std::siz
 Duration OutageCauses::detection_time(std::size_t owner, Moment since) const {
     const Timing& timing = state_.timing;
     Duration time = timing.condemn_after + timing.restart_grace;
-    if (truth_.has_left(owner) || truth_.is_heard(world_, owner))
+    if (truth_.has_left(owner) || truth_.is_unheard_since_goodbye(owner) ||
+        truth_.is_heard(world_, owner))
         time += timing.lease + timing.watchdog + answering_takes;
     Duration grace{};
     for (std::size_t host = 0; host < world_.size(); ++host) {

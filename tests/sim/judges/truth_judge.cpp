@@ -124,6 +124,9 @@ void TruthJudge::judge_alerts(const World& world, std::size_t host) {
     const Host& machine = world.host(host);
     const ClusterState& state = machine.scribe().agreement().state();
     const Duration bound = alert_bound(state);
+    for (auto& [uuid, history] : vms_) {
+        if (state.vms.vm(uuid) == nullptr) history.unwanted[host] = world.now();
+    }
     for (const GuardedVm& vm : state.vms.list) {
         History& history = vms_[vm.uuid];
         if (vm.target_role != TargetRole::running) history.unwanted[host] = world.now();
