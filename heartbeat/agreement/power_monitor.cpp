@@ -167,11 +167,18 @@ std::optional<std::size_t> PowerMonitor::fence_level_off(const ClusterState& sta
         return found != notes_.end() && found->second.incarnation == member.incarnation &&
                found->second.reported_off >= since;
     };
+    std::optional<std::size_t> first;
     for (std::size_t level = 0; level < member.fence.levels.size(); ++level) {
-        const PowerDevices devices = power_devices(state, member.fence.levels[level]);
-        if (!devices.empty() && std::all_of(devices.begin(), devices.end(), says_off)) return level;
+        const FenceLevel& parts = member.fence.levels[level];
+        const PowerDevices devices = power_devices(state, parts);
+        if (devices.empty() || !std::all_of(devices.begin(), devices.end(), says_off)) continue;
+        // The coordinator skips the other levels of a node that does not enforce its lease.
+        if (member.enforcement == Enforcement::on ||
+            is_confirmed_by_power(state, {.levels = {parts}}))
+            return level;
+        if (!first) first = level;
     }
-    return std::nullopt;
+    return first;
 }
 
 }  // namespace inquest::agreement

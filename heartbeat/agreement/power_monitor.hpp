@@ -46,7 +46,7 @@ class PowerMonitor {
                                        const Contacts& contacts);
     void take(const PowerOffReport& seen, const ClusterState& state, Instant now);
 
-    /// The first level whose power devices have all reported "off" since that instant.
+    /// A level whose power devices have all reported "off" since then; if possible, a usable one.
     std::optional<std::size_t> fence_level_off(const ClusterState& state,
                                                const AgreedMember& member, Instant since) const;
 
