@@ -145,7 +145,12 @@ void Circumstances::power_reported(const World& world, const FenceWork& work,
     const std::string& device = work.order.device.name;
     if (power == agreement::Power::on && is_in_quorum(work.target))
         known.reported_on[{device, work.by}] = {work.run, world.now()};
-    if (power == agreement::Power::off && world.host(work.target).power() != Host::Power::off) {
+    const bool is_off = world.host(work.target).power() == Host::Power::off;
+    const bool knows_on =
+        known.known_on.contains(device) || known.reported_on.contains({device, work.by});
+    if (power == agreement::Power::off && is_off && knows_on && !work.is_probe)
+        known.has_answered_off = true;
+    if (power == agreement::Power::off && !is_off) {
         std::erase_if(known.reported_on,
                       [&](const auto& one) { return one.first.first == device; });
         known.known_on.erase(device);

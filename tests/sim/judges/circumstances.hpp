@@ -52,6 +52,8 @@ class Circumstances : public Watcher {
         return unheard_since_goodbye_.contains(host);
     }
     Moment daemon_started(std::size_t host) const { return at(host).daemon_started; }
+    /// A device has told a member that the host is off, since it lost its power.
+    bool has_answered_off(std::size_t host) const { return at(host).has_answered_off; }
     Moment last_powered(std::size_t host) const { return at(host).last_powered; }
     /// Has it booted after that entry was committed, and less than boot_grace ago?
     bool is_in_boot_grace(const World& world, std::size_t host, std::uint64_t index) const {
@@ -80,6 +82,7 @@ class Circumstances : public Watcher {
         Moment lease_lapsed{};
         Moment daemon_started{};
         Moment last_powered{};
+        bool has_answered_off = false;
         Moment booted{};
         std::uint64_t index_at_boot = 0;
         std::uint32_t run = 0;

@@ -10,8 +10,10 @@
 namespace inquest::sim {
 namespace {
 
-/// Each member asks a power device at most once a second, and the next stands in a second later.
-constexpr Duration power_query_takes = std::chrono::seconds(2);
+/// A member asks about a condemned node this seldom.
+constexpr Duration power_query_pause = std::chrono::seconds(5);
+/// An answer that comes while the node is still heard does not count; the next one does.
+constexpr Duration next_query_within = std::chrono::seconds(2);
 
 /// Does a person's command give the cluster new work for that VM?
 bool concerns(const ClusterEntry& entry, const VmUuid& vm) {
@@ -50,10 +52,13 @@ void RunsJudge::agreed(const World& world, std::size_t, const agreement::Action&
     const auto* begun = std::get_if<FenceBegun>(&applied->entry.body);
     const AgreedMember* target = begun == nullptr ? nullptr : truth_.state().member(begun->member);
     if (target == nullptr) return;
-    // A short condemn_after can end before a device has been asked.
+    // An attempt can begin before a device has answered, or has even been asked.
     const std::size_t host = world.place(target->id).value();
-    const bool is_early = truth_.state().timing.condemn_after < power_query_takes &&
-                          world.now() - truth_.last_powered(host) < power_query_takes;
+    const Duration answering_takes = power_query_pause + 2 * world.fences().takes(host);
+    const Duration off_for = world.now() - truth_.last_powered(host);
+    const bool is_early =
+        (!truth_.has_answered_off(host) && off_for < answering_takes) ||
+        std::max(truth_.state().timing.condemn_after, off_for) < next_query_within;
     if (truth_.is_reported_off(world, *target) && (begun->reported_off || !is_early)) return;
     if (target->condemnation && target->condemnation->requested_by.empty())
         fences_.emplace(begun->condemnation, world.now());
