@@ -35,7 +35,7 @@ std::string summary(const Screen& screen, const Json& status) {
         else if (state == "later-level")
             add("", node + " can be fenced only by a later level: the first would fail");
         else if (state == "unknown")
-            add("", "the fence devices of " + node + " have not been checked yet");
+            add("", "this node has no result for the fence devices of " + node + " yet");
     }
     for (const Json& one : list_of(status, "fence_warnings")) {
         add(paint(screen, Tone::bad, "warning: "), text_of(one, "what"));

@@ -34,12 +34,14 @@ std::string distance(const Silence& silence, const Past& past, std::optional<Dur
     const Duration length = silence.length(past.end);
     if (!limit) return "";
     return length < *limit ? phrase(*limit - length) + " short of a failover"
-                           : "a failover, had the cluster been armed";
+                           : "long enough for a failover";
 }
 
 std::string failovers_text(const Screen& screen, const Past& past) {
     if (past.failovers.empty())
-        return paint(screen, Tone::good, "An armed cluster would have failed over: never.") + "\n";
+        return paint(screen, Tone::good,
+                     "While disarmed, the cluster never would have failed over.") +
+               "\n";
     std::string text = paint(screen, Tone::warning,
                              "An armed cluster would have failed over: " +
                                  count(past.failovers.size(), "time.", "times.")) +

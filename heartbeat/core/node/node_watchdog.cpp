@@ -75,6 +75,7 @@ Explanation Node::explain_watchdog(Instant now) const {
     leaf.rule = fmt::format(
         "the watchdog is fed while the node has a lease or runs no guarded VM (VMs here: {})",
         word(report.guests));
+    if (vms_outlive_lease_) leaf.rule = "the watchdog is fed while the VMs here need no lease";
     return leaf;
 }
 

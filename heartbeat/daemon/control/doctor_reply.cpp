@@ -183,13 +183,17 @@ void check_watchdog(const ReplyContext& k, const WatchdogReport& report, ordered
         return;
     }
     const bool is_trusted = !watchdog.watchdog() || watchdog.watchdog()->trusted == Trusted::yes;
-    checks.push_back(check(
-        "watchdog", is_trusted ? "ok" : "warning",
-        fmt::format("{}: resets this machine within {} of its last lease{}", watchdog.device(),
-                    phrase(report.reset_within), watchdog.doubt() ? "; " + *watchdog.doubt() : ""),
-        is_trusted ? ""
-                   : "configure a hardware watchdog, or state why this one is "
-                     "reliable in `trusted_because` in node.toml"));
+    const std::string effect =
+        watchdog.lease_file().is_enforced()
+            ? fmt::format("resets this machine within {} of its last lease",
+                          phrase(report.reset_within))
+            : "since `inquest disarm`, the end of the lease does not reset this machine";
+    checks.push_back(check("watchdog", is_trusted ? "ok" : "warning",
+                           fmt::format("{}: {}{}", watchdog.device(), effect,
+                                       watchdog.doubt() ? "; " + *watchdog.doubt() : ""),
+                           is_trusted ? ""
+                                      : "configure a hardware watchdog, or state why this one is "
+                                        "reliable in `trusted_because` in node.toml"));
 }
 
 /// New rules wait for members that do not know them; only the coordinator is told who that is.

@@ -45,7 +45,7 @@ TEST_SUITE("cli fence text") {
               "\n"
               "n3 CANNOT BE FENCED: none of its levels would work\n"
               "n4 can be fenced only by a later level: the first would fail\n"
-              "the fence devices of n5 have not been checked yet\n");
+              "this node has no result for the fence devices of n5 yet\n");
         CHECK(fence_status_exit(all) == wire::Exit::degraded);
     }
 
