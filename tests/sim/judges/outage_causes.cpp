@@ -1,6 +1,7 @@
 #include "tests/sim/judges/outage_causes.hpp"
 
 #include "tests/sim/world/guard.hpp"
+#include "tests/sim/world/vms.hpp"
 
 #include <algorithm>
 
@@ -57,7 +58,7 @@ std::optional<Downtime> OutageCauses::cause_at_owner(const GuardedVm& vm, std::s
 std::optional<Downtime> OutageCauses::cause_without_owner(const GuardedVm& vm) const {
     bool has_place = false;
     for (std::size_t host = 0; host < world_.size(); ++host)
-        has_place = has_place || fits(vm, host);
+        has_place = has_place || (fits(vm, host) && !is_reserved(vm, host));
     if (!has_place)
         return vm.drift.what == VmDrift::What::none ? Downtime::no_node_fits
                                                     : Downtime::persons_turn;
@@ -93,6 +94,18 @@ bool OutageCauses::fits(const GuardedVm& vm, std::size_t host) const {
     return machine.shutdown() == Host::Shutdown::none && !hypervisor.is_blocked(world_.now()) &&
            hypervisor.lack(vm.uuid).empty() && !stays_cut_off(host) &&
            (vm.drift.what == VmDrift::What::none || vm.drift.member == member->id);
+}
+
+/// A requested move reserves its memory on the target, also while the source is being fenced.
+bool OutageCauses::is_reserved(const GuardedVm& vm, std::size_t host) const {
+    const Host& machine = world_.host(host);
+    const Hypervisor& hypervisor = machine.guard()->hypervisor();
+    const auto arriving = std::ranges::count_if(state_.vms.list, [&](const GuardedVm& other) {
+        return other.uuid != vm.uuid && other.at == machine.self() &&
+               other.target_role == TargetRole::running && is_owned(state_, other) &&
+               other.owner->member != machine.self() && !hypervisor.executes(other.uuid);
+    });
+    return arriving > 0 && hypervisor.memory_free_mib() < (arriving + 1) * vm_mib;
 }
 
 /// A SCSI reservation needs a registration after every boot, so a new boot counts as cut off.

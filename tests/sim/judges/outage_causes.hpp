@@ -40,6 +40,8 @@ class OutageCauses {
     std::optional<Downtime> cause_without_owner(const GuardedVm& vm) const;
     std::optional<Downtime> cause_of_proof(const GuardedVm& vm, std::size_t owner) const;
     bool fits(const GuardedVm& vm, std::size_t host) const;
+    /// Pre: the VM fits the host.
+    bool is_reserved(const GuardedVm& vm, std::size_t host) const;
     bool needs_unfencing(std::size_t host) const;
     bool stays_cut_off(std::size_t host) const;
     bool is_rightly_held(const AgreedMember& member) const;
