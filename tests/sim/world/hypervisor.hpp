@@ -98,6 +98,7 @@ class Hypervisor {
     bool is_blocked(Moment now) const {
         return hangs(now) || now < no_quorum_until_ || now < stalls_until_;
     }
+    std::uint32_t memory_free_mib() const;
     /// Why it could not take that VM for want of memory or a bridge; empty: it could.
     std::string lack(const VmUuid& uuid) const;
     std::vector<Harm> take_harms() { return std::exchange(harms_, {}); }
@@ -124,7 +125,6 @@ class Hypervisor {
     std::optional<Error> admit(vmguard::HookRequest::Operation operation, const Domain& domain,
                                Moment now, std::uint64_t migration_epoch = 0);
     std::string why_busy(const VmUuid& uuid) const;
-    std::uint32_t memory_free_mib() const;
     void note_harm(const Job& job, const Domain& domain);
     void run(Domain& domain) const;
 
