@@ -1,5 +1,6 @@
 #include "tests/sim/judges/outage_causes.hpp"
 
+#include "heartbeat/core/cluster/vm_rules.hpp"
 #include "tests/sim/world/guard.hpp"
 #include "tests/sim/world/vms.hpp"
 
