@@ -36,7 +36,7 @@ struct HcaPort {
     bool is_up() const { return state == "ACTIVE"; }
     /// "mlx5_0 port 1"
     std::string name() const;
-    /// `rate` as a number; 0 if the port is not up, since its rate is then a placeholder.
+    /// `rate` as a number; 0 if the port is not up, since sysfs then shows a default rate.
     std::uint64_t bytes_per_second() const;
 };
 

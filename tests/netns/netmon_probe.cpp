@@ -77,7 +77,7 @@ TEST_CASE("netmon names what is wrong with the local half, and the path works wh
         run("ip address add 192.0.2.1/24 dev eth0");
         CHECK(comes_back());
     }
-    SUBCASE("the interface is deleted and made anew") {
+    SUBCASE("the interface is deleted and created again") {
         run("ip link del eth0");
         CHECK(wait_for(*watch, id, false).reason == "eth0: no such interface");
         const Endpoint to = *Endpoint::parse("192.0.2.2", paths::port_default);

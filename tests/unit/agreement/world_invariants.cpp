@@ -93,7 +93,7 @@ void AgreementWorld::compare_grants(MemberId id) {
     }
 }
 
-/// Whom the state calls members and voters, the ledger counts as such, as of the same entry.
+/// The state and the ledger list the same members and voters at the same entry.
 void AgreementWorld::compare_members(MemberId id) {
     const Agreement& agreement = *members_.at(id).agreement;
     const ClusterState& state = agreement.state();

@@ -47,7 +47,7 @@ TEST_CASE("the hook lets in what is ours, and nothing else that is guarded") {
          Error{"this node's ledger does not know it; if it is no longer guarded: virsh metadata "
                "DOMAIN urn:inquest:guarded --config --remove"}},
         {"the wrong node", {Operation::prepare, web, true}, Error{"n2 owns it"}},
-        {"defined anew without its mark", {Operation::prepare, web, false}, Error{"n2 owns it"}},
+        {"redefined without its mark", {Operation::prepare, web, false}, Error{"n2 owns it"}},
         {"an old memory with new disks",
          {Operation::restore, web, true},
          Error{"its disks have gone on since its memory was saved"}},

@@ -19,7 +19,7 @@ TEST_CASE("cluster rules: every refusal has a word of its own") {
     CHECK_FALSE(words.contains("?"));
 }
 
-TEST_CASE("sentences: what an entry says, in the words of before it") {
+TEST_CASE("sentences: an entry's text uses the state before that entry") {
     const Told told = cluster_of(3);
     AgreedPath off = path("a", "sw-a");
     off.admin = Switched::off;
