@@ -55,10 +55,11 @@ std::optional<ClusterEntry::Body> next_self_report(const ClusterState& state,
     return IncarnationBegun{own.self, own.incarnation, own.boot_tag, machine};
 }
 
-bool shall_enforce_lease(const ClusterState& state, const OwnStatus& own, bool has_lease) {
+bool shall_enforce_lease(const ClusterState& state, const OwnStatus& own, Duration lease_left) {
     const AgreedMember* self = state.member(own.self);
     if (self == nullptr || self->incarnation != own.incarnation) return own.enforces_lease;
-    if (state.armed == Armed::yes) return own.enforces_lease || has_lease;
+    const bool is_fresh = lease_left > state.timing.lease / 2;
+    if (state.armed == Armed::yes) return own.enforces_lease || is_fresh;
     return own.enforces_lease && self->enforcement == Enforcement::on;
 }
 

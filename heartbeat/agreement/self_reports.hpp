@@ -32,8 +32,8 @@ struct OwnStatus {
 std::optional<ClusterEntry::Body> next_self_report(const ClusterState& state, const OwnStatus& own);
 
 /// Whether this boot enforces its lease from now on. It stops only after it has committed that. It
-/// begins again only with a lease, or `arm` itself would stop its VMs. `state` must hold all that
-/// the log had at the daemon's start.
-bool shall_enforce_lease(const ClusterState& state, const OwnStatus& own, bool has_lease);
+/// begins again only with over half of a lease left, or `arm` itself could stop its VMs. `state`
+/// must hold all that the log had at the daemon's start.
+bool shall_enforce_lease(const ClusterState& state, const OwnStatus& own, Duration lease_left);
 
 }  // namespace inquest::agreement

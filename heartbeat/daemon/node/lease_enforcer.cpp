@@ -33,8 +33,9 @@ bool LeaseEnforcer::follow_arming(bool has_old_guard) {
     if (runner == nullptr || !runner->agreement().is_caught_up()) return false;
     LeaseFile& file = watchdog_.lease_file();
     publish_enforcement();
-    const bool shall = agreement::shall_enforce_lease(runner->agreement().state(),
-                                                      runner->own_status(), core_.has_lease());
+    const Duration left = core_.node().lease().remaining(read_clocks().reading());
+    const bool shall =
+        agreement::shall_enforce_lease(runner->agreement().state(), runner->own_status(), left);
     // A guard of release 0.3 stops its VMs even when the lease is not enforced.
     if (shall == file.is_enforced() || (!shall && has_old_guard)) return false;
     file.set_enforced(shall);

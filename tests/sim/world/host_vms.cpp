@@ -86,8 +86,7 @@ void Host::tick_vms(Moment now, Actions& out) {
     const Duration left = lease_remaining(now);
     const bool enforced_before = enforces_lease_;
     if (scribe_.agreement().is_caught_up())
-        enforces_lease_ =
-            agreement::shall_enforce_lease(state, own_status(), left > Duration::zero());
+        enforces_lease_ = agreement::shall_enforce_lease(state, own_status(), left);
     const wire::LeaseUpdate bare{{clock_.since_boot(now), clock_.raw(now)}, left, enforces_lease_};
     wire::LeaseUpdate lease = bare;
     if (!may_run_vms(*self, life_.incarnation, card_.reported()) ||
