@@ -158,6 +158,9 @@ Decision restart(const LocalVm& vm, const HostContext& host, Instant waiting_sin
 }
 
 Decision begin_move(const LocalVm& vm, const HostContext& host, const VmContext& context) {
+    // An older listing would miss a pause just before the request, and the move would undo it.
+    if (vm.listed < vm.desired_since && !host.shutdown_began)
+        return no_action(vm, "its move is about to begin");
     const Is is = vm.actual->is;
     if (is == Is::asleep)
         return give_up(vm, host, {Cause::error, "its guest is asleep; wake it first"});

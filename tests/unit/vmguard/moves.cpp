@@ -59,6 +59,21 @@ TEST_CASE("moves: the progress says when the guest is paused for the last pages"
     CHECK(node.seen().why.ends_with("; the guest is paused for the last pages"));
 }
 
+TEST_CASE("moves: a guest that was paused since the last listing stays paused") {
+    Source node;
+    node.move.agreed.is_live_only = true;
+    node.clock += 10ms;
+    node.is = Is::paused;
+    node.say(Goal::leave, 4, 1h);
+    for (int i = 0; i < 5; ++i) node.step();
+    CHECK(node.done.empty());
+    node.settle();
+    node.fail_move();
+    node.say(Goal::run, 4, 1h);
+    node.settle();
+    CHECK(node.done == Actions{VmAction::move});
+}
+
 TEST_CASE("moves: a guest whose hand-over hangs does not read as running") {
     Source node;
     node.leave();
