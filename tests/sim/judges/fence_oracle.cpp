@@ -48,6 +48,7 @@ void FenceOracle::agreed(const World& world, std::size_t host, const agreement::
         if (known == nullptr) return;
         known->attempt = told->index;
         known->level = said->fence_level;
+        known->reported_off = said->reported_off;
     }
     if (const auto* said = std::get_if<FenceResultRecorded>(&body)) judge_answer(world, *said);
 }
@@ -92,6 +93,10 @@ void FenceOracle::fencing(const World& world, const FenceWork& work) {
                                   host_name(world, work.target)));
     if (known != condemned_.end() && known->is_wished) return;
     const std::uint64_t condemnation = known == condemned_.end() ? 0 : known->index;
+    // The host was truly off, and was powered on after its devices had said so.
+    if (condemnation != 0 && known->reported_off && machine.boot_tag() != known->boot_tag &&
+        !machine.runs_vms())
+        return;
     const bool hold_lifted = known != condemned_.end() && known->hold_lifted;
     cuts_.push_back({condemnation, world.now()});
     std::vector<std::uint64_t> lately;

@@ -33,6 +33,7 @@ class FenceOracle : public Watcher {
         bool is_wished = false;     ///< by a person: no part of any storm
         std::uint8_t level = 0;     ///< of its last attempt
         std::uint64_t attempt = 0;  ///< the last that has begun; 0: none
+        bool reported_off = false;  ///< that attempt began because the devices reported "off"
     };
     struct Cut {
         std::uint64_t condemnation = 0;

@@ -20,7 +20,8 @@ void VmOracle::woke(const World& world, std::size_t host) {
                                     [&](const Leased& each) { return each.host == host; });
     Leased& leased =
         known == leased_.end() ? leased_.emplace_back(Leased{host, world.now()}) : *known;
-    const bool holds = machine.lease_remaining(world.now()) > Duration::zero();
+    const Duration left = machine.lease_remaining(world.now());
+    const bool holds = left > Duration::zero();
     const bool in_time = world.now() - leased.woke < 1s && leased.run == machine.run();
     if (!holds || !in_time) leased.well = world.now();
     leased.woke = world.now();
@@ -29,9 +30,11 @@ void VmOracle::woke(const World& world, std::size_t host) {
     const bool has_waived =
         waiver != waivers_.end() && waiver->second == machine.life().incarnation;
     if (!machine.runs_vms() || holds || has_waived) {
-        leased.last = world.now();
+        leased.last = world.now() + left;
         return;
     }
+    // A condemnation can end a lease early.
+    leased.last = std::min(leased.last, world.now());
     const Duration most = machine.own_status().watchdog->reset_within;
     if (world.now() - leased.last <= most) return;
     broken(world, "no-guests-without-lease",

@@ -30,7 +30,7 @@ class VmOracle : public Watcher {
     };
     struct Leased {
         std::size_t host = 0;
-        Moment last{};  ///< when it held a lease for certain
+        Moment last{};  ///< the end of its last lease
         Moment woke{};  ///< its last wake
         Moment well{};  ///< since then it holds a lease and wakes in time
         std::uint32_t run = 0;

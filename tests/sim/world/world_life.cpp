@@ -160,7 +160,10 @@ std::optional<ClusterEntry::Body> World::invitation_of(const Errand& errand, std
         why_not = member->name + " is a member: remove it first";
         return std::nullopt;
     }
-    if (joins && state.member(hosts_[node].self()) == nullptr) hosts_[node].reset();
+    // A member that lags does not know a recent invitation, and `inquest invite` fails there.
+    const MemberId former = hosts_[node].self();
+    const bool is_unknown = former != no_member_id && former >= state.next_id();
+    if (joins && !is_unknown && state.member(former) == nullptr) hosts_[node].reset();
     if (member == nullptr) {
         SecretDigest secret{};
         for (std::byte& byte : secret) byte = static_cast<std::byte>(people_.next());
