@@ -17,9 +17,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A probe result expires after this long: several probes in a row have been missed by then.
-constexpr Duration counts_for = 5min;
-
 bool is_planned(const ClusterState& state, MemberId by, MemberId target, const std::string& name) {
     const AgreedMember* member = state.member(target);
     const FenceDevice* device = state.device(name);
@@ -123,7 +120,7 @@ std::vector<FenceView::Change> FenceView::judge(const ClusterState& state,
         Failures failures;
         const auto add = [&](const std::string& device, bool ready, Instant seen,
                              const std::string& from, const std::string& why) {
-            if (now - seen > counts_for) return;
+            if (now - seen > probe_lifetime) return;
             sights.push_back({device, ready});
             if (!ready) failures.add(device, from, why);
         };

@@ -5,6 +5,7 @@
 #include "heartbeat/wire/local/fence_line.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace inquest::fencing {
@@ -16,6 +17,28 @@ using namespace std::chrono_literals;
 constexpr Duration probe_interval = 60s;
 /// The first probe runs within this time after a start, or after a change of the plans.
 constexpr Duration first_within = 5s;
+/// Longer than a probe may run, so that a slow member keeps its turn.
+constexpr Duration turn_length = probe_interval / 2;
+/// The least pause before a requested retry: BMCs lock an account after many failed logins.
+constexpr Duration retry_pause_min = 3s;
+
+/// The wait of the member that is `places` behind the last asker. Distant members follow each other
+/// closely, so that even the last one probes before the result expires.
+constexpr Duration wait_for_turn(std::int64_t places) {
+    const std::int64_t whole_turns = std::min<std::int64_t>(places, 4);
+    return whole_turns * turn_length + (places - whole_turns) * 2s;
+}
+static_assert(wait_for_turn(members_max) + turn_length < probe_lifetime);
+
+bool takes_turns(const Fenceability& one) { return one.askers.size() > 2 && one.ready == true; }
+
+std::vector<MemberId> askers_of(const ClusterState& state, const Fenceability& one) {
+    std::vector<MemberId> askers;
+    for (const AgreedMember& member : state.members) {
+        if (member.id != one.target && may_ask(one.device, member.id)) askers.push_back(member.id);
+    }
+    return askers;
+}
 
 /// The devices that this node may probe. Each appears once, however often a plan names it.
 std::vector<Fenceability> wanted_of(const ClusterState& state, MemberId self) {
@@ -48,6 +71,7 @@ void Probes::follow(const ClusterState& state, Instant now) {
             one = *known;
         else
             one.due = now + random_.below(first_within);
+        one.askers = askers_of(state, one);
         if (state.level >= 1) one.gap = gap_in_cut(state, one.device, one.target);
     }
     all_ = std::move(wanted);
@@ -71,20 +95,48 @@ Instant Probes::next_deadline() const {
     return next;
 }
 
-std::optional<Fenceability> Probes::take(const std::string& device, MemberId target, bool answers,
-                                         const std::string& reply, Instant now) {
+Fenceability* Probes::find(const std::string& device, MemberId target) {
     const auto one = std::find_if(all_.begin(), all_.end(), [&](const Fenceability& each) {
         return each.target == target && each.device.name == device;
     });
-    if (one == all_.end()) return std::nullopt;
+    return one == all_.end() ? nullptr : &*one;
+}
+
+std::optional<Fenceability> Probes::take(const std::string& device, MemberId target, bool answers,
+                                         const std::string& reply, Instant now, Duration took) {
+    Fenceability* one = find(device, target);
+    if (one == nullptr) return std::nullopt;
     const bool ready = answers && one->gap.empty();
     if (one->ready != ready) one->since = now;
     one->ready = ready;
     one->why = answers && !ready ? one->gap : reply;
     one->seen = now;
     one->asked = false;
-    one->due = now + probe_interval * 3 / 4 + random_.below(probe_interval / 2);
+    one->took = took;
+    if (takes_turns(*one))
+        one->due = now + wait_for_turn(std::ssize(one->askers));
+    else
+        one->due = now + probe_interval * 3 / 4 + random_.below(probe_interval / 2);
     return *one;
+}
+
+void Probes::take_peer_success(MemberId by, const std::string& device, MemberId target,
+                               Instant now) {
+    Fenceability* one = find(device, target);
+    if (one == nullptr || by == self_ || !takes_turns(*one)) return;
+    const auto peer = std::ranges::find(one->askers, by);
+    if (peer == one->askers.end()) return;
+    const std::int64_t count = std::ssize(one->askers);
+    const std::int64_t places = (std::ranges::find(one->askers, self_) - peer + count) % count;
+    // A peer of an older release probes out of turn, and could put this member off for ever.
+    one->due = std::min(now + wait_for_turn(places), one->seen + 2 * count * turn_length);
+}
+
+void Probes::retry_failed(Instant now) {
+    for (Fenceability& one : all_) {
+        if (one.ready == false)
+            one.due = std::min(one.due, std::max(now, one.seen + retry_pause_min));
+    }
 }
 
 agreement::Power power_of(bool answers, const std::string& reply) {

@@ -1,6 +1,11 @@
 // Decides when this node probes its fence devices, so that a broken device is found before fencing
 // needs it. A probe only asks for the status. The caller runs what due() returns, and passes each
-// result to take().
+// result to take(), and each successful probe of another member to take_peer_success().
+//
+// A working device gets about two probes a minute for each target, whatever the cluster's size. If
+// more than two members may run it, they take turns: each success restarts every member's timer,
+// and the next member has the shortest. So the others stand in for one that is down or fails. A
+// member whose own probe has failed retries every minute, and does not wait for its turn.
 #pragma once
 
 #include "heartbeat/agreement/fencing.hpp"
@@ -14,18 +19,23 @@
 
 namespace inquest::fencing {
 
+/// An older result no longer counts for a node's readiness.
+inline constexpr Duration probe_lifetime = std::chrono::minutes(5);
+
 /// One device for one node, as seen from here.
 struct Fenceability {
     FenceDevice device;
     MemberId target;
-    std::string node;           ///< the target's name
-    std::optional<bool> ready;  ///< nothing: it was not asked yet
-    std::string why;            ///< what was seen
-    Instant seen{};             ///< when that was
-    Instant since{};            ///< since when it is so
-    Instant due{};              ///< when it is asked next
-    std::string gap{};          ///< why its cut would free no VM, however well it answers
-    bool asked = false;         ///< and has not answered yet
+    std::string node;                ///< the target's name
+    std::optional<bool> ready;       ///< nothing: it was not asked yet
+    std::string why;                 ///< what was seen
+    Instant seen{};                  ///< when that was
+    Instant since{};                 ///< since when it is so
+    Instant due{};                   ///< when it is asked next
+    std::string gap{};               ///< why its cut would free no VM, however well it answers
+    bool asked = false;              ///< and has not answered yet
+    Duration took{};                 ///< how long the last probe ran
+    std::vector<MemberId> askers{};  ///< all who probe it, in the order of their turns
 };
 
 class Probes {
@@ -40,10 +50,15 @@ class Probes {
     /// Returns the new result, whose `since` is `now` if the readiness has changed. Returns nothing
     /// if the device has left the plans.
     std::optional<Fenceability> take(const std::string& device, MemberId target, bool answers,
-                                     const std::string& reply, Instant now);
+                                     const std::string& reply, Instant now, Duration took = {});
+    void take_peer_success(MemberId by, const std::string& device, MemberId target, Instant now);
+    /// Brings the next probe of each failing device forward, because it may have been repaired.
+    void retry_failed(Instant now);
     const std::vector<Fenceability>& all() const { return all_; }
 
  private:
+    Fenceability* find(const std::string& device, MemberId target);
+
     MemberId self_;
     Random random_;
     std::vector<Fenceability> all_;

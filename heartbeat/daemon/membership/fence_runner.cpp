@@ -102,6 +102,9 @@ void FenceRunner::take_report(const bus::Message& message) {
     const auto report = wire::decode_fence_device_report(message.body);
     if (!report) return;
     view_.take(message.sender, *report, port_.state(), read_clocks().now);
+    if (report->ready)
+        probes_.take_peer_success(message.sender, report->device, report->target,
+                                  read_clocks().now);
     report_readiness(report->target);
     port_.step(DeviceProbe{message.sender, report->target, report->device, report->ready});
 }

@@ -33,8 +33,11 @@ void World::answer_probe(const FenceWork& work, agreement::Power power) {
         const auto passes = [&](PathId path) {
             return network_.passes(work.by, to, path, Network::Traffic::bus);
         };
-        if (to == work.by || std::any_of(paths.begin(), paths.end(), passes))
-            step_agreement(to, probe);
+        if (to != work.by && std::none_of(paths.begin(), paths.end(), passes)) continue;
+        if (fencing::Probes* probes = hosts_[to].probes(); probes != nullptr && probe.ready)
+            probes->take_peer_success(probe.by, device, probe.target,
+                                      hosts_[to].clock().since_boot(now_));
+        step_agreement(to, probe);
     }
 }
 
