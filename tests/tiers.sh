@@ -32,6 +32,9 @@ ensure_tiers() {
     ensure "$(for tier; do sections_of "$tier"; done | xargs)"
 }
 
+# note_failures PATTERN LOG: the run ends with these lines, since a CI may keep only a log's end.
+note_failures() { grep -E "$1" "$2" | head -n 20 | cut -c -200 >>"$logs/failures.log" || true; }
+
 # count NAME COMMAND...: one check, its words shown only when it fails.
 count() {
     local name=$1 log=$logs/${1//[ \/]/-}.log
@@ -42,7 +45,7 @@ count() {
     else
         failed=$((failed + 1))
         tail -n 100 "$log"
-        echo "  FAILED  $name (${log#"$root"/})"
+        echo "  FAILED  $name (${log#"$root"/})" | tee -a "$logs/failures.log"
     fi
 }
 
@@ -73,6 +76,7 @@ tier_unit() {
     # A run that crashed has no summary, or none that tells of the crash.
     if [[ $ended -ne 0 && $bad -eq 0 ]]; then bad=1; fi
     [[ $bad -eq 0 ]] || tail -n 100 "$log"
+    [[ $bad -eq 0 ]] || note_failures 'ERROR|\*\*\*' "$log"
     passed=$((passed + good))
     failed=$((failed + bad))
 }
@@ -128,6 +132,7 @@ tier_scenarios() {
     grep -E '^vacuous today' "$log" || true
     [[ $ended -eq 0 ]] && return
     tail -n 200 "$log"
+    note_failures '^FAILED' "$log"
     # A bad file runs nothing, and says so.
     if ! grep -q '^FAILED ' "$log"; then failed=$((failed + 1)); fi
 }
@@ -173,6 +178,7 @@ tier_sim() {
 # take_count LOG ENDED NAME: adds what a runner's closing line `N passed, M failed` says.
 take_count() {
     local closing
+    [[ $2 -eq 0 ]] || note_failures '^ *FAIL|SURVIVED' "$1"
     closing=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$1" | tail -n 1 || true)
     if [[ -z $closing || $2 -ne 0 && $closing == *" 0 failed" ]]; then
         failed=$((failed + 1))
@@ -345,9 +351,11 @@ verb_test() {
     done
     mkdir -p "$logs"
     : >"$logs/tiers.log"
+    : >"$logs/failures.log"
     ensure_tiers "${tiers[@]:-${all_tiers[@]}}"
     [[ ${#tiers[@]} -gt 0 ]] || run_all_tiers
     for tier in "${tiers[@]}"; do run_tier "$tier"; done
+    cat "$logs/failures.log"
     for why in "${not_run[@]}"; do echo "NOT RUN: tier $why"; done
     echo "$passed passed, $failed failed"
     [[ $failed -eq 0 ]]
